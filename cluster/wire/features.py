@@ -31,14 +31,33 @@ UPLOADS = "uploads"
 SUPPORT_FILES = "support-files"
 """Support for `Program.support`."""
 
-FEATURES = (ASSERTIONS, JAVA_OPTIONS, RUNTIMES, UNIT_TESTS, JUDGING, UPLOADS, SUPPORT_FILES)
+WERROR = "werror"
+"""Support for `Program.options.werror`."""
+
+PROPERTIES = "properties"
+"""Support for `Program.options.properties`."""
+
+FEATURES = (
+    ASSERTIONS,
+    JAVA_OPTIONS,
+    RUNTIMES,
+    UNIT_TESTS,
+    JUDGING,
+    UPLOADS,
+    SUPPORT_FILES,
+    WERROR,
+    PROPERTIES,
+)
 """All features of this release."""
 
-_RUNTIME = ("assertions", "java", "libraries")
+_JAVA_OPTIONS = ("release", "preview", "lint", "parameters", "stack_bytes")
 
 
 def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
     """Name what a node needs to run the program as its client asked.
+
+    `expected_class` needs no feature. Every request to a drop-in API has it, and these requests must be
+    served during an update, when an old node chooses the class by the rules of its release.
 
     Args:
         program: what to run.
@@ -47,7 +66,7 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
     """
     options = program.options
     needs = [ASSERTIONS] if options.assertions else []
-    if any(getattr(options, name) for name in Options.__struct_fields__ if name not in _RUNTIME):
+    if any(getattr(options, name) for name in _JAVA_OPTIONS):
         needs.append(JAVA_OPTIONS)
     if program.unit_tests is not None:
         needs.append(UNIT_TESTS)
@@ -58,6 +77,10 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
     if program.support is not None:
         needs.append(SUPPORT_FILES)
     asked = (options, *_options_of_helpers(program))
+    if any(each.werror for each in asked):
+        needs.append(WERROR)
+    if any(each.properties for each in asked):
+        needs.append(PROPERTIES)
     if any(each.libraries or each.java not in {0, default_java} for each in asked):
         needs.append(RUNTIMES)
     needs += [java_need(each.java) for each in asked if each.java]

@@ -71,6 +71,10 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         lint: names of warnings, as with `javac -Xlint` (`LINTS`).
         parameters: the names of parameters are kept, as with `javac -parameters`.
         stack_bytes: stack of the main thread; 0: the default.
+        werror: a warning fails the compilation, as with `javac -Werror`.
+        properties: system properties as pairs of name and value, sorted by name, as with `java -D`.
+        expected_class: the class that `java NAME` would start, for programs without `main_class`. If the
+            program has this class, no other one starts. With or without it, `main` comes before `run()`.
     """
 
     assertions: bool = False
@@ -81,6 +85,9 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     lint: tuple[str, ...] = ()
     parameters: bool = False
     stack_bytes: int = 0
+    werror: bool = False
+    properties: tuple[tuple[str, str], ...] = ()
+    expected_class: str = ""
 
 
 USUAL = Options()
@@ -319,6 +326,8 @@ class Run(msgspec.Struct, frozen=True):
         peak_memory_bytes: 0 where the host could not tell.
         name, points, points_max: of the test that the run was; None: no points are counted.
         value_truncated: whether `value` is only the beginning of what was returned and judged.
+        interleaving: sizes of the segments of stdout and stderr in the order in which they were written. They
+            alternate and begin with stdout (`cluster.wire.interleaving`).
     """
 
     verdict: Verdict
@@ -338,6 +347,7 @@ class Run(msgspec.Struct, frozen=True):
     points: float | None = None
     points_max: float | None = None
     value_truncated: bool = False
+    interleaving: tuple[int, ...] = ()
 
 
 class TestVerdict(enum.StrEnum):
