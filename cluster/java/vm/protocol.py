@@ -136,7 +136,9 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = US
 
     A byte order mark, which some editors put before a text, is removed: javac would refuse it.
     """
-    parts = [struct.pack(">II??", number, options.release, options.preview, options.parameters)]
+    parts = [
+        struct.pack(">II???", number, options.release, options.preview, options.parameters, options.werror)
+    ]
     parts += [_names(options.libraries), _names([name for name in options.lint if name in LINTS])]
     own, support = _NO_TESTS, None
     if isinstance(options, CompilerOptions):
