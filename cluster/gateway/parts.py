@@ -18,10 +18,10 @@ from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.leases import Leases
-from cluster.gateway.jobs.shared_database import shared_database
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.jobs.sqlite import FILE, SqliteJobs
-from cluster.gateway.jobs.thread import DatabaseThread
+from cluster.gateway.jobs.storage.postgres_config import open_shared_store
+from cluster.gateway.jobs.storage.sqlite import FILE, SqliteJobs
+from cluster.gateway.jobs.storage.thread import StoreThread
 from cluster.gateway.routes.peer_logs import PeerLogs
 from cluster.limits import Limits
 
@@ -66,9 +66,9 @@ def stored_jobs(
 
     For arguments and errors see `gateway_dependencies`.
     """
-    shared = shared_database(config, reactor, read_secret)
+    shared = open_shared_store(config, reactor, read_secret)
     database = shared or SqliteJobs(Path(config.state_directory) / FILE, config.gateway)
-    store = DatabaseThread(reactor, database)
+    store = StoreThread(reactor, database)
     opened.append(("job store", store.close))
     cleaner = Cleaner(store, reactor, utc)
     opened.append(("cleaner", cleaner.stop))

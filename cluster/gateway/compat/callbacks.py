@@ -48,9 +48,9 @@ from zope.interface import implementer
 from cluster.config import CompatSettings
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.gateway.compat.callback_policy import LISTS, Policy
-from cluster.gateway.jobs.calls import Call, Calls
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.jobs.records import LARGE, CallState
+from cluster.gateway.jobs.storage.callbacks import CallbackAttempt, DueCallbacks
+from cluster.gateway.jobs.storage.records import LARGE, CallbackState
 from cluster.gateway.jobs.stored_job import StoredJob
 
 SIGNATURE = "X-Javacluster-Signature"
@@ -136,7 +136,7 @@ class Callbacks:
     def serve(self, jobs: Jobs) -> None:
         """Tell the ends of these jobs from now on, those first that were not told before a restart."""
         self._jobs = jobs
-        jobs.on_end.append(lambda job: None if job.call is None else self.wake())
+        jobs.on_end.append(lambda job: None if job.callback_state is None else self.wake())
         self.wake()
 
     def stop(self) -> None:
@@ -155,10 +155,10 @@ class Callbacks:
             return
         self._looking = True
         now, hold_s = self._jobs.now(), self._settings.callback_timeout_s + SPARE_S
-        due = self._jobs.store.do(lambda database: database.due_calls(room, now, hold_s))
+        due = self._jobs.store.do(lambda database: database.claim_callbacks(room, now, hold_s))
         due.addCallbacks(self._send, self._failed)
 
-    def _send(self, calls: Calls) -> None:
+    def _send(self, calls: DueCallbacks) -> None:
         self._looking = False
         if self._jobs is None:
             return
@@ -192,7 +192,7 @@ class Callbacks:
             self._log.failure("internal error in a callback", result)
         self.wake()
 
-    async def _tell(self, jobs: Jobs, call: Call) -> None:
+    async def _tell(self, jobs: Jobs, call: CallbackAttempt) -> None:
         """Try a call-back once, and note how that went."""
         if self._away.get(_host(call), (0.0, 0.0))[0] > self._clock.seconds():
             return  # it is due again soon
@@ -204,19 +204,19 @@ class Callbacks:
         if why is None:
             self.dropped += 1
             return
-        state, again_s = CallState.TOLD, None
-        if why and call.tries < self._settings.callback_tries:
-            state, again_s = CallState.PENDING, PAUSE_S * PAUSE_FACTOR ** (call.tries - 1)
+        state, again_s = CallbackState.DELIVERED, None
+        if why and call.attempt < self._settings.callback_tries:
+            state, again_s = CallbackState.PENDING, PAUSE_S * PAUSE_FACTOR ** (call.attempt - 1)
         elif why:
-            state = CallState.FAILED
+            state = CallbackState.FAILED
             self.failed += 1
             self._log.warn("a callback to {url} was not delivered: {why}", url=call.url[:200], why=why[:200])
         else:
             self.sent += 1
         now = jobs.now()
-        await jobs.store.do(lambda database: database.note_call(call.job, state, now, again_s))
+        await jobs.store.do(lambda database: database.record_callback(call.job, state, now, again_s))
 
-    async def _deliver(self, jobs: Jobs, call: Call) -> str | None:
+    async def _deliver(self, jobs: Jobs, call: CallbackAttempt) -> str | None:
         """Return why a call-back failed; empty if it did not, None if its job is gone."""
         if why := self.refusal(call.url):  # the operator may have changed the list since
             return why
@@ -249,7 +249,7 @@ class Callbacks:
         self._away[host] = now + pause_s, pause_s
 
 
-def _host(call: Call) -> str:
+def _host(call: CallbackAttempt) -> str:
     return urlsplit(call.url).netloc
 
 

@@ -8,8 +8,8 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
-from cluster.gateway.jobs.database import Database
-from cluster.gateway.jobs.thread import Store
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import AsyncStore
 
 EVERY_S = 60.0
 
@@ -19,7 +19,7 @@ class Cleaner:
 
     _log = Logger()
 
-    def __init__(self, store: Store, clock: IReactorTime, utc: Callable[[], float]) -> None:
+    def __init__(self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float]) -> None:
         """`utc` returns seconds since 1970."""
         self._store = store
         self._clock = clock
@@ -31,9 +31,9 @@ class Cleaner:
         """Delete some, and go on later."""
         now = self._utc()
 
-        def clean(database: Database) -> int:
+        def clean(database: JobStore) -> int:
             database.scrub()
-            return database.forget_old(now) + database.forget_files(now)
+            return database.purge_expired(now) + database.purge_files(now)
 
         self._store.do(clean).addCallbacks(self._done, self._failed)
 

@@ -25,10 +25,10 @@ from twisted.python.failure import Failure
 from cluster.core.jobs.gateway.mentions import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.core_bridge import Answered
-from cluster.gateway.jobs.insistence import PAUSE_S, Insistence
-from cluster.gateway.jobs.records import Due
+from cluster.gateway.jobs.storage.records import ClaimedJob
+from cluster.gateway.jobs.storage.retries import PAUSE_S, RetryingWriter
+from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.jobs.thread import Store
 from cluster.gateway.submissions.submissions import Submissions
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
@@ -55,7 +55,7 @@ RUN_MAX_S = WAIT_MAX_S - QUEUE_S
 SPARE_S = 30.0
 """Seconds that a job has beyond its own limits, for workers that are lost under it."""
 
-TRIES_MAX = 3
+ATTEMPTS_MAX = 3
 """How often a job is run that reaches its deadline, as workers or leaders were lost."""
 
 TRIES_KEPT = 10_000
@@ -95,7 +95,7 @@ class _Sent:
 
 
 @attrs.frozen
-class _Doubt:
+class Backoff:
     """A kind of jobs that no worker took.
 
     Attributes:
@@ -119,13 +119,13 @@ class Dispatcher:
     def __init__(
         self,
         requests: Submissions,
-        store: Store,
-        insistence: Insistence,
+        store: AsyncStore,
+        writer: RetryingWriter,
         clock: IReactorTime,
         utc: Callable[[], float],
         slots: Callable[[], int],
         wait_s: float,
-        job_of: Callable[[Due], StoredJob],
+        job_of: Callable[[ClaimedJob], StoredJob],
         finish: Callable[[StoredJob, Answered, Callable[[], None]], None],
     ) -> None:
         """Take jobs from `store` and send them by `requests`.
@@ -133,7 +133,7 @@ class Dispatcher:
         Args:
             requests: has programs run.
             store: the database.
-            insistence: for work on the database that must be done in the end.
+            writer: for work on the database that must be done in the end.
             clock: the node's clock.
             utc: returns seconds since 1970.
             slots: returns the slots of the cluster.
@@ -143,7 +143,7 @@ class Dispatcher:
         """
         self._requests = requests
         self._store = store
-        self._insistence = insistence
+        self._writer = writer
         self._clock = clock
         self._utc = utc
         self._read_slots = slots
@@ -155,7 +155,7 @@ class Dispatcher:
         self._ending: set[str] = set()
         self._kinds: Counter[str] = Counter()
         self._bytes = 0
-        self._doubts: dict[str, _Doubt] = {}
+        self._doubts: dict[str, Backoff] = {}
         self._tries: Counter[str] = Counter()
         """How often jobs were put back."""
         self._held_s: float | None = None
@@ -205,7 +205,7 @@ class Dispatcher:
         for kind, doubt in self._doubts.items():
             most[kind] = 1 if doubt.until <= now and not self._kinds[kind] else 0
         self._taking = True
-        taken = self._store.do(lambda database: database.take(room, size, most))
+        taken = self._store.do(lambda database: database.claim(room, size, most))
         taken.addCallbacks(self._taken, self._not_taken)
 
     def ahead_max(self) -> float:
@@ -228,7 +228,7 @@ class Dispatcher:
 
     # --- to the core --------------------------------------------------------------------------------------
 
-    def _taken(self, due: list[Due]) -> None:
+    def _taken(self, due: list[ClaimedJob]) -> None:
         for one in due:
             self._send(one)  # some may have their answers at once, from the cache
         self._taking = False
@@ -243,30 +243,30 @@ class Dispatcher:
         self._log.error("jobs can't be read: {why}", why=failure.getErrorMessage())
         self._pause(PAUSE_S)
 
-    def _send(self, due: Due) -> None:
-        job, order = self._job_of(due), due.order
-        run_s = 0.0 if order is None else longest_s(order.program) + SPARE_S
+    def _send(self, due: ClaimedJob) -> None:
+        job, spec = self._job_of(due), due.spec
+        run_s = 0.0 if spec is None else longest_s(spec.program) + SPARE_S
         sent = self._sent[job.id] = _Sent(
             job, due.needs, job.size, run_s <= RUN_MAX_S, max(0.0, self._utc() - job.created)
         )
         self._kinds[due.needs] += 1
         self._bytes += sent.size
-        if order is None:
+        if spec is None:
             self._log.error("the program of job {job} is damaged on disk", job=job.id)
             text = "the stored program is damaged: send it again"
             self._end(sent, Answered(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
             return
         answer, job.abandon = self._requests.submit(
-            order.program,
-            order.use_cache,
-            order.keep,
+            spec.program,
+            spec.use_cache,
+            spec.keep,
             job.id,
             TENANT,
-            watch=job.log.take if order.progress else None,
+            watch=job.log.take if spec.progress else None,
             queue_s=QUEUE_S,
             run_s=min(run_s, RUN_MAX_S),
             lease=job.lease,
-            slots=order.slots,
+            slots=spec.slots,
         )
         answer.addCallbacks(
             lambda answered: self._answered(sent, answered), lambda failure: self._abandoned(sent, failure)
@@ -289,8 +289,8 @@ class Dispatcher:
             self._refused(sent, result)
             return
         self._doubts.pop(sent.needs, None)
-        if result.verdict is Verdict.EXPIRED and sent.in_time and self._tries[job.id] + 1 < TRIES_MAX:
-            self._put_back(sent)
+        if result.verdict is Verdict.EXPIRED and sent.in_time and self._tries[job.id] + 1 < ATTEMPTS_MAX:
+            self._requeue(sent)
             return
         if not answered.cached:
             self.note(result)
@@ -313,17 +313,17 @@ class Dispatcher:
         else:
             doubt = self._doubts.get(sent.needs)
             pause_s = min(pause_s if doubt is None else 2 * doubt.pause_s, REFUSED_MAX_S)
-            self._doubts[sent.needs] = _Doubt(self._clock.seconds() + pause_s, pause_s)
-        self._put_back(sent)
+            self._doubts[sent.needs] = Backoff(self._clock.seconds() + pause_s, pause_s)
+        self._requeue(sent)
 
-    def _put_back(self, sent: _Sent) -> None:
+    def _requeue(self, sent: _Sent) -> None:
         job = sent.job.id
         if len(self._tries) >= TRIES_KEPT:
             self._tries.clear()
         self._tries[job] += 1
         behind = self._tries[job]
         self._leave(sent)
-        done = self._insistence.do(lambda database: database.put_back(job, behind))
+        done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._gone(sent))
 
     def _end(self, sent: _Sent, answered: Answered) -> None:

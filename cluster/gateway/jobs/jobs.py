@@ -30,10 +30,19 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.errors import StorageError, Unavailable
 from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.dispatcher import Dispatcher
-from cluster.gateway.jobs.insistence import Insistence
-from cluster.gateway.jobs.records import Declined, Due, Ending, Known, NewJob, Order, Totals, size_of
-from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveRoom, StoredJob, digest_of
-from cluster.gateway.jobs.thread import Store
+from cluster.gateway.jobs.storage.records import (
+    ClaimedJob,
+    JobRecord,
+    JobSpec,
+    NewJob,
+    Rejection,
+    StoredResult,
+    Totals,
+    size_of,
+)
+from cluster.gateway.jobs.storage.retries import RetryingWriter
+from cluster.gateway.jobs.storage.thread import AsyncStore
+from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
 from cluster.gateway.sse import LIVES, EventLog
 from cluster.gateway.submissions.submissions import Submissions
 from cluster.limits import MIB
@@ -72,7 +81,7 @@ class JobRequest:
     """A client's request for a job.
 
     Attributes:
-        order: the program, and how it is run.
+        spec: the program, and how it is run.
         tenant: the job's owner; share: how many of its jobs are started in each of its turns.
         key: the client's `Idempotency-Key`, or empty.
         note: data to keep with the job.
@@ -80,7 +89,7 @@ class JobRequest:
         callback: the URL that is told the job's end, or empty.
     """
 
-    order: Order
+    spec: JobSpec
     tenant: str = ""
     share: int = 1
     key: str = ""
@@ -99,7 +108,7 @@ class Jobs:
     def __init__(
         self,
         requests: CoreBridge,
-        store: Store,
+        store: AsyncStore,
         clock: IReactorTime,
         utc: Callable[[], float],
         me: int,
@@ -138,11 +147,11 @@ class Jobs:
         """The jobs that somebody is concerned with now: a job has one object at a time."""
         self._live = Quota(LIVE_BYTES)
         self._large = DeferredLock()
-        self._insistence = Insistence(store, clock)
+        self._writer = RetryingWriter(store, clock)
         self._dispatcher = Dispatcher(
             self._requests,
             store,
-            self._insistence,
+            self._writer,
             clock,
             utc,
             slots,
@@ -168,7 +177,7 @@ class Jobs:
     def stop(self) -> None:
         """Start no further jobs; those that wait are run after the next start."""
         self._dispatcher.stop()
-        self._insistence.stop()
+        self._writer.stop()
 
     # --- requests -----------------------------------------------------------------------------------------
 
@@ -202,10 +211,10 @@ class Jobs:
         """Give a job to the core at once and keep it in memory alone, until `delete`."""
         job = StoredJob(
             self._requests.new_job_id(),
-            digest_of(request.order.program),
+            digest_of(request.spec.program),
             request.tenant,
             self._utc(),
-            program_bytes(request.order.program),
+            program_bytes(request.spec.program),
             EventLog(OutputAssembler(0, 0)),
             stored=False,
         )
@@ -243,7 +252,7 @@ class Jobs:
     # --- for `many`, and for call-backs -------------------------------------------------------------------
 
     @property
-    def store(self) -> Store:
+    def store(self) -> AsyncStore:
         """The database."""
         return self._store
 
@@ -253,12 +262,12 @@ class Jobs:
 
     def check(self, request: JobRequest) -> None:
         """Raise `Unsupported` if no worker has what the program needs."""
-        if (refusal := self.unsupported(request.order.program)) is not None:
+        if (refusal := self.unsupported(request.spec.program)) is not None:
             raise Unsupported(refusal)
 
     def new_job(self, request: JobRequest) -> NewJob:
         """Return what the database keeps of a new job."""
-        program = request.order.program
+        program = request.spec.program
         digest = digest_of(program)
         key = f"{request.tenant}\n{request.key}" if request.key else ""
         job_id = self._requests.new_job_id()
@@ -272,7 +281,7 @@ class Jobs:
             key,
             digest,
             self._utc(),
-            msgspec.structs.replace(request.order, slots=self._requests.slots),
+            msgspec.structs.replace(request.spec, slots=self._requests.slots),
             request.note,
             request.label,
             request.callback,
@@ -314,13 +323,13 @@ class Jobs:
     def _add(self, request: JobRequest, ahead_max: float, *, at_once: bool) -> Deferred[StoredJob]:
         new = self.new_job(request)
 
-        def added(found: Known | Declined) -> StoredJob | Deferred[StoredJob]:
+        def added(found: JobRecord | Rejection) -> StoredJob | Deferred[StoredJob]:
             known = accepted(found, new.digest)
             if not known.whole:
                 return self._whole(known)
             job = self._job(known)
             if known.new and at_once:
-                self._submit(job, attrs.evolve(request, order=new.order))
+                self._submit(job, attrs.evolve(request, spec=new.spec))
             elif not at_once:
                 self._dispatcher.wake()
             return job
@@ -337,19 +346,19 @@ class Jobs:
 
     def _submit(self, job: StoredJob, request: JobRequest) -> None:
         """Give a job to the core for a client that waits."""
-        order = request.order
-        self._make_log(job, order)
-        watch = job.log.take if order.progress else None
+        spec = request.spec
+        self._make_log(job, spec)
+        watch = job.log.take if spec.progress else None
         answer, job.abandon = self._requests.submit(
-            order.program,
-            order.use_cache,
-            order.keep,
+            spec.program,
+            spec.use_cache,
+            spec.keep,
             job.id,
             request.tenant,
             request.share,
             watch,
             lease=job.lease,
-            slots=order.slots,
+            slots=spec.slots,
         )
         answer.addCallbacks(lambda answered: self._answered(job, answered), _leave)
 
@@ -359,7 +368,7 @@ class Jobs:
             job.end(answered, self._utc())
             self.answered(answered, self.age_s(job))
         elif isinstance(result, Refusal):
-            refused = self._insistence.do(lambda database: database.refuse(job.id))
+            refused = self._writer.do(lambda database: database.refuse(job.id))
             refused.addCallback(lambda forgotten: self._refused(job, answered, forgotten=forgotten))
         else:
             if not answered.cached:
@@ -378,24 +387,24 @@ class Jobs:
 
     # --- all jobs -----------------------------------------------------------------------------------------
 
-    def _job(self, known: Known) -> StoredJob:
+    def _job(self, known: JobRecord) -> StoredJob:
         """Return the object of a job that the database has."""
         job = None if known.new else self._known.get(known.id)
         if job is None:
-            life = known.lease or self._store.life
-            log = EventLog(OutputAssembler(0, 0), life if known.ending is None else LIVES)
+            life = known.lease or self._store.generation
+            log = EventLog(OutputAssembler(0, 0), life if known.result is None else LIVES)
             job = StoredJob(known.id, known.digest, known.tenant, known.created, known.size, log, known.note)
             job.label = known.label
             self._known[known.id] = job
-        job.call = known.call
+        job.callback_state = known.callback_state
         job.accepted = job.accepted or known.accepted
         job.lease = known.lease or job.lease
-        if known.ending is not None and known.ended is not None:
-            ending = known.ending
+        if known.result is not None and known.ended is not None:
+            ending = known.result
             job.end(Answered(job.id, ending.outcome, ending.cached, ending.age_s), known.ended)
         return job
 
-    def _whole(self, known: Known) -> Deferred[StoredJob]:
+    def _whole(self, known: JobRecord) -> Deferred[StoredJob]:
         """Return the object of a job that may be large: only one such job at a time is read.
 
         The Deferred fails with KeyConflict if the job was deleted meanwhile.
@@ -404,7 +413,7 @@ class Jobs:
         if known.whole or (job is not None and (job.answered is not None or known.ended is None)):
             return succeed(self._job(known))
 
-        def there(found: Known | None) -> StoredJob:
+        def there(found: JobRecord | None) -> StoredJob:
             if found is None:
                 raise KeyConflict(DELETED)
             return self._job(found)
@@ -418,25 +427,25 @@ class Jobs:
 
         return self._large.run(read)
 
-    def _due(self, due: Due) -> StoredJob:
+    def _due(self, due: ClaimedJob) -> StoredJob:
         """Return the object of a job that the dispatcher sends now."""
-        job = self._job(due.known)
-        if due.order is not None:
-            self._make_log(job, due.order)
+        job = self._job(due.record)
+        if due.spec is not None:
+            self._make_log(job, due.spec)
         return job
 
-    def _make_log(self, job: StoredJob, order: Order) -> None:
+    def _make_log(self, job: StoredJob, spec: JobSpec) -> None:
         """Prepare a job's log for live output."""
         if job.room is None:
-            job.room = LiveRoom(self._live, job.tenant)
-            most = int(order.program.limits.output_bytes)
-            job.log.output = OutputAssembler(len(order.program.inputs), most, job.room)
+            job.room = LiveOutputQuota(self._live, job.tenant)
+            most = int(spec.program.limits.output_bytes)
+            job.log.output = OutputAssembler(len(spec.program.inputs), most, job.room)
 
     def _finish(self, job: StoredJob, answered: Answered, then: Callable[[], None]) -> None:
         """Make an outcome durable, then tell it. If the disk fails, tell it all the same, and try again."""
         outcome, now = answered.result, self._utc()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
-        ending = Ending(outcome, answered.cached, answered.age_s)
+        ending = StoredResult(outcome, answered.cached, answered.age_s)
 
         def done(is_new: bool) -> None:
             if is_new:
@@ -450,7 +459,7 @@ class Jobs:
                         self._log.failure("the end of job {job} could not be told", job=job.id)
             then()
 
-        self._insistence.do(
+        self._writer.do(
             lambda database: database.end(job.id, ending, now),
             lambda: job.end(answered, now) if self._tells_first else None,
         ).addCallback(done)
@@ -460,14 +469,14 @@ class Jobs:
         return shielded(self._store.do(work).addErrback(unavailable))
 
 
-def accepted(found: Known | Declined, digest: str) -> Known:
+def accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
     """Return the job that a request has, new or by its key.
 
     Raises:
         KeyConflict: the key stands for another program, or for a job that was deleted.
         Unavailable: there is no room for the job, or it would wait for too long.
     """
-    if isinstance(found, Declined):
+    if isinstance(found, Rejection):
         raise _declined(found)
     if found.digest != digest:
         raise KeyConflict("this Idempotency-Key was used for another program: send a new one")
@@ -476,7 +485,7 @@ def accepted(found: Known | Declined, digest: str) -> Known:
     return found
 
 
-def _declined(declined: Declined) -> Unavailable:
+def _declined(declined: Rejection) -> Unavailable:
     if declined.ahead:
         text = f"{declined.ahead:.0f} jobs are ahead of this one, which takes too long: try again later"
         return Unavailable(text, RETRY_LONG_S)

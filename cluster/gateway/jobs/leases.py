@@ -12,9 +12,9 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
-from cluster.gateway.jobs.database import Shared
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.jobs.thread import Store
+from cluster.gateway.jobs.storage.store import Shared
+from cluster.gateway.jobs.storage.thread import AsyncStore
 
 RENEW_S = 2.0
 """Seconds between two renewals; a lease lasts five times as long."""
@@ -36,7 +36,7 @@ class Leases:
 
     _log = Logger()
 
-    def __init__(self, store: Store, database: Shared, jobs: SharedJobs, clock: IReactorTime) -> None:
+    def __init__(self, store: AsyncStore, database: Shared, jobs: SharedJobs, clock: IReactorTime) -> None:
         """`store` performs work on `database`."""
         self._store = store
         self._database = database

@@ -8,11 +8,11 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.gateway.core_bridge import Answered, CoreBridge
-from cluster.gateway.jobs.database import Place
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.jobs.records import Known
+from cluster.gateway.jobs.storage.records import JobRecord
+from cluster.gateway.jobs.storage.store import Ownership
+from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.jobs.thread import Store
 from cluster.wire.jobs import Reason, Refusal
 
 ALL = -1
@@ -32,7 +32,7 @@ class SharedJobs(Jobs):
     def __init__(
         self,
         requests: CoreBridge,
-        store: Store,
+        store: AsyncStore,
         clock: IReactorTime,
         utc: Callable[[], float],
         slots: Callable[[], int],
@@ -51,15 +51,15 @@ class SharedJobs(Jobs):
         """Return the stored jobs that somebody is concerned with here, and that may not have ended."""
         return [job.id for job in self._known.values() if job.stored and job.answered is None]
 
-    def moved(self, places: Mapping[str, Place]) -> None:
+    def moved(self, places: Mapping[str, Ownership]) -> None:
         """Let go of the jobs that this gateway has no longer, and tell the ends of those that are over."""
         for name, place in places.items():
             job = self._known.get(name)
             if job is None or job.answered is not None:
                 continue
-            if place is Place.ELSEWHERE:
+            if place is Ownership.ELSEWHERE:
                 job.abandon()
-            elif place is Place.OVER:
+            elif place is Ownership.ENDED:
                 self._large.run(self._read_end, job).addErrback(
                     lambda failure: self._log.error(
                         "a job can't be read: {why}", why=failure.getErrorMessage()
@@ -69,7 +69,7 @@ class SharedJobs(Jobs):
     def _read_end(self, job: StoredJob) -> Deferred[None]:
         """Tell how a job ended at another gateway."""
 
-        def told(found: Known | None) -> None:
+        def told(found: JobRecord | None) -> None:
             if found is not None:
                 self._job(found)
             elif job.accepted:

@@ -17,14 +17,14 @@ from twisted.internet.defer import Deferred, succeed
 
 from cluster.core.shared.quota import Quota
 from cluster.gateway.core_bridge import Answered
-from cluster.gateway.jobs.records import CallState
+from cluster.gateway.jobs.storage.records import CallbackState
 from cluster.gateway.sse import EventLog
 from cluster.wire.jobs import Outcome, Program
 
 ID_DIGITS = 32
 
 
-class LiveRoom:
+class LiveOutputQuota:
     """The room that a running job's live output takes, as its tenant's (`core.shared.quota`)."""
 
     def __init__(self, quota: Quota, tenant: str) -> None:
@@ -79,13 +79,13 @@ class StoredJob:
     stored: bool = True
     accepted: bool = False
     lease: int = 0
-    room: LiveRoom | None = None
+    room: LiveOutputQuota | None = None
     abandon: Callable[[], None] = lambda: None
     answered: Answered | None = None
     ended: float | None = None
     waiters: list[Deferred[None]] = attrs.field(factory=list)
     label: str = ""
-    call: CallState | None = None
+    callback_state: CallbackState | None = None
 
     def wait(self) -> Deferred[None]:
         """Return a Deferred that fires once the job has ended; cancel it to stop waiting."""

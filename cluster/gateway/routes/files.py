@@ -21,8 +21,8 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.data_files import room_for
-from cluster.gateway.jobs.database import Database
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
+from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.routes.helpers import Endpoint, body_of, caller_of, sender_of
 from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, invalid
 from cluster.gateway.routes.schema_errors import quoted
@@ -74,9 +74,9 @@ class FileRoutes:
             raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, text)
         data, now = body_of(request), self._jobs.now()
 
-        def keep(database: Database) -> bool | str | None:
+        def keep(database: JobStore) -> bool | str | None:
             found = hashlib.sha256(data).hexdigest()
-            return found if found != name else database.keep_file(caller.name or "", name, data, now)
+            return found if found != name else database.put_file(caller.name or "", name, data, now)
 
         kept = await self._do(keep)
         if isinstance(kept, str):
@@ -95,7 +95,7 @@ class FileRoutes:
         self._access.read(caller)
         name, now = sha256.lower(), self._jobs.now()
 
-        def read(database: Database) -> tuple[int, bytes] | None:
+        def read(database: JobStore) -> tuple[int, bytes] | None:
             sizes = database.file_sizes(caller.name or "", [name], now)
             if name not in sizes:
                 return None
@@ -172,10 +172,10 @@ class FileRoutes:
             text = f"{size} bytes of program, files and the largest test: at most {PROGRAM_MAX} are allowed"
             raise invalid("$", text)
 
-    def _read(self, work: Callable[[Database], T]) -> Deferred[T]:
+    def _read(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return shielded(self._reading.run(self._jobs.store.do, work).addErrback(unavailable))
 
-    def _do(self, work: Callable[[Database], T]) -> Deferred[T]:
+    def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return shielded(self._jobs.store.do(work).addErrback(unavailable))
 
 

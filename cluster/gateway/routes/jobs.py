@@ -225,7 +225,7 @@ class JobRoutes:
             result=None if isinstance(known, Problem) else known,
             problem=problem,
             label=job.label or UNSET,
-            callback=UNSET if job.call is None else job.call.value,
+            callback=UNSET if job.callback_state is None else job.callback_state.value,
         )
 
     def _document_chunks(self, job: StoredJob) -> Iterator[bytes]:

@@ -25,10 +25,10 @@ from cluster.config import GatewaySettings
 from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.core_bridge import Answered
+from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
-from cluster.gateway.jobs.listing import START, Listed, Mark, Wanted
-from cluster.gateway.jobs.many import ManyJobs
-from cluster.gateway.jobs.records import Known, NewJob, Order
+from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
+from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, NewJob
 from cluster.gateway.routes.helpers import argument, caller_of, integer
 from cluster.gateway.routes.responses import (
     JSON,
@@ -61,7 +61,7 @@ STEP_S = 0.005
 """How long programs of a batch are decoded before other requests have their turn."""
 
 CURSOR = "^[A-Za-z0-9_-]{22}$"
-"""Where a page ends, as clients get and send it: `listing.Mark` in base64."""
+"""Where a page ends, as clients get and send it: `listing.Cursor` in base64."""
 
 _CHOICE = ("label", "status", "verdict", "created_after", "created_before")
 """The parameters that say which jobs."""
@@ -94,7 +94,7 @@ class ManyJobRoutes:
     ) -> None:
         """`read` decodes one program of a batch, and `complete` adds its uploads."""
         self._jobs = jobs
-        self._many = ManyJobs(jobs)
+        self._many = JobBatches(jobs)
         self._read = read
         self._complete = complete
         self._access = access
@@ -152,7 +152,7 @@ class ManyJobRoutes:
         number = await self._many.delete(wanted)
         return Reply(HTTPStatus.OK, msgspec.json.encode(DeletedJobs(number)), JSON)
 
-    def _wanted(self, request: Request, *others: str) -> Wanted:
+    def _wanted(self, request: Request, *others: str) -> JobFilter:
         """Return which jobs a request is about; `others` are parameters that it may have, too.
 
         Raises:
@@ -169,7 +169,7 @@ class ManyJobRoutes:
         ):
             text = f"label=: 1 to {LABEL_CHARACTERS_MAX} characters, none of them a control character"
             raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
-        return Wanted(
+        return JobFilter(
             caller.name,
             label,
             _moment(request, b"created_after", 0.0),
@@ -180,7 +180,7 @@ class ManyJobRoutes:
 
 def request_of(sent: Sent) -> JobRequest:
     """Return a decoded request as `Jobs` takes it."""
-    order = Order(sent.program, sent.use_cache, sent.keep, sent.progress)
+    order = JobSpec(sent.program, sent.use_cache, sent.keep, sent.progress)
     return JobRequest(order, sent.tenant, sent.share, sent.key, label=sent.label, callback=sent.callback)
 
 
@@ -195,8 +195,8 @@ def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     return programs
 
 
-def _answer_of(result: Known | KeyConflict | Unavailable) -> BatchAnswer:
-    return BatchAnswer(job=result.id) if isinstance(result, Known) else _refused(result)
+def _answer_of(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
+    return BatchAnswer(job=result.id) if isinstance(result, JobRecord) else _refused(result)
 
 
 def _refused(error: Exception) -> BatchAnswer:
@@ -214,7 +214,7 @@ def _refused(error: Exception) -> BatchAnswer:
     )
 
 
-def _row(job: Listed) -> JobRow:
+def _row(job: JobSummary) -> JobRow:
     status: Status = "pending"
     if job.verdict:
         status = "failed" if job.verdict in _FAILED else "finished"
@@ -262,11 +262,11 @@ def _moment(request: Request, name: bytes, default: float) -> float:
         raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: {example}") from error
 
 
-def _cursor(mark: Mark) -> str:
+def _cursor(mark: Cursor) -> str:
     return base64.urlsafe_b64encode(_MARK.pack(*mark)).decode().rstrip("=")
 
 
-def _mark_of(cursor: str) -> Mark:
+def _mark_of(cursor: str) -> Cursor:
     if re.fullmatch(CURSOR, cursor) is None:
         text = f"after={cursor[:40]}: take it from `next` of the page before"
         raise HttpProblem(HTTPStatus.BAD_REQUEST, text)

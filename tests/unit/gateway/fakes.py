@@ -23,12 +23,12 @@ from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.compat.callbacks import Callbacks
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.dependencies import NodeDependencies
-from cluster.gateway.jobs.database import Database
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.jobs.records import Totals
-from cluster.gateway.jobs.sqlite import SqliteJobs
-from cluster.gateway.jobs.thread import perform
+from cluster.gateway.jobs.storage.records import Totals
+from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import perform
 from cluster.gateway.parts import GatewayDependencies
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.gateway_site import gateway_resource
@@ -124,13 +124,13 @@ class InlineStore:
 
     def __init__(self, database: SqliteJobs) -> None:
         self.database = database
-        self.life = database.life
+        self.generation = database.generation
 
     def totals(self) -> Totals:
         """Return the database's numbers."""
         return self.database.totals()
 
-    def do(self, work: Callable[[Database], T]) -> Deferred[T]:
+    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Return the result of the work."""
         done: Deferred[T] = Deferred()
         done.callback(perform(self.database, [work])[0])

@@ -10,7 +10,7 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.gateway.jobs import uploads
+from cluster.gateway.jobs.storage import uploads
 from cluster.wire.jobs import DataFile, Upload
 from tests.unit.gateway.fakes import Gateway, header, returned
 
@@ -136,12 +136,12 @@ def test_files_that_are_not_used_are_forgotten_but_for_those_of_pending_jobs(gat
     database = gateway.store.database
     late = gateway.utc() + uploads.KEPT_S + 1
     with database.transaction():
-        assert database.forget_files(late - 2) == 0
-        assert database.forget_files(late) == 1
+        assert database.purge_files(late - 2) == 0
+        assert database.purge_files(late) == 1
         assert database.read_files([HASH]) == [DATA]
     gateway.answer(returned(b""))
     with database.transaction():
-        assert database.forget_files(late) == 1
+        assert database.purge_files(late) == 1
 
 
 def test_a_tenant_has_as_much_as_he_leaves_free(gateway: Gateway, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -149,9 +149,9 @@ def test_a_tenant_has_as_much_as_he_leaves_free(gateway: Gateway, monkeypatch: p
     monkeypatch.setattr(uploads, "BYTES_MAX", 10 * uploads.OVERHEAD)
     database = gateway.store.database
     with database.transaction():
-        kept = [database.keep_file("ann", f"{number}" * 64, b"", number) for number in range(6)]
+        kept = [database.put_file("ann", f"{number}" * 64, b"", number) for number in range(6)]
         assert kept == [True] * 5 + [None]
-        assert database.keep_file("bob", "b" * 64, b"", 9) is True
-        assert database.keep_file("ann", "a" * 64, b"", uploads.SAFE_S + 2) is True
+        assert database.put_file("bob", "b" * 64, b"", 9) is True
+        assert database.put_file("ann", "a" * 64, b"", uploads.SAFE_S + 2) is True
         assert not database.file_sizes("ann", ["0" * 64], 9)
         assert database.file_sizes("ann", ["4" * 64, "a" * 64], 9) == {"4" * 64: 0, "a" * 64: 0}

@@ -21,8 +21,8 @@ from cluster.errors import Unavailable
 from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict
-from cluster.gateway.jobs.records import Known, Order
-from cluster.gateway.jobs.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
+from cluster.gateway.jobs.storage.sqlite import SqliteJobs
 from cluster.gateway.jobs.stored_job import StoredJob, digest_of
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options, Outcome, Piece, Program, Reason, Refusal, Run, Source, Stream, Verdict
@@ -79,7 +79,7 @@ class Scene:
 
 
 def request(text: str = "class A {}", key: str = "", tenant: str = "") -> JobRequest:
-    return JobRequest(Order(program(text)), tenant, key=key)
+    return JobRequest(JobSpec(program(text)), tenant, key=key)
 
 
 @pytest.fixture
@@ -288,7 +288,7 @@ def test_a_large_outcome_is_in_memory_once_however_many_ask(scene: Scene) -> Non
     whole: list[str] = []
     find = scene.store.database.find
 
-    def counted(job: str, now: float, *, whole_: list[str] = whole, **options: bool) -> Known | None:
+    def counted(job: str, now: float, *, whole_: list[str] = whole, **options: bool) -> JobRecord | None:
         whole_.extend([job] * bool(options.get("whole")))
         return find(job, now, **options)
 

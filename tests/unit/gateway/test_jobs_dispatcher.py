@@ -9,9 +9,9 @@ from twisted.internet.defer import Deferred, fail
 from cluster.core.events import RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
-from cluster.gateway.jobs.insistence import PAUSE_S
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.jobs.records import Order
+from cluster.gateway.jobs.storage.records import JobSpec
+from cluster.gateway.jobs.storage.retries import PAUSE_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Options, Outcome, Program, Reason, Refusal, Source, UnitTests, Verdict
@@ -20,7 +20,7 @@ from tests.unit.gateway.test_jobs import Scene, result
 
 def send(scene: Scene, java: int = 0) -> StoredJob:
     program = Program((Source("", "class A {}"),), options=Options(java=java))
-    return result(scene.jobs.send(JobRequest(Order(program))))
+    return result(scene.jobs.send(JobRequest(JobSpec(program))))
 
 
 def sent(scene: Scene) -> list[str]:
@@ -53,7 +53,7 @@ def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
     scene = Scene()
     limits = Limits(compile_s=10, wall_s=100)
     program = Program((Source("", "class A {}"),), inputs=(Input(),) * 9, limits=limits)
-    job = result(scene.jobs.send(JobRequest(Order(program))))
+    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
     arrived = scene.arrived(job.id)
     assert (arrived.tenant, arrived.queue_s, arrived.run_s) == (TENANT, QUEUE_S, 940)
 
@@ -66,7 +66,7 @@ def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
     scene = Scene()
     source = Source("ATest.java", f"class ATest {{ {' '.join(method % number for number in range(12))} }}")
     program = Program((Source("", "class A {}"),), unit_tests=UnitTests((source,)))
-    job = result(scene.jobs.send(JobRequest(Order(program))))
+    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
     assert scene.arrived(job.id).run_s == 10 + 12 * 10 + SPARE_S
 
 
@@ -141,8 +141,8 @@ def test_an_outcome_that_cannot_be_stored_is_told_and_stored_later() -> None:
     scene.store.do = do  # type: ignore[method-assign]
     found = scene.store.database.find(job.id, 0)
     assert found is not None
-    assert found.ending is None
+    assert found.result is None
     scene.clock.advance(PAUSE_S)
     found = scene.store.database.find(job.id, 0)
     assert found is not None
-    assert found.ending is not None
+    assert found.result is not None

@@ -15,12 +15,12 @@ import psycopg
 import pytest
 
 from cluster.errors import ConfigError, StorageError
-from cluster.gateway.jobs import postgres, postgres_schema
-from cluster.gateway.jobs.database import Place
-from cluster.gateway.jobs.postgres import LEASE_S, PostgresJobs
-from cluster.gateway.jobs.postgres_link import AWAY, Link
-from cluster.gateway.jobs.records import Known, Order
-from cluster.gateway.jobs.thread import perform
+from cluster.gateway.jobs.storage import postgres, postgres_schema
+from cluster.gateway.jobs.storage.postgres import LEASE_S, PostgresJobs
+from cluster.gateway.jobs.storage.postgres_connection import UNREACHABLE, PostgresConnection
+from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
+from cluster.gateway.jobs.storage.store import Ownership
+from cluster.gateway.jobs.storage.thread import perform
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
 from tests.support.postgres import Server, needed, running
@@ -57,7 +57,12 @@ def gateway(server: Server) -> Iterator[Open]:
 
     def open_as(node: int = 0, cluster: str = "demo") -> PostgresJobs:
         opened.append(
-            PostgresJobs(Link(server.address, monotonic_seconds, lambda _text: None), SETTINGS, cluster, node)
+            PostgresJobs(
+                PostgresConnection(server.address, monotonic_seconds, lambda _text: None),
+                SETTINGS,
+                cluster,
+                node,
+            )
         )
         return opened[-1]
 
@@ -85,7 +90,7 @@ def renew(*gateways: PostgresJobs) -> None:
             one.renew()
 
 
-def look(jobs: PostgresJobs, *names: str) -> list[Place]:
+def look(jobs: PostgresJobs, *names: str) -> list[Ownership]:
     with jobs.transaction():
         return list(jobs.look(names).values())
 
@@ -97,16 +102,16 @@ def test_a_job_is_given_to_one_gateway_and_known_to_all(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     add(one, *(job(f"a{n}", key=f"k{n}") for n in range(4)))
     (again,) = add(other, job("b", key="k2"))
-    assert isinstance(again, Known)
+    assert isinstance(again, JobRecord)
     assert again.id == "a2"
     assert taken(one, 2) + taken(other, 1) + taken(one) + taken(other) == ["a0", "a1", "a2", "a3"]
-    assert look(other, "a0", "a2", "none") == [Place.ELSEWHERE, Place.HERE, Place.OVER]
+    assert look(other, "a0", "a2", "none") == [Ownership.ELSEWHERE, Ownership.LOCAL, Ownership.ENDED]
     with one.transaction():
         assert [one.end(name, ending(5), 0) for name in ("a0", "a2")] == [True, False], "its own alone"
     with other.transaction():
         found = other.find("a0", 0)
     assert found is not None
-    assert found.ending == ending(5)
+    assert found.result == ending(5)
     assert other.totals() == one.totals()
     one.validate()
     other.validate()
@@ -116,7 +121,7 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
     gone, other = gateway(1), gateway(2)
     add(gone, job("a"), job("b"))
     with gone.transaction():
-        (first,) = gone.take(1, 10**9, {})
+        (first,) = gone.claim(1, 10**9, {})
     renew(gone, other)
     pass_time(other, LEASE_S + 1)
     renew(other)
@@ -125,19 +130,19 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
         pass_time(other, LEASE_S - 1)
         renew(other)
     with other.transaction():
-        (second,) = other.take(1, 10**9, {})
-    assert (first.known.id, second.known.id) == ("a", "a")
-    assert (first.known.lease, second.known.lease) == (1, 2)
+        (second,) = other.claim(1, 10**9, {})
+    assert (first.record.id, second.record.id) == ("a", "a")
+    assert (first.record.lease, second.record.lease) == (1, 2)
     with gone.transaction():
         assert not gone.end("a", ending(1), 0)
         assert not gone.refuse("a")
-        gone.put_back("a", 0)
-    assert look(gone, "a") == [Place.ELSEWHERE]
+        gone.requeue("a", 0)
+    assert look(gone, "a") == [Ownership.ELSEWHERE]
     with other.transaction():
         assert other.end("a", ending(2), 0)
     found = gone.find("a", 0)
     assert found is not None
-    assert found.ending == ending(2)
+    assert found.result == ending(2)
     renew(gone)
     add(gone, job("c"))
     assert taken(gone) == ["c"], "it has a lease again"
@@ -146,8 +151,8 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
 def test_an_older_gateway_takes_no_job_that_it_would_run_without_its_tests(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     plain = job("plain")
-    judged = msgspec.structs.replace(plain.order.program, judging=Judging((TestCase(b"9"),)))
-    add(one, plain, attrs.evolve(plain, id="judged", order=Order(judged)))
+    judged = msgspec.structs.replace(plain.spec.program, judging=Judging((TestCase(b"9"),)))
+    add(one, plain, attrs.evolve(plain, id="judged", spec=JobSpec(judged)))
     known = one._link.execute("SELECT name FROM tallies WHERE kind = 'kind' AND number > 0")
     assert known.fetchall() == [("",)], "an older gateway takes jobs of these kinds"
     assert taken(other) == ["plain", "judged"]
@@ -168,7 +173,7 @@ def test_jobs_are_deleted_by_the_clock_of_the_database(gateway: Open) -> None:
         one._db.execute("UPDATE jobs SET ended = ended - ? WHERE id = 'old'", (SETTINGS.jobs_s,))
     assert one.find("old", 0) is None
     with one.transaction():
-        assert (one.find("new", 10**12) is None, one.forget_old(0), one.forget_old(0)) == (False, 1, 0)
+        assert (one.find("new", 10**12) is None, one.purge_expired(0), one.purge_expired(0)) == (False, 1, 0)
 
 
 def test_a_lease_that_was_late_is_renewed_if_nobody_has_ended_it(gateway: Open) -> None:
@@ -177,7 +182,7 @@ def test_a_lease_that_was_late_is_renewed_if_nobody_has_ended_it(gateway: Open) 
     assert taken(one) == ["a"]
     pass_time(one, 10 * LEASE_S)
     renew(one)
-    assert look(one, "a") == [Place.HERE]
+    assert look(one, "a") == [Ownership.LOCAL]
 
 
 @pytest.mark.parametrize("leave", [lambda _one: None, PostgresJobs.close], ids=["killed", "stopped"])
@@ -204,12 +209,12 @@ def test_nothing_is_lost_or_done_twice_when_the_server_dies(gateway: Open, serve
         began = monotonic_seconds()
         for _ in range(2):
             works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "cd"]
-            assert [str(result.value) for result in perform(one, works)] == [AWAY] * 2
+            assert [str(result.value) for result in perform(one, works)] == [UNREACHABLE] * 2
         assert monotonic_seconds() - began < 5
     finally:
         server.start()
     one._link._not_before = 0
-    assert look(one, "a", "b", "c") == [Place.HERE, Place.ELSEWHERE, Place.OVER]
+    assert look(one, "a", "b", "c") == [Ownership.LOCAL, Ownership.ELSEWHERE, Ownership.ENDED]
     with one.transaction():
         assert one.end("a", ending(), 0)
     assert taken(one) == ["b"]
@@ -225,7 +230,7 @@ def test_a_server_that_does_not_answer_is_left(gateway: Open) -> None:
     try:
         late = threading.Timer(0.2, one.interrupt)
         late.start()
-        with pytest.raises(StorageError, match=AWAY):
+        with pytest.raises(StorageError, match=UNREACHABLE):
             add(one, job("b"))
     finally:
         os.kill(backend, signal.SIGCONT)
@@ -245,7 +250,7 @@ def test_a_transaction_that_takes_too_long_holds_up_others_for_a_while(gateway: 
 class Cut:
     """Ends the connection before or after the server has the next COMMIT, and before the gateway knows."""
 
-    def __init__(self, link: Link, *, after: bool) -> None:
+    def __init__(self, link: PostgresConnection, *, after: bool) -> None:
         self._commit = link.commit
         self._link = link
         self._after = after
@@ -283,7 +288,7 @@ def test_jobs_that_nobody_was_told_of_wait_again(gateway: Open) -> None:
 
 
 def _refused() -> None:
-    raise StorageError(AWAY)
+    raise StorageError(UNREACHABLE)
 
 
 # --- the tables ------------------------------------------------------------------------------------------
@@ -318,5 +323,5 @@ def test_a_newer_format_and_another_cluster_are_refused_with_the_remedy(
 @pytest.mark.parametrize("address", ["", "secret", "host=a secret", "postgresql://u:secret@[::1/x"])
 def test_an_address_that_is_none_is_refused_and_not_repeated(address: str) -> None:
     with pytest.raises(ConfigError) as caught:
-        Link(address, monotonic_seconds, print)
+        PostgresConnection(address, monotonic_seconds, print)
     assert "secret" not in f"{caught.value}{caught.value.__cause__}"

@@ -17,12 +17,21 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.jobs import listing
-from cluster.gateway.jobs.listing import START, Mark, Page, Wanted
-from cluster.gateway.jobs.records import CallState, Declined, Ending, Known, NewJob, Order, packed, unpacked
-from cluster.gateway.jobs.schema import FORMAT
-from cluster.gateway.jobs.sqlite import SqliteJobs
-from cluster.gateway.jobs.thread import perform
+from cluster.gateway.jobs.storage import listing
+from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, Page
+from cluster.gateway.jobs.storage.records import (
+    CallbackState,
+    JobRecord,
+    JobSpec,
+    NewJob,
+    Rejection,
+    StoredResult,
+    pack,
+    unpack,
+)
+from cluster.gateway.jobs.storage.schema import FORMAT
+from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.thread import perform
 from cluster.wire.jobs import Options, Outcome, Program, Run, Source, Upload, Verdict
 
 SETTINGS = GatewaySettings(jobs_max=60, jobs_bytes=400_000, jobs_s=100)
@@ -34,21 +43,21 @@ def job(
     name: str, tenant: str = "", *, share: int = 1, size: int = 0, key: str = "", java: int = 0
 ) -> NewJob:
     program = Program((Source("", "x" * size),), options=Options(java=java))
-    return NewJob(name, tenant, share, key, f"digest of {size}", 0.0, Order(program))
+    return NewJob(name, tenant, share, key, f"digest of {size}", 0.0, JobSpec(program))
 
 
-def ending(size: int = 0) -> Ending:
-    return Ending(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * size),)))
+def ending(size: int = 0) -> StoredResult:
+    return StoredResult(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * size),)))
 
 
-def add(jobs: SqliteJobs, *new: NewJob, at_once: bool = False) -> list[Known | Declined]:
+def add(jobs: SqliteJobs, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:
     with jobs.transaction():
         return [jobs.add(one, 0, 1000, at_once=at_once) for one in new]
 
 
 def taken(jobs: SqliteJobs, number: int = 1000, size: int = 10**9, **most: int) -> list[str]:
     with jobs.transaction():
-        return [due.known.id for due in jobs.take(number, size, most)]
+        return [due.record.id for due in jobs.claim(number, size, most)]
 
 
 @pytest.fixture
@@ -66,17 +75,17 @@ def test_lists_have_pages_that_end_after_some_rows(jobs: SqliteJobs) -> None:
         labelled = attrs.evolve(job(f"j{number}", "ab"[number % 2]), label="x" if number == 3 else "")
         add(jobs, attrs.evolve(labelled, created=float(number // 2)))
     found: list[list[str]] = []
-    mark: Mark | None = START
+    mark: Cursor | None = START
     while mark is not None:
         with jobs.transaction():
-            page = jobs.listed(Wanted(tenant="b", until=4.0), mark, 3, 0.0)
+            page = jobs.list_page(JobFilter(tenant="b", until=4.0), mark, 3, 0.0)
         found.append([one.id for one in page.jobs])
         mark = page.next
     assert found == [["j7", "j5", "j3"], ["j1"]]
     with jobs.transaction():
-        assert jobs.listed(Wanted(verdicts=frozenset({"ok"})), START, 3, 0.0) == Page([], (3.0, 7))
-        assert [one.id for one in jobs.listed(Wanted(label="x"), START, 3, 0.0).jobs] == ["j3"]
-        assert jobs.listed(Wanted("a", "x"), START, 3, 0.0) == Page([], None)
+        assert jobs.list_page(JobFilter(verdicts=frozenset({"ok"})), START, 3, 0.0) == Page([], (3.0, 7))
+        assert [one.id for one in jobs.list_page(JobFilter(label="x"), START, 3, 0.0).jobs] == ["j3"]
+        assert jobs.list_page(JobFilter("a", "x"), START, 3, 0.0) == Page([], None)
 
 
 def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_its_end(
@@ -86,7 +95,7 @@ def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_
 
     def due(hold_s: float = 1000.0) -> list[tuple[str, int]]:
         with jobs.transaction():
-            return [(call.job, call.tries) for call in jobs.due_calls(10, 0.0, hold_s).due]
+            return [(call.job, call.attempt) for call in jobs.claim_callbacks(10, 0.0, hold_s).due]
 
     assert taken(jobs, 1) == ["a"]
     assert due() == []
@@ -94,36 +103,36 @@ def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_
         jobs.end("a", ending(), 0.0)
     assert (due(0.0), due(), due()) == ([("a", 1)], [("a", 1)], [])
     with jobs.transaction():
-        jobs.note_call("a", CallState.PENDING, 0.0, 0.0)
+        jobs.record_callback("a", CallbackState.PENDING, 0.0, 0.0)
     assert due() == [("a", 2)]
     with jobs.transaction():
-        jobs.note_call("a", CallState.TOLD, 0.0)
-        assert jobs.due_calls(10, 1e12, 1.0).due == []
+        jobs.record_callback("a", CallbackState.DELIVERED, 0.0)
+        assert jobs.claim_callbacks(10, 1e12, 1.0).due == []
         found = jobs.find("a", 0.0)
     assert found is not None
-    assert found.call is CallState.TOLD
+    assert found.callback_state is CallbackState.DELIVERED
 
 
 def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: SqliteJobs) -> None:
     names = ["a" * 64, "b" * 64]
     program = Program((Source("", "x"),), uploads=(Upload("stdin", names[0]), Upload("expected", names[0])))
     with jobs.transaction():
-        assert [jobs.keep_file("ann", name, b"\0\xff", 0.0) for name in (*names, names[0])] == [
+        assert [jobs.put_file("ann", name, b"\0\xff", 0.0) for name in (*names, names[0])] == [
             True,
             True,
             False,
         ]
         assert jobs.file_sizes("ann", [*names, "c" * 64], 0.0) == dict.fromkeys(names, 2)
         assert jobs.file_sizes("bob", names, 0.0) == {}
-    add(jobs, attrs.evolve(job("j"), order=Order(program)))
+    add(jobs, attrs.evolve(job("j"), spec=JobSpec(program)))
     with jobs.transaction():
         jobs._db.execute("UPDATE files SET used = 0")  # more than a week ago, by any clock
-        assert jobs.forget_files(1e9) == 1
+        assert jobs.purge_files(1e9) == 1
         assert jobs.read_files(names[:1]) == [b"\0\xff"]
     taken(jobs)
     with jobs.transaction():
         jobs.end("j", ending(), 0.0)
-        assert jobs.forget_files(1e9) == 1
+        assert jobs.purge_files(1e9) == 1
 
 
 def test_what_is_deleted_is_gone_from_the_disk_once_it_is_scrubbed(tmp_path: Path) -> None:
@@ -136,11 +145,11 @@ def test_what_is_deleted_is_gone_from_the_disk_once_it_is_scrubbed(tmp_path: Pat
     outcome = Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"of ann"),))
     for number in range(20):
         text = f"class Secret{number} {{}}" + "// of ann" * number * 100
-        order = Order(Program((Source("", text),)))
-        add(jobs, NewJob(f"job{number}", "", 1, "", "", 0.0, order, b"her note", "Ann A.", "http://ann/"))
+        spec = JobSpec(Program((Source("", text),)))
+        add(jobs, NewJob(f"job{number}", "", 1, "", "", 0.0, spec, b"her note", "Ann A.", "http://ann/"))
         with jobs.transaction():
             if number % 2:
-                jobs.end(f"job{number}", Ending(outcome), 0.0)
+                jobs.end(f"job{number}", StoredResult(outcome), 0.0)
     assert found(b"Secret1 ")
     with jobs.transaction():
         for number in range(20):
@@ -165,7 +174,7 @@ def test_a_job_that_is_put_back_lets_others_go_first(jobs: SqliteJobs) -> None:
     add(jobs, *(job(f"a{n}") for n in range(4)))
     assert taken(jobs, 1) == ["a0"]
     with jobs.transaction():
-        jobs.put_back("a0", 2)
+        jobs.requeue("a0", 2)
     assert taken(jobs) == ["a1", "a0", "a2", "a3"]
 
 
@@ -187,7 +196,7 @@ def test_the_order_survives_a_restart(tmp_path: Path) -> None:
         assert jobs.end("a0", ending(), 1)
         assert jobs.end("a1", ending(), 1)
     again = SqliteJobs(tmp_path / "jobs", SETTINGS)
-    assert (jobs.life, again.life) == (0, 1)
+    assert (jobs.generation, again.generation) == (0, 1)
     add(again, job("b0", "b"), job("b1", "b"))
     assert taken(again) == ["a2", "b0", "a3", "b1", "a4"]
 
@@ -214,9 +223,9 @@ def test_room_is_made_of_the_oldest_ended_jobs_of_who_has_most(jobs: SqliteJobs)
 
 def test_pending_jobs_are_never_deleted_and_shut_out_nobody(jobs: SqliteJobs) -> None:
     found = add(jobs, *(job(f"a{n}", "a") for n in range(31)), job("b", "b"))
-    assert [isinstance(one, Known) for one in found] == [True] * 30 + [False, True]
+    assert [isinstance(one, JobRecord) for one in found] == [True] * 30 + [False, True]
     (large,) = add(jobs, job("large", "c", size=300_000))
-    assert isinstance(large, Declined)
+    assert isinstance(large, Rejection)
     assert len(taken(jobs)) == 31
     assert (jobs.totals().pending, jobs.totals().ended) == (31, 0)
 
@@ -226,7 +235,7 @@ def test_jobs_are_deleted_when_their_time_is_over(jobs: SqliteJobs) -> None:
     assert jobs.find("old", 100) is not None
     assert jobs.find("old", 101) is None
     with jobs.transaction():
-        assert (jobs.forget_old(100), jobs.forget_old(101), jobs.forget_old(101)) == (0, 1, 0)
+        assert (jobs.purge_expired(100), jobs.purge_expired(101), jobs.purge_expired(101)) == (0, 1, 0)
 
 
 def test_what_a_deleted_job_leaves_is_its_key(jobs: SqliteJobs) -> None:
@@ -237,7 +246,7 @@ def test_what_a_deleted_job_leaves_is_its_key(jobs: SqliteJobs) -> None:
             jobs.delete(name, 2)
         assert jobs.find(name, 2) is None
         (again,) = add(jobs, job("other", key=name))
-        assert isinstance(again, Known)
+        assert isinstance(again, JobRecord)
         assert (again.id, again.deleted, again.size < 1000) == (name, True, True)
     assert jobs._db.execute(
         "SELECT (SELECT count(*) FROM orders) + (SELECT count(*) FROM endings)"
@@ -268,7 +277,7 @@ def test_a_crash_at_any_step_loses_nothing_that_was_committed(tmp_path: Path) ->
     for number in range(len(statements)):
         found = SqliteJobs(tmp_path / str(number), SETTINGS)
         state = "".join(
-            "-" if one is None else "." if one.ending is None else "+"
+            "-" if one is None else "." if one.result is None else "+"
             for one in (found.find("a", 1), found.find("b", 1))
         )
         assert state == ["--", "..", "..", "+."][statements[:number].count("COMMIT")], statements[number]
@@ -298,7 +307,7 @@ def test_one_failure_undoes_nothing_of_the_others_work(jobs: SqliteJobs) -> None
 
     works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "abc"]
     results = perform(jobs, [*works[:2], fail, works[2]])
-    assert [type(one).__name__ for one in results] == ["Known", "Known", "Failure", "Known"]
+    assert [type(one).__name__ for one in results] == ["JobRecord", "JobRecord", "Failure", "JobRecord"]
     assert taken(jobs) == ["a", "b", "c"]
 
 
@@ -344,7 +353,7 @@ def test_a_damaged_program_is_known_as_such(jobs: SqliteJobs) -> None:
     add(jobs, job("a"), job("b"))
     jobs._db.execute("UPDATE orders SET data = substr(data, 1, 20) WHERE job = 1")
     with jobs.transaction():
-        assert [due.order is None for due in jobs.take(2, 10_000, {})] == [True, False]
+        assert [due.spec is None for due in jobs.claim(2, 10_000, {})] == [True, False]
 
 
 def test_only_its_owner_may_read_the_file(tmp_path: Path) -> None:
@@ -366,16 +375,16 @@ def test_a_file_of_the_first_format_is_read_by_every_release(tmp_path: Path) -> 
     jobs = SqliteJobs(tmp_path / "jobs", SETTINGS)
     done = jobs.find("d" * 32, 50)
     assert done is not None
-    assert done.ending is not None
-    assert (done.tenant, done.note, done.ending.cached) == ("ann", b"note", True)
-    (run,) = done.ending.outcome.runs
+    assert done.result is not None
+    assert (done.tenant, done.note, done.result.cached) == ("ann", b"note", True)
+    (run,) = done.result.outcome.runs
     assert (run.verdict, run.stdout, run.exit_code) == (Verdict.OK, b"hello\xff", 0)
     with jobs.transaction():
-        (due,) = jobs.take(9, 10**6, {})
-    assert due.order is not None
-    assert due.order.program.sources == (Source("A.java", "class A {}"),)
-    assert due.order.program.options == Options(assertions=True)
-    assert due.order.progress
+        (due,) = jobs.claim(9, 10**6, {})
+    assert due.spec is not None
+    assert due.spec.program.sources == (Source("A.java", "class A {}"),)
+    assert due.spec.program.options == Options(assertions=True)
+    assert due.spec.progress
     jobs.validate()
 
 
@@ -385,4 +394,4 @@ def test_unknown_fields_of_a_newer_release_are_no_damage() -> None:
         wish: str = "new"
 
     program = Program((Source("", "x"),))
-    assert unpacked(packed(Newer(program)), Order) == Order(program)
+    assert unpack(pack(Newer(program)), JobSpec) == JobSpec(program)

@@ -10,9 +10,9 @@ from twisted.internet.defer import CancelledError
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.jobs.database import Database
-from cluster.gateway.jobs.sqlite import SqliteJobs
-from cluster.gateway.jobs.thread import DatabaseThread
+from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import StoreThread
 from tests.support.deferreds import failure_result_of, success_result_of
 
 
@@ -47,10 +47,10 @@ def test_what_comes_while_the_disk_is_busy_is_one_transaction(tmp_path: Path) ->
     """Results come in order; `close` finishes everything, also what nobody waits for any longer."""
     database, reactor = Counting(tmp_path / "jobs", GatewaySettings()), Reactor()
     database.count = 0
-    thread, busy = DatabaseThread(reactor, database), threading.Event()  # type: ignore[arg-type]
+    thread, busy = StoreThread(reactor, database), threading.Event()  # type: ignore[arg-type]
     done: list[int] = []
 
-    def first(_database: Database) -> None:
+    def first(_database: JobStore) -> None:
         busy.wait(10)
 
     results = [thread.do(first), *(thread.do(lambda _database, n=n: done.append(n) or n) for n in range(20))]

@@ -13,9 +13,9 @@ from twisted.internet.defer import CancelledError, Deferred
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned
+from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.jobs.many import ManyJobs
-from cluster.gateway.jobs.records import Order
+from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.routes.schemas import BATCH_MAX
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Source, Verdict
 from tests.support.deferreds import failure_result_of
@@ -249,9 +249,9 @@ def test_a_client_that_leaves_before_its_batch_is_stored_leaves_only_jobs_with_k
         return works[-1][1]
 
     gateway.store.do = later  # type: ignore[method-assign]
-    order = Order(Program((Source("", "class A {}"),)))
+    order = JobSpec(Program((Source("", "class A {}"),)))
     new = [gateway.jobs.new_job(JobRequest(order, key=key, label=key)) for key in ("", "k")]
-    sent = Deferred.fromCoroutine(ManyJobs(gateway.jobs).send(new))
+    sent = Deferred.fromCoroutine(JobBatches(gateway.jobs).send(new))
     sent.cancel()
     failure_result_of(sent, CancelledError)
     gateway.store.do = do  # type: ignore[method-assign]

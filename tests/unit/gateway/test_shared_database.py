@@ -12,8 +12,8 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings, NodeConfig
 from cluster.errors import ConfigError
-from cluster.gateway.jobs.database import Shared
-from cluster.gateway.jobs.shared_database import shared_database
+from cluster.gateway.jobs.storage.postgres_config import open_shared_store
+from cluster.gateway.jobs.storage.store import Shared
 from cluster.net.disk.atomic_write import read_secret
 
 
@@ -30,7 +30,7 @@ def opened(path: Path | str) -> Shared | None:
         NodeConfig,
     )
     config = msgspec.structs.replace(config, gateway=GatewaySettings(jobs_store_file=str(path)))
-    return shared_database(config, Clock(), read_secret)
+    return open_shared_store(config, Clock(), read_secret)
 
 
 @pytest.fixture
@@ -62,7 +62,7 @@ def test_a_missing_driver_is_named_with_the_command_that_installs_it(
     address: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setitem(sys.modules, "psycopg", None)
-    for name in ("postgres", "postgres_link"):
-        monkeypatch.delitem(sys.modules, f"cluster.gateway.jobs.{name}", raising=False)
+    for name in ("postgres", "postgres_connection"):
+        monkeypatch.delitem(sys.modules, f"cluster.gateway.jobs.storage.{name}", raising=False)
     with pytest.raises(ConfigError, match=r"driver is missing .*: run `pip install"):
         opened(address)

@@ -13,12 +13,12 @@ from twisted.internet.defer import Deferred
 from cluster.core.events import RequestAbandoned
 from cluster.core.jobs.gateway.output_assembler import Restarted
 from cluster.errors import StorageError
-from cluster.gateway.jobs.database import Place
-from cluster.gateway.jobs.insistence import PAUSE_S
 from cluster.gateway.jobs.leases import LOOK_S, RENEW_S, STUCK_S, Leases
-from cluster.gateway.jobs.records import Ending, Known
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.jobs.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.records import JobRecord, StoredResult
+from cluster.gateway.jobs.storage.retries import PAUSE_S
+from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.store import Ownership
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.wire.jobs import Outcome, Refusal, Verdict
 from tests.support.deferreds import assert_no_result, success_result_of
@@ -40,16 +40,16 @@ class OfSeveral(SqliteJobs):
     def interrupt(self) -> None:
         self.interrupted += 1
 
-    def look(self, jobs: Sequence[str]) -> dict[str, Place]:
+    def look(self, jobs: Sequence[str]) -> dict[str, Ownership]:
         return {job: self._place(job) for job in jobs}
 
-    def _place(self, job: str) -> Place:
+    def _place(self, job: str) -> Ownership:
         row = self._row("id", job)
         if row is None or row.deleted or row.ended is not None:
-            return Place.OVER
-        return Place.ELSEWHERE if job in self.elsewhere else Place.HERE
+            return Ownership.ENDED
+        return Ownership.ELSEWHERE if job in self.elsewhere else Ownership.LOCAL
 
-    def end(self, job: str, ending: Ending, now: float) -> bool:
+    def end(self, job: str, ending: StoredResult, now: float) -> bool:
         if self.away:
             raise StorageError("away")
         return job not in self.elsewhere and super().end(job, ending, now)
@@ -76,7 +76,7 @@ class Shared(Scene):
 
     def ended_elsewhere(self, job: StoredJob, outcome: Outcome) -> None:
         with self.database.transaction():
-            assert SqliteJobs.end(self.database, job.id, Ending(outcome), self.clock.seconds())
+            assert SqliteJobs.end(self.database, job.id, StoredResult(outcome), self.clock.seconds())
 
 
 @pytest.fixture
@@ -160,7 +160,8 @@ def test_a_reader_of_events_who_comes_from_the_last_gateway_is_told_that_the_run
 ) -> None:
     """The numbers of events rise with each lease."""
     first, second = (
-        scene.jobs._job(Known(name, "", "", 0, 0, lease=lease)).log for name, lease in (("a", 1), ("b", 2))
+        scene.jobs._job(JobRecord(name, "", "", 0, 0, lease=lease)).log
+        for name, lease in (("a", 1), ("b", 2))
     )
     entry = second.after(second.seen(first._last + 50))
     assert entry is not None

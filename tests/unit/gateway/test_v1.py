@@ -12,7 +12,7 @@ from twisted.web.client import ResponseFailed
 
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.cluster_view import NodeView
-from cluster.gateway.jobs.dispatcher import TRIES_MAX
+from cluster.gateway.jobs.dispatcher import ATTEMPTS_MAX
 from cluster.gateway.routes.responses import OURS
 from cluster.ids import Role, State, Status
 from cluster.wire.jobs import (
@@ -111,7 +111,7 @@ def test_a_job_past_its_deadline_has_the_runs_that_were_done(gateway: Gateway, p
     """Large ones come in chunks."""
     sent = post(gateway, path)
     runs = (Run(Verdict.OK, stdout=b"x" * size), Run(Verdict.EXPIRED))
-    for _try in range(1 if path == "/v1/run" else TRIES_MAX):
+    for _try in range(1 if path == "/v1/run" else ATTEMPTS_MAX):
         gateway.answer(Outcome(Verdict.EXPIRED, "after 1 of 9 runs", Compilation(), runs))
     response, body = gateway.result(sent)
     if path == "/v1/run":

@@ -8,9 +8,9 @@ from typing import Any
 import attrs
 
 from cluster.gateway.compat.judge0.translate import Given
+from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.jobs.listing import START, Wanted
-from cluster.gateway.jobs.many import ManyJobs
+from cluster.gateway.jobs.storage.listing import START, JobFilter
 
 PER_PAGE = 20
 PER_PAGE_MAX = 100
@@ -35,7 +35,7 @@ class OwnSubmissions:
     """The submissions of each tenant."""
 
     def __init__(self, jobs: Jobs) -> None:
-        self._many = ManyJobs(jobs)
+        self._many = JobBatches(jobs)
 
     async def page(self, tenant: str, given: Given) -> Page:
         """Return the page that the parameters `page` and `per_page` name.
@@ -45,7 +45,7 @@ class OwnSubmissions:
         """
         page = _number(given, "page", 1, COUNTED_MAX)
         size = _number(given, "per_page", PER_PAGE, PER_PAGE_MAX)
-        wanted = Wanted(tenant=tenant, label=label_of(tenant))
+        wanted = JobFilter(tenant=tenant, label=label_of(tenant))
         found = (await self._many.page(wanted, START, COUNTED_MAX)).jobs
         last = -(-len(found) // size)
         return Page(

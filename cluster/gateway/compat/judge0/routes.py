@@ -30,7 +30,7 @@ from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
-from cluster.gateway.jobs.records import Order
+from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.routes.helpers import Endpoint, argument, body_of
 from cluster.gateway.routes.responses import JSON, TEXT, HttpProblem, Reply
@@ -265,7 +265,7 @@ class Judge0:
         note = _Note(msgspec.structs.replace(submission, program=Program(())))
         cache = dependencies.settings.compat.cache
         program = runnable(submission.program, dependencies.jobs.unsupported)
-        order = Order(program, use_cache=cache, keep=cache)
+        order = JobSpec(program, use_cache=cache, keep=cache)
         request = JobRequest(
             order,
             caller.name or "",

@@ -16,27 +16,27 @@ from twisted.internet.interfaces import IReactorFromThreads
 from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
-from cluster.gateway.jobs.database import Database
-from cluster.gateway.jobs.records import Totals
+from cluster.gateway.jobs.storage.records import Totals
+from cluster.gateway.jobs.storage.store import JobStore
 
 T = TypeVar("T")
 
-TOGETHER_MAX = 64
+BATCH_MAX = 64
 """Most requests in one transaction: the reactor is told of all of them in one step."""
 
-Work = Callable[[Database], Any]
+Work = Callable[[JobStore], Any]
 """Works on the database and nothing else: after a failed transaction it is called again."""
 
 
-class Store(Protocol):
+class AsyncStore(Protocol):
     """Performs work on a database of jobs."""
 
-    life: int
+    generation: int
 
     def totals(self) -> Totals:
         """Return how many jobs there are."""
 
-    def do(self, work: Callable[[Database], T]) -> Deferred[T]:
+    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Return the result of the work once it is durable.
 
         The work is done in the order of the calls, and done also if the Deferred is cancelled. The Deferred
@@ -44,7 +44,7 @@ class Store(Protocol):
         """
 
 
-def perform(database: Database, works: Sequence[Work]) -> list[Any]:
+def perform(database: JobStore, works: Sequence[Work]) -> list[Any]:
     """Do some work in one transaction, or one by one if that fails; a failure stands for its result."""
     try:
         with database.transaction():
@@ -55,12 +55,12 @@ def perform(database: Database, works: Sequence[Work]) -> list[Any]:
     return [perform(database, [work])[0] for work in works]
 
 
-class DatabaseThread:
+class StoreThread:
     """The thread; it starts with the first request."""
 
-    def __init__(self, reactor: IReactorFromThreads, database: Database) -> None:
+    def __init__(self, reactor: IReactorFromThreads, database: JobStore) -> None:
         """The database belongs to this object from now on."""
-        self.life = database.life
+        self.generation = database.generation
         self._reactor = reactor
         self._database = database
         self._asked: SimpleQueue[tuple[Work, Deferred[Any]] | None] = SimpleQueue()
@@ -68,11 +68,11 @@ class DatabaseThread:
         self._closed = False
 
     def totals(self) -> Totals:
-        """See `Store`."""
+        """See `AsyncStore`."""
         return self._database.totals()
 
-    def do(self, work: Callable[[Database], T]) -> Deferred[T]:
-        """See `Store`."""
+    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """See `AsyncStore`."""
         if self._closed:
             return fail(StorageError("this gateway is stopping: use another one"))
         if self._thread is None:
@@ -96,7 +96,7 @@ class DatabaseThread:
         going = True
         while going:
             batch = [self._asked.get()]
-            while len(batch) < TOGETHER_MAX and not self._asked.empty():
+            while len(batch) < BATCH_MAX and not self._asked.empty():
                 batch.append(self._asked.get())
             asked = [one for one in batch if one is not None]
             going = len(asked) == len(batch)  # nothing is asked for after `close`

@@ -19,24 +19,24 @@ from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import OVERHEAD
 from cluster.errors import StorageError
-from cluster.gateway.jobs import calls, uploads
-from cluster.gateway.jobs.calls import Calls
-from cluster.gateway.jobs.listing import Mark, Page, Wanted, page_of
-from cluster.gateway.jobs.records import (
+from cluster.gateway.jobs.storage import callbacks, uploads
+from cluster.gateway.jobs.storage.callbacks import DueCallbacks
+from cluster.gateway.jobs.storage.listing import Cursor, JobFilter, Page, page_of
+from cluster.gateway.jobs.storage.records import (
     LARGE,
-    CallState,
-    Declined,
-    Due,
-    Ending,
-    Known,
+    CallbackState,
+    ClaimedJob,
+    JobRecord,
+    JobSpec,
     NewJob,
-    Order,
+    Rejection,
+    StoredResult,
     Totals,
-    packed,
+    pack,
     size_of,
-    unpacked,
+    unpack,
 )
-from cluster.gateway.jobs.schema import APPLICATION, FORMAT, MIGRATIONS
+from cluster.gateway.jobs.storage.schema import APPLICATION, FORMAT, MIGRATIONS
 
 FILE = "jobs.sqlite"
 FILE_MODE = 0o600
@@ -44,7 +44,7 @@ FILE_MODE = 0o600
 STEP = 1_000_000
 """Distance of the turns of two jobs of a tenant with a share of one."""
 
-OLD_AT_ONCE = 100
+PURGE_MAX = 100
 """Jobs whose time is over that one call deletes: other work of the thread waits meanwhile."""
 
 
@@ -85,7 +85,7 @@ _REMEDIES = (
 
 
 class SqliteJobs:
-    """The jobs of one gateway; see `database.Database`.
+    """The jobs of one gateway; see `database.JobStore`.
 
     Invariants: at most `jobs_max` jobs of `jobs_bytes` together; quotas and `_kinds` agree with the table.
     """
@@ -108,12 +108,12 @@ class SqliteJobs:
         self._changes: list[Callable[[], None]] = []
         """Undo what the present transaction changed in these numbers."""
         self._scrub = False
-        with self._explained():
+        with self._translate_errors():
             if str(path) != ":memory:":
                 os.close(os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, FILE_MODE))
             self._db = sqlite3.connect(path, isolation_level=None, check_same_thread=False, timeout=1.0)
             try:
-                self.life = self._open()
+                self.generation = self._open()
             except BaseException:
                 self._db.close()
                 raise
@@ -162,7 +162,7 @@ class SqliteJobs:
             "SELECT tenant, ended IS NULL, count(*), sum(size) FROM jobs GROUP BY tenant, ended IS NULL"
         )
         for tenant, pending, number, size in rows:
-            self._weigh(tenant, number, size, pending=bool(pending))
+            self._update_usage(tenant, number, size, pending=bool(pending))
         rows = self._db.execute("SELECT needs, count(*) FROM jobs WHERE ended IS NULL GROUP BY needs")
         for kind, number in rows:
             self._count_kind(kind, number)
@@ -175,14 +175,14 @@ class SqliteJobs:
             undo()
 
     def totals(self) -> Totals:
-        """See `Database`."""
+        """See `JobStore`."""
         pending = self._pending[0].held
         return Totals(pending, max(0, self._count.held - pending), self._bytes.held)
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """See `Database`."""
-        with self._explained():
+        """See `JobStore`."""
+        with self._translate_errors():
             self._db.execute("BEGIN IMMEDIATE")
             try:
                 yield
@@ -200,7 +200,7 @@ class SqliteJobs:
                 self._db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
     @contextmanager
-    def _explained(self) -> Iterator[None]:
+    def _translate_errors(self) -> Iterator[None]:
         """Turn an error of SQLite or of the system into one that says what to do."""
         try:
             yield
@@ -212,9 +212,9 @@ class SqliteJobs:
 
     # --- jobs -----------------------------------------------------------------------------------------
 
-    def add(self, job: NewJob, now: float, ahead_max: float, *, at_once: bool) -> Known | Declined:
-        """See `Database`."""
-        self.forget_old(now)
+    def add(self, job: NewJob, now: float, ahead_max: float, *, at_once: bool) -> JobRecord | Rejection:
+        """See `JobStore`."""
+        self.purge_expired(now)
         if job.key and (row := self._row("key", job.key)) is not None:
             if not self._is_over(row, now):
                 if not at_once and row.ended is None and row.digest == job.digest:
@@ -224,9 +224,9 @@ class SqliteJobs:
         size = job.size
         ahead = 0 if at_once else self._ahead(job, ahead_max)
         if ahead > ahead_max:
-            return Declined(self._count.held, ahead)
+            return Rejection(self._count.held, ahead)
         if not self._make_room(job.tenant, size, 1):
-            return Declined(self._count.held)
+            return Rejection(self._count.held)
         last = self._db.execute(
             "SELECT turn FROM jobs WHERE ended IS NULL AND tenant = ? ORDER BY turn DESC LIMIT 1",
             (job.tenant,),
@@ -249,17 +249,17 @@ class SqliteJobs:
                 job.label,
             ),
         ).fetchone()[0]
-        self._db.execute("INSERT INTO orders VALUES (?, ?)", (seq, packed(job.order)))
-        uploads.name(self._db.execute, seq, (upload.sha256 for upload in job.order.program.uploads))
+        self._db.execute("INSERT INTO orders VALUES (?, ?)", (seq, pack(job.spec)))
+        uploads.name(self._db.execute, seq, (upload.sha256 for upload in job.spec.program.uploads))
         if job.note:
             self._db.execute("INSERT INTO notes VALUES (?, ?)", (seq, job.note))
         if job.callback:
-            calls.add(self._db.execute, seq, job.callback)
+            callbacks.add(self._db.execute, seq, job.callback)
         if at_once:
             self._send(seq)
-        self._weigh(job.tenant, 1, size, pending=True)
+        self._update_usage(job.tenant, 1, size, pending=True)
         self._count_kind(job.needs, 1)
-        return Known(
+        return JobRecord(
             job.id,
             job.tenant,
             job.digest,
@@ -269,11 +269,11 @@ class SqliteJobs:
             accepted=not at_once,
             new=True,
             label=job.label,
-            call=CallState.PENDING if job.callback else None,
+            callback_state=CallbackState.PENDING if job.callback else None,
         )
 
-    def take(self, number: int, size: int, most: Mapping[str, int]) -> list[Due]:
-        """See `Database`."""
+    def claim(self, number: int, size: int, most: Mapping[str, int]) -> list[ClaimedJob]:
+        """See `JobStore`."""
         heads: list[tuple[int, int, int, str]] = []
         for kind, count in self._kinds.items():
             wanted = min(number, count, most.get(kind, number))
@@ -285,7 +285,7 @@ class SqliteJobs:
                         (kind, wanted),
                     )
                 )
-        due: list[Due] = []
+        due: list[ClaimedJob] = []
         for turn, seq, its_size, kind in sorted(heads)[:number]:
             size -= its_size
             if due and size < 0:
@@ -294,50 +294,50 @@ class SqliteJobs:
             self._clock = max(self._clock, turn)
             row = self._row("seq", seq)
             assert row is not None  # noqa: S101 (for the type checker: its turn has just been read)
-            due.append(Due(self._known(row, whole=True), kind, self._order(seq)))
+            due.append(ClaimedJob(self._known(row, whole=True), kind, self._order(seq)))
         return due
 
-    def put_back(self, job: str, behind: int) -> None:
-        """See `Database`."""
+    def requeue(self, job: str, behind: int) -> None:
+        """See `JobStore`."""
         if (row := self._row("id", job)) is not None:
             turn = self._clock + behind * STEP
             self._db.execute("DELETE FROM sent WHERE job = ?", (row.seq,))
             self._db.execute("UPDATE jobs SET turn = ? WHERE seq = ? AND turn < ?", (turn, row.seq, turn))
 
     def refuse(self, job: str) -> bool:
-        """See `Database`."""
+        """See `JobStore`."""
         row = self._row("id", job)
         if row is None:
             return True
         if row.accepted:
-            self.put_back(job, 0)
+            self.requeue(job, 0)
             return False
         self._drop(row)
         return True
 
-    def end(self, job: str, ending: Ending, now: float) -> bool:
-        """See `Database`."""
+    def end(self, job: str, ending: StoredResult, now: float) -> bool:
+        """See `JobStore`."""
         row = self._row("id", job)
         if row is None or row.ended is not None:
             return False
         size = size_of(ending, self._more_bytes(row.seq))
         self._end(row, size, now, ending.outcome.verdict.value)
-        self._db.execute("INSERT INTO endings VALUES (?, ?)", (row.seq, packed(ending)))
+        self._db.execute("INSERT INTO endings VALUES (?, ?)", (row.seq, pack(ending)))
         self._db.execute("UPDATE calls SET due = ? WHERE job = ?", (now, row.seq))
         self._db.execute("UPDATE progress SET clock = ?", (self._clock,))
         self._make_room(row.tenant, 0, 0)
-        self.forget_old(now)
+        self.purge_expired(now)
         return True
 
-    def find(self, job: str, now: float, *, whole: bool = False) -> Known | None:
-        """See `Database`."""
+    def find(self, job: str, now: float, *, whole: bool = False) -> JobRecord | None:
+        """See `JobStore`."""
         row = self._row("id", job)
         if row is None or row.deleted or self._is_over(row, now):
             return None
         return self._known(row, whole=whole or row.size <= LARGE)
 
     def delete(self, job: str, now: float) -> None:
-        """See `Database`."""
+        """See `JobStore`."""
         row = self._row("id", job)
         if row is None:
             return
@@ -347,7 +347,7 @@ class SqliteJobs:
         if row.ended is None:
             self._end(row, OVERHEAD, now, "")
         else:
-            self._weigh(row.tenant, 0, OVERHEAD - row.size, pending=False)
+            self._update_usage(row.tenant, 0, OVERHEAD - row.size, pending=False)
         self._db.execute(
             "UPDATE jobs SET deleted = 1, size = ?, label = '' WHERE seq = ?", (OVERHEAD, row.seq)
         )
@@ -355,59 +355,61 @@ class SqliteJobs:
             self._db.execute(f"DELETE FROM {table} WHERE job = ?", (row.seq,))  # noqa: S608 (constant names)
 
     def forget(self, job: str) -> None:
-        """See `Database`."""
+        """See `JobStore`."""
         if (row := self._row("id", job)) is not None:
             self._drop(row)
 
-    def forget_old(self, now: float) -> int:
-        """See `Database`."""
+    def purge_expired(self, now: float) -> int:
+        """See `JobStore`."""
         rows = self._db.execute(
             f"SELECT {_COLUMNS} FROM jobs WHERE ended IS NOT NULL AND ended <= ?"  # noqa: S608 (constant names)
             " ORDER BY ended LIMIT ?",
-            (now - self._settings.jobs_s, OLD_AT_ONCE),
+            (now - self._settings.jobs_s, PURGE_MAX),
         ).fetchall()
         for row in rows:
             self._drop(_Row._make(row))
         return len(rows)
 
-    def keep_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
-        """See `Database`."""
+    def put_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
+        """See `JobStore`."""
         return uploads.keep(self._db.execute, tenant, sha256, data, now)
 
     def file_sizes(self, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
-        """See `Database`."""
+        """See `JobStore`."""
         return uploads.sizes(self._db.execute, tenant, hashes, now)
 
     def read_files(self, hashes: Sequence[str]) -> Sequence[bytes]:
-        """See `Database`."""
+        """See `JobStore`."""
         return uploads.read(self._db.execute, hashes)
 
-    def forget_files(self, now: float) -> int:
-        """See `Database`."""
-        return uploads.forget_old(self._db.execute, now, OLD_AT_ONCE)
+    def purge_files(self, now: float) -> int:
+        """See `JobStore`."""
+        return uploads.purge_expired(self._db.execute, now, PURGE_MAX)
 
     def scrub(self) -> None:
-        """See `Database`.
+        """See `JobStore`.
 
         What is deleted is overwritten (`secure_delete`), but first in the log of writes, and the file itself
         gets it from there.
         """
         self._scrub = True
 
-    def listed(self, wanted: Wanted, after: Mark, number: int, now: float) -> Page:
-        """See `Database`."""
+    def list_page(self, wanted: JobFilter, after: Cursor, number: int, now: float) -> Page:
+        """See `JobStore`."""
         return page_of(self._db.execute, wanted, after, number, now - self._settings.jobs_s)
 
-    def due_calls(self, number: int, now: float, hold_s: float) -> Calls:
-        """See `Database`."""
-        return calls.take(self._db.execute, number, now, hold_s)
+    def claim_callbacks(self, number: int, now: float, hold_s: float) -> DueCallbacks:
+        """See `JobStore`."""
+        return callbacks.claim(self._db.execute, number, now, hold_s)
 
-    def note_call(self, job: str, state: CallState, now: float, again_s: float | None = None) -> None:
-        """See `Database`."""
-        calls.note(self._db.execute, job, state, None if again_s is None else now + again_s)
+    def record_callback(
+        self, job: str, state: CallbackState, now: float, again_s: float | None = None
+    ) -> None:
+        """See `JobStore`."""
+        callbacks.note(self._db.execute, job, state, None if again_s is None else now + again_s)
 
     def close(self) -> None:
-        """See `Database`."""
+        """See `JobStore`."""
         self._db.close()
 
     def validate(self) -> None:
@@ -447,10 +449,10 @@ class SqliteJobs:
     def _is_over(self, row: _Row, now: float) -> bool:
         return row.ended is not None and row.ended + self._settings.jobs_s <= now
 
-    def _known(self, row: _Row, *, whole: bool) -> Known:
+    def _known(self, row: _Row, *, whole: bool) -> JobRecord:
         note = (whole and self._data("notes", row.seq)) or b""
         stored = self._data("endings", row.seq) if whole and row.ended is not None else None
-        return Known(
+        return JobRecord(
             row.id,
             row.tenant,
             row.digest,
@@ -460,15 +462,15 @@ class SqliteJobs:
             accepted=bool(row.accepted),
             deleted=bool(row.deleted),
             ended=row.ended,
-            ending=None if stored is None else unpacked(stored, Ending),
+            result=None if stored is None else unpack(stored, StoredResult),
             whole=whole,
             label=row.label,
-            call=calls.state_of(self._db.execute, row.seq),
+            callback_state=callbacks.state_of(self._db.execute, row.seq),
         )
 
-    def _order(self, seq: int) -> Order | None:
+    def _order(self, seq: int) -> JobSpec | None:
         try:
-            return unpacked(self._data("orders", seq) or b"", Order)
+            return unpack(self._data("orders", seq) or b"", JobSpec)
         except StorageError:
             return None
 
@@ -497,24 +499,24 @@ class SqliteJobs:
         self._db.execute("DELETE FROM orders WHERE job = ?", (row.seq,))
         self._db.execute("DELETE FROM sent WHERE job = ?", (row.seq,))
         self._count_kind(row.needs, -1)
-        self._weigh(row.tenant, -1, -row.size, pending=True)
-        self._weigh(row.tenant, 1, size, pending=False)
+        self._update_usage(row.tenant, -1, -row.size, pending=True)
+        self._update_usage(row.tenant, 1, size, pending=False)
 
     def _drop(self, row: _Row) -> None:
         if row.ended is None:
             self._count_kind(row.needs, -1)
             self._db.execute("DELETE FROM sent WHERE job = ?", (row.seq,))
         self._db.execute("DELETE FROM jobs WHERE seq = ?", (row.seq,))
-        self._weigh(row.tenant, -1, -row.size, pending=row.ended is None)
+        self._update_usage(row.tenant, -1, -row.size, pending=row.ended is None)
 
     # --- room -----------------------------------------------------------------------------------------
 
-    def _weigh(self, tenant: str, number: int, size: int, *, pending: bool) -> None:
+    def _update_usage(self, tenant: str, number: int, size: int, *, pending: bool) -> None:
         """Count some more jobs of a tenant, or fewer."""
         for count, weight in ((self._count, self._bytes), *([self._pending] if pending else [])):
             count.take(tenant, number)
             weight.take(tenant, size)
-        self._changes.append(lambda: self._weigh(tenant, -number, -size, pending=pending))
+        self._changes.append(lambda: self._update_usage(tenant, -number, -size, pending=pending))
 
     def _count_kind(self, kind: str, number: int) -> None:
         """Count some more pending jobs of a kind, or fewer."""

@@ -10,7 +10,7 @@ from twisted.logger import Logger
 
 from cluster.config import NodeConfig
 from cluster.errors import ConfigError, EnvironmentFault
-from cluster.gateway.jobs.database import Shared
+from cluster.gateway.jobs.storage.store import Shared
 
 SETTING = "$.gateway.jobs_store_file"
 DRIVER = "pip install 'psycopg[binary]>=3.2'"
@@ -18,7 +18,7 @@ DRIVER = "pip install 'psycopg[binary]>=3.2'"
 _log = Logger()
 
 
-def shared_database(
+def open_shared_store(
     config: NodeConfig, reactor: Any, read_secret: Callable[[Path, str, str], bytes]
 ) -> Shared | None:
     """Return the database, to which its thread will connect; None if the settings name none.
@@ -34,8 +34,8 @@ def shared_database(
     if not config.gateway.jobs_store_file:
         return None
     try:
-        from cluster.gateway.jobs.postgres import PostgresJobs
-        from cluster.gateway.jobs.postgres_link import Link
+        from cluster.gateway.jobs.storage.postgres import PostgresJobs
+        from cluster.gateway.jobs.storage.postgres_connection import PostgresConnection
     except ImportError as error:  # the driver is needed for this setting alone
         raise ConfigError(f"{SETTING}: PostgreSQL's driver is missing ({error}): run `{DRIVER}`") from error
     path = Path(config.gateway.jobs_store_file)
@@ -48,7 +48,7 @@ def shared_database(
         reactor.callFromThread(_log.error, "{text}", text=text)
 
     try:
-        link = Link(address.decode(errors="replace").strip(), reactor.seconds, report)
+        link = PostgresConnection(address.decode(errors="replace").strip(), reactor.seconds, report)
     except ConfigError as error:
         raise ConfigError(f"{SETTING}: {path}: {error}") from None
     return PostgresJobs(link, config.gateway, config.cluster, config.node)

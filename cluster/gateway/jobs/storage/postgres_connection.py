@@ -49,14 +49,14 @@ SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('sync
 Plans are kept, also those that were made for tables with a few rows: they use the indexes all the same.
 """
 
-AWAY = "the database of jobs does not answer"
+UNREACHABLE = "the database of jobs does not answer"
 
 
-class Lost(StorageError):
+class ConnectionLost(StorageError):
     """The connection ended, or there is none."""
 
 
-class Link:
+class PostgresConnection:
     """The connection, and the statements of `sqlite` in PostgreSQL's words."""
 
     def __init__(self, address: str, clock: Callable[[], float], report: Callable[[str], None]) -> None:
@@ -101,8 +101,8 @@ class Link:
         """
         self.close()
         if self._clock() < self._not_before:
-            raise Lost(AWAY)
-        with self.explained():
+            raise ConnectionLost(UNREACHABLE)
+        with self.translate_errors():
             try:
                 self._connection = psycopg.connect(self._address, autocommit=True)
                 self._connection.execute(_SESSION)
@@ -132,7 +132,7 @@ class Link:
                     same.shutdown(socket.SHUT_RDWR)
 
     @contextmanager
-    def explained(self) -> Iterator[None]:
+    def translate_errors(self) -> Iterator[None]:
         """Turn an error of the database into one for clients, and report it."""
         try:
             yield
@@ -142,7 +142,7 @@ class Link:
                 self._reported = text
                 self._report(text)
             if not self.connected:
-                raise Lost(AWAY) from error
+                raise ConnectionLost(UNREACHABLE) from error
             late = isinstance(error, LockNotAvailable | QueryCanceled)
             raise StorageError(
                 f"the database of jobs {'is busy' if late else 'failed: the log of the gateway shows why'}"
@@ -187,7 +187,7 @@ class Link:
     @property
     def _live(self) -> psycopg.Connection[tuple[Any, ...]]:
         if self._connection is None:
-            raise Lost(AWAY)
+            raise ConnectionLost(UNREACHABLE)
         return self._connection
 
 

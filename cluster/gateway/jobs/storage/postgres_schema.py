@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from itertools import zip_longest
 
-from cluster.gateway.jobs import schema
+from cluster.gateway.jobs.storage import schema
 
 FORMAT = schema.FORMAT
 

@@ -14,14 +14,14 @@ import attrs
 
 ROWS = 500
 
-Mark = tuple[float, int]
+Cursor = tuple[float, int]
 """Where a page ends: when its last job was sent, and its number."""
 
-START: Mark = (math.inf, 0)
+START: Cursor = (math.inf, 0)
 
 
 @attrs.frozen
-class Listed:
+class JobSummary:
     """A job in a list; the times are seconds since 1970, and `verdict` is empty while it is pending."""
 
     id: str
@@ -33,7 +33,7 @@ class Listed:
 
 
 @attrs.frozen
-class Wanted:
+class JobFilter:
     """The jobs that a client wants listed.
 
     Attributes:
@@ -48,7 +48,7 @@ class Wanted:
     until: float = math.inf
     verdicts: frozenset[str] | None = None
 
-    def has(self, job: Listed) -> bool:
+    def has(self, job: JobSummary) -> bool:
         """Whether a job of this time is wanted."""
         return (
             (self.tenant is None or job.tenant == self.tenant)
@@ -61,12 +61,16 @@ class Wanted:
 class Page:
     """Some jobs, and where the next page begins; None after the last job."""
 
-    jobs: Sequence[Listed]
-    next: Mark | None
+    jobs: Sequence[JobSummary]
+    next: Cursor | None
 
 
 def page_of(
-    execute: Callable[[str, Sequence[object]], Any], wanted: Wanted, after: Mark, number: int, over: float
+    execute: Callable[[str, Sequence[object]], Any],
+    wanted: JobFilter,
+    after: Cursor,
+    number: int,
+    over: float,
 ) -> Page:
     """Return up to `number` jobs behind a mark; fewer, or none, do not mean that there are no more.
 
@@ -92,9 +96,9 @@ def page_of(
         f" WHERE {' AND '.join(conditions)} ORDER BY created DESC, seq DESC LIMIT ?",  # (constant names)
         (*values, ROWS),
     )
-    found: list[Listed] = []
+    found: list[JobSummary] = []
     for seen, (*row, deleted, seq) in enumerate(rows, 1):
-        job = Listed(*row)
+        job = JobSummary(*row)
         gone = deleted or (job.ended is not None and job.ended <= over)
         if not gone and wanted.has(job):
             found.append(job)

@@ -8,10 +8,10 @@ from typing import TypeVar
 from twisted.internet.defer import CancelledError, Deferred, DeferredLock
 
 from cluster.errors import Unavailable
-from cluster.gateway.jobs.database import Database
 from cluster.gateway.jobs.jobs import Jobs, KeyConflict, accepted, shielded, unavailable
-from cluster.gateway.jobs.listing import START, Listed, Mark, Page, Wanted
-from cluster.gateway.jobs.records import Declined, Known, NewJob
+from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary, Page
+from cluster.gateway.jobs.storage.records import JobRecord, NewJob, Rejection
+from cluster.gateway.jobs.storage.store import JobStore
 
 STEPS_MAX = 50
 """Steps (`listing.ROWS`) that one request may take; a page that is not full by then is returned as it is."""
@@ -22,7 +22,7 @@ TOGETHER = 100
 """Jobs that are deleted in one transaction."""
 
 
-class ManyJobs:
+class JobBatches:
     """Works on many jobs of the database in one request.
 
     The database has one piece of such work at a time, so that others never wait for several of them together.
@@ -34,7 +34,7 @@ class ManyJobs:
         self._store = jobs.store
         self._turn = DeferredLock()
 
-    async def send(self, new: Sequence[NewJob]) -> list[Known | KeyConflict | Unavailable]:
+    async def send(self, new: Sequence[NewJob]) -> list[JobRecord | KeyConflict | Unavailable]:
         """Accept jobs as `Jobs.send` does; all that are accepted become durable in one transaction.
 
         Args:
@@ -45,7 +45,7 @@ class ManyJobs:
         """
         ahead_max = self._jobs.ahead_max()
 
-        def add(database: Database) -> list[Known | Declined]:
+        def add(database: JobStore) -> list[JobRecord | Rejection]:
             return [database.add(job, job.created, ahead_max, at_once=False) for job in new]
 
         added = self._do(add)
@@ -55,7 +55,7 @@ class ManyJobs:
             added.addCallback(self._drop, new)
             raise
         self._jobs.wake()
-        results: list[Known | KeyConflict | Unavailable] = []
+        results: list[JobRecord | KeyConflict | Unavailable] = []
         for job, one in zip(new, found, strict=True):
             try:
                 results.append(accepted(one, job.digest))
@@ -63,7 +63,7 @@ class ManyJobs:
                 results.append(error)
         return results
 
-    def _drop(self, found: Sequence[Known | Declined] | None, new: Sequence[NewJob]) -> None:
+    def _drop(self, found: Sequence[JobRecord | Rejection] | None, new: Sequence[NewJob]) -> None:
         """Delete the jobs of a client that left before it knew their ids, except for those with keys.
 
         `found` is None if the database has none of them.
@@ -74,14 +74,14 @@ class ManyJobs:
         gone = [
             known.id
             for known, job in zip(found, new, strict=True)
-            if isinstance(known, Known) and not job.key
+            if isinstance(known, JobRecord) and not job.key
         ]
         self._delete(gone)
 
-    async def page(self, wanted: Wanted, after: Mark, number: int) -> Page:
+    async def page(self, wanted: JobFilter, after: Cursor, number: int) -> Page:
         """Return a page of jobs; it is shorter than `number` if that took too many steps."""
-        jobs: list[Listed] = []
-        mark: Mark | None = after
+        jobs: list[JobSummary] = []
+        mark: Cursor | None = after
         for _step in range(STEPS_MAX):
             page = await self._step(wanted, mark or START, number - len(jobs))
             jobs.extend(page.jobs)
@@ -90,14 +90,14 @@ class ManyJobs:
                 break
         return Page(jobs, mark)
 
-    async def delete(self, wanted: Wanted) -> int:
+    async def delete(self, wanted: JobFilter) -> int:
         """Delete all these jobs, pending ones included, and return how many; later ones stay.
 
         This goes on to its end if the client leaves.
         """
         return await shielded(Deferred.fromCoroutine(self._delete_all(wanted)))
 
-    async def _delete_all(self, wanted: Wanted) -> int:
+    async def _delete_all(self, wanted: JobFilter) -> int:
         number, mark = 0, START
         while True:
             page = await self._step(wanted, mark, TOGETHER)
@@ -107,18 +107,18 @@ class ManyJobs:
                 return number
             mark = page.next
 
-    def _step(self, wanted: Wanted, after: Mark, number: int) -> Deferred[Page]:
+    def _step(self, wanted: JobFilter, after: Cursor, number: int) -> Deferred[Page]:
         now = self._jobs.now()
-        return shielded(self._do(lambda database: database.listed(wanted, after, number, now)))
+        return shielded(self._do(lambda database: database.list_page(wanted, after, number, now)))
 
     def _delete(self, jobs: Sequence[str]) -> Deferred[None]:
         now = self._jobs.now()
 
-        def delete(database: Database) -> None:
+        def delete(database: JobStore) -> None:
             for job in jobs:
                 database.delete(job, now)
 
         return self._do(delete).addCallback(lambda _done: self._jobs.deleted(jobs))
 
-    def _do(self, work: Callable[[Database], T]) -> Deferred[T]:
+    def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         return self._turn.run(self._store.do, work).addErrback(unavailable)

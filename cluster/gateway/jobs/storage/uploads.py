@@ -91,7 +91,7 @@ def name(execute: Execute, seq: int, hashes: Iterable[str]) -> None:
         execute("INSERT INTO named VALUES (?, ?)", (seq, sha256))
 
 
-def forget_old(execute: Execute, now: float, number: int) -> int:
+def purge_expired(execute: Execute, now: float, number: int) -> int:
     """Delete up to `number` files that were not used for too long; return how many."""
     rows = execute(
         f"SELECT id FROM files WHERE used < ? AND {_FREE} ORDER BY used LIMIT ?",  # noqa: S608 (constant text)

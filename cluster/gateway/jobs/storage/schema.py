@@ -73,9 +73,9 @@ MIGRATIONS = (
 
 * `jobs`: one row for each job. `turn` orders those that wait (`sqlite`), `needs` is their kind. `accepted` is
   0 for a job whose client waits for the answer, so that it may still be refused.
-* `orders`, `endings`, `notes`: the bytes of `records.Order`, `records.Ending` and of other interfaces. They
+* `orders`, `endings`, `notes`: the bytes of `records.JobSpec`, `records.StoredResult` and of notes. They
   are in tables of their own, because SQLite writes a row anew when any of its columns changes.
-* `calls`: the call-backs (`records.CallState`); `due` is when the next try may begin, or null.
+* `calls`: the call-backs (`records.CallbackState`); `due` is when the next try may begin, or null.
 * `files`, `contents`: what clients have uploaded (`uploads`), and `named`: which pending jobs name it.
 * `progress`: how often the file was opened before, and the turn of the job that was sent last.
 """

@@ -27,7 +27,7 @@ LARGE = 64 * 1024
 T = TypeVar("T")
 
 
-class Order(msgspec.Struct, frozen=True):
+class JobSpec(msgspec.Struct, frozen=True):
     """A program, and its client's wishes for the run (`core.events.RequestArrived`).
 
     Attributes:
@@ -42,7 +42,7 @@ class Order(msgspec.Struct, frozen=True):
     slots: int = 0
 
 
-class Ending(msgspec.Struct, frozen=True):
+class StoredResult(msgspec.Struct, frozen=True):
     """How a job ended.
 
     Attributes:
@@ -76,7 +76,7 @@ class NewJob:
     key: str
     digest: str
     created: float
-    order: Order
+    spec: JobSpec
     note: bytes = b""
     label: str = ""
     callback: str = ""
@@ -84,26 +84,26 @@ class NewJob:
     @property
     def size(self) -> int:
         """Bytes that the job takes until its end."""
-        return program_bytes(self.order.program) + len(self.note) + len(self.callback) + len(self.label)
+        return program_bytes(self.spec.program) + len(self.note) + len(self.callback) + len(self.label)
 
     @property
     def needs(self) -> str:
         """Needs that a worker must meet to run the job; jobs that need the same are of one kind."""
-        return " ".join(needs_of(self.order.program))
+        return " ".join(needs_of(self.spec.program))
 
 
-class CallState(StrEnum):
+class CallbackState(StrEnum):
     """How far the call-back of a job is."""
 
     PENDING = "pending"
     """The call-back is sent once the job has ended."""
-    TOLD = "told"
+    DELIVERED = "told"
     FAILED = "failed"
     """No try was successful, and there is no further one."""
 
 
 @attrs.frozen
-class Known:
+class JobRecord:
     """A job that the database has; for the attributes see `NewJob`.
 
     Attributes:
@@ -127,16 +127,16 @@ class Known:
     accepted: bool = True
     deleted: bool = False
     ended: float | None = None
-    ending: Ending | None = None
+    result: StoredResult | None = None
     whole: bool = True
     new: bool = False
     label: str = ""
-    call: CallState | None = None
+    callback_state: CallbackState | None = None
     lease: int = 0
 
 
 @attrs.frozen
-class Declined:
+class Rejection:
     """A job for which there is no room.
 
     Attributes:
@@ -158,26 +158,26 @@ class Totals:
 
 
 @attrs.frozen
-class Due:
+class ClaimedJob:
     """A job whose turn it is; `order` is None if its bytes are damaged."""
 
-    known: Known
+    record: JobRecord
     needs: str
-    order: Order | None
+    spec: JobSpec | None
 
 
-def size_of(ending: Ending, note: bytes | int) -> int:
+def size_of(ending: StoredResult, note: bytes | int) -> int:
     """Return the bytes that a job takes after its end."""
     return outcome_bytes(ending.outcome) + (note if isinstance(note, int) else len(note))
 
 
-def packed(value: msgspec.Struct) -> bytes:
+def pack(value: msgspec.Struct) -> bytes:
     """Encode a value, with its checksum before it."""
     data = msgspec.msgpack.encode(value)
     return zlib.crc32(data).to_bytes(CHECK_BYTES) + data
 
 
-def unpacked(data: bytes, kind: type[T]) -> T:
+def unpack(data: bytes, kind: type[T]) -> T:
     """Decode a value.
 
     Raises:

@@ -10,8 +10,8 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
-from cluster.gateway.jobs.database import Database
-from cluster.gateway.jobs.thread import Store
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import AsyncStore
 
 PAUSE_S = 5.0
 """Seconds until the next try."""
@@ -19,18 +19,18 @@ PAUSE_S = 5.0
 T = TypeVar("T")
 
 
-class Insistence:
+class RetryingWriter:
     """The work that has to be tried again."""
 
     _log = Logger()
 
-    def __init__(self, store: Store, clock: IReactorTime) -> None:
+    def __init__(self, store: AsyncStore, clock: IReactorTime) -> None:
         self._store = store
         self._clock = clock
         self._later: set[IDelayedCall] = set()
         self._stopped = False
 
-    def do(self, work: Callable[[Database], T], failed: Callable[[], None] = lambda: None) -> Deferred[T]:
+    def do(self, work: Callable[[JobStore], T], failed: Callable[[], None] = lambda: None) -> Deferred[T]:
         """Return the result of the work once it is durable; `failed` is called after each try that failed."""
         done: Deferred[T] = Deferred()
 

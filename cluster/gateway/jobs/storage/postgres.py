@@ -20,13 +20,13 @@ import psycopg
 from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.errors import StorageError
-from cluster.gateway.jobs.calls import Calls
-from cluster.gateway.jobs.database import Place
-from cluster.gateway.jobs.listing import Mark, Page, Wanted
-from cluster.gateway.jobs.postgres_link import Link
-from cluster.gateway.jobs.postgres_schema import FORMAT, MIGRATIONS, OLDEST
-from cluster.gateway.jobs.records import CallState, Declined, Ending, Known, NewJob
-from cluster.gateway.jobs.sqlite import OLD_AT_ONCE, SqliteJobs, _Row
+from cluster.gateway.jobs.storage.callbacks import DueCallbacks
+from cluster.gateway.jobs.storage.listing import Cursor, JobFilter, Page
+from cluster.gateway.jobs.storage.postgres_connection import PostgresConnection
+from cluster.gateway.jobs.storage.postgres_schema import FORMAT, MIGRATIONS, OLDEST
+from cluster.gateway.jobs.storage.records import CallbackState, JobRecord, NewJob, Rejection, StoredResult
+from cluster.gateway.jobs.storage.sqlite import PURGE_MAX, SqliteJobs, _Row
+from cluster.gateway.jobs.storage.store import Ownership
 from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
 
 LEASE_S = 10.0
@@ -43,7 +43,7 @@ _STATE = (
 class PostgresJobs(SqliteJobs):
     """The jobs of all gateways; see `database.Shared`. The times are the database's, not the callers'."""
 
-    def __init__(self, link: Link, settings: GatewaySettings, cluster: str, node: int) -> None:
+    def __init__(self, link: PostgresConnection, settings: GatewaySettings, cluster: str, node: int) -> None:
         """Connect with the first transaction, not here.
 
         Args:
@@ -57,7 +57,7 @@ class PostgresJobs(SqliteJobs):
         self._db = link  # type: ignore[assignment]  # (it has the methods that are used)
         self._cluster = cluster
         self._node = node
-        self.life = 0  # a job's lease stands for it
+        self.generation = 0  # a job's lease stands for it
         self._changes = []
         self._clock = 0
         self._now = 0.0
@@ -77,8 +77,8 @@ class PostgresJobs(SqliteJobs):
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
-        """See `Database`."""
-        with self._link.explained():
+        """See `JobStore`."""
+        with self._link.translate_errors():
             if not self._link.connected:
                 self._connect()
             try:
@@ -208,21 +208,21 @@ class PostgresJobs(SqliteJobs):
         """See `Shared`."""
         self._link.interrupt()
 
-    def look(self, jobs: Sequence[str]) -> dict[str, Place]:
+    def look(self, jobs: Sequence[str]) -> dict[str, Ownership]:
         """See `Shared`."""
         rows = self._db.execute(
             "SELECT id, owner = ? FROM jobs LEFT JOIN sent ON job = seq"
             " WHERE id = ANY(?) AND ended IS NULL AND deleted = 0",
             (self._owner, list(jobs)),
         )
-        found = {job: Place.HERE if mine else Place.ELSEWHERE for job, mine in rows}
-        return {job: found.get(job, Place.OVER) for job in jobs}
+        found = {job: Ownership.LOCAL if mine else Ownership.ELSEWHERE for job, mine in rows}
+        return {job: found.get(job, Ownership.ENDED) for job in jobs}
 
     def _send(self, seq: int) -> None:
         self._db.execute("INSERT INTO sent VALUES (?, ?, ?)", (seq, self._owner, self._version + 1))
         self._db.execute("UPDATE jobs SET lease = lease + 1 WHERE seq = ?", (seq,))
 
-    def _known(self, row: _Row, *, whole: bool) -> Known:
+    def _known(self, row: _Row, *, whole: bool) -> JobRecord:
         ((lease,),) = self._db.execute("SELECT lease FROM jobs WHERE seq = ?", (row.seq,))
         return attrs.evolve(super()._known(row, whole=whole), lease=lease)
 
@@ -235,68 +235,70 @@ class PostgresJobs(SqliteJobs):
 
     # --- jobs ---------------------------------------------------------------------------------------------
 
-    def add(self, job: NewJob, now: float, ahead_max: float, *, at_once: bool) -> Known | Declined:
-        """See `Database`."""
+    def add(self, job: NewJob, now: float, ahead_max: float, *, at_once: bool) -> JobRecord | Rejection:
+        """See `JobStore`."""
         known = super().add(job, self._now, ahead_max, at_once=at_once)
-        if isinstance(known, Known) and known.new:
+        if isinstance(known, JobRecord) and known.new:
             return attrs.evolve(known, lease=int(at_once))
         return known
 
-    def put_back(self, job: str, behind: int) -> None:
-        """See `Database`."""
+    def requeue(self, job: str, behind: int) -> None:
+        """See `JobStore`."""
         if self._is_mine(job):
-            super().put_back(job, behind)
+            super().requeue(job, behind)
 
     def refuse(self, job: str) -> bool:
-        """See `Database`."""
+        """See `JobStore`."""
         return super().refuse(job) if self._is_mine(job) else self._row("id", job) is None
 
-    def end(self, job: str, ending: Ending, now: float) -> bool:
-        """See `Database`."""
+    def end(self, job: str, ending: StoredResult, now: float) -> bool:
+        """See `JobStore`."""
         return self._is_mine(job) and super().end(job, ending, self._now)
 
-    def find(self, job: str, now: float, *, whole: bool = False) -> Known | None:
-        """See `Database`."""
+    def find(self, job: str, now: float, *, whole: bool = False) -> JobRecord | None:
+        """See `JobStore`."""
         return super().find(job, self._now, whole=whole)
 
     def delete(self, job: str, now: float) -> None:
-        """See `Database`."""
+        """See `JobStore`."""
         super().delete(job, self._now)
 
-    def listed(self, wanted: Wanted, after: Mark, number: int, now: float) -> Page:
-        """See `Database`."""
-        return super().listed(wanted, after, number, self._now)
+    def list_page(self, wanted: JobFilter, after: Cursor, number: int, now: float) -> Page:
+        """See `JobStore`."""
+        return super().list_page(wanted, after, number, self._now)
 
-    def due_calls(self, number: int, now: float, hold_s: float) -> Calls:
-        """See `Database`."""
-        return super().due_calls(number, self._now, hold_s)
+    def claim_callbacks(self, number: int, now: float, hold_s: float) -> DueCallbacks:
+        """See `JobStore`."""
+        return super().claim_callbacks(number, self._now, hold_s)
 
-    def note_call(self, job: str, state: CallState, now: float, again_s: float | None = None) -> None:
-        """See `Database`."""
-        super().note_call(job, state, self._now, again_s)
+    def record_callback(
+        self, job: str, state: CallbackState, now: float, again_s: float | None = None
+    ) -> None:
+        """See `JobStore`."""
+        super().record_callback(job, state, self._now, again_s)
 
     def scrub(self) -> None:
         """Do nothing: PostgreSQL itself reuses the room of what was deleted (`VACUUM`)."""
 
-    def forget_old(self, now: float) -> int:
-        """See `Database`. The times of a transaction are the same, so that once is enough."""
+    def purge_expired(self, now: float) -> int:
+        """See `JobStore`. The times of a transaction are the same, so that once is enough."""
         if self._swept:
             return 0
-        number = super().forget_old(self._now)
-        self._swept = number < OLD_AT_ONCE
+        number = super().purge_expired(self._now)
+        self._swept = number < PURGE_MAX
         return number
 
-    def keep_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
-        """See `Database`."""
-        return super().keep_file(tenant, sha256, data, self._now)
+    def put_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
+        """See `JobStore`."""
+        return super().put_file(tenant, sha256, data, self._now)
 
     def file_sizes(self, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
-        """See `Database`."""
+        """See `JobStore`."""
         return super().file_sizes(tenant, hashes, self._now)
 
-    def forget_files(self, now: float) -> int:
-        """See `Database`."""
-        return super().forget_files(self._now)
+    def purge_files(self, now: float) -> int:
+        """See `JobStore`."""
+        return super().purge_files(self._now)
 
     def _ended(self, weight: str) -> Iterator[tuple[int, str, int]]:
         after = (-1.0, 0)
@@ -346,8 +348,8 @@ class PostgresJobs(SqliteJobs):
                 (kind, name, *values, version),
             )
 
-    def _weigh(self, tenant: str, number: int, size: int, *, pending: bool) -> None:
-        super()._weigh(tenant, number, size, pending=pending)
+    def _update_usage(self, tenant: str, number: int, size: int, *, pending: bool) -> None:
+        super()._update_usage(tenant, number, size, pending=pending)
         self._touched.add(("jobs", tenant))
         if pending:
             self._touched.add(("pending", tenant))

@@ -1,0 +1,1 @@
+"""The job store: its records, its SQL, and the SQLite and PostgreSQL engines."""
