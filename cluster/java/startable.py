@@ -12,7 +12,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
 from cluster.java.job_run import JobRun
-from cluster.java.support import compiler_options, jars_of, with_binaries
+from cluster.java.support import compiler_options, jars_of, may_vary, provides, with_binaries
 from cluster.java.vm.kinds import Kind
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.protocol import CRASHED, FAILED, Answer, first_error
@@ -50,9 +50,13 @@ def startable(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Startable
     if answer.status == FAILED:
         return Outcome(Verdict.COMPILE_ERROR, first_error(answer), compilation)
     files = [source.name for source in program.sources]
-    chosen = yield work.entry_finder.choose(answer, program.main_class, files)
-    if isinstance(chosen, NoEntry) and _may_be_in_jar(work, answer):
-        chosen = Entry(program.main_class.replace("/", "."), MAIN)
+    wanted, expected = program.main_class, program.options.expected_class
+    if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):
+        is_provided = yield work.in_thread(provides, program.support, expected)
+        wanted = expected if is_provided else ""
+    chosen = yield work.entry_finder.choose(answer, wanted, files, expected)
+    if isinstance(chosen, NoEntry) and _may_be_in_jar(work, wanted, answer):
+        chosen = Entry(wanted.replace("/", "."), MAIN)
     if isinstance(chosen, NoEntry):
         text = f"{answer.text}error: {chosen.message}\n"
         compilation = msgspec.structs.replace(compilation, text=text)
@@ -61,17 +65,22 @@ def startable(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Startable
         compilation,
         main_class=chosen.main_class,
         entry=chosen.kind,
-        varies=bool(answer.varies or jars_of(program)),
+        varies=may_vary(program, answer) or not _is_compiled(chosen.main_class, answer),
     )
     return Startable(compilation, {**answer.classes, **answer.beside})
 
 
-def _may_be_in_jar(work: JobRun, answer: Answer) -> bool:
+def _is_compiled(name: str, answer: Answer) -> bool:
+    internal_name = name.replace(".", "/")
+    return internal_name in answer.classes or internal_name in answer.beside
+
+
+def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
     """Whether the main class may be that of a jar, as a test runner's is: its JVM will tell.
 
     A library's class has a package: a mistyped name without one is answered with the program's classes.
     """
-    wanted = work.program.main_class.replace(".", "/")
-    if not wanted or wanted in answer.classes:
+    wanted = wanted.replace(".", "/")
+    if not wanted or _is_compiled(wanted, answer):
         return False
     return bool(jars_of(work.program) or ("/" in wanted and work.options.libraries))

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import io
+import zipfile
+
 import msgspec
 
-from cluster.java.vm.protocol import CompilerOptions
-from cluster.wire.jobs import DataFile, Options, Program
+from cluster.java.vm.protocol import Answer, CompilerOptions
+from cluster.wire.jobs import DataFile, Options, Program, Support
 
 _JAR = ".jar"
 
@@ -21,6 +24,32 @@ def jars_of(program: Program) -> tuple[str, ...]:
     """Return the names of the jars that are on a program's class path, in its working directory."""
     binaries = program.support.binaries if program.support is not None else ()
     return tuple(file.name for file in binaries if file.name.endswith(_JAR))
+
+
+def may_vary(program: Program, answer: Answer) -> bool:
+    """Tell whether two runs may differ: true unless all of the program's code was scanned, and is constant.
+
+    The scan does not read jars. It sees each reference to a library's class.
+    """
+    return answer.varies is not False or bool(jars_of(program))
+
+
+def provides(support: Support, class_name: str) -> bool:
+    """Tell whether a support source or a jar has the class with this binary name."""
+    path = class_name.replace(".", "/")
+    if any(source.name == f"{path}.java" for source in support.sources):
+        return True
+    return any(_contains(file.data, f"{path}.class") for file in support.binaries if file.name.endswith(_JAR))
+
+
+def _contains(jar: bytes, name: str) -> bool:
+    if name.encode(errors="replace") not in jar:
+        return False
+    try:
+        with zipfile.ZipFile(io.BytesIO(jar)) as archive:
+            return name in archive.namelist()
+    except (zipfile.BadZipFile, NotImplementedError, ValueError):
+        return True  # the JVM decides, and no other class starts in its place
 
 
 def with_binaries(program: Program, files: tuple[DataFile, ...]) -> tuple[DataFile, ...]:

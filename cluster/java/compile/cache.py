@@ -163,7 +163,9 @@ def key_of(sources: Sequence[Source], options: Options = USUAL) -> bytes:
 
     Neither the JDK of one version nor the jars of a library change while a node runs.
     """
-    compiled_with = msgspec.structs.replace(options, assertions=False, stack_bytes=0)
+    compiled_with = msgspec.structs.replace(
+        options, assertions=False, stack_bytes=0, properties=(), expected_class=""
+    )
     digest = hashlib.sha256(msgspec.msgpack.encode(compiled_with))
     for source in sources:
         for part in (source.name, source.text):

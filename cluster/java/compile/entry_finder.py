@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Generator, Iterable, Sequence
 from functools import partial
 from itertools import islice
-from typing import Any
+from typing import Any, TypeVar
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 from twisted.internet.interfaces import IReactorTime
@@ -25,6 +25,8 @@ AT_ONCE = 16
 CACHED_MAX = 8
 """Entry points cached for one compilation, for callers that name different classes of it."""
 
+T = TypeVar("T")
+
 
 class EntryFinder:
     """Finds the entry points of programs without blocking the reactor.
@@ -38,19 +40,21 @@ class EntryFinder:
 
     @inlineCallbacks
     def choose(
-        self, answer: Answer, wanted: str, files: Sequence[str] = ("",)
+        self, answer: Answer, wanted: str, files: Sequence[str] = ("",), expected: str = ""
     ) -> Generator[Deferred[Any], Any, Entry | NoEntry]:
         """Choose like `entry_point.choose`; at once if the result is cached or the classes are few.
 
         Sets `answer.varies`, too.
         """
-        if wanted not in answer.chosen:
-            steps = self._steps(answer, wanted, files)
-            for _ in islice(steps, AT_ONCE):
-                pass
-            if wanted not in answer.chosen:
-                yield self._cooperator.coiterate(steps)
-        return answer.chosen[wanted]
+        key = repr((wanted, expected))
+        if cached := answer.chosen.get(key):
+            return cached
+        steps = choosing(answer.classes.values(), wanted, files, answer.beside.values(), expected)
+        chosen: Entry | NoEntry = yield self._complete(answer, steps)
+        if len(answer.chosen) >= CACHED_MAX:
+            answer.chosen.clear()
+        answer.chosen[key] = chosen
+        return chosen
 
     @inlineCallbacks
     def with_tests(
@@ -60,31 +64,26 @@ class EntryFinder:
 
         Sets `answer.varies`, too.
         """
-        found: list[tuple[str, ...]] = []
-        steps = self._tests(answer, sources, found)
+        steps = finding(answer.classes.values(), sources, answer.beside.values())
+        try:
+            found: tuple[str, ...] = yield self._complete(answer, steps)
+        except MalformedClass:
+            return ()
+        return found
+
+    @inlineCallbacks
+    def _complete(self, answer: Answer, work: Generator[None, None, T]) -> Generator[Deferred[Any], Any, T]:
+        """Set `answer.varies` and finish `work`, in this reactor turn if the steps are few."""
+        results: list[T] = []
+
+        def all_steps() -> Generator[None, None, None]:
+            if answer.varies is None:
+                answer.varies = yield from varying((*answer.classes.values(), *answer.beside.values()))
+            results.append((yield from work))
+
+        steps = all_steps()
         for _ in islice(steps, AT_ONCE):
             pass
-        if not found:
+        if not results:
             yield self._cooperator.coiterate(steps)
-        return found[0]
-
-    def _tests(
-        self, answer: Answer, sources: Iterable[str], found: list[tuple[str, ...]]
-    ) -> Generator[None, None, None]:
-        yield from _look_for_chance(answer)
-        try:
-            found.append((yield from finding(answer.classes.values(), sources, answer.beside.values())))
-        except MalformedClass:
-            found.append(())
-
-    def _steps(self, answer: Answer, wanted: str, files: Sequence[str]) -> Generator[None, None, None]:
-        yield from _look_for_chance(answer)
-        chosen = yield from choosing(answer.classes.values(), wanted, files, answer.beside.values())
-        if len(answer.chosen) >= CACHED_MAX:
-            answer.chosen.clear()
-        answer.chosen[wanted] = chosen
-
-
-def _look_for_chance(answer: Answer) -> Generator[None, None, None]:
-    if answer.varies is None:
-        answer.varies = yield from varying((*answer.classes.values(), *answer.beside.values()))
+        return results[0]

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from itertools import product
 
 import attrs
 
@@ -34,6 +35,9 @@ _SHORT_PREVIEW = 21
 
 RESERVED = "javacluster.internal."
 """The launcher's package: its classes would hide a program's classes of the same name."""
+
+_JDK_PACKAGES = ("java.", "javax.")
+"""Packages whose classes pass on no `main`."""
 
 _NAMED_MAX = 10
 """Maximum number of classes that a message names."""
@@ -74,6 +78,7 @@ def choose(
     wanted: str = "",
     files: Sequence[str] = ("",),
     beside: Iterable[bytes] = (),
+    expected: str = "",
 ) -> Entry | NoEntry:
     """Find the class to start: the one called `wanted`, else the one public class, else the only candidate.
 
@@ -83,10 +88,12 @@ def choose(
         classes: the compiled class files.
         wanted: a class named by the caller, with dots or slashes; empty for none.
         files: names of the sources; the one that came without a name is the program, others belong to it.
-        beside: classes beside the program's, which are started only if they are `wanted`; its own may inherit
-            from them.
+        beside: classes beside the program's, which are started only if they are `wanted` or `expected`; its
+            own may inherit from them.
+        expected: binary name of the class that `java NAME` would start. Unless a class is `wanted`, no other
+            one starts if this one exists. If it is not empty, `main` comes before `run()`.
     """
-    steps = choosing(classes, wanted, files, beside)
+    steps = choosing(classes, wanted, files, beside, expected)
     while True:
         try:
             next(steps)
@@ -100,6 +107,7 @@ def choosing(
     wanted: str = "",
     files: Sequence[str] = ("",),
     beside: Iterable[bytes] = (),
+    expected: str = "",
 ) -> Generator[None, None, Entry | NoEntry]:
     """Do the work of `choose` in steps of about a millisecond, so that the node can do other work between."""
     parsed: list[ClassFile] = []
@@ -121,15 +129,29 @@ def choosing(
         return NoEntry(f"the class name {unwritable[:_SHOWN]}... is too long for a file name")
     if any(name.startswith(RESERVED) for name in by_name):
         return NoEntry(f"the package `{RESERVED.rstrip('.')}` is reserved: choose another name")
-    if wanted:
-        return _named(by_name, wanted.replace("/", "."))
+    if wanted or expected in by_name:
+        name = wanted.replace("/", ".") or expected
+        return _named(by_name, name, _launched_kind if expected else _entry_kind)
+    return (yield from _searching(parsed, by_name, files, expected))
+
+
+def _searching(
+    parsed: list[ClassFile], by_name: Mapping[str, _Offering], files: Sequence[str], expected: str
+) -> Generator[None, None, Entry | NoEntry]:
+    """Find the class to start if none is named, or the expected one does not exist."""
     top_level = [found for found in parsed if not found.nested]
     public = [found for found in top_level if found.flags & PUBLIC]
-    groups = (public, top_level, parsed) if len(public) == 1 else (top_level, parsed)
-    for group in groups:
+    groups = [public, top_level, parsed] if len(public) == 1 else [top_level, parsed]
+    rules: tuple[_Rule, ...] = (_entry_kind,)
+    if expected:
+        # A package declaration must not let a public class replace the tests in `class Main`.
+        simple_name = expected.rpartition(".")[2]
+        groups.insert(0, [found for found in top_level if found.name.rpartition(".")[2] == simple_name])
+        rules = (_main_kind, _run_kind_without_main)
+    for rule, group in product(rules, groups):
         candidates: list[Entry] = []
         for found in group:
-            if kind := _entry_kind(by_name[found.name], by_name):
+            if kind := rule(by_name[found.name], by_name):
                 candidates.append(Entry(found.name, kind))
             yield
         if len(candidates) > 1:
@@ -153,6 +175,7 @@ class _Offering:
         run, main: whether the class declares `public String run()`, or the usual form of `main`.
         short: whether it declares a shorter form of `main` that is static.
         short_object: whether it declares a shorter form of `main` that needs an object.
+        any_main: whether it declares any method called `main`.
     """
 
     found: ClassFile
@@ -160,6 +183,11 @@ class _Offering:
     main: bool
     short: bool
     short_object: bool
+    any_main: bool
+
+
+_Rule = Callable[[_Offering, Mapping[str, _Offering]], str]
+"""Returns the kind of entry point that a class offers, or an empty string."""
 
 
 def _offering(found: ClassFile) -> _Offering:
@@ -170,6 +198,7 @@ def _offering(found: ClassFile) -> _Offering:
         main=any(map(_is_main, found.methods)),
         short=any(method.flags & STATIC for method in short),
         short_object=any(not method.flags & STATIC for method in short),
+        any_main=any(method.name == MAIN for method in found.methods),
     )
 
 
@@ -204,12 +233,12 @@ def _declares(offering: _Offering, kind: str) -> bool:
     return kind == RUN or offering.main or offering.short or offering.short_object
 
 
-def _named(by_name: Mapping[str, _Offering], wanted: str) -> Entry | NoEntry:
+def _named(by_name: Mapping[str, _Offering], wanted: str, rule: _Rule) -> Entry | NoEntry:
     offering = by_name.get(wanted) or by_name.get(wanted.replace(".", "$"))
     if offering is None:
         names = ", ".join(sorted(by_name)[:_NAMED_MAX]) or "none"
         return NoEntry(f"the class `{wanted}` is not among the compiled classes: {names}")
-    kind = _entry_kind(offering, by_name)
+    kind = rule(offering, by_name)
     if not kind:
         near_miss = _near_miss([offering.found])
         return NoEntry(f"the class `{wanted}` offers no entry point; {near_miss}write {_WANTED}")
@@ -222,11 +251,32 @@ def _several(names: list[str]) -> str:
 
 
 def _entry_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
-    """Return the kind of a class's entry point, or an empty string; `run()` wins where both exist."""
+    """Return the kind of a class's entry point; `run()` wins where both exist."""
+    return _run_kind(started, by_name) or _main_kind(started, by_name)
+
+
+def _launched_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
+    """Return the kind of entry point of a class that `java NAME` would start."""
+    *_, last = _class_chain(started, by_name)
+    superclass = last.found.superclass
+    if superclass and not superclass.startswith(_JDK_PACKAGES) and not _mentions_main(started, by_name):
+        return MAIN  # it may be inherited from a class in a jar, which only the JVM reads
+    return _main_kind(started, by_name) or _run_kind_without_main(started, by_name)
+
+
+def _run_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
+    found = started.found
+    instantiable = not found.flags & (ABSTRACT | INTERFACE) and _has_constructor(found, PUBLIC)
+    return RUN if instantiable and any(each.run for each in _class_chain(started, by_name)) else ""
+
+
+def _run_kind_without_main(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
+    """A `main` that can't be started is an error, and no reason to call `run()` instead."""
+    return "" if _mentions_main(started, by_name) else _run_kind(started, by_name)
+
+
+def _main_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
     found, chain = started.found, tuple(_class_chain(started, by_name))
-    concrete = not found.flags & (ABSTRACT | INTERFACE)
-    if concrete and _has_constructor(found, PUBLIC) and any(each.run for each in chain):
-        return RUN
     if any(each.main for each in chain):
         return MAIN
     if _has_short_forms(found):
@@ -234,6 +284,10 @@ def _entry_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
         if any(each.short or (instantiable and each.short_object) for each in chain):
             return MAIN
     return ""
+
+
+def _mentions_main(started: _Offering, by_name: Mapping[str, _Offering]) -> bool:
+    return any(each.any_main for each in _class_chain(started, by_name))
 
 
 def _has_short_forms(found: ClassFile) -> bool:
@@ -285,7 +339,9 @@ def _near_miss(parsed: Iterable[ClassFile]) -> str:
     for found in parsed:
         for method in found.methods:
             if _is_run(method):
-                return f"`{found.name}` has `run()`, but {_why_not_instantiable(found)}; "
+                if why := _why_not_instantiable(found):
+                    return f"`{found.name}` has `run()`, but {why}; "
+                continue
             instantiable = method.flags & STATIC or _is_instantiable(found)
             if _is_short(method) and instantiable and found.release and not _has_short_forms(found):
                 return (
@@ -305,7 +361,9 @@ def _near_miss(parsed: Iterable[ClassFile]) -> str:
 def _why_not_instantiable(found: ClassFile) -> str:
     if found.flags & INTERFACE:
         return "it is an interface"
-    return "it is abstract" if found.flags & ABSTRACT else "it has no public constructor without parameters"
+    if found.flags & ABSTRACT:
+        return "it is abstract"
+    return "" if _has_constructor(found, PUBLIC) else "it has no public constructor without parameters"
 
 
 _PRIMITIVES = {"V": "void", "I": "int", "J": "long", "Z": "boolean", "D": "double", "F": "float"}

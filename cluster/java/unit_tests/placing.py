@@ -11,7 +11,7 @@ import msgspec
 from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.job_run import JobRun
-from cluster.java.support import jars_of, with_binaries
+from cluster.java.support import may_vary, with_binaries
 from cluster.java.unit_tests.precedence import Chosen, choose, place, without_foreign_services
 from cluster.java.vm.protocol import CRASHED, FAILED, CompilerOptions, Omission, first_error
 from cluster.wire.jobs import MOVED, Compilation, DataFile, Diagnostic, Outcome, UnitTests, Verdict
@@ -66,7 +66,7 @@ def compiled_with_tests(
         why = answer.crash or first_error(answer)
         return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
     found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
-    compilation = msgspec.structs.replace(compilation, varies=bool(answer.varies or jars_of(program)))
+    compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:

@@ -2,17 +2,26 @@
 
 from __future__ import annotations
 
+import io
 import struct
 import subprocess
 import tracemalloc
+import zipfile
 from collections.abc import Callable
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from twisted.internet.task import Clock
+
+from cluster.java.compile.cache import key_of
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
+from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
+from cluster.java.support import provides
+from cluster.java.vm.protocol import SUCCEEDED, Answer
+from cluster.wire.jobs import DataFile, Options, Source, Support
 from tests.support.plain_javac import compile_each
 
 MAIN = "public static void main(String[] a) {}"
@@ -31,6 +40,7 @@ def compiled(tmp_path_factory: pytest.TempPathFactory) -> Compile:
         *(text for text, _, _ in MEANT),
         *(f"class {name} {{ {MAIN} }}" for name in ("Any", "Main")),
         *map(short, SHORT),
+        *(text for text, _, _ in EXPECTED),
     ]
     files = [("Main.java" if "class Main" in text else "Any.java", text) for text in texts]
     made = compile_each(tmp_path_factory.mktemp("sources"), files)
@@ -115,6 +125,73 @@ def test_the_program_goes_before_files_that_were_sent_along(compiled: Compile) -
     assert choose([*helper, *program], files=("", "Main.java")) == Entry("Any", "main")
     assert choose([*helper, *program], files=("Any.java", "Main.java")) == Entry("Main", "main")
     assert choose(helper, files=("", "Main.java")) == Entry("Main", "main")
+
+
+EXPECTED = [
+    (f"public class Any {{ {MAIN} }} class Tests {{ {MAIN} }}", "Tests", Entry("Tests", "main")),
+    (f"public class Main {{ {RUN} {MAIN} }}", "Main", Entry("Main", "main")),
+    (f"public class Main {{ {RUN} }} class B {{ {MAIN} }}", "Main", Entry("Main", "run")),
+    (f"class Base {{ {MAIN} }} public class Main extends Base {{ {RUN} }}", "Main", Entry("Main", "main")),
+    (f"public class Any {{ {MAIN} }} class B {{}}", "B", "`B` offers no entry point"),
+    (
+        f"public class Main {{ {RUN} static void main(String[] a) {{}} }}",
+        "Main",
+        "`static void main(String[])` of `Main`",
+    ),
+    (f"public class Any {{ {RUN} {MAIN} }}", "Main", Entry("Any", "main")),
+    (f"public class Any {{ {RUN} }}", "Main", Entry("Any", "run")),
+    (f"public class Any {{ {RUN} }} class B {{ {MAIN} }}", "Main", Entry("B", "main")),
+    (f"public class Any {{ {MAIN} static class B {{ {MAIN} }} }}", "B", Entry("Any", "main")),
+    (f"package p; public class Any {{ {MAIN} }} class B {{ {MAIN} }}", "B", Entry("p.B", "main")),
+]
+
+
+@pytest.mark.parametrize(("text", "expected", "result"), EXPECTED)
+def test_no_class_replaces_the_expected_one_and_main_comes_before_run(compiled, text, expected, result):
+    chosen = choose(compiled(text), expected=expected)
+    assert chosen == result if isinstance(result, Entry) else result in chosen.message
+
+
+def test_a_named_class_goes_before_the_expected_one(compiled):
+    classes = compiled(f"public class Any {{ {RUN} {MAIN} }}") + compiled(f"class Main {{ {MAIN} }}")
+    assert choose(classes, "Any", expected="Main") == Entry("Any", "main")
+    assert "`Absent` is not among" in choose(classes, "Absent", expected="Main").message
+
+
+def test_the_expected_class_may_be_beside_the_program(compiled):
+    own, beside = (compiled(f"class {name} {{ {MAIN} }}") for name in ("Any", "Main"))
+    assert choose(own, beside=beside, expected="Main") == Entry("Main", "main")
+
+
+def test_the_expected_class_may_inherit_main_from_a_jar(compiled):
+    classes = compiled(f"class Base {{ {MAIN} }} public class Main extends Base {{ {RUN} }}")
+    without_base = [data for data in classes if parse(data).name == "Main"]
+    assert choose(without_base, expected="Main") == Entry("Main", "main")
+
+
+def test_the_expected_class_may_have_an_instance_main(compiled):
+    classes = _of_release(compiled(short(f"void main() {{}} {RUN} public Main() {{}}")), 25)
+    assert choose(classes, expected="Main") == Entry("Main", "main")
+
+
+def test_the_cached_choice_depends_on_the_expected_class(compiled):
+    classes = compiled(f"public class Any {{ {MAIN} }} class Tests {{ {MAIN} }}")
+    answer = Answer(1, SUCCEEDED, "", (), "", {parse(data).name: data for data in classes})
+    clock, chosen = Clock(), []
+    for expected in ("", "Tests", ""):
+        EntryFinder(clock).choose(answer, "", expected=expected).addCallback(chosen.append)
+        clock.advance(0)
+    assert [entry.main_class for entry in chosen] == ["Any", "Tests", "Any"]
+    assert key_of((), Options(expected_class="Tests", properties=(("a", "b"),))) == key_of(())
+
+
+def test_support_files_provide_a_class_only_under_its_full_name():
+    jar = io.BytesIO()
+    with zipfile.ZipFile(jar, "w") as archive:
+        archive.writestr("p/Main.class", b"")
+    support = Support((Source("q/Tests.java", ""),), (DataFile("lib.jar", jar.getvalue()),))
+    found = [name for name in ("Main", "p.Main", "Tests", "q.Tests") if provides(support, name)]
+    assert found == ["p.Main", "q.Tests"]
 
 
 MISSING = [

@@ -414,10 +414,10 @@ def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_on
     java = started(scene, tmp_path, Compiled({name: class_without_entry(name) for name in names}))
 
     def counted(
-        classes: Iterable[bytes], wanted: str, files: Sequence[str], beside: Iterable[bytes]
+        classes: Iterable[bytes], wanted: str, files: Sequence[str], beside: Iterable[bytes], expected: str
     ) -> Generator[None, None, Entry | NoEntry]:
         looks.append(wanted)
-        return choosing(classes, wanted, files, beside)
+        return choosing(classes, wanted, files, beside, expected)
 
     monkeypatch.setattr(entry_finder, "choosing", counted)
 
