@@ -17,7 +17,7 @@ from cluster import client
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.systems import LINUX, system
 from cluster.client.address import LOCAL, PORT, hint_for
-from cluster.client.answers import decoded, headers_of
+from cluster.client.encoding import decoded, headers_of
 from cluster.errors import EnvironmentFault, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.routes.schemas import ProgramResult, Runtimes

@@ -9,19 +9,6 @@
 not load Twisted.
 """
 
-from cluster.client.answers import (
-    ANSWER_MAX,
-    BatchedProgram,
-    ClusterView,
-    NodeView,
-    Refused,
-    Rejected,
-    Retry,
-    Unfinished,
-    content_of,
-    input_of,
-    new_key,
-)
 from cluster.client.blocking import (
     GLANCE_S,
     Reply,
@@ -34,6 +21,17 @@ from cluster.client.blocking import (
     token_of_environment,
 )
 from cluster.client.calls import PATIENCE_S
+from cluster.client.encoding import (
+    ANSWER_MAX,
+    BatchedProgram,
+    ClusterView,
+    NodeView,
+    content_of,
+    input_of,
+    new_key,
+)
+from cluster.client.errors import Refused, Rejected, Unfinished
+from cluster.client.retry import Retry
 from cluster.client.session import Client
 from cluster.gateway.routes.schemas import (
     BatchAnswer,

@@ -15,8 +15,9 @@ from typing import Any, TypeVar
 import msgspec
 
 from cluster.client.address import answer_to, connection_to, hint_for, reason_of
-from cluster.client.answers import ANSWER_MAX, TRY_LATER, ClusterView, Rejected, first_line, seconds_of
 from cluster.client.calls import PATIENCE_S
+from cluster.client.encoding import ANSWER_MAX, ClusterView
+from cluster.client.errors import TRY_LATER, Rejected, first_line, seconds_of
 from cluster.errors import ClusterError, EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.schemas import JobDocument, OutputEvent, ProgramResult, RestartedEvent
 from cluster.text_files import NotText, text_of

@@ -9,18 +9,17 @@ from urllib.parse import urlencode
 
 import msgspec
 
-from cluster.client.answers import (
+from cluster.client.encoding import (
     BatchedProgram,
     ClusterView,
     ProgramParts,
-    Refused,
-    Retry,
-    Unfinished,
     batch_of,
     headers_of,
     new_key,
     request_of,
 )
+from cluster.client.errors import Refused, Unfinished
+from cluster.client.retry import Retry
 from cluster.errors import Unavailable
 from cluster.gateway.routes.schemas import (
     BatchAnswer,

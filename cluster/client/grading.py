@@ -17,8 +17,10 @@ from typing import Any, Protocol, TypeVar
 import attrs
 import msgspec
 
-from cluster.client.answers import AGAIN, Refused, Rejected, Retry, headers_of, new_key
 from cluster.client.calls import Call, Calls
+from cluster.client.encoding import headers_of, new_key
+from cluster.client.errors import AGAIN, Refused, Rejected
+from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
 from cluster.grading.answers import Accepted, Answer, Job, Ran, Trouble, shortened
 from cluster.grading.assignment import Assignment, read_assignment

@@ -32,16 +32,10 @@ from twisted.web.http import PotentialDataLoss
 from twisted.web.http_headers import Headers
 from twisted.web.iweb import IResponse
 
-from cluster.client.answers import (
-    ANSWER_MAX,
-    BatchedProgram,
-    ClusterView,
-    ProgramParts,
-    Refused,
-    Retry,
-    decoded,
-)
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
+from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decoded
+from cluster.client.errors import Refused
+from cluster.client.retry import Retry
 from cluster.errors import ClusterError, RemoteProtocolError
 from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobList, ProgramResult, Runtimes
 

@@ -15,16 +15,10 @@ from typing import TYPE_CHECKING, TypeVar, Unpack
 import msgspec
 
 from cluster.client.address import answer_to, connection_to, reason_of
-from cluster.client.answers import (
-    ANSWER_MAX,
-    BatchedProgram,
-    ClusterView,
-    ProgramParts,
-    Refused,
-    Retry,
-    decoded,
-)
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
+from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decoded
+from cluster.client.errors import Refused
+from cluster.client.retry import Retry
 from cluster.errors import ClusterError
 from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 

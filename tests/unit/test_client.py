@@ -28,7 +28,8 @@ from twisted.web.resource import Resource
 from twisted.web.server import Request
 
 from cluster.client import BatchedProgram, Client, LimitsAsked, Refused, Retry, Unfinished, Verdict, input_of
-from cluster.client.answers import Rejected, decoded, first_line, request_of, seconds_of
+from cluster.client.encoding import decoded, request_of
+from cluster.client.errors import Rejected, first_line, seconds_of
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.run_request import program_of

@@ -3,17 +3,25 @@
 from __future__ import annotations
 
 import base64
-import contextlib
 import secrets
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from http import HTTPStatus
 from typing import Any, Literal, TypedDict, TypeVar
 
-import attrs
 import msgspec
 
-from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
-from cluster.gateway.routes.schemas import SOURCE_ENDING, LimitsAsked, Problem, ProgramResult, TestInput
+from cluster.client.errors import (
+    AGAIN,
+    TRY_LATER,
+    Refused,
+    Rejected,
+    Unfinished,
+    first_line,
+    partial_result,
+    seconds_of,
+)
+from cluster.errors import JobError, RemoteProtocolError, Unavailable
+from cluster.gateway.routes.schemas import SOURCE_ENDING, LimitsAsked, TestInput
 from cluster.text_files import NotText, text_of
 
 T = TypeVar("T")
@@ -21,75 +29,11 @@ T = TypeVar("T")
 ANSWER_MAX = 64 * 1024 * 1024
 """Bytes of an answer that are read at most."""
 
-TRY_LATER = frozenset({429, 502, 503, 504})
-AGAIN = frozenset({429, 503})
-"""The part of `TRY_LATER` after which the same request may be sent again: the cluster did not run it."""
-
 JSON = "application/json"
 KEY_BYTES = 16
 
 
 _JavaPart = Literal["java", "release", "preview", "lint", "parameters", "assertions"]
-
-
-@attrs.frozen
-class Retry:
-    """How often a request is sent again, and how long in between.
-
-    Attributes:
-        tries: how often it is sent at most.
-        first_s: pause before the second try; doubled before each further one.
-        longest_s: no pause is longer, whatever the gateway asks for.
-    """
-
-    tries: int = 6
-    first_s: float = 0.25
-    longest_s: float = 5.0
-
-    def pauses(self) -> Iterator[float]:
-        """One pause for each try after the first."""
-        for number in range(self.tries - 1):
-            yield min(self.longest_s, self.first_s * 2**number)
-
-    def pause(self, planned_s: float, error: ClusterError) -> float:
-        """The longer of the planned pause and the one that the gateway asks for, `longest_s` at most."""
-        asked = error.retry_after_s if isinstance(error, Refused) else 0.0
-        return min(self.longest_s, max(planned_s, asked))
-
-
-class Refused(Unavailable):
-    """The cluster did not take a request, or its answer was lost: the same request may be sent again.
-
-    If the answer was lost, the request may have arrived; its `Idempotency-Key` prevents a second run.
-    """
-
-
-class Rejected(JobError):
-    """The gateway refuses a request.
-
-    Attributes:
-        status: of the answer, such as 422.
-    """
-
-    def __init__(self, status: int, detail: str) -> None:
-        hint = (
-            ": set JAVACLUSTER_TOKEN or JAVACLUSTER_TOKEN_FILE" if status == HTTPStatus.UNAUTHORIZED else ""
-        )
-        super().__init__(f"refused ({status}): {detail}{hint}")
-        self.status = status
-        self.detail = detail
-
-
-class Unfinished(Unavailable):
-    """The cluster did not finish a program, such as one that reached its deadline.
-
-    Attributes:
-        result: the result with the runs that were done.
-    """
-
-    def __init__(self, message: str, result: ProgramResult) -> None:
-        super().__init__(message)
-        self.result = result
 
 
 class NodeView(msgspec.Struct, frozen=True):
@@ -282,7 +226,7 @@ def decoded(status: int, retry_after: str, body: bytes, kind: type[T], reason: s
     """
     if status >= HTTPStatus.BAD_REQUEST:
         detail = first_line(body.decode(errors="replace")) or reason or str(status)
-        if status == HTTPStatus.GATEWAY_TIMEOUT and (partial := _partial(body)) is not None:
+        if status == HTTPStatus.GATEWAY_TIMEOUT and (partial := partial_result(body)) is not None:
             raise Unfinished(detail, partial)
         if status in TRY_LATER:
             kind_of_error = Refused if status in AGAIN else Unavailable
@@ -296,25 +240,3 @@ def decoded(status: int, retry_after: str, body: bytes, kind: type[T], reason: s
         return msgspec.json.decode(body, type=kind)
     except msgspec.DecodeError as error:
         raise RemoteProtocolError("not a gateway's answer", str(error)) from error
-
-
-def _partial(body: bytes) -> ProgramResult | None:
-    """Return the result in a problem, if it has one."""
-    try:
-        return msgspec.json.decode(body, type=Problem).result
-    except (msgspec.DecodeError, UnicodeDecodeError):
-        return None
-
-
-def first_line(text: str) -> str:
-    """Return the line of an error that users need: the first of plain text, the detail of problem+json."""
-    with contextlib.suppress(msgspec.DecodeError):
-        problem: Any = msgspec.json.decode(text)
-        if isinstance(problem, dict):
-            return str(problem.get("detail") or problem.get("title") or "")
-    return text.strip().partition("\n")[0]
-
-
-def seconds_of(retry_after: str) -> float:
-    """Return the seconds in a `Retry-After` header; one second if it holds no number."""
-    return float(retry_after) if retry_after.isascii() and retry_after.isdigit() else 1.0
