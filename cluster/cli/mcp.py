@@ -17,7 +17,7 @@ from cluster import client
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.systems import LINUX, system
 from cluster.client.address import LOCAL, PORT, hint_for
-from cluster.client.encoding import decoded, headers_of
+from cluster.client.encoding import build_headers, decode_response
 from cluster.errors import EnvironmentFault, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.routes.schemas import ProgramResult, Runtimes
@@ -89,7 +89,7 @@ class _Gateway:
         from cluster.gateway.mcp.server import NotTaken
 
         try:
-            answer = await self._http.request(method, path, content=body, headers=headers_of(self._token))
+            answer = await self._http.request(method, path, content=body, headers=build_headers(self._token))
         except httpx2.ConnectError as error:
             raise Unavailable(
                 f"no gateway answers at {self._address} ({error}){hint_for(self._address)}. Start one, "
@@ -106,7 +106,7 @@ class _Gateway:
             )
         wait = answer.headers.get("Retry-After", "")
         try:
-            return decoded(answer.status_code, wait, answer.content, kind, answer.reason_phrase)
+            return decode_response(answer.status_code, wait, answer.content, kind, answer.reason_phrase)
         except client.Refused as error:
             raise NotTaken(str(error), error.retry_after_s) from error
         except client.Rejected as error:

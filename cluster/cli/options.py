@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 import click
 
 from cluster.cli.systems import LINUX, require, system
-from cluster.client.address import url_of
+from cluster.client.address import normalize_url
 from cluster.errors import RemoteProtocolError
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ def _gateway(_ctx: click.Context, _option: click.Parameter, text: str | None) ->
     if text is None:
         return None
     try:
-        return url_of(text)
+        return normalize_url(text)
     except RemoteProtocolError:
         raise click.BadParameter(f"`{text}` is not http://HOST:PORT") from None
 

@@ -18,7 +18,7 @@ LOCAL = "127.0.0.1"
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
 
 
-def url_of(text: str) -> str:
+def normalize_url(text: str) -> str:
     """Return an address as a URL: `host:8888` becomes `http://host:8888`, and a path is left out.
 
     Raises:
@@ -44,7 +44,7 @@ def connection_to(address: str, patience_s: float | None) -> http.client.HTTPCon
     Raises:
         RemoteProtocolError: the address is none of an HTTP server.
     """
-    parts = urlsplit(url_of(address))
+    parts = urlsplit(normalize_url(address))
     host = parts.hostname or ""
     if parts.scheme == "https":
         context = ssl.create_default_context()
@@ -62,7 +62,7 @@ def answer_to(connection: http.client.HTTPConnection) -> http.client.HTTPRespons
     if response.status in _REDIRECTS:
         place = response.getheader("Location", "")
         with contextlib.suppress(RemoteProtocolError):
-            place = url_of(place) if "//" in place else place
+            place = normalize_url(place) if "//" in place else place
         raise RemoteProtocolError("not a gateway", f"it redirects to {place}: use that address")
     return response
 
@@ -71,14 +71,14 @@ def reason_of(error: OSError, address: str) -> str:
     """Tell why no connection was made, and what may help."""
     if isinstance(error, ssl.SSLCertVerificationError):
         return f"this host does not trust its certificate: {error.verify_message}"
-    without_tls = urlsplit(url_of(address)).scheme == "http"
+    without_tls = urlsplit(normalize_url(address)).scheme == "http"
     hint = hint_for(address) if without_tls or isinstance(error, ssl.SSLError) else ""
     return f"{error.strerror or error}{hint}"
 
 
 def hint_for(address: str) -> str:
     """Name the usual address of a gateway, if this one lacks a port, or has TLS, which is a proxy's work."""
-    url = url_of(address)
+    url = normalize_url(address)
     parts = urlsplit(url)
     if parts.scheme == "https":
         return f"; a gateway itself has no TLS, only a proxy before it: try {url.replace('https', 'http', 1)}"

@@ -17,7 +17,7 @@ import msgspec
 from cluster.client.address import answer_to, connection_to, hint_for, reason_of
 from cluster.client.calls import PATIENCE_S
 from cluster.client.encoding import ANSWER_MAX, ClusterView
-from cluster.client.errors import TRY_LATER, Rejected, first_line, seconds_of
+from cluster.client.errors import UNAVAILABLE, Rejected, error_detail, parse_retry_after
 from cluster.errors import ClusterError, EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.schemas import JobDocument, OutputEvent, ProgramResult, RestartedEvent
 from cluster.text_files import NotText, text_of
@@ -28,7 +28,7 @@ GLANCE_S = 2.0
 T = TypeVar("T")
 
 _OK = 200
-_THEIR_FAULT = 500
+_SERVER_ERROR = 500
 
 
 class Reply(msgspec.Struct, frozen=True):
@@ -89,12 +89,13 @@ def run(gateway: str, source: bytes, patience_s: float = PATIENCE_S, token: str 
         connection.request("POST", "/compileandrun", source, headers)
         response = answer_to(connection)
         text = response.read(ANSWER_MAX).decode("utf-8", "replace")
-        if response.status in TRY_LATER:
+        if response.status in UNAVAILABLE:
             raise Unavailable(
-                first_line(text) or response.reason, seconds_of(response.getheader("Retry-After", ""))
+                error_detail(text) or response.reason,
+                parse_retry_after(response.getheader("Retry-After", "")),
             )
         if response.status != _OK and not response.getheader("X-Job-Verdict"):
-            raise Rejected(response.status, first_line(text) or response.reason)
+            raise Rejected(response.status, error_detail(text) or response.reason)
         return Reply(
             response.status == _OK,
             text,
@@ -262,14 +263,14 @@ def _post(
 def _check(response: http.client.HTTPResponse, body: bytes) -> None:
     """Raise the exception that fits the status, unless it is 200."""
     if response.status != _OK:
-        detail = first_line(body.decode(errors="replace")) or response.reason
-        raise _problem(response.status, detail, seconds_of(response.getheader("Retry-After", "")))
+        detail = error_detail(body.decode(errors="replace")) or response.reason
+        raise _problem(response.status, detail, parse_retry_after(response.getheader("Retry-After", "")))
 
 
 def _problem(status: int, detail: str, retry_after_s: float = 1.0) -> ClusterError:
-    if status in TRY_LATER:
+    if status in UNAVAILABLE:
         return Unavailable(detail, retry_after_s)
-    if status >= _THEIR_FAULT:
+    if status >= _SERVER_ERROR:
         return RemoteProtocolError("the gateway failed", detail)
     return Rejected(status, detail)
 

@@ -13,10 +13,10 @@ from cluster.client.encoding import (
     BatchedProgram,
     ClusterView,
     ProgramParts,
-    batch_of,
-    headers_of,
+    build_headers,
+    encode_batch,
+    encode_request,
     new_key,
-    request_of,
 )
 from cluster.client.errors import Refused, Unfinished
 from cluster.client.retry import Retry
@@ -90,44 +90,44 @@ class Calls(msgspec.Struct, frozen=True):
 
     def run(self, source: str, parts: ProgramParts, key: str, *, fresh: bool) -> Call[ProgramResult]:
         """Build the request to run a program and wait for it; without a `key` it gets a new one."""
-        headers = headers_of(self.token, key or new_key(), fresh=fresh)
-        return Call("POST", "/v1/run", ProgramResult, headers, request_of(source, parts))
+        headers = build_headers(self.token, key or new_key(), fresh=fresh)
+        return Call("POST", "/v1/run", ProgramResult, headers, encode_request(source, parts))
 
     def submit(self, source: str, parts: ProgramParts, key: str) -> Call[JobDocument]:
         """Build the request to submit a program; without a `key` it gets a new one."""
-        headers = headers_of(self.token, key or new_key())
-        return Call("POST", "/v1/jobs", JobDocument, headers, request_of(source, parts))
+        headers = build_headers(self.token, key or new_key())
+        return Call("POST", "/v1/jobs", JobDocument, headers, encode_request(source, parts))
 
     def job(self, job: str, wait_s: int) -> Call[JobDocument]:
         """Build the request for a job's state: now, or once it has ended or `wait_s` seconds have passed."""
-        return Call("GET", f"/v1/jobs/{job}?wait={wait_s}", JobDocument, headers_of(self.token))
+        return Call("GET", f"/v1/jobs/{job}?wait={wait_s}", JobDocument, build_headers(self.token))
 
     def cancel(self, job: str) -> Call[JobDocument]:
         """Build the request to cancel a job."""
-        return Call("DELETE", f"/v1/jobs/{job}", JobDocument, headers_of(self.token))
+        return Call("DELETE", f"/v1/jobs/{job}", JobDocument, build_headers(self.token))
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Call[tuple[BatchAnswer, ...]]:
         """Build the request to submit several programs; each has a key, so that it is accepted once."""
-        body = batch_of(programs)
-        return Call("POST", "/v1/jobs", tuple[BatchAnswer, ...], headers_of(self.token), body)
+        body = encode_batch(programs)
+        return Call("POST", "/v1/jobs", tuple[BatchAnswer, ...], build_headers(self.token), body)
 
     def jobs(self, wanted: JobFilter, after: str) -> Call[JobList]:
         """Build the request for a page of jobs."""
         query = urlencode({**_text_of(wanted), **({"after": after} if after else {})})
-        return Call("GET", f"/v1/jobs?{query}", JobList, headers_of(self.token))
+        return Call("GET", f"/v1/jobs?{query}", JobList, build_headers(self.token))
 
     def delete_all(self, label: str) -> Call[DeletedJobs]:
         """Build the request to delete all jobs of a label."""
         query = urlencode({"label": label})
-        return Call("DELETE", f"/v1/jobs?{query}", DeletedJobs, headers_of(self.token))
+        return Call("DELETE", f"/v1/jobs?{query}", DeletedJobs, build_headers(self.token))
 
     def runtimes(self) -> Call[Runtimes]:
         """Build the request for the cluster's JDKs and limits."""
-        return Call("GET", "/v1/runtimes", Runtimes, headers_of(self.token))
+        return Call("GET", "/v1/runtimes", Runtimes, build_headers(self.token))
 
     def cluster(self) -> Call[ClusterView]:
         """Build the request for the cluster's nodes and leader."""
-        return Call("GET", "/v1/cluster", ClusterView, headers_of(self.token))
+        return Call("GET", "/v1/cluster", ClusterView, build_headers(self.token))
 
 
 class JobFilter(TypedDict, total=False):

@@ -11,14 +11,14 @@ from typing import Any, Literal, TypedDict, TypeVar
 import msgspec
 
 from cluster.client.errors import (
-    AGAIN,
-    TRY_LATER,
+    RETRYABLE,
+    UNAVAILABLE,
     Refused,
     Rejected,
     Unfinished,
-    first_line,
+    error_detail,
+    parse_retry_after,
     partial_result,
-    seconds_of,
 )
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.schemas import SOURCE_ENDING, LimitsAsked, TestInput
@@ -131,12 +131,12 @@ _JAVA: Mapping[_JavaPart, str] = {
 """Parts that are fields of a request's `java`."""
 
 
-def request_of(source: str, parts: ProgramParts) -> bytes:
+def encode_request(source: str, parts: ProgramParts) -> bytes:
     """Encode a request as JSON."""
     return msgspec.json.encode(_request_of(source, parts))
 
 
-def batch_of(programs: Sequence[BatchedProgram]) -> bytes:
+def encode_batch(programs: Sequence[BatchedProgram]) -> bytes:
     """Encode a request with several programs as JSON."""
     return msgspec.json.encode(
         [
@@ -202,7 +202,7 @@ def new_key() -> str:
     return secrets.token_hex(KEY_BYTES)
 
 
-def headers_of(token: str, key: str = "", *, fresh: bool = False) -> dict[str, str]:
+def build_headers(token: str, key: str = "", *, fresh: bool = False) -> dict[str, str]:
     """The headers of a request with a JSON body."""
     headers = {"Content-Type": JSON, "Accept": JSON}
     if token:
@@ -214,7 +214,7 @@ def headers_of(token: str, key: str = "", *, fresh: bool = False) -> dict[str, s
     return headers
 
 
-def decoded(status: int, retry_after: str, body: bytes, kind: type[T], reason: str = "") -> T:
+def decode_response(status: int, retry_after: str, body: bytes, kind: type[T], reason: str = "") -> T:
     """Decode an answer.
 
     Raises:
@@ -225,12 +225,12 @@ def decoded(status: int, retry_after: str, body: bytes, kind: type[T], reason: s
         RemoteProtocolError: the gateway failed, or the server is not a gateway.
     """
     if status >= HTTPStatus.BAD_REQUEST:
-        detail = first_line(body.decode(errors="replace")) or reason or str(status)
+        detail = error_detail(body.decode(errors="replace")) or reason or str(status)
         if status == HTTPStatus.GATEWAY_TIMEOUT and (partial := partial_result(body)) is not None:
             raise Unfinished(detail, partial)
-        if status in TRY_LATER:
-            kind_of_error = Refused if status in AGAIN else Unavailable
-            raise kind_of_error(detail, seconds_of(retry_after))
+        if status in UNAVAILABLE:
+            kind_of_error = Refused if status in RETRYABLE else Unavailable
+            raise kind_of_error(detail, parse_retry_after(retry_after))
         if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             raise RemoteProtocolError("the gateway failed", detail)
         raise Rejected(status, detail)

@@ -11,9 +11,9 @@ import msgspec
 from cluster.errors import JobError, Unavailable
 from cluster.gateway.routes.schemas import Problem, ProgramResult
 
-TRY_LATER = frozenset({429, 502, 503, 504})
-AGAIN = frozenset({429, 503})
-"""The part of `TRY_LATER` after which the same request may be sent again: the cluster did not run it."""
+UNAVAILABLE = frozenset({429, 502, 503, 504})
+RETRYABLE = frozenset({429, 503})
+"""The part of `UNAVAILABLE` after which the same request may be sent again: the cluster did not run it."""
 
 
 class Refused(Unavailable):
@@ -59,7 +59,7 @@ def partial_result(body: bytes) -> ProgramResult | None:
         return None
 
 
-def first_line(text: str) -> str:
+def error_detail(text: str) -> str:
     """Return the line of an error that users need: the first of plain text, the detail of problem+json."""
     with contextlib.suppress(msgspec.DecodeError):
         problem: Any = msgspec.json.decode(text)
@@ -68,6 +68,6 @@ def first_line(text: str) -> str:
     return text.strip().partition("\n")[0]
 
 
-def seconds_of(retry_after: str) -> float:
+def parse_retry_after(retry_after: str) -> float:
     """Return the seconds in a `Retry-After` header; one second if it holds no number."""
     return float(retry_after) if retry_after.isascii() and retry_after.isdigit() else 1.0

@@ -18,8 +18,8 @@ import attrs
 import msgspec
 
 from cluster.client.calls import Call, Calls
-from cluster.client.encoding import headers_of, new_key
-from cluster.client.errors import AGAIN, Refused, Rejected
+from cluster.client.encoding import build_headers, new_key
+from cluster.client.errors import RETRYABLE, Refused, Rejected
 from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
 from cluster.grading.answers import Accepted, Answer, Job, Ran, Trouble, shortened
@@ -31,19 +31,19 @@ from cluster.grading.submissions import Submission, submissions_in
 
 T = TypeVar("T")
 
-UNDER_WAY = 100
+IN_FLIGHT_MAX = 100
 """Programs that are sent and not answered: enough for a large cluster, and few enough to be sent again."""
 
 BATCH_BYTES = 4 * 1024 * 1024
 """Bytes of programs that are sent at once; a larger one is sent alone."""
 
-TRIES = 3
+ATTEMPTS_MAX = 3
 """How often a program is run that the cluster could not finish."""
 
-PATIENT = Retry(tries=60, longest_s=15.0)
+LONG_RETRY = Retry(tries=60, longest_s=15.0)
 """How often requests are sent again to a gateway that has answered before: for some ten minutes."""
 
-FAULTS = 20
+BAD_RESPONSES_MAX = 20
 """Answers in a row that are none of a gateway's, as a proxy gives them while a gateway starts."""
 
 WAIT_S = 5
@@ -51,12 +51,12 @@ WAIT_S = 5
 
 LABEL_MAX = 200
 
-_FOR_ITSELF = frozenset(
+_PROGRAM_ERRORS = frozenset(
     {HTTPStatus.BAD_REQUEST, HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY}
 )
 """Statuses that one program of many may cause."""
 
-_OF_ASSIGNMENT = (
+_ASSIGNMENT_FIELDS = (
     "$.java",
     "$.limits",
     "$.libraries",
@@ -176,7 +176,7 @@ class Grading:
         self._label = assignment.title[:LABEL_MAX]
         self._uploaded: set[str] = set()
         self._waiting: deque[_Program] = deque()
-        self._under_way: deque[_Program] = deque()
+        self._in_flight: deque[_Program] = deque()
 
     def steps(self) -> Steps:
         """Yield the steps, and each grade as soon as it is known.
@@ -188,15 +188,15 @@ class Grading:
         yield self._calls.runtimes()  # tells at once whether there is a gateway
         requests = yield Work(lambda: Requests(self._assignment))
         more = True
-        while more or self._waiting or self._under_way:
-            while more and len(self._waiting) + len(self._under_way) < UNDER_WAY:
+        while more or self._waiting or self._in_flight:
+            while more and len(self._waiting) + len(self._in_flight) < IN_FLIGHT_MAX:
                 submission = next(self._submissions, None)
                 more = submission is not None
                 if submission is not None:
                     yield from self._begin(requests, submission)
             if self._waiting:
                 yield from self._send()
-            if self._under_way:
+            if self._in_flight:
                 yield from self._look()
         yield Work(self._kept.finish)
 
@@ -248,23 +248,23 @@ class Grading:
         for program, answer in zip(batch, (yield from self._post(bodies)), strict=True):
             if answer.problem is None:
                 program.job = answer.job
-                self._under_way.append(program)
-            elif answer.problem.status in AGAIN:
+                self._in_flight.append(program)
+            elif answer.problem.status in RETRYABLE:
                 pause = max(pause, answer.retry_after_s, 1.0)
                 self._waiting.append(program)
             else:
                 yield from self._refused(program, answer.problem)
-        if pause and not self._under_way:
+        if pause and not self._in_flight:
             yield Pause(pause)
 
     def _post(self, bodies: Sequence[bytes]) -> Generator[Step, Any, Sequence[Accepted]]:
         """Send programs together; if they are refused together, one by one."""
         whole = b"[" + b",".join(bodies) + b"]"
-        call = Call("POST", "/v1/jobs", tuple[Accepted, ...], headers_of(self._calls.token), whole)
+        call = Call("POST", "/v1/jobs", tuple[Accepted, ...], build_headers(self._calls.token), whole)
         try:
-            answers: Sequence[Accepted] = yield from _patiently(call)
+            answers: Sequence[Accepted] = yield from _send_with_retry(call)
         except Rejected as error:
-            if error.status not in _FOR_ITSELF:
+            if error.status not in _PROGRAM_ERRORS:
                 raise
             if len(bodies) == 1:
                 return [Accepted(problem=Trouble(error.detail, error.status))]
@@ -279,11 +279,11 @@ class Grading:
         Raises:
             ConfigError: the reason is the assignment, and would be the same for all submissions.
         """
-        if problem.path.startswith(_OF_ASSIGNMENT):
+        if problem.path.startswith(_ASSIGNMENT_FIELDS):
             raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
         program.tries += 1
         forgotten = problem.status == HTTPStatus.UNPROCESSABLE_ENTITY and program.task.uploads
-        if program.tries < TRIES and (forgotten or problem.status == HTTPStatus.CONFLICT):
+        if program.tries < ATTEMPTS_MAX and (forgotten or problem.status == HTTPStatus.CONFLICT):
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
@@ -294,12 +294,12 @@ class Grading:
         for name, data in task.uploads.items():
             if name in self._uploaded:
                 continue
-            headers = {**headers_of(self._calls.token), "Content-Type": "application/octet-stream"}
+            headers = {**build_headers(self._calls.token), "Content-Type": "application/octet-stream"}
             try:
-                yield from _patiently(Call("HEAD", f"/v1/files/{name}", type(None), headers))
+                yield from _send_with_retry(Call("HEAD", f"/v1/files/{name}", type(None), headers))
             except Rejected:
                 try:
-                    yield from _patiently(Call("PUT", f"/v1/files/{name}", type(None), headers, data))
+                    yield from _send_with_retry(Call("PUT", f"/v1/files/{name}", type(None), headers, data))
                 except Rejected as error:
                     if error.status == HTTPStatus.NOT_FOUND:
                         raise JobError(
@@ -310,10 +310,10 @@ class Grading:
 
     def _look(self) -> Steps:
         """Ask for the result of the program that was sent first; without one it becomes the last."""
-        program = self._under_way.popleft()
-        call = Call("GET", f"/v1/jobs/{program.job}?wait={WAIT_S}", Job, headers_of(self._calls.token))
+        program = self._in_flight.popleft()
+        call = Call("GET", f"/v1/jobs/{program.job}?wait={WAIT_S}", Job, build_headers(self._calls.token))
         try:
-            job = yield from _patiently(call)
+            job = yield from _send_with_retry(call)
         except Rejected as error:
             if error.status != HTTPStatus.NOT_FOUND:
                 raise
@@ -327,12 +327,12 @@ class Grading:
         elif job.problem is not None:
             yield from self._failed(program, job.problem)
         else:
-            self._under_way.append(program)
+            self._in_flight.append(program)
 
     def _failed(self, program: _Program, problem: Trouble) -> Steps:
         """Run a program again that the cluster did not finish; at last take what there is of its result."""
         program.tries += 1
-        if program.tries < TRIES:
+        if program.tries < ATTEMPTS_MAX:
             self._waiting.append(program)
         else:
             part = problem.result or Answer("")
@@ -343,21 +343,21 @@ class Grading:
         """Keep an answer, and yield the grade if it was the last one."""
         owner = program.owner
         owner.answers[program.number] = yield Work(
-            lambda: _learnt(program.task, program.wanted, answer, self._kept)
+            lambda: _store_result(program.task, program.wanted, answer, self._kept)
         )
         yield from self._finish(owner)
 
 
-def _patiently(call: Call[T]) -> Generator[Step, Any, T]:
+def _send_with_retry(call: Call[T]) -> Generator[Step, Any, T]:
     """Take a step that sends a request; go on while a proxy answers in place of a gateway."""
-    for number in range(FAULTS):
+    for number in range(BAD_RESPONSES_MAX):
         try:
             answer: T = yield call
             return answer
         except Refused:
             raise  # the client has tried it for long
         except (Unavailable, RemoteProtocolError):
-            if number == FAULTS - 1:
+            if number == BAD_RESPONSES_MAX - 1:
                 raise
         yield Pause(min(number + 1.0, 15.0))
     raise AssertionError("the last try returns or raises")
@@ -373,7 +373,7 @@ def _known(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[in
     if not task.tests:
         return [] if whole is None else whole
     if whole is not None:
-        return _filled(task, whole, {})
+        return _fill_runs(task, whole, {})
     runs = dict(fresh)
     missing = []
     for number, key in enumerate(task.keys):
@@ -384,10 +384,10 @@ def _known(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[in
             missing.append(number)
         elif task.stop and run.verdict not in PASSED:
             break
-    return missing or _filled(task, Answer("ok"), runs)
+    return missing or _fill_runs(task, Answer("ok"), runs)
 
 
-def _learnt(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept) -> Answer:
+def _store_result(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept) -> Answer:
     """Keep what an answer says of the program, and return the answer to the whole task."""
     fresh = dict(zip(wanted, answer.runs, strict=False))
     verdicts = {answer.verdict, *(test.verdict for test in answer.unit_tests)}
@@ -402,10 +402,10 @@ def _learnt(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept) -> An
     if isinstance(known, Answer):
         return msgspec.structs.replace(known, compilation=answer.compilation)
     runs = {number: old.runs[0] for number, key in enumerate(task.keys) if (old := kept.get(key)) is not None}
-    return _filled(task, answer, runs | fresh)
+    return _fill_runs(task, answer, runs | fresh)
 
 
-def _filled(task: Task, answer: Answer, runs: Mapping[int, Ran]) -> Answer:
+def _fill_runs(task: Task, answer: Answer, runs: Mapping[int, Ran]) -> Answer:
     """Return an answer with a run for each test; one that was not run says why."""
     why = Ran(
         "not_run" if answer.verdict in PASSED or (runs and answer.verdict not in NOBODYS) else answer.verdict
@@ -415,7 +415,7 @@ def _filled(task: Task, answer: Answer, runs: Mapping[int, Ran]) -> Answer:
     )
 
 
-def steps_of(
+def grading_steps(
     calls: Calls,
     assignment: str | Path | Assignment,
     submissions: str | Path | Sequence[str | Path | Submission],

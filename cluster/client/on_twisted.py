@@ -33,7 +33,7 @@ from twisted.web.http_headers import Headers
 from twisted.web.iweb import IResponse
 
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
-from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decoded
+from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Refused
 from cluster.client.retry import Retry
 from cluster.errors import ClusterError, RemoteProtocolError
@@ -206,11 +206,11 @@ class TwistedClient:
     async def _grade(
         self, given: tuple[Any, Any, Kept | None], told: Callable[[Grade], object] | None, over: Over
     ) -> list[Grade]:
-        from cluster.client.grading import PATIENT, Pause, Work, steps_of  # other calls don't need it
+        from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
         from cluster.grading.grades import Grade
 
         calls = self._calls
-        steps = steps_of(calls, *given)
+        steps = grading_steps(calls, *given)
         grades: list[Grade] = []
         answer, error = None, None
         while True:
@@ -232,7 +232,7 @@ class TwistedClient:
                 else:
                     answer = await self._send(step, over, calls)
                     # A gateway that has answered will be back.
-                    calls = msgspec.structs.replace(calls, retry=PATIENT)
+                    calls = msgspec.structs.replace(calls, retry=LONG_RETRY)
             except ClusterError as raised:
                 error = raised
 
@@ -260,7 +260,7 @@ class TwistedClient:
         except DeferredTimeout as error:
             raise Refused(f"no answer from {url} within {self._patience_s:g} s") from error
         (retry_after,) = response.headers.getRawHeaders("Retry-After", [""])[:1]
-        return decoded(response.code, retry_after, body, call.answer)
+        return decode_response(response.code, retry_after, body, call.answer)
 
     async def _exchange(self, url: str, call: Call[T]) -> tuple[IResponse, bytes]:
         """Send one request and wait for its whole answer."""

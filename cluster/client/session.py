@@ -16,7 +16,7 @@ import msgspec
 
 from cluster.client.address import answer_to, connection_to, reason_of
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
-from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decoded
+from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Refused
 from cluster.client.retry import Retry
 from cluster.errors import ClusterError
@@ -156,10 +156,10 @@ class Client:
             JobError: there are no submissions, or the gateway refuses all requests.
             Unavailable: no gateway answers for long.
         """
-        from cluster.client.grading import PATIENT, Pause, Work, steps_of  # other calls don't need it
+        from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
         from cluster.grading.grades import Grade
 
-        steps = steps_of(self._calls, assignment, submissions, kept)
+        steps = grading_steps(self._calls, assignment, submissions, kept)
         calls, answer, error = self._calls, None, None
         while True:
             try:
@@ -178,7 +178,7 @@ class Client:
                 else:
                     answer = self._send(step, calls)
                     # A gateway that has answered will be back.
-                    calls = msgspec.structs.replace(calls, retry=PATIENT)
+                    calls = msgspec.structs.replace(calls, retry=LONG_RETRY)
             except ClusterError as raised:
                 error = raised
 
@@ -205,4 +205,4 @@ class Client:
         finally:
             connection.close()
         retry_after = response.getheader("Retry-After", "")
-        return decoded(response.status, retry_after, body, call.answer, response.reason)
+        return decode_response(response.status, retry_after, body, call.answer, response.reason)

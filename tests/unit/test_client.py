@@ -28,8 +28,8 @@ from twisted.web.resource import Resource
 from twisted.web.server import Request
 
 from cluster.client import BatchedProgram, Client, LimitsAsked, Refused, Retry, Unfinished, Verdict, input_of
-from cluster.client.encoding import decoded, request_of
-from cluster.client.errors import Rejected, first_line, seconds_of
+from cluster.client.encoding import decode_response, encode_request
+from cluster.client.errors import Rejected, error_detail, parse_retry_after
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.run_request import program_of
@@ -115,11 +115,11 @@ def client(url: str, slept: list[float], **settings: Any) -> Client:
 
 def test_a_request_is_what_the_gateway_decodes() -> None:
     """The request is decoded with the gateway's own schema."""
-    body = request_of("class A {}", {"stdin": "in", "args": ("x",), "limits": LimitsAsked(wall_s=1.5)})
+    body = encode_request("class A {}", {"stdin": "in", "args": ("x",), "limits": LimitsAsked(wall_s=1.5)})
     asked = msgspec.json.decode(body, type=RunRequest)
     assert (asked.source, asked.stdin_base64, asked.args) == ("class A {}", "aW4=", ("x",))
     assert asked.limits == LimitsAsked(wall_s=1.5)
-    body = request_of(
+    body = encode_request(
         "", {"files": {"A.java": "class A {}"}, "tests": [input_of(b"\xff"), input_of(args=["y"])]}
     )
     asked = msgspec.json.decode(body, type=RunRequest)
@@ -128,19 +128,21 @@ def test_a_request_is_what_the_gateway_decodes() -> None:
 
 
 def test_java_and_its_options_are_keywords() -> None:
-    body = request_of(
+    body = encode_request(
         "class A {}",
         {"java": "21.0.5", "libraries": ["junit5"], "release": 17, "lint": ["all"], "parameters": True},
     )
     asked = msgspec.json.decode(body, type=RunRequest)
     assert asked.java == JavaAsked(version="21.0.5", release=17, lint=("all",), parameters=True)
     assert asked.libraries == ("junit5",)
-    assert "java" not in msgspec.json.decode(request_of("class A {}", {})), "release 0.1.0 does not know it"
+    assert "java" not in msgspec.json.decode(encode_request("class A {}", {})), (
+        "release 0.1.0 does not know it"
+    )
 
 
 def test_a_source_that_is_no_text_is_named() -> None:
     with pytest.raises(JobError, match=r"^A\.java: the text is not UTF-8: line 2"):
-        request_of("", {"files": {"A.java": b"class A {\n// Zo\xeb\n}"}})
+        encode_request("", {"files": {"A.java": b"class A {\n// Zo\xeb\n}"}})
 
 
 @pytest.mark.parametrize("source", ["class A {}", ""])
@@ -148,7 +150,7 @@ def test_files_may_be_bytes(source: str) -> None:
     """Sources are sent as text, as the gateway takes no others; data as it is."""
     texts = {} if source else {"A.java": "class Ä {}".encode("utf-16")}
     files = {**texts, "a.txt": b"\xef\xbb\xbfx\r\n", "b.bin": b"\xff", "c.txt": "y"}
-    asked = msgspec.json.decode(request_of(source, {"files": files}), type=RunRequest)
+    asked = msgspec.json.decode(encode_request(source, {"files": files}), type=RunRequest)
     program = program_of(asked, Limits(), HIGHEST, 1000)
     assert program.sources == ((Source("", source),) if source else (Source("A.java", "class Ä {}"),))
     assert {file.name: file.data for file in program.files} == {
@@ -175,7 +177,7 @@ def test_files_may_be_bytes(source: str) -> None:
 def test_every_status_blames_the_right_side(status: int, error: type[Exception]) -> None:
     body = b'{"title": "T", "detail": "what to do"}'
     with pytest.raises(error, match="what to do") as caught:
-        decoded(status, "7", body, ProgramResult)
+        decode_response(status, "7", body, ProgramResult)
     assert type(caught.value) is error
     if isinstance(caught.value, Unavailable):
         assert caught.value.retry_after_s == 7
@@ -183,9 +185,9 @@ def test_every_status_blames_the_right_side(status: int, error: type[Exception])
 
 def test_what_is_no_answer_of_a_gateway_is_told() -> None:
     with pytest.raises(RemoteProtocolError, match="not a gateway's answer"):
-        decoded(200, "", b"<html>", ProgramResult)
-    assert first_line("plain text\nmore") == "plain text"
-    assert [seconds_of(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
+        decode_response(200, "", b"<html>", ProgramResult)
+    assert error_detail("plain text\nmore") == "plain text"
+    assert [parse_retry_after(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
 
 
 def test_pauses_grow_to_a_bound_and_the_gateways_wish_counts() -> None:

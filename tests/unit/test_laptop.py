@@ -22,7 +22,7 @@ from cluster.cli.sources import common_names, read_sources
 from cluster.cli.systems import make_printable
 from cluster.cli.tail import OVERLAP, followed
 from cluster.client import token_of_environment
-from cluster.client.address import hint_for, url_of
+from cluster.client.address import hint_for, normalize_url
 from cluster.errors import EnvironmentFault, JobError, RemoteProtocolError, Unavailable
 from tests.support.certificates import write_certificate
 
@@ -75,7 +75,7 @@ def test_what_talks_to_a_gateway_loads_nothing_of_a_node() -> None:
     ],
 )
 def test_an_address_may_be_typed_in_many_ways(typed: str, url: str) -> None:
-    assert url_of(typed) == url
+    assert normalize_url(typed) == url
 
 
 @pytest.mark.parametrize(
@@ -83,7 +83,7 @@ def test_an_address_may_be_typed_in_many_ways(typed: str, url: str) -> None:
 )
 def test_what_is_no_address_is_wrong_usage(typed: str) -> None:
     with pytest.raises(RemoteProtocolError, match="write http://HOST:PORT"):
-        url_of(typed)
+        normalize_url(typed)
     ran = CliRunner().invoke(main, ["status", "--gateway", typed])
     assert ran.exit_code == 2
     assert "http://HOST:PORT" in ran.stderr
