@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import Generic, Literal, TypedDict, TypeVar
-from urllib.parse import urlencode
+from urllib.parse import quote, urlencode
 
 import msgspec
 
@@ -14,13 +14,14 @@ from cluster.client.encoding import (
     ClusterView,
     ProgramParts,
     build_headers,
+    drop_unknown,
     encode_batch,
     encode_request,
     new_key,
 )
 from cluster.client.errors import Refused, Unfinished
 from cluster.client.retry import Retry
-from cluster.errors import Unavailable
+from cluster.errors import JobError, Unavailable
 from cluster.gateway.routes.schemas import (
     BatchAnswer,
     DeletedJobs,
@@ -100,11 +101,11 @@ class Calls(msgspec.Struct, frozen=True):
 
     def job(self, job: str, wait_s: int) -> Call[JobDocument]:
         """Build the request for a job's state: now, or once it has ended or `wait_s` seconds have passed."""
-        return Call("GET", f"/v1/jobs/{job}?wait={wait_s}", JobDocument, build_headers(self.token))
+        return Call("GET", f"/v1/jobs/{_quote_id(job)}?wait={wait_s}", JobDocument, build_headers(self.token))
 
     def cancel(self, job: str) -> Call[JobDocument]:
         """Build the request to cancel a job."""
-        return Call("DELETE", f"/v1/jobs/{job}", JobDocument, build_headers(self.token))
+        return Call("DELETE", f"/v1/jobs/{_quote_id(job)}", JobDocument, build_headers(self.token))
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Call[tuple[BatchAnswer, ...]]:
         """Build the request to submit several programs; each has a key, so that it is accepted once."""
@@ -143,8 +144,15 @@ class JobFilter(TypedDict, total=False):
 def _text_of(wanted: JobFilter) -> dict[str, str]:
     return {
         name: value.isoformat() if isinstance(value, datetime) else str(value)
-        for name, value in wanted.items()
+        for name, value in drop_unknown(wanted, JobFilter.__optional_keys__).items()
+        if value is not None
     }
+
+
+def _quote_id(job: str) -> str:
+    if not job:
+        raise JobError("the job id is empty: a program of a batch that was rejected has none")
+    return quote(job, safe="")
 
 
 def result_of(job: JobDocument) -> ProgramResult | None:

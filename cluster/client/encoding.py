@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import base64
+import inspect
 import secrets
-from collections.abc import Mapping, Sequence
+import warnings
+from collections.abc import Collection, Mapping, Sequence
 from http import HTTPStatus
 from typing import Any, Literal, TypedDict, TypeVar
 
@@ -21,7 +23,18 @@ from cluster.client.errors import (
     partial_result,
 )
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
-from cluster.gateway.routes.schemas import SOURCE_ENDING, LimitsAsked, TestInput
+from cluster.gateway.routes.schemas import (
+    SOURCE_ENDING,
+    BatchedJob,
+    CompareAsked,
+    DataAsked,
+    HelperAsked,
+    JavaAsked,
+    LimitsAsked,
+    TestInput,
+    UnitTestsAsked,
+    Uploaded,
+)
 from cluster.text_files import NotText, text_of
 
 T = TypeVar("T")
@@ -33,7 +46,9 @@ JSON = "application/json"
 KEY_BYTES = 16
 
 
-_JavaPart = Literal["java", "release", "preview", "lint", "parameters", "assertions"]
+_JAVA_OPTIONS = frozenset(JavaAsked.__struct_fields__) - {"version"}
+_KEYWORDS = _JAVA_OPTIONS.union(BatchedJob.__struct_fields__)
+"""The schema decides what is sent; `ProgramParts` only adds the static types."""
 
 
 class NodeView(msgspec.Struct, frozen=True):
@@ -72,108 +87,149 @@ class ClusterView(msgspec.Struct, frozen=True):
 
 
 class ProgramParts(TypedDict, total=False):
-    """The optional parts of a request to run a program.
+    """The optional fields of a request: those of `RunRequest` and `JavaAsked`, which describe them.
 
     Attributes:
-        files: sources and data files by relative name, as text or as bytes. Without a text of its own the
-            program is the sources among them.
-        main_class: the class to start, if several could be started.
-        args, stdin: arguments and standard input of a single run.
-        tests: instead of these, several inputs for one compilation, each made by `input_of`.
-        limits: the limits of each run; the gateway's own apply where one is left out.
-        tenant: the name of the tenant that sends the program.
-        java: the JDK, such as `21`; without it the cluster's choice.
-        libraries: names of libraries, such as `junit5`; those that the sources import are there without it.
-        release: of the language and the library, as with `javac --release`.
-        preview, lint, parameters, assertions: as `--enable-preview`, `-Xlint`, `-parameters` and `-ea`.
-        label: a name for this job and others, to list and to delete them by.
-        callback: the URL that is told the end of a job; for `submit` and `submit_all` alone.
+        files: sources and data files by relative name, as text or bytes.
+        java: the JDK, such as `21`, or a `JavaAsked`.
+        callback: the URL that is notified when the job ends; only for `submit` and `submit_all`.
     """
 
-    files: Mapping[str, str | bytes]
+    files: Mapping[str, str | bytes | DataAsked]
     main_class: str
     args: Sequence[str]
-    stdin: str | bytes
+    stdin: str | bytes | Uploaded
+    stdin_base64: str
     tests: Sequence[TestInput]
+    compare: CompareAsked
+    checker: HelperAsked
+    interactor: HelperAsked
+    stop: Literal["first_failure"]
+    unit_tests: bool | UnitTestsAsked
     limits: LimitsAsked
-    tenant: str
-    java: int | str
     libraries: Sequence[str]
+    progress: bool
+    tenant: str
+    label: str
+    callback: str
+    java: int | str | JavaAsked
     release: int | str
     preview: bool
     lint: Sequence[str]
     parameters: bool
     assertions: bool
-    label: str
-    callback: str
+    werror: bool
+    properties: Mapping[str, str]
 
 
 class BatchedProgram(ProgramParts, total=False):
-    """One program of several.
+    """One program of a batch.
 
     Attributes:
-        source: one text; leave it out if there are sources in `files`.
-        key: its `Idempotency-Key`, to send it again later; by default a new one.
+        key: its `Idempotency-Key`; by default a new one.
     """
 
     source: str
     key: str
 
 
-_JAVA: Mapping[_JavaPart, str] = {
-    "java": "version",
-    "release": "release",
-    "preview": "preview",
-    "lint": "lint",
-    "parameters": "parameters",
-    "assertions": "assertions",
-}
-"""Parts that are fields of a request's `java`."""
-
-
 def encode_request(source: str, parts: ProgramParts) -> bytes:
     """Encode a request as JSON."""
-    return msgspec.json.encode(_request_of(source, parts))
+    return msgspec.json.encode(_build_request({"source": source, **parts}))
 
 
 def encode_batch(programs: Sequence[BatchedProgram]) -> bytes:
-    """Encode a request with several programs as JSON."""
-    return msgspec.json.encode(
-        [
-            {
-                **_request_of(program.get("source", ""), program),
-                "idempotency_key": program.get("key") or new_key(),
-            }
-            for program in programs
-        ]
-    )
+    """Encode a batch as JSON; each program gets an idempotency key."""
+    requests = []
+    for program in programs:
+        fields: dict[str, Any] = dict(program)
+        key = fields.pop("key", "") or fields.get("idempotency_key") or new_key()
+        requests.append(_build_request(fields | {"idempotency_key": key}))
+    return msgspec.json.encode(requests)
 
 
-def _request_of(source: str, parts: ProgramParts) -> dict[str, Any]:
-    files = parts.get("files", {})
-    request: dict[str, Any] = (
-        {} if any(name.endswith(SOURCE_ENDING) for name in files) else {"source": source}
-    )
-    if files:
-        request["files"] = {name: _file(name, data) for name, data in files.items()}
-    request |= {
-        name: parts[name]
-        for name in ("main_class", "args", "tests", "limits", "tenant", "libraries", "label", "callback")
-        if name in parts
-    }
-    java = {field: parts[name] for name, field in _JAVA.items() if name in parts}
-    if java:
-        request["java"] = java
-    if "stdin" in parts:
-        request["stdin_base64"] = _base64(parts["stdin"])
-    return request
+def drop_unknown(keywords: Mapping[str, Any], known: Collection[str]) -> dict[str, Any]:
+    """Return the known keywords, and warn about each other one at the line that called the client."""
+    for name in sorted(keywords.keys() - known):
+        from difflib import get_close_matches  # rarely needed, and slow to import
+
+        frame, level = inspect.currentframe(), 1
+        while frame and frame.f_globals.get("__package__") == __package__:
+            frame, level = frame.f_back, level + 1
+        hint = "".join(f": did you mean `{match}`?" for match in get_close_matches(name, known, 1))
+        warnings.warn(f"the unknown keyword `{name}` is ignored{hint}", stacklevel=level)
+    return {name: value for name, value in keywords.items() if name in known}
 
 
-def _file(name: str, data: str | bytes) -> str | dict[str, str]:
-    if isinstance(data, str):
+def _build_request(keywords: Mapping[str, Any]) -> dict[str, Any]:
+    fields = drop_unknown(keywords, _KEYWORDS)
+    if not fields.get("source"):
+        fields.pop("source", None)
+    if isinstance(fields.get("stdin"), str) and "stdin_base64" not in fields:
+        fields["stdin"] = fields["stdin"].encode()
+    options = {name: fields.pop(name) for name in keywords if name in _JAVA_OPTIONS}
+    if options or "java" in fields:
+        java = _encode_value("java", fields.get("java", {}))
+        fields["java"] = (java if isinstance(java, dict) else {"version": java}) | options
+    return _encode_fields(fields)
+
+
+def _encode_fields(given: Mapping[str, Any]) -> dict[str, Any]:
+    """Convert the fields of a request, or of an object in it, to JSON values."""
+    fields = dict(given)
+    for name in ("stdin", "expected"):
+        if isinstance(fields.get(name), bytes) and f"{name}_base64" not in fields:
+            fields[f"{name}_base64"] = _base64(fields.pop(name))
+    if isinstance(fields.get("source"), bytes):
+        fields["source"] = _decode_source("source", fields["source"])
+    if isinstance(fields.get("files"), Mapping):
+        files = {name: _encode_file(name, data) for name, data in fields.pop("files").items()}
+        if fields.get("source") and any(name.endswith(SOURCE_ENDING) for name in files):
+            source = fields.pop("source")  # a gateway takes several sources only in `files`
+            files[_name_source(source, files)] = source
+        fields |= {"files": files} if files else {}
+    return {name: _encode_value(name, value) for name, value in fields.items()}
+
+
+def _encode_value(name: str, value: Any) -> Any:
+    if isinstance(value, msgspec.Struct):
+        # Defaults are omitted: a gateway of an earlier release rejects the fields that it does not know.
+        names = value.__struct_fields__
+        defaults = dict(zip(reversed(names), reversed(value.__struct_defaults__), strict=False))
+        value = {
+            field: item
+            for field, item in msgspec.structs.asdict(value).items()
+            if item != defaults.get(field, msgspec.NODEFAULT)
+        }
+    if isinstance(value, Mapping):
+        return _encode_fields(value)
+    if isinstance(value, list | tuple):
+        return [_encode_value(name, item) for item in value]
+    if isinstance(value, bytes | bytearray | memoryview):  # would arrive as its base64 text
+        raise JobError(f"{name}: must be str, not {type(value).__name__}")
+    return value
+
+
+def _name_source(source: str, files: Collection[str]) -> str:
+    """Return the file name that javac expects for a source."""
+    from cluster.java_source import read_declarations  # rarely needed, and slow to import
+
+    declared = read_declarations(source)
+    stems = [declared.public] if declared.public else ["Main", *declared.types]
+    names = [f"{declared.folder}{stem}{SOURCE_ENDING}" for stem in stems]
+    for name in names:
+        if name not in files:
+            return name
+    raise JobError(f"`source` would be {names[0]}, which is also in `files`: remove one of them")
+
+
+def _encode_file(name: str, data: Any) -> Any:
+    if not isinstance(data, bytes | bytearray):
         return data
-    if not name.endswith(SOURCE_ENDING):
-        return content_of(data)
+    return _decode_source(name, bytes(data)) if name.endswith(SOURCE_ENDING) else content_of(bytes(data))
+
+
+def _decode_source(name: str, data: bytes) -> str:
     try:
         return text_of(data)
     except NotText as error:
@@ -190,6 +246,8 @@ def content_of(data: bytes) -> str | dict[str, str]:
 
 def input_of(stdin: str | bytes = b"", args: Sequence[str] = ()) -> TestInput:
     """Make one of the `tests` of a request."""
+    if isinstance(args, str):
+        raise JobError(f"args: must be a list of strings, such as [{args!r}]")
     return TestInput(args=tuple(args), stdin_base64=_base64(stdin))
 
 

@@ -66,10 +66,10 @@ class Client:
         """Run a program and wait for its result.
 
         Args:
-            source: one text; leave it out if there are sources in `files`.
+            source: the program's text; `files` may have further sources, or all of them.
             fresh: run the program even if its answer is in the cache.
             key: the `Idempotency-Key` of this run, to send it again later; by default a new one.
-            parts: see `ProgramParts`.
+            parts: see `ProgramParts`; an unknown keyword is ignored with a warning.
 
         Raises:
             Unavailable: the cluster did not take the program in any try, or could not finish it.

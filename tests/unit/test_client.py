@@ -27,13 +27,34 @@ from twisted.web.client import Agent
 from twisted.web.resource import Resource
 from twisted.web.server import Request
 
-from cluster.client import BatchedProgram, Client, LimitsAsked, Refused, Retry, Unfinished, Verdict, input_of
+from cluster.client import (
+    BatchedProgram,
+    Client,
+    LimitsAsked,
+    ProgramParts,
+    Refused,
+    Retry,
+    Unfinished,
+    Verdict,
+    input_of,
+)
 from cluster.client.encoding import decode_response, encode_request
 from cluster.client.errors import Rejected, error_detail, parse_retry_after
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.run_request import program_of
-from cluster.gateway.routes.schemas import JavaAsked, JobDocument, ProgramResult, RunRequest
+from cluster.gateway.routes.schemas import (
+    CompareAsked,
+    HelperAsked,
+    JavaAsked,
+    JobAsked,
+    JobDocument,
+    ProgramResult,
+    RunRequest,
+    TestInput,
+    UnitTestsAsked,
+    Uploaded,
+)
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Source
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
@@ -138,6 +159,115 @@ def test_java_and_its_options_are_keywords() -> None:
     assert "java" not in msgspec.json.decode(encode_request("class A {}", {})), (
         "release 0.1.0 does not know it"
     )
+
+
+def _example(kind):
+    """Return a value of a schema type that differs from the default; objects have all their fields."""
+    match kind:
+        case msgspec.inspect.Metadata():
+            return _example(kind.type)
+        case msgspec.inspect.UnionType():
+            return _example(kind.types[-1])
+        case msgspec.inspect.StructType():
+            return kind.cls(**{field.name: _example(field.type) for field in kind.fields})
+        case msgspec.inspect.DictType():
+            return {"name": _example(kind.value_type)}
+        case msgspec.inspect.VarTupleType():
+            return (_example(kind.item_type),)
+        case msgspec.inspect.LiteralType():
+            return kind.values[0]
+        case msgspec.inspect.EnumType():
+            return next(iter(kind.cls))
+    return {"StrType": "text", "BoolType": True, "FloatType": 2.0, "IntType": 2}[type(kind).__name__]
+
+
+@pytest.mark.parametrize("flat", [False, True])
+def test_every_field_of_the_schema_arrives(gateway, url, flat):
+    request = _example(msgspec.inspect.type_info(JobAsked))
+    fields = msgspec.structs.asdict(request)
+    if flat:
+        fields |= msgspec.structs.asdict(request.java)
+        fields["java"] = fields.pop("version")
+    gateway.answers = [(200, {}, RESULT), (202, {}, PENDING), (202, {}, ANSWERS)] * 2
+    twisted = Twisted(gateway)
+    for each, wait in ((client(url, []), bool), (twisted.client, twisted.result)):
+        wait(each.run(**fields))
+        wait(each.submit(**fields))
+        wait(each.submit_all([{**fields, "key": "k"}]))
+    expected = json.loads(msgspec.json.encode(request))
+    assert expected.keys() == set(JobAsked.__struct_fields__)
+    assert [body for *_, body in gateway.asked] == [
+        expected,
+        expected,
+        [expected | {"idempotency_key": "k"}],
+    ] * 2
+
+
+def test_every_field_of_the_schema_has_a_static_type():
+    fields = {*JobAsked.__struct_fields__, *JavaAsked.__struct_fields__} - {"source", "version"}
+    assert fields <= ProgramParts.__optional_keys__, "add the new field to ProgramParts"
+
+
+def test_only_the_given_fields_are_sent():
+    """Gateways of earlier releases reject the others."""
+    parts = {"checker": HelperAsked(source="c"), "tests": [TestInput(expected="")], "compare": CompareAsked()}
+    sent = {"source": "a", "checker": {"source": "c"}, "tests": [{"expected": ""}], "compare": {}}
+    assert json.loads(encode_request("a", parts)) == sent
+    assert json.loads(encode_request("a", {"stdin": Uploaded("0")}))["stdin"] == {"sha256": "0"}
+
+
+def test_an_unknown_keyword_warns_at_the_callers_line(gateway, url):
+    gateway.answers = [(200, {}, RESULT), (202, {}, ANSWERS), (200, {}, {"jobs": [], "next": None})]
+    with pytest.warns(UserWarning, match="unknown keyword") as caught:
+        client(url, []).run("a", unit_test=True)
+        client(url, []).submit_all([{"source": "a", "sdtin": ""}])
+        list(client(url, []).jobs(lable="ann", status=None))
+    assert [str(each.message).split("`")[3] for each in caught] == ["unit_tests", "stdin", "label"]
+    assert {each.filename for each in caught} == {__file__}
+    assert (gateway.asked[0][3], gateway.asked[2][1].rstrip("?")) == ({"source": "a"}, "/v1/jobs")
+
+
+@pytest.mark.parametrize(
+    ("source", "other", "name"),
+    [
+        ("// public class C\npublic class A {}", "B.java", "A.java"),
+        ("package p.q; public record A() {}", "A.java", "p/q/A.java"),
+        ("class A {}", "B.java", "Main.java"),
+        ("class A {}", "Main.java", "A.java"),
+    ],
+)
+def test_source_is_sent_together_with_further_sources(source, other, name):
+    request = msgspec.json.decode(encode_request(source, {"files": {other: "//"}}), type=RunRequest)
+    assert set(program_of(request, Limits(), HIGHEST, 1000).sources) == {
+        Source(name, source),
+        Source(other, "//"),
+    }
+
+
+def test_bytes_never_arrive_as_their_base64_text():
+    parts = {
+        "tests": [TestInput(stdin=b"1", expected=b"2")],
+        "unit_tests": UnitTestsAsked(files={"T.java": b"t", "data": b"\xff"}),
+    }
+    assert json.loads(encode_request(b"a", parts)) == {
+        "source": "a",
+        "tests": [{"stdin_base64": "MQ==", "expected_base64": "Mg=="}],
+        "unit_tests": {"files": {"T.java": "t", "data": {"base64": "/w=="}}},
+    }
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [
+        (lambda each: each.run("a", args=[b"x"]), "args: must be str"),
+        (lambda each: each.run("public class A {}", files={"A.java": ""}), "also in `files`"),
+        (lambda _: input_of(args="12"), "must be a list"),
+        (lambda each: each.cancel(""), "job id is empty"),
+    ],
+)
+def test_ambiguous_input_is_an_error(url, call, message):
+    with pytest.raises(JobError, match=message):
+        call(client(url, []))
 
 
 def test_a_source_that_is_no_text_is_named() -> None:
