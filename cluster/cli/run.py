@@ -35,6 +35,8 @@ EXIT_PROGRAM_FAILED = 1
 EXIT_SIGNALLED = 128
 """The exit status after a signal is this plus the signal's number, as in shells."""
 
+_OUTPUT_DIFFERS = "\nthe program was run again, and its output differs; from the beginning:"
+
 _LIMITS = ", ".join(LimitsAsked.__struct_fields__)
 
 
@@ -61,6 +63,13 @@ def _limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...
         except ValueError:
             raise click.BadParameter(f"`{number}` is not a number") from None
     return limits
+
+
+def _parse_properties(
+    _ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]
+) -> dict[str, str]:
+    """Split texts such as `name=value`; as with `java`, a bare name has an empty value, and the last wins."""
+    return {name: value for name, _equals, value in (text.partition("=") for text in texts)}
 
 
 @click.command(cls=_Split)
@@ -101,8 +110,17 @@ def _limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...
 @click.option(
     "--lint", multiple=True, metavar="NAME", help="Warnings to show, as with `javac -Xlint`: all, or names."
 )
+@click.option("--werror", is_flag=True, help="Treat compiler warnings as errors, as `javac -Werror` does.")
 @click.option("--parameters", is_flag=True, help="Keep the names of parameters, as `javac -parameters` does.")
 @click.option("--assertions", is_flag=True, help="Check `assert` statements, as `java -ea` does.")
+@click.option(
+    "-D",
+    "properties",
+    multiple=True,
+    callback=_parse_properties,
+    metavar="NAME=VALUE",
+    help="Set a system property, as `java -D` does.",
+)
 @click.option("--fresh", is_flag=True, help="Ignore cached results.")
 @click.option("--time", "timing", is_flag=True, help="Print node and times to standard error.")
 @click.option("--json", "as_json", is_flag=True, help="Print the whole result as JSON.")
@@ -112,23 +130,19 @@ def _limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...
 @click.pass_context
 def run(
     ctx: click.Context,
+    /,
     directory: Path,
     gateway: str | None,
     main_class: str,
     stdin: Any,
     limits: dict[str, float],
-    version: str | None,
     libraries: tuple[str, ...],
-    release: str | None,
-    lint: tuple[str, ...],
     files: tuple[Path, ...],
     *,
-    preview: bool,
-    parameters: bool,
-    assertions: bool,
     fresh: bool,
     timing: bool,
     as_json: bool,
+    **java: Any,
 ) -> None:
     """Compile and run Java source files on the cluster.
 
@@ -151,17 +165,10 @@ def run(
         "stdin_base64": base64.b64encode(_input(stdin)).decode(),
         "limits": limits,
     }
-    java = {
-        "version": version,
-        "release": release,
-        "preview": preview,
-        "lint": [name for text in lint for name in text.split(",")],
-        "parameters": parameters,
-        "assertions": assertions,
-    }
-    # Only what is asked for is sent: a gateway of an earlier release does not know the other fields.
-    if asked := {name: value for name, value in java.items() if value}:
-        request["java"] = asked
+    java["lint"] = [name for text in java["lint"] for name in text.split(",")]
+    # Only the given options are sent: a gateway of an earlier release rejects fields that it does not know.
+    if options := {name: value for name, value in java.items() if value or value == ""}:
+        request["java"] = options
     if libraries:
         request["libraries"] = libraries
     where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
@@ -185,6 +192,7 @@ def _follow(events: Iterator[OutputEvent | RestartedEvent | ProgramResult]) -> P
         with _waiting() as sign:
             for one in told:
                 if isinstance(one, ProgramResult):
+                    terminal.finish()
                     return one
                 sign()  # something arrived: remove the waiting indicator
                 if isinstance(one, OutputEvent):
@@ -220,7 +228,7 @@ class Terminal:
         again += data
         shown = self._shown[event.stream]
         if not (shown.startswith(again) or again.startswith(shown)):
-            click.echo("\nthe program was run again, and its output differs; from the beginning:", err=True)
+            click.echo(_OUTPUT_DIFFERS, err=True)
             shown.clear()
         if len(again) >= len(shown):
             del self._again[event.stream]
@@ -229,6 +237,13 @@ class Terminal:
     def restart(self) -> None:
         """Expect the output of another attempt, from its beginning."""
         self._again = {name: bytearray() for name in self._shown}
+
+    def finish(self) -> None:
+        """Print the last attempt's output again if it is shorter than what an earlier attempt printed."""
+        for name, output in self._again.items():
+            if output != self._shown[name]:
+                click.echo(_OUTPUT_DIFFERS, err=True)
+                self._put(name, bytes(output))
 
     def _put(self, name: str, data: bytes) -> None:
         self._shown[name] += data
@@ -289,12 +304,24 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
             click.echo(("null" if one.value is None else one.value).encode())
     if compilation is not None and compilation.text:
         click.echo(_named(compilation.text, sources), err=True, nl=False)
+    for warning in _list_warnings(result):
+        click.echo(f"warning: {warning}", err=True)
     run = _telling(result)
     told = run is not None and (run.exit_code or run.stderr)
     if result.verdict is Verdict.OK or (result.verdict is Verdict.RUNTIME_ERROR and told):
         return  # the program's own output or exit status tells enough
     if result.verdict is not Verdict.COMPILE_ERROR or not (compilation and compilation.text):
         click.echo(f"{result.verdict}: {result.message}".removesuffix(": "), err=True)
+
+
+def _list_warnings(result: ProgramResult) -> Iterator[str]:
+    """Yield the input that was ignored and the output that was truncated, unless the verdict says so."""
+    if result.left_out:
+        yield f"ignored, because the tests or a library have them: {', '.join(result.left_out)}"
+    for run in result.runs:
+        for name in ("stdout", "stderr", "value"):
+            if getattr(run, f"{name}_truncated") and run.verdict is not Verdict.OUTPUT_LIMIT:
+                yield f"{name} was truncated: raise --limit output_bytes"
 
 
 def _named(text: str, sources: list[Path]) -> str:
@@ -326,7 +353,8 @@ def _told(result: ProgramResult) -> str:
     ran = sum(run.wall_s for run in result.runs)
     memory = max((run.peak_memory_bytes for run in result.runs), default=0) // 2**20
     times = f"queue {result.queue_s:.3f} s, compile {compiled:.3f} s, run {ran:.3f} s"
-    return f"{result.verdict}, {where}: {times}, {memory} MiB, job {result.job}"
+    cached = f" (cached times, measured {result.age_s:.0f} s ago)" if result.cached else ""
+    return f"{result.verdict}, {where}: {times}, {memory} MiB{cached}, job {result.job}"
 
 
 COMMANDS = (run,)

@@ -315,7 +315,8 @@ def completion(ctx: click.Context, shell: str) -> None:
 def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
     """Show the JDKs and libraries that programs can use."""
     where = gateway or local_cluster(directory).gateway_url
-    ask = client.Client(where, patience_s=PATIENCE_S, retry=client.Retry(tries=1)).runtimes
+    token = client.token_of_environment() or ""
+    ask = client.Client(where, token=token, patience_s=PATIENCE_S, retry=client.Retry(tries=1)).runtimes
     told = awaited(ask)
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(told)))

@@ -184,8 +184,8 @@ def test_run_asks_for_a_jdk_libraries_and_options(
         "--lint",
         "cast",
     )
-    flags = ("--preview", "--parameters", "--assertions", "--limit", "stack_bytes=1e6", "--time")
-    ran = _ran("run", "--gateway", gateway, *options, *flags, program)
+    flags = ("--preview", "--parameters", "--assertions", "--werror", "--limit", "stack_bytes=1e6", "--time")
+    ran = _ran("run", "--gateway", gateway, *options, *flags, "-D", "a=b=c", "-DONLINE_JUDGE", program)
     asked = json.loads(Gateway.asked[1][1])
     assert asked["java"] == {
         "version": "21",
@@ -194,6 +194,8 @@ def test_run_asks_for_a_jdk_libraries_and_options(
         "lint": ["all", "-serial", "cast"],
         "parameters": True,
         "assertions": True,
+        "werror": True,
+        "properties": {"a": "b=c", "ONLINE_JUDGE": ""},
     }
     assert (asked["libraries"], asked["limits"]) == (["junit5"], {"stack_bytes": 1e6})
     assert "Java 21.0.5" in ran.stderr
@@ -357,6 +359,40 @@ def test_run_says_when_a_second_attempt_writes_otherwise(
     ran = _ran("run", "--gateway", gateway, program)
     assert ran.stdout == "thennow"
     assert "its output differs" in ran.stderr
+
+
+def test_run_reports_a_second_attempt_that_prints_less(gateway, program, monkeypatch):
+    _answer(monkeypatch, 200, _result(stdout="1"))
+    monkeypatch.setattr(Gateway, "before", [_output("123"), RESTARTED])
+    ran = _ran("run", "--gateway", gateway, program)
+    assert (ran.stdout, "its output differs" in ran.stderr) == ("1231", True)
+
+
+def test_run_keeps_the_order_of_stdout_and_stderr_in_a_pipe_and_marks_cached_times(
+    gateway, program, monkeypatch
+):
+    _answer(monkeypatch, 200, json.dumps(json.loads(_result()) | {"cached": True, "age_s": 7}))
+    events = [_output("1"), _output("2", "stderr"), _output("3"), _output("4", "stderr"), _output("5")]
+    monkeypatch.setattr(Gateway, "before", events)
+    command = [sys.executable, "-m", "cluster.cli", "run", "--time", "--gateway", gateway, program]
+    output = subprocess.check_output(command, input="", stderr=subprocess.STDOUT, text=True)
+    assert output.startswith("12345ok, from the cache")
+    assert "(cached times, measured 7 s ago)" in output
+
+
+def test_run_warns_about_ignored_files_and_truncated_output(gateway, program, monkeypatch):
+    result = json.loads(_result(stdout_truncated=True)) | {"left_out": ["Test.java"]}
+    _answer(monkeypatch, 200, json.dumps(result))
+    ignored, truncated = _ran("run", "--gateway", gateway, program).stderr.splitlines()
+    assert ignored.endswith("Test.java")
+    assert truncated.startswith("warning: stdout was truncated")
+
+
+def test_run_does_not_take_an_empty_version_for_the_default(gateway, program, monkeypatch):
+    """As in `--java "$UNSET"`; the gateway rejects it."""
+    _answer(monkeypatch, 200, _result())
+    _ran("run", "--gateway", gateway, "--java", "", program)
+    assert json.loads(Gateway.asked[0][1])["java"] == {"version": ""}
 
 
 def test_run_sends_the_token_of_its_environment(
