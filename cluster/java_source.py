@@ -31,6 +31,7 @@ _TYPE = re.compile(
     r"(?:class(?<![\w$.]class)|interface(?<![\w$.]interface)|enum(?<![\w$.]enum)|record(?<![\w$.]record))"
     rf"\s++({_NAME})"
 )
+_MAIN = re.compile(r"void(?<![\w$]void)\s++main\s*+\(")
 _PUBLIC = re.compile(r"public(?<![\w$]public)(?![\w$])")
 _JUNIT_IMPORT = re.compile(r"import(?<![\w$]import)\s++(?:static\s++)?(?:org\.junit|junit\.framework)\b")
 
@@ -119,6 +120,16 @@ def has_type(source: str) -> bool:
     code = strip_code(source)
     found = _TYPE.search(code)
     return found is not None and "{" in code[found.end() :]
+
+
+def has_top_level_main(source: str) -> bool:
+    """Whether a source declares `main` outside any class, as a compact source file does (JEP 512)."""
+    depth = 0
+    for before in _MAIN.split(strip_code(source))[:-1]:
+        depth += before.count("{") - before.count("}")
+        if depth == 0:
+            return True
+    return False
 
 
 def read_declarations(source: str) -> Declarations:

@@ -14,9 +14,10 @@ from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.grading.cases import pairs_of
 from cluster.grading.contents import source_text
-from cluster.grading.java_text import ENDING, Declared, declared
+from cluster.grading.java_text import ENDING, expected_path
 from cluster.grading.settings import FILES, Settings, read_settings
 from cluster.grading.trees import Entry, Unreadable, composed, is_archive, is_other_archive, tree_of
+from cluster.java_source import Declarations, read_declarations
 from cluster.text_files import json_of, text_of
 
 _SOLUTIONS = frozenset({"solution", "lösung", "loesung", "musterlösung", "musterloesung"})
@@ -130,8 +131,8 @@ class _Reader:
         self._leave_out()
         cases = self._cases(judged=bool(checker or interactor))
         read = {name: self._source(file) for name, file in self._files.items() if name.endswith(ENDING)}
-        sources = {told.place(name): (text, told) for name, (text, told) in read.items()}
-        tests = {name: text for name, (text, told) in sources.items() if told.tests}
+        sources = {expected_path(told, name): (text, told) for name, (text, told) in read.items()}
+        tests = {name: text for name, (text, told) in sources.items() if told.imports_junit}
         if not cases and not tests:
             raise ConfigError(
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
@@ -167,7 +168,7 @@ class _Reader:
         taken = {file: self._files.pop(file) for file in files}
         read = {file: self._source(entry) for file, entry in taken.items() if file.endswith(ENDING)}
         return Given(
-            {told.place(file): text for file, (text, told) in read.items()},
+            {expected_path(told, file): text for file, (text, told) in read.items()},
             {
                 file.removeprefix(f"{name}/"): entry.read()
                 for file, entry in taken.items()
@@ -204,9 +205,9 @@ class _Reader:
             raise ConfigError(f"{self._folder}: several tests have the same name: {', '.join(sorted(twice))}")
         return tuple(cases)
 
-    def _source(self, file: Entry) -> tuple[str, Declared]:
+    def _source(self, file: Entry) -> tuple[str, Declarations]:
         text = source_text(file.name, file.read(), [])
-        return text, declared(text)
+        return text, read_declarations(text)
 
     def _data(self) -> dict[str, bytes]:
         wanted = self._settings.files

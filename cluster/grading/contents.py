@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import attrs
 
-from cluster.grading.java_text import Declared, declared, is_source, words
+from cluster.grading.java_text import expected_path, is_source
 from cluster.grading.online_text import NAMES, text_in
 from cluster.grading.trees import (
     BUILT,
@@ -24,6 +24,7 @@ from cluster.grading.trees import (
     is_archive,
     is_other_archive,
 )
+from cluster.java_source import Declarations, find_identifiers, read_declarations
 from cluster.limits import MIB
 from cluster.text_files import NotText, text_of
 
@@ -81,7 +82,7 @@ class Contents:
 class _Source(NamedTuple):
     file: Entry
     text: str
-    told: Declared
+    told: Declarations
     root: str
 
 
@@ -103,7 +104,7 @@ def contents_of(tree: Tree) -> Contents:
     left = WHOLE_MAX - sum(len(source.text) for source in sources)
     if left < 0:
         raise Unreadable(f"the sources have more than {WHOLE_MAX // MIB} MiB")
-    texts = {source.told.place(source.file.name): source.text for source in sources}
+    texts = {expected_path(source.told, source.file.name): source.text for source in sources}
     roots = sorted({root for source in sources for root in _roots(source.root)}, key=len, reverse=True)
     others = [file for file in files if _is_data(file.name)]
     whole = "\n".join(texts.values())
@@ -175,7 +176,7 @@ def _is_data(name: str) -> bool:
 
 def _read(file: Entry, notes: list[str]) -> _Source:
     text = source_text(file.name, file.read(SOURCE_MAX), notes)
-    told = declared(text)
+    told = read_declarations(text)
     folder = file.name.rpartition("/")[0]
     folder += "/" if folder else ""
     return _Source(file, text, told, folder.removesuffix(told.folder))
@@ -186,7 +187,7 @@ def _typed(files: Iterable[Entry], notes: list[str]) -> Iterable[_Source]:
     typed = (file for file in files if file.name.rpartition("/")[2] in NAMES)
     for file in islice(typed, FILES_MAX):
         text = text_in(source_text(file.name, file.read(SOURCE_MAX), notes))
-        told = declared(text)
+        told = read_declarations(text)
         if told.types:
             notes.append("the source was typed into the platform's text field")
             yield _Source(file, text, told, "")
@@ -226,7 +227,7 @@ def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
             -newest[source.root],
             source.root.count("/"),
             source.root,
-            source.told.place(source.file.name) != source.file.name.removeprefix(source.root),
+            expected_path(source.told, source.file.name) != source.file.name.removeprefix(source.root),
             -source.file.modified,
             source.file.name,
         ),
@@ -235,7 +236,7 @@ def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
     older: set[str] = set()
     chosen = []
     for source in order:
-        places = {source.told.place(source.file.name).casefold(), *source.told.names()}
+        places = {expected_path(source.told, source.file.name).casefold(), *source.told.names()}
         rival = next((taken[place] for place in sorted(places) if place in taken), None)
         if source.root in older:
             continue
@@ -264,7 +265,7 @@ def _parts(sources: Iterable[_Source]) -> set[str]:
     used: dict[str, set[str]] = {}
     for source in sources:
         types.setdefault(source.root, set()).update(source.told.types)
-        used.setdefault(source.root, set()).update(words(source.text) if source.told.types else ())
+        used.setdefault(source.root, set()).update(find_identifiers(source.text) if source.told.types else ())
     every = set().union(*types.values())
     return {root for root, own in types.items() if used[root] & (every - own)}
 

@@ -20,8 +20,8 @@ from cluster.errors import JobError
 from cluster.gateway.routes.schemas import FILES_MAX, TESTS_MAX
 from cluster.grading.assignment import Assignment, Case
 from cluster.grading.contents import Contents
-from cluster.grading.java_text import declared
 from cluster.grading.settings import CompareSettings, JavaSettings
+from cluster.java_source import read_declarations
 
 LARGE = 4096
 """Bytes from which an input, an output or a data file is uploaded once instead of being sent each time."""
@@ -64,7 +64,9 @@ class Requests:
     def __init__(self, assignment: Assignment) -> None:
         self._assignment = assignment
         given = assignment.given
-        self._given_types = {name for text in given.sources.values() for name in declared(text).names()}
+        self._given_types = {
+            name for text in given.sources.values() for name in read_declarations(text).names()
+        }
         self._uploads: Uploads = {}
         self._common = self._options()
         self._unit_tests = self._files({**given.sources, **assignment.tests}, given.data)
@@ -84,7 +86,7 @@ class Requests:
         own = {
             name: text
             for name, text in contents.sources.items()
-            if not declared(text).names() & self._given_types
+            if not read_declarations(text).names() & self._given_types
         }
         replaced = tuple(name for name in contents.sources if name not in own)
         if not own:
@@ -99,7 +101,7 @@ class Requests:
         if not self._assignment.tests:
             return
         uploads = dict(self._uploads)
-        students = {name: text for name, text in own.items() if not declared(text).tests}
+        students = {name: text for name, text in own.items() if not read_declarations(text).imports_junit}
         files = self._files(students, data, uploads)
         _check(len(files) + len(self._unit_tests))
         request = {**self._common, "files": files, "unit_tests": {"files": self._unit_tests}}

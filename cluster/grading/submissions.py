@@ -23,7 +23,7 @@ from typing import Literal
 import attrs
 
 from cluster.errors import JobError
-from cluster.grading.java_text import Declared, declared, is_source, stem_of
+from cluster.grading.java_text import is_source, stem_of
 from cluster.grading.trees import (
     ARCHIVE,
     BUILT,
@@ -38,6 +38,7 @@ from cluster.grading.trees import (
     is_other_archive,
     whole_tree_of,
 )
+from cluster.java_source import Declarations, read_declarations
 from cluster.limits import MIB
 
 Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
@@ -212,12 +213,12 @@ def _is_package(name: str, files: Sequence[Entry]) -> bool:
     return source is not None and source.name.rpartition("/")[0] + "/" == _peek(source).folder
 
 
-def _peek(source: Entry) -> Declared:
+def _peek(source: Entry) -> Declarations:
     """Read the declarations of a source; those of one that can't be read are empty."""
     try:
-        return declared(source.read(PEEKED).decode("latin-1"))
+        return read_declarations(source.read(PEEKED).decode("latin-1"))
     except Unreadable:
-        return declared("")
+        return read_declarations("")
 
 
 def _exported(tree: Tree) -> list[Submission]:

@@ -9,8 +9,9 @@ from fnmatch import fnmatchcase
 from cluster.grading.assignment import Assignment
 from cluster.grading.grades import UNCOUNTED, Grade, Test
 from cluster.java.unit_tests.points import points_in
+from cluster.java_source import normalize, scan_tokens
 
-_TAG = re.compile(r'@Tag\s*\(\s*"([^"\n]*)"\s*\)')
+_TAG_OPENING = re.compile(r"@Tag\s*\(\s*\Z")
 _POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
 _NAMED_MAX = 5
 _PACKAGE = re.compile(r"(?:[a-z_]\w*\.)+(?=[A-Z])")
@@ -19,10 +20,9 @@ _PACKAGE = re.compile(r"(?:[a-z_]\w*\.)+(?=[A-Z])")
 def lost_points(assignment: Assignment, tests: Iterable[Test]) -> Iterator[str]:
     """Yield a line for each tag and each name in `assignment.yml` that gives no test its points."""
     for file, text in assignment.tests.items():
-        for tag in _TAG.finditer(text):
-            if _POINTS.search(tag[1]) and points_in(tag[1]) is None:
-                line = text.count("\n", 0, tag.start()) + 1
-                yield f"{file}:{line}: `{tag[1]}` gives no points: write `points=3`, without spaces"
+        for line, tag in _find_tags(text):
+            if _POINTS.search(tag) and points_in(tag) is None:
+                yield f"{file}:{line}: `{tag}` gives no points: write `points=3`, without spaces"
     tests = [*tests]
     names = {name for test in tests for name in (test.key, test.group, test.key.rpartition(".")[2])}
     settings = assignment.settings
@@ -33,6 +33,18 @@ def lost_points(assignment: Assignment, tests: Iterable[Test]) -> Iterator[str]:
         short = _PACKAGE.sub("", pattern)
         if not any(fnmatchcase(name, each) for name in names for each in (pattern, short)):
             yield f"assignment.yml: no test is called `{pattern}`, so its points are not given"
+
+
+def _find_tags(source: str) -> Iterator[tuple[int, str]]:
+    """Yield the line and the value of each `@Tag` in the code of a source."""
+    text, code, position = normalize(source), "", 0
+    for token in scan_tokens(source):
+        code += text[position : token.start]
+        position = token.start + len(token.text)
+        if not token.text.startswith("/"):
+            if _TAG_OPENING.search(code):
+                yield text.count("\n", 0, token.start) + 1, token.text.strip('"')
+            code = ""
 
 
 def unpassed(grades: Iterable[Grade]) -> Iterator[str]:

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-import re
+from cluster.java_source import has_type, scan_tokens, strip_code
 
 _REMEDY = "`curl -d` removes line ends: send the file with --data-binary @File.java\n"
 COMMENT_HINT = f"the source came as one line, so that // makes a comment of all behind it; {_REMEDY}"
@@ -14,26 +14,16 @@ TEXT_BLOCK_HINT = f'the source came as one line, and """ needs a line end behind
 SOURCE_MAX = 64 * 1024
 """Characters up to which a source is looked at: this is done between the requests of others."""
 
-_TOKEN = re.compile(
-    r"""(?P<block>\""")|(?P<line>//)|/\*.*?(?:\*/|$)|"(?:\\.|[^"\\])*+"?|'(?:\\.|[^'\\])*+'?|(?P<brace>[{}])"""
-)
-"""Parts of a line of Java that matter here; each alternative also matches without its end, in linear time."""
-
-_TYPE = re.compile(r"\b(?:class|interface|enum|record)\s+\w[^{};]{0,500}\{")
-
 
 def hint_for(source: str) -> str:
     """Return a line for the author of a source that does not compile; empty if there is another cause."""
     if len(source) > SOURCE_MAX or "\n" in source or "\r" in source:
         return ""
-    depth = 0
-    for found in _TOKEN.finditer(source):
-        if found["block"]:
+    for token in scan_tokens(source):
+        if token.text.startswith('"""'):
             return TEXT_BLOCK_HINT
-        if found["line"]:
-            swallowed = source[found.end() :]
-            cause = "}" in swallowed if depth > 0 else _TYPE.search(swallowed) is not None
+        if token.text.startswith("//"):
+            code, swallowed = strip_code(source), token.text[2:]
+            cause = "}" in swallowed if code.count("{") > code.count("}") else has_type(swallowed)
             return COMMENT_HINT if cause else ""
-        if found["brace"]:
-            depth += 1 if found["brace"] == "{" else -1
     return ""

@@ -15,9 +15,10 @@ import pytest
 from cluster.errors import JobError
 from cluster.grading import contents, trees
 from cluster.grading.contents import contents_of
-from cluster.grading.java_text import declared
+from cluster.grading.java_text import expected_path
 from cluster.grading.online_text import text_in
 from cluster.grading.submissions import Submission, submissions_in
+from cluster.java_source import read_declarations
 
 BANK = "public class Bank { }"
 MAIN = "public class Main { public static void main(String[] a) { } }"
@@ -348,7 +349,7 @@ def test_a_size_that_an_archive_tells_is_not_believed(tmp_path: Path) -> None:
     ],
 )
 def test_a_source_is_named_after_what_it_declares(text: str, place: str) -> None:
-    assert declared(text).place("x/Übung 1.java") == place
+    assert expected_path(read_declarations(text), "x/Übung 1.java") == place
 
 
 @pytest.mark.parametrize(

@@ -1,14 +1,18 @@
-"""Finds the libraries whose packages a program's sources mention, so that nobody has to name them."""
+"""Finds the libraries whose packages a program's sources mention, so that nobody has to name them.
+
+A comment mentions nothing. A string literal may mention a library, as in `Class.forName("org.h2.Driver")`.
+"""
 
 from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 import attrs
 import msgspec
 
+from cluster.java_source import strip_code, strip_comments
 from cluster.wire.jobs import Input, Program, Source, UnitTests
 from cluster.wire.runtimes import Library
 
@@ -37,12 +41,14 @@ def may_need_libraries(program: Program) -> bool:
     judging = program.judging
     helpers = (judging.checker, judging.interactor) if judging is not None else ()
     sources = [*program.sources, *(source for helper in helpers if helper for source in helper.sources)]
-    return program.unit_tests is not None or any(_FOREIGN.search(source.text) for source in sources)
+    return program.unit_tests is not None or any(
+        _FOREIGN.search(strip_comments(source.text)) for source in sources
+    )
 
 
 def runners(sources: Iterable[Source]) -> dict[str, str]:
     """Return the packages that run the unit tests in these sources, and a library for each."""
-    old = any(_OLD_TESTS.search(source.text) for source in sources)
+    old = any(_OLD_TESTS.search(strip_code(source.text)) for source in sources)
     return _RUNNERS | _OLD_RUNNERS if old else _RUNNERS
 
 
@@ -50,22 +56,30 @@ def count_tests(program: Program) -> int:
     """Return how many unit tests a program has, about: as many as its sources mark or name as such."""
     tests = program.unit_tests
     sources = program.sources if tests is None or not tests.sources else tests.sources
-    return max(sum(len(form.findall(source.text)) for source in sources) for form in (_TESTS, _OLD_NAMES))
+    codes = [strip_code(source.text) for source in sources]
+    return max(sum(len(form.findall(code)) for code in codes) for form in (_TESTS, _OLD_NAMES))
 
 
 def understood(program: Program) -> Program:
     """Return a program with its unit tests as what is run, if it has some and nothing to start."""
-    texts = [source.text for source in program.sources]
     if (
         program.unit_tests is None
         and program.judging is None
         and program.inputs == (Input(),)
         and not program.main_class
-        and any("junit" in text and (_TESTS.search(text) or _OLD_TEST_CASE.search(text)) for text in texts)
-        and not any(form.search(text) for form in _STARTED for text in texts)
+        and _has_only_tests(program.sources)
     ):
         return msgspec.structs.replace(program, unit_tests=UnitTests())
     return program
+
+
+def _has_only_tests(sources: Sequence[Source]) -> bool:
+    if not any("junit" in source.text for source in sources):  # spares most programs the scan
+        return False
+    codes = [strip_code(source.text) for source in sources]
+    return any(
+        "junit" in code and (_TESTS.search(code) or _OLD_TEST_CASE.search(code)) for code in codes
+    ) and not any(form.search(code) for form in _STARTED for code in codes)
 
 
 @attrs.frozen
@@ -107,16 +121,15 @@ class Mentions:
         """Return the libraries of each package that is mentioned: any one of them has it."""
         found: dict[str, frozenset[str]] = {}
         for source in sources:
-            for root, packages in self._by_root.items():
-                if root not in source.text:
-                    continue
-                for package in packages:
-                    if (
-                        package.start not in found
-                        and package.start in source.text
-                        and package.mention.search(source.text)
-                    ):
-                        found[package.start] = package.libraries
+            candidates = [
+                package
+                for root, packages in self._by_root.items()
+                if root in source.text
+                for package in packages
+                if package.start not in found and package.start in source.text
+            ]
+            text = strip_comments(source.text) if candidates else ""
+            found.update({each.start: each.libraries for each in candidates if each.mention.search(text)})
         return list(found.values())
 
 
