@@ -90,7 +90,7 @@ TABLE = [
     Row("/v1/run", put(PROGRAM, "Idempotency-Key;"), 400, (PROBLEM,)),
     Row("/v1/run", put("{"), 400, (PROBLEM,), "not JSON"),
     Row("/v1/run", put("[" * 100_000), 422, (PROBLEM,)),
-    Row("/v1/run", put("{}"), 422, (PROBLEM,), "exactly one of"),
+    Row("/v1/run", put("{}"), 422, (PROBLEM,), "at least one of"),
     Row("/v1/run", put('{"source": ' + "[" * 50_000), 422, (PROBLEM,)),
     Row("/v1/run", put(json.dumps({"source": HELLO, "limits": {"wall_s": 1e9}})), 422, (PROBLEM,), "$.limits.wall_s"),
     Row("/v1/run", put(json.dumps({"source": HELLO, "bogus": 1})), 422, (PROBLEM,), "bogus"),

@@ -24,6 +24,8 @@ JavaRelease = Annotated[
     Meta(ge=1, le=999, description="JDK to use, such as 21. Without it the cluster's default one is used."),
 ]
 Preview = Annotated[bool, Meta(description="Allow preview features of that JDK (`--enable-preview`).")]
+Werror = Annotated[bool, Meta(description="Fail if the compiler warns (`-Xlint:all -Werror`).")]
+Properties = Annotated[Texts, Meta(description='System properties (`-D`), such as {"user.language": "de"}.')]
 Time = Annotated[
     float,
     Meta(
@@ -42,6 +44,8 @@ class Common(Asked, frozen=True, kw_only=True):
 
     java: JavaRelease | UnsetType = UNSET
     preview: Preview = False
+    werror: Werror = False
+    properties: Properties | UnsetType = UNSET
     time_s: Time | UnsetType = UNSET
     memory_mib: Memory | UnsetType = UNSET
 
@@ -52,6 +56,10 @@ class Common(Asked, frozen=True, kw_only=True):
             java["version"] = self.java
         if self.preview:
             java["preview"] = True
+        if self.werror:
+            java |= {"werror": True, "lint": ["all"]}
+        if self.properties:
+            java["properties"] = self.properties
         limits: dict[str, Any] = {}
         if self.time_s is not UNSET:
             limits |= {"wall_s": self.time_s, "cpu_s": self.time_s}
@@ -73,7 +81,7 @@ class RunJava(Common, frozen=True, kw_only=True):
                 min_length=1,
                 description='Files by name, such as {"Main.java": "...", "shapes/Circle.java": "...", '
                 '"data.txt": "..."}. Those that end in .java are compiled together; the others lie in the '
-                "working directory. With `source` only data files.",
+                "working directory.",
             ),
         ]
         | UnsetType
@@ -89,8 +97,6 @@ class RunJava(Common, frozen=True, kw_only=True):
         among_files = any(name.endswith(SOURCE_ENDING) for name in self.files or ())
         if self.source is UNSET and not among_files:
             raise JobError("there is no program: put it into `source`, or into `files` as Main.java")
-        if self.source is not UNSET and among_files:
-            raise JobError("there is Java in `source` and in `files`: put all of it into `files`")
         asked = {name: getattr(self, name) for name in ("source", "files", "stdin", "args", "main_class")}
         return {**super().request(), **{name: value for name, value in asked.items() if value}}
 

@@ -12,6 +12,7 @@ from msgspec import Meta
 
 from cluster.gateway.mcp.places import TRACE_MAX, cause_of, place_in
 from cluster.gateway.routes.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
+from cluster.java_source import strip_code
 from cluster.limits import MIB
 from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
 
@@ -42,6 +43,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     exit_code: int | None = None
     java: Annotated[str, Meta(description="Version of the JDK that ran it.")] = ""
     seconds: float = 0.0
+    cached: Annotated[bool, Meta(description="The result and its `seconds` are from an earlier run.")] = False
 
     def text(self) -> str:
         """Return the answer as it is read."""
@@ -52,7 +54,8 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             ("Standard error", self.stderr),
         )
         shown = (f"{title}:\n{text.rstrip()}" for title, text in sections if text.strip())
-        return "\n\n".join((self.summary, *shown))
+        note = ["Cached result of an earlier, identical run."] if self.cached else []
+        return "\n\n".join((self.summary, *shown, *note))
 
 
 class TestAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -145,6 +148,7 @@ def answer_of(result: ProgramResult, sources: Mapping[str, str]) -> Answer:
         exit_code=run.exit_code,
         java=result.java or "",
         seconds=round(run.wall_s, 3),
+        cached=result.cached,
     )
 
 
@@ -300,7 +304,7 @@ def _run_fault(run: RunResult, sources: Mapping[str, str]) -> str:
                 *(
                     advice
                     for pattern, code, advice in _CODE_ADVICE
-                    if pattern.search(thrown) and any(code in text for text in sources.values())
+                    if pattern.search(thrown) and any(code in strip_code(text) for text in sources.values())
                 ),
             )
     return f"The program failed: {message or run.verdict.value}."

@@ -11,6 +11,7 @@ from msgspec import UNSET, UnsetType
 from cluster.gateway.routes.responses import invalid
 from cluster.gateway.routes.schema_errors import quoted
 from cluster.gateway.routes.schemas import JAVA_VERSION, JavaAsked
+from cluster.gateway.routes.system_properties import already_holds, property_error
 from cluster.limits import Limits, written
 from cluster.wire.jobs import LINTS, Options
 
@@ -36,7 +37,8 @@ def options_of(
         where: the place of all this in the request.
 
     Raises:
-        HttpProblem: 422 for a contradiction, an unknown warning, no version, or a stack that is too large.
+        HttpProblem: 422 for a contradiction, an unknown warning, no version, a property that cannot be set,
+            or a stack that is too large.
     """
     java = _release_of(asked.version, f"{where}.java.version")
     release = _release_of(asked.release, f"{where}.java.release")
@@ -56,6 +58,8 @@ def options_of(
         lint=_lint(asked, f"{where}.java.lint"),
         parameters=asked.parameters,
         stack_bytes=_stack_bytes(stack_bytes, highest),
+        werror=asked.werror,
+        properties=_read_properties(asked, f"{where}.java.properties"),
     )
 
 
@@ -82,6 +86,14 @@ def _lint(asked: JavaAsked, where: str) -> tuple[str, ...]:
             known = f"write `{near[0]}`" if near else "`javac --help-lint` lists them"
             raise invalid(f"{where}[{index}]", f"there is no warning {quoted(name)}: {known}")
     return tuple(dict.fromkeys(asked.lint))
+
+
+def _read_properties(asked: JavaAsked, where: str) -> tuple[tuple[str, str], ...]:
+    given = {} if isinstance(asked.properties, UnsetType) else asked.properties
+    for name, value in given.items():
+        if error := property_error(name, value):
+            raise invalid(f"{where}[{quoted(name)}]", error)
+    return tuple(sorted(pair for pair in given.items() if not already_holds(*pair)))
 
 
 def _stack_bytes(asked: float | UnsetType, highest: Limits) -> int:

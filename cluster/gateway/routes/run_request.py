@@ -10,6 +10,7 @@ from msgspec import UNSET
 
 from cluster.core.jobs.gateway.mentions import understood
 from cluster.gateway.data_files import room_of
+from cluster.gateway.default_limits import default_wall_s
 from cluster.gateway.routes.compile_and_run import CONTENT_TYPE, FORMS, media_type, sent_text
 from cluster.gateway.routes.java_request import options_of
 from cluster.gateway.routes.program_files import program_files
@@ -128,6 +129,8 @@ def _limits(asked: LimitsAsked, usual: Limits, highest: Limits, runs: int) -> Li
             text = f"{written(value)} is more than this gateway allows ({written(cap)})"
             raise invalid(f"$.limits.{name}", text)
         chosen[name] = getattr(usual, name) if value is UNSET else type(cap)(value)
+    if asked.wall_s is UNSET:
+        chosen["wall_s"] = default_wall_s(chosen["cpu_s"], usual, highest)
     if asked.output_bytes is UNSET:
         chosen["output_bytes"] = min(chosen["output_bytes"], share)
     elif chosen["output_bytes"] > share:

@@ -49,6 +49,7 @@ _EXAMPLES = {
     "$.limits": ': {"wall_s": 2}',
     "$.java": ': {"version": 21}',
     "$.java.lint": ': ["all"]',
+    "$.java.properties": ': {"ONLINE_JUDGE": "true"}',
     "$.libraries": ': ["junit5"]',
 }
 """How fields are written that people send in another form."""
@@ -87,6 +88,7 @@ _MEANT = {
     **dict.fromkeys(("stack", "stacksize", "stacklimit"), "limits.stack_bytes"),
     **dict.fromkeys(("version", "javaversion", "jdk", "jdkversion"), "java.version"),
     **{name: f"java.{name}" for name in ("release", "preview", "lint", "parameters", "assertions")},
+    **{name: f"java.{name}" for name in ("werror", "properties")},
     **dict.fromkeys(("library", "libs", "lib", "jars", "dependencies"), "libraries"),
     **dict.fromkeys(("cases", "testcases"), "tests"),
     **dict.fromkeys(("junit", "unittest", "unittests", "testfiles", "testclasses"), "unit_tests"),
@@ -234,6 +236,8 @@ def source_name_fault(name: str) -> str:
         return f"write {quoted(last)}, or its path from the program's own folder"
     if len(name) > FILE_NAME_CHARACTERS_MAX:
         return f"must not have more than {FILE_NAME_CHARACTERS_MAX} characters"
+    if re.fullmatch(FILE_NAME, last) and not re.fullmatch(FILE_NAME, name):
+        return "the name of a source's folder has only letters, digits, `_`, `$`, `-`, and dots between them"
     if re.search(r"\s", name):
         return "a source is named after its class, and has no spaces"
     return "" if re.fullmatch(FILE_NAME, name) else _NAMED_AFTER

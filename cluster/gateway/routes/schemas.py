@@ -41,6 +41,11 @@ POINTS_MAX = 1_000_000
 """Points that one test may be worth."""
 CLASSES_MAX = 200
 """Test classes that a request may name."""
+PROPERTIES_MAX = 64
+"""System properties of one program."""
+PROPERTY_NAME_MAX = 200
+PROPERTY_VALUE_MAX = 2000
+PROPERTY_NAME = r"^[!-<>-~]+$"
 
 Seconds = Annotated[float, Meta(gt=0)]
 Amount = Annotated[float, Meta(ge=1, multiple_of=1)]
@@ -56,8 +61,8 @@ not asked to read Unicode. Surrogates are not named: a half alone is no text and
 JavaScript two are a character beyond U+FFFF, and what reads UTF-8 has no word for them.
 """
 SOURCE_ENDING = ".java"
-FILE_NAME = rf"^({NAME_CHARACTER}+/)*{NAME_CHARACTER}+\.java$"
-"""The name of a source."""
+FILE_NAME = rf"^({NAME_CHARACTER}+(\.{NAME_CHARACTER}+)*/)*{NAME_CHARACTER}+\.java$"
+"""The name of a source; those of its folders may have dots inside."""
 _PART = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u009f/:\\]*"
 """The name of a data file or of its folder: not only dots, no drive, no control character."""
 DATA_NAME = rf"^(\.[/\\])*({_PART}[/\\])*{_PART}$"
@@ -107,6 +112,14 @@ LibraryName = Annotated[
     Meta(max_length=32, pattern=rf"^[A-Za-z0-9][A-Za-z0-9._-]*{END}", examples=["junit5"]),
 ]
 Lint = Annotated[str, Meta(max_length=64, extra_json_schema={"enum": sorted(LINTS)})]
+Properties = Annotated[
+    dict[
+        # The pattern is published, and not matched by the decoder: `system_properties` says what is wrong.
+        Annotated[str, Meta(max_length=PROPERTY_NAME_MAX, extra_json_schema={"pattern": PROPERTY_NAME})],
+        Annotated[str, Meta(max_length=PROPERTY_VALUE_MAX)],
+    ],
+    Meta(max_length=PROPERTIES_MAX, examples=[{"ONLINE_JUDGE": "true"}]),
+]
 Label = Annotated[
     str,
     Meta(
@@ -125,7 +138,8 @@ class LimitsAsked(Asked, frozen=True):
     """Limits of each run. `limits` in `/v1/runtimes` shows the defaults, `limits_max` the highest values.
 
     Attributes:
-        wall_s: time.
+        wall_s: wall-clock time. If `cpu_s` is above its default, this default rises to twice `cpu_s`, up to
+            the highest value.
         cpu_s: processor time.
         memory_bytes: size of the Java heap.
         output_bytes: size of standard output, of standard error, and of the value of `run()`. All runs of a
@@ -158,6 +172,9 @@ class JavaAsked(Asked, frozen=True):
         lint: warnings, as with `javac -Xlint`: `all`, names, or names with a hyphen to exclude them.
         parameters: keep the names of parameters for reflection, as with `javac -parameters`.
         assertions: check `assert` statements, as with `java -ea`.
+        werror: a warning fails the compilation, as with `javac -Werror`.
+        properties: system properties by name, as with `java -D`. Of the JDK's own properties,
+            `user.language`, `user.country` and `user.timezone` can be set.
     """
 
     assertions: bool = False
@@ -166,6 +183,8 @@ class JavaAsked(Asked, frozen=True):
     preview: bool = False
     lint: Annotated[tuple[Lint, ...], Meta(max_length=len(LINTS))] = ()
     parameters: bool = False
+    werror: bool = False
+    properties: Properties | UnsetType = UNSET
 
 
 class Uploaded(Asked, frozen=True):
@@ -259,8 +278,8 @@ class RunRequest(Asked, frozen=True):
     Attributes:
         source: the program as one text. Its public classes may have any names.
         files: the program as files, by relative name. A file whose name ends in `.java` is a source and is
-            named after its public class. Other files are data, and may also accompany `source`. They are in
-            the program's working directory and on its class path.
+            named after its public class. Other files are data: they are in the program's working directory
+            and on its class path. Both kinds may accompany `source`.
         main_class: the class to start. By default it is the only public class with an entry point, or the
             only class with one. If there are several, it is the class that the only file is named after, else
             `Main`, else the only class that declares its own `main`.
@@ -417,7 +436,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         job: id of the job.
         verdict: the first verdict among the runs that is not `ok`, or the compilation's.
         message: the result in one line.
-        cached: whether the result comes from the cache.
+        cached: whether the result comes from the cache. Its times and memory are then those of the first run.
         age_s: age of a cached result.
         worker: id of the node that ran the program.
         queue_s: time from the gateway's request until the worker started.

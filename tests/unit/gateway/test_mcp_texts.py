@@ -118,11 +118,14 @@ def test_a_call_without_a_program_says_where_to_put_one(arguments: Any) -> None:
         read(arguments, RunJava).request()
 
 
-def test_java_in_both_places_is_refused_with_the_remedy() -> None:
-    both = {"source": "x", "files": {"a.txt": "x"}}
-    assert read(both, RunJava).request()["source"] == "x"
-    with pytest.raises(JobError, match="put all of it into `files`"):
-        read({**both, "files": {"B.java": "x"}}, RunJava).request()
+def test_source_and_further_sources_make_one_program() -> None:
+    both = {"source": "x", "files": {"B.java": "y"}}
+    assert read(both, RunJava).request().items() >= both.items()
+
+
+def test_werror_and_properties_reach_the_request() -> None:
+    java = read({"source": "x", "werror": True, "properties": {"a": "b"}}, RunJava).request()["java"]
+    assert java == {"assertions": True, "werror": True, "lint": ["all"], "properties": {"a": "b"}}
 
 
 def test_refusals_of_a_gateway_name_the_tools_arguments() -> None:

@@ -97,7 +97,58 @@ def test_a_limit_may_be_the_highest_and_the_others_stay_as_usual() -> None:
     for name in Limits.__struct_fields__:
         most = getattr(HIGHEST, name)
         asked = read({"source": SOURCE, "limits": {name: most}}).limits
-        assert asked == msgspec.structs.replace(CAPS, **{name: most})
+        follows = {"wall_s": HIGHEST.wall_s} if name == "cpu_s" else {}
+        assert asked == msgspec.structs.replace(CAPS, **{name: most}, **follows)
+
+
+@pytest.mark.parametrize(
+    ("limits", "wall_s"),
+    [({"cpu_s": 1}, 10), ({"cpu_s": 20}, 40), ({"cpu_s": 100}, 120), ({"cpu_s": 20, "wall_s": 3}, 3)],
+)
+def test_the_default_wall_time_follows_a_larger_cpu_time(limits, wall_s) -> None:
+    assert read({"source": SOURCE, "limits": limits}).limits.wall_s == wall_s
+
+
+def test_source_and_further_sources_make_one_program() -> None:
+    program = read({"source": SOURCE, "files": {"week1.2/B.java": "class B {}"}})
+    assert program.sources == (Source("", SOURCE), Source("week1.2/B.java", "class B {}"))
+
+
+@pytest.mark.parametrize("name", ["week 1/A.java", "a..b/A.java", ".git/A.java"])
+def test_a_bad_folder_is_not_blamed_on_the_file(name) -> None:
+    assert "folder" in refused({"files": {name: SOURCE}}).detail
+
+
+def test_werror_and_properties_become_options() -> None:
+    properties = {"user.language": "de", "ONLINE_JUDGE": "", "file.encoding": "utf-8"}
+    options = read({"source": SOURCE, "java": {"werror": True, "properties": properties}}).options
+    assert (options.werror, options.properties) == (True, (("ONLINE_JUDGE", ""), ("user.language", "de")))
+
+
+@pytest.mark.parametrize(
+    "properties",
+    [
+        *({name: "x"} for name in ("", "a b", "a=b", "a\n", "-Da", "n" * 201, "file.encoding", "user.dir")),
+        *({name: "x"} for name in ("java.security.manager", "jdk.x", "javacluster.x", "line.separator")),
+        {"a": "\0"},
+        {"a": "x" * 2001},
+        {"a": 1},
+        {f"p{number}": "" for number in range(65)},
+    ],
+)
+def test_a_property_that_cannot_be_set_is_refused(properties) -> None:
+    problem = refused({"source": SOURCE, "java": {"properties": properties}})
+    assert problem.status == 422
+    assert problem.path.startswith("$.java.properties")
+
+
+def test_a_module_is_refused_only_if_the_class_path_would_change_its_result() -> None:
+    provider = {"A.java": SOURCE, "module-info.java": "module m { provides p.S with p.A; }"}
+    assert "named modules are not supported" in refused({"files": provider}).detail
+    assert read({"files": {**provider, "META-INF/services/p.S": "p.A"}})
+    assert read({"files": {**provider, "module-info.java": "module m { /*; provides p.S with p.A; */ }"}})
+    two = {"a/module-info.java": "module a {}", "b/module-info.java": "module b {}"}
+    assert "named modules are not supported" in refused({"files": two}).detail
 
 
 @pytest.mark.parametrize("name", Limits.__struct_fields__)
@@ -114,7 +165,6 @@ def test_a_bad_limit_is_refused_by_its_path(name: str, value: str) -> None:
     ("body", "path"),
     [
         ({}, "$"),
-        ({"source": SOURCE, "files": {"A.java": SOURCE}}, "$"),
         ({"source": ""}, "$.source"),
         ({"source": None}, "$.source"),
         ({"sorce": SOURCE}, "$"),

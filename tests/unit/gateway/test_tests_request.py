@@ -141,8 +141,7 @@ CONTRADICTIONS = [
     ({"unit_tests": {"files": {"d": "x"}}}, "$.unit_tests.files", "none of these files is a source"),
     ({"unit_tests": {"files": {"T.java": 1}}}, '$.unit_tests.files["T.java"]', "the file's text"),
     ({"unit_tests": {"source": "x"}}, "$.unit_tests", "only files, classes"),
-    ({"checker": {}}, "$.checker", "exactly one of `source` and `files`"),
-    ({"checker": {"source": "a", "files": {"B.java": "b"}}}, "$.checker", "put all of them into `files`"),
+    ({"checker": {}}, "$.checker", "at least one of `source` and `files`"),
     (
         {"checker": {"source": "x", "java": {"version": "17+"}}},
         "$.checker.java.version",
