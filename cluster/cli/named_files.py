@@ -12,7 +12,7 @@ from cluster.config import NodeConfig
 from cluster.errors import ClusterError
 from cluster.gateway.auth.tokens_and_rates import access_of
 from cluster.gateway.compat.callbacks import callbacks_of
-from cluster.gateway.jobs.storage.postgres_config import open_shared_store
+from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.ids import NodeId, Role
 from cluster.net.disk.atomic_write import read_secret
 from cluster.net.tls.identity import Identity, contexts, load_keyring, require_identity
@@ -47,7 +47,7 @@ def _readers(config: NodeConfig) -> Iterator[tuple[str, Callable[[], object]]]:
     if config.me.role is Role.GATEWAY:
         compat = config.gateway.compat
         yield "$.gateway.compat.callback_key_file", lambda: callbacks_of(compat, clock, read_secret)
-        yield "$.gateway.jobs_store_file", lambda: open_shared_store(config, clock, read_secret)
+        yield "$.gateway.jobs_store_file", lambda: create_shared_engine(config, clock, read_secret)
 
 
 def _missing_java(config: NodeConfig) -> Iterator[str]:

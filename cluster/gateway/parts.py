@@ -19,8 +19,9 @@ from cluster.gateway.jobs.cleaner import Cleaner
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.leases import Leases
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.jobs.storage.postgres_config import open_shared_store
-from cluster.gateway.jobs.storage.sqlite import FILE, SqliteJobs
+from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
+from cluster.gateway.jobs.storage.sqlite import FILE, SqliteEngine
+from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import StoreThread
 from cluster.gateway.routes.peer_logs import PeerLogs
 from cluster.limits import Limits
@@ -66,8 +67,8 @@ def stored_jobs(
 
     For arguments and errors see `gateway_dependencies`.
     """
-    shared = open_shared_store(config, reactor, read_secret)
-    database = shared or SqliteJobs(Path(config.state_directory) / FILE, config.gateway)
+    shared = create_shared_engine(config, reactor, read_secret)
+    database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
     store = StoreThread(reactor, database)
     opened.append(("job store", store.close))
     cleaner = Cleaner(store, reactor, utc)

@@ -60,7 +60,7 @@ def each(work: Callable[[http.client.HTTPConnection, int], None]) -> None:
         list(clients.map(some, range(CLIENTS)))
 
 
-def test_ten_thousand_jobs_are_answered_and_take_no_memory(gateway: Process) -> None:
+def test_ten_thousand_jobs_finish_and_take_no_memory(gateway: Process) -> None:
     """The second tenant comes when the first one has sent everything, and takes turns with it."""
     jobs, ages, before = [""] * JOBS, [0.0] * JOBS, memory_of(gateway)
 

@@ -70,7 +70,7 @@ def is_ready(cluster: Live, node: int) -> bool:
     return False
 
 
-def test_one_gateway_answers_for_the_jobs_of_another_that_was_killed(cluster: Live) -> None:
+def test_one_gateway_serves_the_jobs_of_a_killed_one(cluster: Live) -> None:
     """Some jobs run when it is killed, others wait; a client waits for one of them at the other gateway."""
     answers = [send(cluster, number % 2 * OTHER, number) for number in range(JOBS)]
     assert [answer.status for answer in answers] == [202] * JOBS

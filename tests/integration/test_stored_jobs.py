@@ -45,7 +45,7 @@ def output(cluster: Live, job: str) -> str:
     return text
 
 
-def test_what_was_accepted_is_answered_after_the_gateway_was_killed(busy: Live) -> None:
+def test_accepted_jobs_finish_after_the_gateway_was_killed(busy: Live) -> None:
     """The gateway is killed right after its last 202, and once more while it goes on."""
     answers = [send(busy, number) for number in range(JOBS)]
     for _ in range(2):
@@ -59,7 +59,7 @@ def test_what_was_accepted_is_answered_after_the_gateway_was_killed(busy: Live) 
     assert json.loads(send(busy, 5, "/v1/run").text)["job"] == jobs[5]
 
 
-def test_a_call_back_is_told_after_the_gateway_was_killed(busy: Live, tmp_path: Path) -> None:
+def test_callback_is_delivered_after_the_gateway_was_killed(busy: Live, tmp_path: Path) -> None:
     """Its receiver refuses the first one, and takes the one that comes from the next life of the gateway."""
     got: list[tuple[int, str]] = []
 

@@ -1,1 +1,1 @@
-"""Jobs that clients come back to: kept in a database, and given to the core when their turn comes."""
+"""Asynchronous jobs: stored in a database, and dispatched to the core by fair queuing."""

@@ -8,31 +8,27 @@ from typing import TypeVar
 from twisted.internet.defer import CancelledError, Deferred, DeferredLock
 
 from cluster.errors import Unavailable
-from cluster.gateway.jobs.jobs import Jobs, KeyConflict, accepted, shielded, unavailable
+from cluster.gateway.jobs.jobs import Jobs, KeyConflict, require_accepted, shielded, unavailable
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary, Page
 from cluster.gateway.jobs.storage.records import JobRecord, NewJob, Rejection
 from cluster.gateway.jobs.storage.store import JobStore
 
 STEPS_MAX = 50
-"""Steps (`listing.ROWS`) that one request may take; a page that is not full by then is returned as it is."""
+"""Queries (of `listing.ROWS` rows) for one request; a page that is not full by then is returned as it is."""
 
 T = TypeVar("T")
 
-TOGETHER = 100
+DELETE_BATCH = 100
 """Jobs that are deleted in one transaction."""
 
 
 class JobBatches:
-    """Works on many jobs of the database in one request.
-
-    The database has one piece of such work at a time, so that others never wait for several of them together.
-    """
+    """Bulk operations on jobs; they run one at a time, so that other requests wait for at most one."""
 
     def __init__(self, jobs: Jobs) -> None:
-        """Work on the database of `jobs`."""
         self._jobs = jobs
         self._store = jobs.store
-        self._turn = DeferredLock()
+        self._lock = DeferredLock()
 
     async def send(self, new: Sequence[NewJob]) -> list[JobRecord | KeyConflict | Unavailable]:
         """Accept jobs as `Jobs.send` does; all that are accepted become durable in one transaction.
@@ -58,54 +54,54 @@ class JobBatches:
         results: list[JobRecord | KeyConflict | Unavailable] = []
         for job, one in zip(new, found, strict=True):
             try:
-                results.append(accepted(one, job.digest))
+                results.append(require_accepted(one, job.digest))
             except (KeyConflict, Unavailable) as error:
                 results.append(error)
         return results
 
     def _drop(self, found: Sequence[JobRecord | Rejection] | None, new: Sequence[NewJob]) -> None:
-        """Delete the jobs of a client that left before it knew their ids, except for those with keys.
+        """Delete the jobs of a client that disconnected before it knew their ids, except for those with keys.
 
-        `found` is None if the database has none of them.
+        `found` is None if none was stored.
         """
         if found is None:
             return
         self._jobs.wake()
         gone = [
-            known.id
-            for known, job in zip(found, new, strict=True)
-            if isinstance(known, JobRecord) and not job.key
+            record.id
+            for record, job in zip(found, new, strict=True)
+            if isinstance(record, JobRecord) and not job.key
         ]
         self._delete(gone)
 
     async def page(self, wanted: JobFilter, after: Cursor, number: int) -> Page:
         """Return a page of jobs; it is shorter than `number` if that took too many steps."""
         jobs: list[JobSummary] = []
-        mark: Cursor | None = after
+        cursor: Cursor | None = after
         for _step in range(STEPS_MAX):
-            page = await self._step(wanted, mark or START, number - len(jobs))
+            page = await self._step(wanted, cursor or START, number - len(jobs))
             jobs.extend(page.jobs)
-            mark = page.next
-            if mark is None or len(jobs) >= number:
+            cursor = page.next
+            if cursor is None or len(jobs) >= number:
                 break
-        return Page(jobs, mark)
+        return Page(jobs, cursor)
 
     async def delete(self, wanted: JobFilter) -> int:
         """Delete all these jobs, pending ones included, and return how many; later ones stay.
 
-        This goes on to its end if the client leaves.
+        This continues if the client disconnects.
         """
         return await shielded(Deferred.fromCoroutine(self._delete_all(wanted)))
 
     async def _delete_all(self, wanted: JobFilter) -> int:
-        number, mark = 0, START
+        number, cursor = 0, START
         while True:
-            page = await self._step(wanted, mark, TOGETHER)
+            page = await self._step(wanted, cursor, DELETE_BATCH)
             await self._delete([job.id for job in page.jobs])
             number += len(page.jobs)
             if page.next is None:
                 return number
-            mark = page.next
+            cursor = page.next
 
     def _step(self, wanted: JobFilter, after: Cursor, number: int) -> Deferred[Page]:
         now = self._jobs.now()
@@ -121,4 +117,4 @@ class JobBatches:
         return self._do(delete).addCallback(lambda _done: self._jobs.deleted(jobs))
 
     def _do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        return self._turn.run(self._store.do, work).addErrback(unavailable)
+        return self._lock.run(self._store.do, work).addErrback(unavailable)

@@ -1,4 +1,4 @@
-"""Deletes jobs and uploads whose time is over, also where no new ones come, and what disks hold of them."""
+"""Purges expired jobs and uploads, also on an idle gateway, and erases them from the disk."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ EVERY_S = 60.0
 
 
 class Cleaner:
-    """Looks for such jobs every minute, and deletes a few at a time, so that other work is not held up."""
+    """Runs every minute, in small batches that do not block other work."""
 
     _log = Logger()
 
     def __init__(self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float]) -> None:
-        """`utc` returns seconds since 1970."""
+        """`utc` returns Unix time."""
         self._store = store
         self._clock = clock
         self._utc = utc
@@ -28,17 +28,17 @@ class Cleaner:
         self._stopped = False
 
     def start(self) -> None:
-        """Delete some, and go on later."""
+        """Purge one batch, and schedule the next."""
         now = self._utc()
 
         def clean(database: JobStore) -> int:
-            database.scrub()
+            database.engine.scrub()
             return database.purge_expired(now) + database.purge_files(now)
 
         self._store.do(clean).addCallbacks(self._done, self._failed)
 
     def stop(self) -> None:
-        """Delete nothing more."""
+        """Stop purging."""
         self._stopped = True
         if self._next is not None and self._next.active():
             self._next.cancel()

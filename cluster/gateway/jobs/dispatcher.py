@@ -1,11 +1,11 @@
-"""Gives the jobs that wait on disk to the core, a few at a time, and takes back those that are refused.
+"""Dispatches queued jobs to the core, a few at a time, and requeues those that are refused.
 
-The core and the leader hold about two jobs for each slot of the cluster, so that no slot waits for this
-gateway; all others wait on disk. At the leader these jobs are those of one tenant (`TENANT`), which takes
-turns with the clients that wait for their answers. The jobs' own tenants take turns on the way to the core.
+The core and the leader hold about two jobs per slot, so that no slot idles; the rest wait in the store. At
+the leader these jobs belong to one tenant (`TENANT`), which is queued fairly with the synchronous requests.
+The store does the fair queuing among the jobs' own tenants.
 
-Jobs of one kind need the same of a worker. A kind that no worker takes does not hold up the others: it has no
-more places than they can have besides, and then one at a time.
+Jobs of one kind need the same worker features. A kind that no worker accepts does not block the others: they
+get as much capacity again, and after a refusal that kind is retried one job at a time, with backoff.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from cluster.core.jobs.gateway.mentions import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.jobs.storage.records import ClaimedJob
-from cluster.gateway.jobs.storage.retries import PAUSE_S, RetryingWriter
+from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.submissions.submissions import Submissions
@@ -38,16 +38,16 @@ TENANT = "@jobs"
 
 FOR_EACH_SLOT = 2
 SLOTS_S = 1.0
-"""Seconds for which the number of the cluster's slots is taken for the same."""
+"""Seconds for which the number of the cluster's slots is cached."""
 
 BYTES_MAX = 64 * MIB
 """Bytes of programs that the core has at once."""
 
 GROWTH_S = 5.0
-"""Seconds until a dispatcher whose places are all taken looks whether the cluster has more slots."""
+"""Seconds until a dispatcher at capacity checks whether the cluster has more slots."""
 
 QUEUE_S = 300.0
-"""Seconds that a job waits for a leader and a worker before it is taken back."""
+"""Seconds that a job waits for a leader and a worker before it is requeued."""
 
 RUN_MAX_S = WAIT_MAX_S - QUEUE_S
 """The longest time of all runs of a job: a message between nodes carries no longer one."""
@@ -58,16 +58,16 @@ SPARE_S = 30.0
 ATTEMPTS_MAX = 3
 """How often a job is run that reaches its deadline, as workers or leaders were lost."""
 
-TRIES_KEPT = 10_000
-"""Jobs whose tries are counted; beyond that the count begins anew."""
+ATTEMPTS_KEPT = 10_000
+"""Jobs whose attempts are counted; beyond that the counts are reset."""
 
 WEIGHT = 0.1
-"""How much the latest job counts in the average time for which jobs hold a slot."""
+"""Weight of the latest job in the moving average of slot time."""
 
-REFUSED_MAX_S = 60.0
-"""The longest pause after a refusal."""
+BACKOFF_MAX_S = 60.0
+"""The longest backoff after a refusal."""
 
-_OF_ALL = frozenset({Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING})
+_CLUSTER_WIDE = frozenset({Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING})
 """Reasons that concern all jobs; the others concern those of one kind."""
 
 
@@ -96,12 +96,7 @@ class _Sent:
 
 @attrs.frozen
 class Backoff:
-    """A kind of jobs that no worker took.
-
-    Attributes:
-        until: when the next one is tried, by the node's clock.
-        pause_s: the pause that ends then.
-    """
+    """The backoff of a kind that no worker accepted: when it ends, by the node's clock, and its length."""
 
     until: float
     pause_s: float
@@ -110,8 +105,8 @@ class Backoff:
 class Dispatcher:
     """The jobs that the core has, and when it gets the next ones.
 
-    Invariants: a job is in `_sent` until the core has answered, and then in `_ending` until the database has
-    the answer; `_kinds` counts those in `_sent`, `_bytes` those in both.
+    Invariants: a job is in `_sent` until the core has responded, and then in `_ending` until the store has
+    the result; `_kinds` counts those in `_sent`, `_bytes` those in both.
     """
 
     _log = Logger()
@@ -131,15 +126,15 @@ class Dispatcher:
         """Take jobs from `store` and send them by `requests`.
 
         Args:
-            requests: has programs run.
+            requests: runs programs.
             store: the database.
-            writer: for work on the database that must be done in the end.
+            writer: for writes that must not be lost.
             clock: the node's clock.
-            utc: returns seconds since 1970.
+            utc: returns Unix time.
             slots: returns the slots of the cluster.
             wait_s: how long jobs may wait.
             job_of: returns the object for a job that is sent.
-            finish: makes a job's answer durable and tells it, then calls its last argument.
+            finish: stores a job's result and notifies its waiters, then calls its last argument.
         """
         self._requests = requests
         self._store = store
@@ -155,16 +150,16 @@ class Dispatcher:
         self._ending: set[str] = set()
         self._kinds: Counter[str] = Counter()
         self._bytes = 0
-        self._doubts: dict[str, Backoff] = {}
-        self._tries: Counter[str] = Counter()
-        """How often jobs were put back."""
+        self._backoffs: dict[str, Backoff] = {}
+        self._attempts: Counter[str] = Counter()
+        """How often jobs were requeued."""
         self._held_s: float | None = None
         """Average time for which the latest jobs held a slot."""
         self._paused_until = 0.0
         self._running = False
-        self._taking = False
+        self._claiming = False
         self._woken = False
-        """Whether something has changed since the last look for jobs."""
+        """Whether something has changed since the last claim."""
         self._timer: IDelayedCall | None = None
 
     def __len__(self) -> int:
@@ -183,37 +178,37 @@ class Dispatcher:
             self._timer.cancel()
 
     def wake(self) -> None:
-        """Send more jobs if some wait and there is room."""
+        """Send more jobs if some are queued and there is capacity."""
         self._woken = True
-        if not self._running or self._taking:
+        if not self._running or self._claiming:
             return
         self._woken = False
         now = self._clock.seconds()
         if now < self._paused_until:
             self._call_at(self._paused_until)
             return
-        places = FOR_EACH_SLOT * self._count_slots()
-        full = [kind for kind, number in self._kinds.items() if number >= places]
-        # A kind that has all places leaves as many to the others, in case it is one that nobody takes.
-        room = places * (2 if full else 1) - len(self._sent)
+        capacity = FOR_EACH_SLOT * self._count_slots()
+        full = [kind for kind, number in self._kinds.items() if number >= capacity]
+        # A kind at capacity leaves as much to the others, in case no worker accepts it.
+        free = capacity * (2 if full else 1) - len(self._sent)
         size = BYTES_MAX - self._bytes
         if full:
             self._call_at(now + GROWTH_S)
-        if room <= 0 or size <= 0 or len(self._ending) >= places:  # the last one: the disk is slow
+        if free <= 0 or size <= 0 or len(self._ending) >= capacity:  # the last one: the disk is slow
             return
-        most = dict.fromkeys(full, 0)
-        for kind, doubt in self._doubts.items():
-            most[kind] = 1 if doubt.until <= now and not self._kinds[kind] else 0
-        self._taking = True
-        taken = self._store.do(lambda database: database.claim(room, size, most))
-        taken.addCallbacks(self._taken, self._not_taken)
+        kind_max = dict.fromkeys(full, 0)
+        for kind, backoff in self._backoffs.items():
+            kind_max[kind] = 1 if backoff.until <= now and not self._kinds[kind] else 0
+        self._claiming = True
+        claimed = self._store.do(lambda database: database.claim(free, size, kind_max))
+        claimed.addCallbacks(self._claimed, self._claim_failed)
 
     def ahead_max(self) -> float:
         """Return how many jobs may wait before a new one, so that it does not wait for too long."""
         return self._wait_s * self._count_slots() / self._held_s if self._held_s else math.inf
 
-    def note(self, outcome: Outcome) -> None:
-        """Count for how long a job held its slot."""
+    def record_slot_time(self, outcome: Outcome) -> None:
+        """Add a job to the average slot time."""
         compiled = outcome.compilation.seconds if outcome.compilation is not None else 0.0
         held_s = compiled + sum(run.wall_s for run in outcome.runs)
         before = held_s if self._held_s is None else self._held_s
@@ -228,28 +223,28 @@ class Dispatcher:
 
     # --- to the core --------------------------------------------------------------------------------------
 
-    def _taken(self, due: list[ClaimedJob]) -> None:
-        for one in due:
-            self._send(one)  # some may have their answers at once, from the cache
-        self._taking = False
+    def _claimed(self, claimed: list[ClaimedJob]) -> None:
+        for one in claimed:
+            self._send(one)  # some may complete at once, from the cache
+        self._claiming = False
         now = self._clock.seconds()
-        if later := [doubt.until for doubt in self._doubts.values() if doubt.until > now]:
+        if later := [backoff.until for backoff in self._backoffs.values() if backoff.until > now]:
             self._call_at(min(later))
-        if due or self._woken:
+        if claimed or self._woken:
             self.wake()
 
-    def _not_taken(self, failure: Failure) -> None:
-        self._taking = False
+    def _claim_failed(self, failure: Failure) -> None:
+        self._claiming = False
         self._log.error("jobs can't be read: {why}", why=failure.getErrorMessage())
-        self._pause(PAUSE_S)
+        self._pause(RETRY_S)
 
-    def _send(self, due: ClaimedJob) -> None:
-        job, spec = self._job_of(due), due.spec
+    def _send(self, claimed: ClaimedJob) -> None:
+        job, spec = self._job_of(claimed), claimed.spec
         run_s = 0.0 if spec is None else longest_s(spec.program) + SPARE_S
         sent = self._sent[job.id] = _Sent(
-            job, due.needs, job.size, run_s <= RUN_MAX_S, max(0.0, self._utc() - job.created)
+            job, claimed.needs, job.size, run_s <= RUN_MAX_S, max(0.0, self._utc() - job.created)
         )
-        self._kinds[due.needs] += 1
+        self._kinds[claimed.needs] += 1
         self._bytes += sent.size
         if spec is None:
             self._log.error("the program of job {job} is damaged on disk", job=job.id)
@@ -272,8 +267,8 @@ class Dispatcher:
             lambda answered: self._answered(sent, answered), lambda failure: self._abandoned(sent, failure)
         )
 
-    def _leave(self, sent: _Sent) -> None:
-        """Give a job's place at the core to another one."""
+    def _release(self, sent: _Sent) -> None:
+        """Release a job's capacity at the core."""
         del self._sent[sent.job.id]
         self._ending.add(sent.job.id)
         self._kinds[sent.needs] -= 1
@@ -288,58 +283,58 @@ class Dispatcher:
         if isinstance(result, Refusal):
             self._refused(sent, result)
             return
-        self._doubts.pop(sent.needs, None)
-        if result.verdict is Verdict.EXPIRED and sent.in_time and self._tries[job.id] + 1 < ATTEMPTS_MAX:
+        self._backoffs.pop(sent.needs, None)
+        if result.verdict is Verdict.EXPIRED and sent.in_time and self._attempts[job.id] + 1 < ATTEMPTS_MAX:
             self._requeue(sent)
             return
         if not answered.cached:
-            self.note(result)
+            self.record_slot_time(result)
             result = with_queue_time(result, self._utc() - job.created)
             if result.queue_s < sent.waited_s:  # several of its tests were run at once
                 result = msgspec.structs.replace(result, queue_s=sent.waited_s)
         self._end(sent, attrs.evolve(answered, result=result))
 
     def _refused(self, sent: _Sent, refusal: Refusal) -> None:
-        """Let a job wait again, as it was accepted.
+        """Requeue a refused job, because it was accepted.
 
         A job that no worker could take for as long as jobs may wait ends without a run.
         """
-        pause_s = min(max(refusal.retry_after_s, 0.1), REFUSED_MAX_S)
-        if refusal.reason in _OF_ALL:
+        pause_s = min(max(refusal.retry_after_s, 0.1), BACKOFF_MAX_S)
+        if refusal.reason in _CLUSTER_WIDE:
             self._pause(pause_s)
         elif self._utc() - sent.job.created > self._wait_s:
             self._end(sent, Answered(sent.job.id, Outcome(Verdict.EXPIRED, refusal.message)))
             return
         else:
-            doubt = self._doubts.get(sent.needs)
-            pause_s = min(pause_s if doubt is None else 2 * doubt.pause_s, REFUSED_MAX_S)
-            self._doubts[sent.needs] = Backoff(self._clock.seconds() + pause_s, pause_s)
+            backoff = self._backoffs.get(sent.needs)
+            pause_s = min(pause_s if backoff is None else 2 * backoff.pause_s, BACKOFF_MAX_S)
+            self._backoffs[sent.needs] = Backoff(self._clock.seconds() + pause_s, pause_s)
         self._requeue(sent)
 
     def _requeue(self, sent: _Sent) -> None:
         job = sent.job.id
-        if len(self._tries) >= TRIES_KEPT:
-            self._tries.clear()
-        self._tries[job] += 1
-        behind = self._tries[job]
-        self._leave(sent)
+        if len(self._attempts) >= ATTEMPTS_KEPT:
+            self._attempts.clear()
+        self._attempts[job] += 1
+        behind = self._attempts[job]
+        self._release(sent)
         done = self._writer.do(lambda database: database.requeue(job, behind))
-        done.addCallback(lambda _done: self._gone(sent))
+        done.addCallback(lambda _done: self._forget(sent))
 
     def _end(self, sent: _Sent, answered: Answered) -> None:
-        self._tries.pop(sent.job.id, None)
-        self._leave(sent)
-        self._finish(sent.job, answered, lambda: self._gone(sent))
+        self._attempts.pop(sent.job.id, None)
+        self._release(sent)
+        self._finish(sent.job, answered, lambda: self._forget(sent))
 
     def _abandoned(self, sent: _Sent, failure: Failure) -> None:
         """Forget a job that its client deleted (W9)."""
         failure.trap(CancelledError)
-        self._tries.pop(sent.job.id, None)
-        self._leave(sent)
-        self._gone(sent)
+        self._attempts.pop(sent.job.id, None)
+        self._release(sent)
+        self._forget(sent)
 
-    def _gone(self, sent: _Sent) -> None:
-        """Forget a job that the database has again, or whose end it has."""
+    def _forget(self, sent: _Sent) -> None:
+        """Forget a job once the store has requeued or ended it."""
         self._ending.discard(sent.job.id)
         self._bytes -= sent.size
         self.wake()

@@ -1,11 +1,11 @@
-"""The jobs of a gateway that clients come back to.
+"""A gateway's asynchronous jobs.
 
 A job's id is random, or derived from its `Idempotency-Key` together with the program, so that one id never
 stands for two programs (W1). Each client that waits for a job has its own Deferred; cancelling it ends that
 wait and nothing else. Only `delete` ends the job (W9).
 
-A job that a client sends and leaves (`send`) is run when its turn comes (`dispatcher`). One whose client
-waits for the answer (`run`, `follow`) is given to the core at once, which may refuse it.
+An asynchronous job (`send`) is queued for the `dispatcher`. One whose client waits for the response (`run`,
+`follow`) goes to the core at once, which may refuse it.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class Unsupported(Exception):
     """No worker can run the program: it would wait in vain.
 
     Attributes:
-        refusal: the core's answer, which says what is missing.
+        refusal: the core's response, which says what is missing.
     """
 
     def __init__(self, refusal: Refusal) -> None:
@@ -82,11 +82,11 @@ class JobRequest:
 
     Attributes:
         spec: the program, and how it is run.
-        tenant: the job's owner; share: how many of its jobs are started in each of its turns.
+        tenant: the job's owner; share: its weight in the fair queue.
         key: the client's `Idempotency-Key`, or empty.
         note: data to keep with the job.
         label: the client's own name for this job and others, or empty.
-        callback: the URL that is told the job's end, or empty.
+        callback: the URL to notify when the job ends, or empty.
     """
 
     spec: JobSpec
@@ -102,8 +102,8 @@ class Jobs:
     """All jobs that clients may ask this gateway about."""
 
     _log = Logger()
-    _tells_first = True
-    """Whether clients are told an outcome that can't be stored for now."""
+    _returns_unstored = True
+    """Whether clients get an outcome that can't be stored yet."""
 
     def __init__(
         self,
@@ -123,7 +123,7 @@ class Jobs:
             requests: the bridge to the core.
             store: the database.
             clock: the node's clock.
-            utc: returns seconds since 1970.
+            utc: returns Unix time.
             me: this gateway's id.
             slots: returns the slots of the cluster.
             wait_s: how long a job may wait for its turn.
@@ -137,14 +137,14 @@ class Jobs:
             deadline_s,
             lambda hashes: store.do(lambda found: found.read_files(hashes)),
         )
-        """Has programs run, also those whose clients wait and don't come back."""
+        """Runs all programs, also those of synchronous requests."""
         self._store = store
         self._clock = clock
         self._utc = utc
         self._me = me
         self._jobs_s = jobs_s
-        self._known: WeakValueDictionary[str, StoredJob] = WeakValueDictionary()
-        """The jobs that somebody is concerned with now: a job has one object at a time."""
+        self._active: WeakValueDictionary[str, StoredJob] = WeakValueDictionary()
+        """The jobs that are in use: a job has one object at a time."""
         self._live = Quota(LIVE_BYTES)
         self._large = DeferredLock()
         self._writer = RetryingWriter(store, clock)
@@ -156,7 +156,7 @@ class Jobs:
             utc,
             slots,
             wait_s,
-            self._due,
+            self._prepare,
             self._finish,
         )
         self.on_end: list[Callable[[StoredJob], None]] = []
@@ -164,10 +164,10 @@ class Jobs:
         self.unsupported: Callable[[Program], Refusal | None] = lambda _program: None
         """Returns why no worker could run a program, or None."""
         self.answered: Callable[[Answered, float], None] = lambda _answered, _seconds: None
-        """Called with each job's answer and the seconds since it was sent."""
+        """Called with each job's response and the seconds since it was sent."""
 
     def start(self) -> None:
-        """Begin to run the jobs that wait."""
+        """Start dispatching queued jobs."""
         self._dispatcher.start()
 
     def totals(self) -> Totals:
@@ -184,12 +184,12 @@ class Jobs:
     async def send(self, request: JobRequest) -> StoredJob:
         """Accept a job, to be run when its turn comes; it is durable on return.
 
-        If the request has a key that is known, this is the job that the key stands for.
+        If the request has a stored key, this is the job that the key stands for.
 
         Raises:
             Unsupported: no worker has what the program needs.
             KeyConflict: the key stands for another program, or for a job that was deleted.
-            Unavailable: there is no room for the job, it would wait for too long, or it can't be stored.
+            Unavailable: the store is full, the job would wait for too long, or it can't be stored.
         """
         self.check(request)
         added = self._add(request, self._dispatcher.ahead_max(), at_once=False)
@@ -203,7 +203,7 @@ class Jobs:
     async def run(self, request: JobRequest) -> StoredJob:
         """Store a job and give it to the core at once, which may refuse it; for the rest see `send`.
 
-        A job that was refused is forgotten, so that a repeated request starts a new one.
+        A job that was refused is deleted, so that a retry starts a new one.
         """
         return await shielded(self._add(request, math.inf, at_once=True))
 
@@ -218,21 +218,21 @@ class Jobs:
             EventLog(OutputAssembler(0, 0)),
             stored=False,
         )
-        self._known[job.id] = job
+        self._active[job.id] = job
         self._submit(job, request)
         return job
 
     async def get(self, job: str) -> StoredJob | None:
         """Return the job with that id, if it is still kept; the caller must check which tenant owns it."""
-        known = self._known.get(job)
-        if known is not None and (known.answered is None or not known.stored):
-            return known
+        active = self._active.get(job)
+        if active is not None and (active.answered is None or not active.stored):
+            return active
         now = self._utc()
         found = await self._do(lambda database: database.find(job, now))
         if found is None:
             return None
         try:
-            return await shielded(self._whole(found))
+            return await shielded(self._load_whole(found))
         except KeyConflict:
             return None
 
@@ -240,7 +240,7 @@ class Jobs:
         """End the job, if it has not ended (W9), and forget it.
 
         Its key still stands for the deleted job: a request that was only delayed must not start the job
-        anew, nor be told that the job exists.
+        again, nor learn that the job exists.
         """
         now = self._utc()
         if not job.stored:
@@ -249,7 +249,7 @@ class Jobs:
         done = self._store.do(lambda database: database.delete(job.id, now))
         await shielded(done.addCallbacks(lambda _done: self._deleted(job, now), unavailable))
 
-    # --- for `many`, and for call-backs -------------------------------------------------------------------
+    # --- for `batches` and callbacks ----------------------------------------------------------------------
 
     @property
     def store(self) -> AsyncStore:
@@ -257,7 +257,7 @@ class Jobs:
         return self._store
 
     def now(self) -> float:
-        """Return the time in seconds since 1970, as the database's records have it."""
+        """Return the Unix time."""
         return self._utc()
 
     def check(self, request: JobRequest) -> None:
@@ -292,18 +292,18 @@ class Jobs:
         return self._dispatcher.ahead_max()
 
     def wake(self) -> None:
-        """Run the jobs that were added to the database, if there is room."""
+        """Run the jobs that were added to the store, if there is capacity."""
         self._dispatcher.wake()
 
     def deleted(self, jobs: Iterable[str]) -> None:
         """End the runs of jobs that were deleted from the database."""
         now = self._utc()
         for name in jobs:
-            if (job := self._known.get(name)) is not None:
+            if (job := self._active.get(name)) is not None:
                 self._deleted(job, now)
 
     def _deleted(self, job: StoredJob, now: float) -> None:
-        self._known.pop(job.id, None)
+        self._active.pop(job.id, None)
         job.abandon()
         if job.answered is None:
             answered = Answered(job.id, Outcome(Verdict.CANCELLED, "cancelled by its client"))
@@ -311,7 +311,7 @@ class Jobs:
             self.answered(answered, self.age_s(job))
 
     def expires_s(self, job: StoredJob) -> float | None:
-        """Seconds until an ended job is forgotten at the latest; None while the job is pending."""
+        """Seconds until an ended job expires; None while the job is pending."""
         return None if job.ended is None else max(0.0, job.ended + self._jobs_s - self._utc())
 
     def age_s(self, job: StoredJob) -> float:
@@ -324,11 +324,11 @@ class Jobs:
         new = self.new_job(request)
 
         def added(found: JobRecord | Rejection) -> StoredJob | Deferred[StoredJob]:
-            known = accepted(found, new.digest)
-            if not known.whole:
-                return self._whole(known)
-            job = self._job(known)
-            if known.new and at_once:
+            record = require_accepted(found, new.digest)
+            if not record.whole:
+                return self._load_whole(record)
+            job = self._job(record)
+            if record.new and at_once:
                 self._submit(job, attrs.evolve(request, spec=new.spec))
             elif not at_once:
                 self._dispatcher.wake()
@@ -338,7 +338,7 @@ class Jobs:
         return done.addCallbacks(added, unavailable)
 
     def _drop(self, job: StoredJob | None) -> None:
-        """Delete a job whose client has left; None if it was not accepted."""
+        """Delete a job whose client has disconnected; None if it was not accepted."""
         if job is not None:
             Deferred.fromCoroutine(self.delete(job)).addErrback(
                 lambda failure: self._log.failure("a job without a client is not deleted", failure)
@@ -360,7 +360,7 @@ class Jobs:
             lease=job.lease,
             slots=spec.slots,
         )
-        answer.addCallbacks(lambda answered: self._answered(job, answered), _leave)
+        answer.addCallbacks(lambda answered: self._answered(job, answered), _ignore_cancel)
 
     def _answered(self, job: StoredJob, answered: Answered) -> None:
         result = answered.result
@@ -372,112 +372,114 @@ class Jobs:
             refused.addCallback(lambda forgotten: self._refused(job, answered, forgotten=forgotten))
         else:
             if not answered.cached:
-                self._dispatcher.note(result)
+                self._dispatcher.record_slot_time(result)
             self._finish(job, answered, lambda: None)
 
     def _refused(self, job: StoredJob, answered: Answered, *, forgotten: bool) -> None:
-        """Tell a refusal, unless the job was accepted meanwhile to be run later: then it waits."""
+        """Return a refusal, unless the job was accepted meanwhile to be run later: then it waits."""
         if not forgotten:
             self._dispatcher.wake()
             return
-        if self._known.get(job.id) is job:
-            del self._known[job.id]
+        if self._active.get(job.id) is job:
+            del self._active[job.id]
         job.end(answered, self._utc())
         self.answered(answered, self.age_s(job))
 
     # --- all jobs -----------------------------------------------------------------------------------------
 
-    def _job(self, known: JobRecord) -> StoredJob:
+    def _job(self, record: JobRecord) -> StoredJob:
         """Return the object of a job that the database has."""
-        job = None if known.new else self._known.get(known.id)
+        job = None if record.new else self._active.get(record.id)
         if job is None:
-            life = known.lease or self._store.generation
-            log = EventLog(OutputAssembler(0, 0), life if known.result is None else LIVES)
-            job = StoredJob(known.id, known.digest, known.tenant, known.created, known.size, log, known.note)
-            job.label = known.label
-            self._known[known.id] = job
-        job.callback_state = known.callback_state
-        job.accepted = job.accepted or known.accepted
-        job.lease = known.lease or job.lease
-        if known.result is not None and known.ended is not None:
-            ending = known.result
-            job.end(Answered(job.id, ending.outcome, ending.cached, ending.age_s), known.ended)
+            generation = record.lease or self._store.generation
+            log = EventLog(OutputAssembler(0, 0), generation if record.result is None else LIVES)
+            job = StoredJob(
+                record.id, record.digest, record.tenant, record.created, record.size, log, record.note
+            )
+            job.label = record.label
+            self._active[record.id] = job
+        job.callback_state = record.callback_state
+        job.accepted = job.accepted or record.accepted
+        job.lease = record.lease or job.lease
+        if record.result is not None and record.ended is not None:
+            stored = record.result
+            job.end(Answered(job.id, stored.outcome, stored.cached, stored.age_s), record.ended)
         return job
 
-    def _whole(self, known: JobRecord) -> Deferred[StoredJob]:
+    def _load_whole(self, record: JobRecord) -> Deferred[StoredJob]:
         """Return the object of a job that may be large: only one such job at a time is read.
 
         The Deferred fails with KeyConflict if the job was deleted meanwhile.
         """
-        job = self._known.get(known.id)
-        if known.whole or (job is not None and (job.answered is not None or known.ended is None)):
-            return succeed(self._job(known))
+        job = self._active.get(record.id)
+        if record.whole or (job is not None and (job.answered is not None or record.ended is None)):
+            return succeed(self._job(record))
 
-        def there(found: JobRecord | None) -> StoredJob:
+        def loaded(found: JobRecord | None) -> StoredJob:
             if found is None:
                 raise KeyConflict(DELETED)
             return self._job(found)
 
         def read() -> Deferred[StoredJob]:
-            if self._known.get(known.id) is not None:  # another request has read it meanwhile
-                return succeed(self._job(known))
-            now = known.ended or 0.0  # its time was not over a moment ago
-            found = self._store.do(lambda database: database.find(known.id, now, whole=True))
-            return found.addErrback(unavailable).addCallback(there)
+            if self._active.get(record.id) is not None:  # another request has read it meanwhile
+                return succeed(self._job(record))
+            now = record.ended or 0.0  # it had not expired a moment ago
+            found = self._store.do(lambda database: database.find(record.id, now, whole=True))
+            return found.addErrback(unavailable).addCallback(loaded)
 
         return self._large.run(read)
 
-    def _due(self, due: ClaimedJob) -> StoredJob:
+    def _prepare(self, claimed: ClaimedJob) -> StoredJob:
         """Return the object of a job that the dispatcher sends now."""
-        job = self._job(due.record)
-        if due.spec is not None:
-            self._make_log(job, due.spec)
+        job = self._job(claimed.record)
+        if claimed.spec is not None:
+            self._make_log(job, claimed.spec)
         return job
 
     def _make_log(self, job: StoredJob, spec: JobSpec) -> None:
         """Prepare a job's log for live output."""
-        if job.room is None:
-            job.room = LiveOutputQuota(self._live, job.tenant)
+        if job.output_quota is None:
+            job.output_quota = LiveOutputQuota(self._live, job.tenant)
             most = int(spec.program.limits.output_bytes)
-            job.log.output = OutputAssembler(len(spec.program.inputs), most, job.room)
+            job.log.output = OutputAssembler(len(spec.program.inputs), most, job.output_quota)
 
     def _finish(self, job: StoredJob, answered: Answered, then: Callable[[], None]) -> None:
-        """Make an outcome durable, then tell it. If the disk fails, tell it all the same, and try again."""
+        """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
         outcome, now = answered.result, self._utc()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
-        ending = StoredResult(outcome, answered.cached, answered.age_s)
+        stored = StoredResult(outcome, answered.cached, answered.age_s)
 
         def done(is_new: bool) -> None:
             if is_new:
-                job.size = size_of(ending, job.note)
+                job.size = size_of(stored, len(job.note))
                 job.end(answered, now)
                 self.answered(answered, self.age_s(job))
                 for call in self.on_end:
                     try:
                         call(job)
                     except Exception:  # the job has ended all the same
-                        self._log.failure("the end of job {job} could not be told", job=job.id)
+                        self._log.failure("the end of job {job} could not be reported", job=job.id)
             then()
 
         self._writer.do(
-            lambda database: database.end(job.id, ending, now),
-            lambda: job.end(answered, now) if self._tells_first else None,
+            lambda database: database.end(job.id, stored, now),
+            lambda: job.end(answered, now) if self._returns_unstored else None,
         ).addCallback(done)
 
     def _do(self, work: Callable[..., T]) -> Deferred[T]:
-        """Work on the database for a client, who may leave."""
+        """Work on the database for a client, who may disconnect."""
         return shielded(self._store.do(work).addErrback(unavailable))
 
 
-def accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
+def require_accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
     """Return the job that a request has, new or by its key.
 
     Raises:
         KeyConflict: the key stands for another program, or for a job that was deleted.
-        Unavailable: there is no room for the job, or it would wait for too long.
+        Unavailable: the store is full, or the job would wait for too long.
     """
     if isinstance(found, Rejection):
-        raise _declined(found)
+        raise _rejection_error(found)
     if found.digest != digest:
         raise KeyConflict("this Idempotency-Key was used for another program: send a new one")
     if found.deleted:
@@ -485,22 +487,22 @@ def accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
     return found
 
 
-def _declined(declined: Rejection) -> Unavailable:
-    if declined.ahead:
-        text = f"{declined.ahead:.0f} jobs are ahead of this one, which takes too long: try again later"
+def _rejection_error(rejection: Rejection) -> Unavailable:
+    if rejection.ahead:
+        text = f"{rejection.ahead:.0f} jobs are ahead of this one, which takes too long: try again later"
         return Unavailable(text, RETRY_LONG_S)
-    text = f"this gateway's store is full ({declined.kept} jobs), or your part of it: try again later"
+    text = f"this gateway's store is full ({rejection.stored} jobs), or your part of it: try again later"
     return Unavailable(text, RETRY_FULL_S)
 
 
 def unavailable(failure: Failure) -> Failure:
-    """Let a client know that the disk has failed, and try again later."""
+    """Turn a store error into a response that asks the client to retry."""
     if isinstance(failure.value, StorageError):
         return Failure(Unavailable(f"jobs can't be stored now: {failure.value}", RETRY_DISK_S))
     return failure
 
 
-def _leave(failure: Failure) -> None:
+def _ignore_cancel(failure: Failure) -> None:
     failure.trap(CancelledError)
 
 

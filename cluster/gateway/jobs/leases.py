@@ -1,4 +1,4 @@
-"""The lease of a gateway that shares a database of jobs, and what becomes of jobs that others have."""
+"""Renews a gateway's lease in a shared store, and polls the jobs that other gateways run."""
 
 from __future__ import annotations
 
@@ -13,72 +13,73 @@ from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
 from cluster.gateway.jobs.shared_jobs import SharedJobs
-from cluster.gateway.jobs.storage.store import Shared
+from cluster.gateway.jobs.storage.engine import SharedEngine
 from cluster.gateway.jobs.storage.thread import AsyncStore
 
 RENEW_S = 2.0
 """Seconds between two renewals; a lease lasts five times as long."""
 
-LAST_S = 5.0
-"""Seconds that the store's work may take when the gateway ends."""
+SHUTDOWN_S = 5.0
+"""Seconds that the store's work may take at shutdown."""
 
 STUCK_S = 30.0
-"""Seconds after which a server that has not renewed the lease is taken to be stuck."""
+"""Seconds after which a server that has not renewed the lease counts as hung."""
 
-LOOK_S = 1.0
+POLL_S = 1.0
 """Seconds between two queries for the jobs that somebody waits for here."""
 
 T = TypeVar("T")
 
 
 class Leases:
-    """Renews the lease, and asks for all jobs together that somebody waits for, while there are any."""
+    """The two timers; one query polls all jobs that a client waits for."""
 
     _log = Logger()
 
-    def __init__(self, store: AsyncStore, database: Shared, jobs: SharedJobs, clock: IReactorTime) -> None:
-        """`store` performs work on `database`."""
+    def __init__(
+        self, store: AsyncStore, engine: SharedEngine, jobs: SharedJobs, clock: IReactorTime
+    ) -> None:
         self._store = store
-        self._database = database
+        self._engine = engine
         self._jobs = jobs
         self._clock = clock
-        self._calls: dict[Callable[[], None], IDelayedCall] = {}
+        self._timers: dict[Callable[[], None], IDelayedCall] = {}
         self._stopped = False
 
     def start(self) -> None:
-        """Begin."""
+        """Start renewing and polling."""
         self._renew()
-        self._look()
+        self._poll()
 
     def stop(self) -> None:
-        """Renew no longer: when the lease is over, other gateways take the jobs that this one still has."""
+        """Stop renewing: when the lease expires, other gateways take over the remaining jobs."""
         self._stopped = True
         # The reactor waits for the store's thread when the gateway ends.
-        last = Timer(LAST_S, self._database.interrupt)
+        last = Timer(SHUTDOWN_S, self._engine.interrupt)
         last.daemon = True
         last.start()
-        for call in self._calls.values():
+        for call in self._timers.values():
             if call.active():
                 call.cancel()
 
     def _renew(self) -> None:
-        renewed = self._store.do(lambda _database: self._database.renew())
-        stuck = self._clock.callLater(STUCK_S, self._database.interrupt)
+        renewed = self._store.do(lambda _database: self._engine.renew())
+        stuck = self._clock.callLater(STUCK_S, self._engine.interrupt)
         renewed.addBoth(_cancel, stuck)
-        # Jobs that wait may be those of a gateway that is gone.
+        # Renewing may have requeued the jobs of a dead gateway.
         self._then(renewed, lambda _done: self._jobs.wake(), self._renew, RENEW_S)
 
-    def _look(self) -> None:
+    def _poll(self) -> None:
         if not (waited_for := self._jobs.pending()):
-            self._calls[self._look] = self._clock.callLater(LOOK_S, self._look)
+            self._timers[self._poll] = self._clock.callLater(POLL_S, self._poll)
             return
-        places = self._store.do(lambda _database: self._database.look(waited_for))
-        self._then(places, self._jobs.moved, self._look, LOOK_S)
+        owners = self._store.do(lambda _database: self._engine.locate(waited_for))
+        self._then(owners, self._jobs.update_ownership, self._poll, POLL_S)
 
     def _then(
-        self, done: Deferred[T], tell: Callable[[T], None], again: Callable[[], None], after_s: float
+        self, done: Deferred[T], handle: Callable[[T], None], again: Callable[[], None], after_s: float
     ) -> None:
-        """Tell the result, and do the same again later, whatever has happened."""
+        """Handle the result, and repeat later, also after a failure."""
 
         def failed(failure: Failure) -> None:
             if not failure.check(StorageError):  # which the database reports itself
@@ -86,9 +87,9 @@ class Leases:
 
         def later(_done: None) -> None:
             if not self._stopped:
-                self._calls[again] = self._clock.callLater(after_s, again)
+                self._timers[again] = self._clock.callLater(after_s, again)
 
-        done.addCallback(tell).addErrback(failed).addCallback(later)
+        done.addCallback(handle).addErrback(failed).addCallback(later)
 
 
 def _cancel(result: T, call: IDelayedCall) -> T:

@@ -1,4 +1,4 @@
-"""The jobs of several gateways that share a database: each answers for all of them."""
+"""The jobs of several gateways that share a database: each gateway serves all jobs."""
 
 from __future__ import annotations
 
@@ -9,8 +9,7 @@ from twisted.internet.interfaces import IReactorTime
 
 from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.jobs.storage.records import JobRecord
-from cluster.gateway.jobs.storage.store import Ownership
+from cluster.gateway.jobs.storage.records import JobRecord, Ownership
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.wire.jobs import Reason, Refusal
@@ -24,10 +23,10 @@ REFUSED = Refusal(Reason.OVERLOADED, "another gateway had this request, and it w
 class SharedJobs(Jobs):
     """The jobs that clients may ask this gateway about, whichever gateway runs them.
 
-    An outcome is told when it is stored, not before: another gateway may have the job by then.
+    An outcome is returned only once it is stored: another gateway may have taken over the job.
     """
 
-    _tells_first = False
+    _returns_unstored = False
 
     def __init__(
         self,
@@ -43,33 +42,29 @@ class SharedJobs(Jobs):
         """See `Jobs`."""
         super().__init__(requests, store, clock, utc, ALL, slots, wait_s, jobs_s, deadline_s)
 
-    def wake(self) -> None:
-        """Look for jobs that wait: other gateways accepted them, or had them."""
-        self._dispatcher.wake()
-
     def pending(self) -> list[str]:
-        """Return the stored jobs that somebody is concerned with here, and that may not have ended."""
-        return [job.id for job in self._known.values() if job.stored and job.answered is None]
+        """Return the stored jobs that are in use here and have no result yet."""
+        return [job.id for job in self._active.values() if job.stored and job.answered is None]
 
-    def moved(self, places: Mapping[str, Ownership]) -> None:
-        """Let go of the jobs that this gateway has no longer, and tell the ends of those that are over."""
-        for name, place in places.items():
-            job = self._known.get(name)
+    def update_ownership(self, owners: Mapping[str, Ownership]) -> None:
+        """Abandon the jobs that this gateway no longer owns, and load the results of those that ended."""
+        for name, owner in owners.items():
+            job = self._active.get(name)
             if job is None or job.answered is not None:
                 continue
-            if place is Ownership.ELSEWHERE:
+            if owner is Ownership.ELSEWHERE:
                 job.abandon()
-            elif place is Ownership.ENDED:
-                self._large.run(self._read_end, job).addErrback(
+            elif owner is Ownership.ENDED:
+                self._large.run(self._load_result, job).addErrback(
                     lambda failure: self._log.error(
                         "a job can't be read: {why}", why=failure.getErrorMessage()
                     )
                 )
 
-    def _read_end(self, job: StoredJob) -> Deferred[None]:
-        """Tell how a job ended at another gateway."""
+    def _load_result(self, job: StoredJob) -> Deferred[None]:
+        """Load the result of a job that ended at another gateway."""
 
-        def told(found: JobRecord | None) -> None:
+        def loaded(found: JobRecord | None) -> None:
             if found is not None:
                 self._job(found)
             elif job.accepted:
@@ -78,4 +73,4 @@ class SharedJobs(Jobs):
                 self._refused(job, Answered(job.id, REFUSED), forgotten=True)
 
         now = self._utc()
-        return self._store.do(lambda database: database.find(job.id, now, whole=True)).addCallback(told)
+        return self._store.do(lambda database: database.find(job.id, now, whole=True)).addCallback(loaded)

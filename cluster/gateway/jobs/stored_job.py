@@ -1,8 +1,7 @@
-"""A job as requests see it: its answer once there is one, its events, and who waits for it.
+"""A job in memory: its result once there is one, its events, and its waiters.
 
-There is one object for each job that somebody is concerned with: the core while the job runs, a request that
-waits for it, a reader of its events. It is made from the database when it is needed, and gone when nobody
-holds it any longer (`Jobs`): the jobs that wait on disk take no memory.
+A job has one object while it is in use: while it runs, or a request waits for it or reads its events. `Jobs`
+loads it on demand and holds it weakly, so queued jobs take no memory.
 """
 
 from __future__ import annotations
@@ -25,7 +24,7 @@ ID_DIGITS = 32
 
 
 class LiveOutputQuota:
-    """The room that a running job's live output takes, as its tenant's (`core.shared.quota`)."""
+    """Charges a running job's live output to its tenant's quota (`core.shared.quota`)."""
 
     def __init__(self, quota: Quota, tenant: str) -> None:
         self._quota = quota
@@ -34,7 +33,7 @@ class LiveOutputQuota:
         self._closed = False
 
     def __call__(self, more: int) -> bool:
-        """Take `more` bytes, or return False if there is no room (W13); fewer than none are given back."""
+        """Reserve `more` bytes, or return False if over quota (W13); a negative number releases bytes."""
         if self._closed or (more > 0 and not self._quota.admits(self._tenant, more)):
             return False
         self._held += more
@@ -42,7 +41,7 @@ class LiveOutputQuota:
         return True
 
     def close(self) -> None:
-        """Give everything back: the job has ended."""
+        """Release everything: the job has ended."""
         self._quota.give_back(self._tenant, self._held)
         self._held = 0
         self._closed = True
@@ -50,23 +49,13 @@ class LiveOutputQuota:
 
 @attrs.define(eq=False)
 class StoredJob:
-    """One job and what is known of it.
+    """One job; for the other attributes see `records.JobRecord`.
 
     Attributes:
-        digest: hash of the program; tells a repeated request from a different one.
-        tenant: the job's owner.
-        created, ended: seconds since 1970; `ended` is None while the job is pending.
-        size: bytes that it takes.
-        answered: the job's answer; None while the job is pending.
         log: the job's events, for clients that follow them.
-        note: data that another interface keeps with the job.
-        stored: the job is in the database, not in memory alone.
-        accepted: the job may wait, and can't be refused; else its client waits for the answer.
-        room: the room for its live output, once it runs.
-        abandon: ends its run (W9).
-        label: the client's own name for this job and others, or empty.
-        call: how far its call-back is; None if it has none.
-        lease: number of the latest lease under which this gateway had it; 0 where it shares no database.
+        stored: the job is in the store, not only in memory.
+        output_quota: the quota for its live output, once it runs.
+        abandon: cancels its run (W9).
     """
 
     id: str
@@ -79,7 +68,7 @@ class StoredJob:
     stored: bool = True
     accepted: bool = False
     lease: int = 0
-    room: LiveOutputQuota | None = None
+    output_quota: LiveOutputQuota | None = None
     abandon: Callable[[], None] = lambda: None
     answered: Answered | None = None
     ended: float | None = None
@@ -96,16 +85,16 @@ class StoredJob:
         return waiter
 
     def end(self, answered: Answered, at: float) -> None:
-        """Set the answer and tell everybody who waits for it; only the first one counts."""
+        """Set the response and notify the waiters; only the first one counts."""
         if self.answered is not None:
             return
-        # A shared answer carries the id of the job that ran; this job's client knows only this job's id.
+        # A shared response carries the id of the job that ran; this job's client knows only this job's id.
         self.answered = attrs.evolve(answered, job=self.id)
         self.ended = at
         result = answered.result
         self.log.end(result if isinstance(result, Outcome) else None)
-        if self.room is not None:
-            self.room.close()
+        if self.output_quota is not None:
+            self.output_quota.close()
         waiters, self.waiters = self.waiters, []
         for waiter in waiters:
             waiter.callback(None)
@@ -123,7 +112,7 @@ _NEWER_FIELDS = tuple(
 def digest_of(program: Program) -> str:
     """Return a hash of a program, from which the id of a job with a key is made.
 
-    Newer fields count only where they differ from their defaults: a client that repeats its request while the
+    Newer fields count only where they differ from their defaults: a client that retries its request while the
     gateway is updated gets the same job.
     """
     fields = {name: getattr(program, name) for name in _FIRST_FIELDS}

@@ -26,7 +26,7 @@ from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.records import Totals
-from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.gateway.parts import GatewayDependencies
@@ -122,9 +122,9 @@ class FakeObserver:
 class InlineStore:
     """Works on a database of jobs at once, in the caller's thread."""
 
-    def __init__(self, database: SqliteJobs) -> None:
+    def __init__(self, database: JobStore) -> None:
         self.database = database
-        self.generation = database.generation
+        self.generation = database.engine.generation
 
     def totals(self) -> Totals:
         """Return the database's numbers."""
@@ -157,7 +157,7 @@ class Gateway:
         )
         self.peer = client_of(node_resource(attrs.evolve(self.node_dependencies, view=lambda: a_view(me=1))))
         self.utc = lambda: 1_700_000_000.5 + self.clock.seconds()
-        self.store = InlineStore(SqliteJobs(Path(":memory:"), self.settings))
+        self.store = InlineStore(JobStore(SqliteEngine(Path(":memory:"), self.settings)))
         self.jobs = Jobs(
             self.requests,
             self.store,
@@ -229,7 +229,7 @@ class Gateway:
         arrived = self.arrived()
         if arrived.tenant != TENANT:
             return arrived.tenant, arrived.share
-        found: tuple[str, int] = self.store.database._db.execute(
+        found: tuple[str, int] = self.store.database.engine.execute(
             "SELECT tenant, share FROM jobs WHERE id = ?", (arrived.job_id,)
         ).fetchone()
         return found

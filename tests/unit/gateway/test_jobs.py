@@ -1,4 +1,4 @@
-"""Jobs that clients come back to: keys, clients that wait or leave, refusals, restarts (W1, W9)."""
+"""Asynchronous jobs: keys, clients that wait or leave, refusals, restarts (W1, W9)."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict
 from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
-from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.sqlite import SqliteEngine
+from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.stored_job import StoredJob, digest_of
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options, Outcome, Piece, Program, Reason, Refusal, Run, Source, Stream, Verdict
@@ -52,7 +53,7 @@ class Scene:
         self.clock = Clock()
         self.clock.advance(1000)
         self.requests = CoreBridge(self.events.append, lambda: f"{next(numbers):032x}")
-        self.store = InlineStore(SqliteJobs(path, SETTINGS))
+        self.store = InlineStore(JobStore(SqliteEngine(path, SETTINGS)))
         now = self.clock.seconds
         self.slots = slots
         self.jobs = Jobs(
@@ -90,7 +91,7 @@ def scene() -> Iterator[Scene]:
     scene.store.database.validate()
 
 
-def test_a_job_is_found_until_its_time_is_over(scene: Scene) -> None:
+def test_job_is_found_until_it_expires(scene: Scene) -> None:
     """The time counts from the end of the job."""
     job = scene.send()
     scene.clock.advance(500)
@@ -105,8 +106,8 @@ def test_a_job_is_found_until_its_time_is_over(scene: Scene) -> None:
     assert scene.get(job) is None
 
 
-def test_its_answer_carries_its_own_id(scene: Scene) -> None:
-    """The answer has this job's id even if the run was that of another, equal job (C4)."""
+def test_response_carries_the_jobs_own_id(scene: Scene) -> None:
+    """The response has this job's id even if the run was that of another, equal job (C4)."""
     job = scene.send()
     scene.clock.advance(2)
     scene.end(job)
@@ -115,7 +116,7 @@ def test_its_answer_carries_its_own_id(scene: Scene) -> None:
     assert [(answered.result.verdict, s) for answered, s in scene.ended] == [(Verdict.OK, 2)]
 
 
-def test_one_waiters_leaving_ends_its_wait_alone(scene: Scene) -> None:
+def test_cancelling_one_waiter_affects_no_other(scene: Scene) -> None:
     """Rules C4 and W9 of docs/protocol.md."""
     job = scene.send()
     gone, patient = job.wait(), job.wait()
@@ -129,7 +130,7 @@ def test_one_waiters_leaving_ends_its_wait_alone(scene: Scene) -> None:
 
 
 @pytest.mark.parametrize("key", ["", "k"])
-def test_deleting_abandons_the_request_and_tells_the_waiters(scene: Scene, key: str) -> None:
+def test_deleting_abandons_the_request_and_notifies_the_waiters(scene: Scene, key: str) -> None:
     """Rule W9 of docs/protocol.md."""
     job = scene.send(key=key)
     waiter = job.wait()
@@ -142,15 +143,15 @@ def test_deleting_abandons_the_request_and_tells_the_waiters(scene: Scene, key: 
     assert scene.get(job) is None
 
 
-def test_a_deleted_jobs_key_still_stands_for_it(scene: Scene) -> None:
-    """A delayed request neither starts the job again nor is told that the job exists (W1)."""
+def test_key_of_a_deleted_job_cannot_be_reused(scene: Scene) -> None:
+    """A delayed request neither starts the job again nor learns that the job exists (W1)."""
     result(scene.jobs.delete(scene.send(key="k")))
     again = Deferred.fromCoroutine(scene.jobs.send(request(key="k")))
     assert "was deleted" in str(failure_result_of(again, KeyConflict).value)
     assert sum(isinstance(event, RequestArrived) for event in scene.events) == 1
 
 
-def test_a_repeated_key_finds_the_same_job(scene: Scene) -> None:
+def test_retry_with_a_key_finds_the_same_job(scene: Scene) -> None:
     """The key finds the job while it is pending and after it has ended (W1)."""
     job = scene.send(key="k")
     assert scene.send(key="k") is job
@@ -167,7 +168,7 @@ def test_a_key_stands_for_one_program(scene: Scene) -> None:
     assert len(scene.events) == 1
 
 
-def test_an_id_from_a_key_tells_programs_apart(scene: Scene) -> None:
+def test_id_from_a_key_depends_on_the_program(scene: Scene) -> None:
     """A result that a worker still stores under an id then always belongs to the same program (W1)."""
     again, other = Scene(), Scene()
     job = scene.send(key="k")
@@ -176,7 +177,7 @@ def test_an_id_from_a_key_tells_programs_apart(scene: Scene) -> None:
     assert len(job.id) == 32
 
 
-def test_a_client_that_leaves_before_its_job_is_stored_leaves_no_job() -> None:
+def test_disconnect_before_the_commit_leaves_no_job() -> None:
     """Nobody would know the job's id; with a key the client may come back (W9)."""
     for key, kept in (("", 0), ("k", 1)):
         scene = Scene()
@@ -194,14 +195,14 @@ def test_a_client_that_leaves_before_its_job_is_stored_leaves_no_job() -> None:
         scene.store.do = do  # type: ignore[method-assign]
         for work, done in due:
             do(work).chainDeferred(done)
-        assert scene.store.database._count.held == kept
+        assert scene.store.database.totals().pending == kept
 
 
-# --- a client that waits for the answer ------------------------------------------------------------------
+# --- a client that waits for the response -----------------------------------------------------------------
 
 
-def test_a_run_goes_to_the_core_as_its_clients_and_its_refusal_is_told(scene: Scene) -> None:
-    """A repeated request starts the job anew (W4)."""
+def test_synchronous_run_has_its_clients_tenant_and_returns_a_refusal(scene: Scene) -> None:
+    """A retry starts a new job (W4)."""
     job = scene.run()
     assert scene.arrived(job.id).tenant == ""
     scene.end(job, Refusal(Reason.OVERLOADED, "full"))
@@ -233,7 +234,7 @@ def test_a_followed_job_is_in_memory_alone(scene: Scene) -> None:
     assert scene.get(job) is None
 
 
-# --- room ------------------------------------------------------------------------------------------------
+# --- capacity --------------------------------------------------------------------------------------------
 
 
 def test_too_many_pending_jobs_are_refused_when_they_are_sent(scene: Scene) -> None:
@@ -261,7 +262,7 @@ def wrote(job: StoredJob, data: bytes) -> None:
     job.log.take(Progressed(1, 7, key, pieces=(Piece(0, Stream.STDOUT, 0, data),)))
 
 
-def test_live_output_is_weighed_until_the_end(scene: Scene) -> None:
+def test_live_output_counts_towards_the_quota_until_the_end(scene: Scene) -> None:
     """Rule W13 of docs/protocol.md."""
     jobs = [scene.send(), scene.send()]
     for job in jobs:
@@ -272,11 +273,11 @@ def test_live_output_is_weighed_until_the_end(scene: Scene) -> None:
     assert scene.jobs._live.held == 0
 
 
-def test_jobs_that_wait_take_no_memory(scene: Scene) -> None:
+def test_queued_jobs_take_no_memory(scene: Scene) -> None:
     for _ in range(25):
         scene.send()
     gc.collect()
-    assert len(scene.jobs._known) == 4, "two for each slot"
+    assert len(scene.jobs._active) == 4, "two for each slot"
 
 
 def test_a_large_outcome_is_in_memory_once_however_many_ask(scene: Scene) -> None:
@@ -303,7 +304,7 @@ def test_a_large_outcome_is_in_memory_once_however_many_ask(scene: Scene) -> Non
 # --- restarts --------------------------------------------------------------------------------------------
 
 
-def test_a_restarted_gateway_goes_on_where_it_was(tmp_path: Path) -> None:
+def test_restarted_gateway_resumes_its_jobs(tmp_path: Path) -> None:
     """Jobs that had not ended are sent again with the same ids; keys and results are still there."""
     before = Scene(tmp_path / "jobs")
     ended, *pending = (before.send(f"class A{number} {{}}", f"k{number}") for number in range(7))
@@ -322,13 +323,13 @@ def test_a_restarted_gateway_goes_on_where_it_was(tmp_path: Path) -> None:
     after.store.database.validate()
 
 
-def test_a_reader_who_knows_events_of_an_earlier_life_is_told_to_forget_them(tmp_path: Path) -> None:
+def test_event_reader_from_an_earlier_generation_gets_a_restart_event(tmp_path: Path) -> None:
     before = Scene(tmp_path / "jobs")
     job = before.send()
     wrote(job, b"live")
     last = job.log.seen(1000)
     assert last > 1
-    log = Scene(tmp_path / "jobs").send(key="other").log  # any job of the next life
+    log = Scene(tmp_path / "jobs").send(key="other").log  # any job of the next generation
     told = log.after(last)
     assert told is not None
     assert type(told.happening).__name__ == "Restarted"
@@ -336,7 +337,7 @@ def test_a_reader_who_knows_events_of_an_earlier_life_is_told_to_forget_them(tmp
 
 
 def test_a_program_has_the_same_digest_in_every_release() -> None:
-    """A request repeated while the gateway is updated would otherwise run again. The value is 0.1.0's."""
+    """A request retried while the gateway is updated would otherwise run again. The value is 0.1.0's."""
     limits = Limits(output_bytes=MIB, processes=64)  # the defaults of 0.1.0
     same = Program((Source("A.java", "class A {}"),), limits=limits)
     assert digest_of(same) == "ac265e231f08a34d52f7b7ffc355ef278ac9d43431363b9ebbeddc49ac328565"

@@ -11,7 +11,7 @@ from cluster.errors import StorageError
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.jobs.storage.records import JobSpec
-from cluster.gateway.jobs.storage.retries import PAUSE_S
+from cluster.gateway.jobs.storage.retries import RETRY_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Options, Outcome, Program, Reason, Refusal, Source, UnitTests, Verdict
@@ -62,7 +62,7 @@ def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
     "method", ["@Test void sum%d() {}", "@Test public void testSum%d() {}", "void test%d() {}"]
 )
 def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
-    """A student's endless loop that all tests call costs points, and no other try."""
+    """A student's endless loop that all tests call costs points, and no retry."""
     scene = Scene()
     source = Source("ATest.java", f"class ATest {{ {' '.join(method % number for number in range(12))} }}")
     program = Program((Source("", "class A {}"),), unit_tests=UnitTests((source,)))
@@ -73,7 +73,7 @@ def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
 @pytest.mark.parametrize(
     "reason", [Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING]
 )
-def test_a_refusal_that_concerns_all_lets_all_wait(reason: Reason) -> None:
+def test_cluster_wide_refusal_pauses_all_jobs(reason: Reason) -> None:
     scene = Scene(slots=1)
     jobs = [send(scene) for _ in range(4)]
     scene.end(jobs[0], refused(reason))
@@ -82,12 +82,12 @@ def test_a_refusal_that_concerns_all_lets_all_wait(reason: Reason) -> None:
     scene.clock.advance(0.1)
     assert len(sent(scene)) == 3
     for _ in range(4):
-        scene.end(scene.jobs._known[sent(scene)[-1]])
+        scene.end(scene.jobs._active[sent(scene)[-1]])
     assert sorted(sent(scene)) == sorted([*(job.id for job in jobs), jobs[0].id])
 
 
-def test_a_kind_that_nobody_takes_holds_up_no_other() -> None:
-    """Of that kind one is tried at a time, less and less often."""
+def test_unaccepted_kind_backs_off_and_blocks_no_other() -> None:
+    """Of that kind one is retried at a time, with exponential backoff."""
     scene = Scene(slots=1)
     strange = [send(scene, java=99) for _ in range(6)]
     usual = [send(scene) for _ in range(3)]
@@ -103,10 +103,10 @@ def test_a_kind_that_nobody_takes_holds_up_no_other() -> None:
         if len(sent(scene)) > before:
             times.append(scene.clock.seconds() - 1000)
             before = len(sent(scene))
-            scene.end(scene.jobs._known[sent(scene)[-1]], refused(Reason.NO_WORKER))
+            scene.end(scene.jobs._active[sent(scene)[-1]], refused(Reason.NO_WORKER))
     assert times == [4, 12, 28, 60, 120, 180]
     scene.clock.advance(60)
-    scene.end(scene.jobs._known[sent(scene)[-1]])
+    scene.end(scene.jobs._active[sent(scene)[-1]])
     assert len(sent(scene)) == before + 3, "a worker takes them: the others follow"
 
 
@@ -119,7 +119,7 @@ def test_a_job_that_no_worker_could_ever_take_ends_with_the_reason() -> None:
     assert job.answered.result == Outcome(Verdict.EXPIRED, "no")
 
 
-def test_a_job_that_reaches_its_deadline_is_tried_three_times() -> None:
+def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
     """Its own limits end it before: workers or leaders were lost."""
     scene = Scene()
     job = send(scene)
@@ -130,7 +130,7 @@ def test_a_job_that_reaches_its_deadline_is_tried_three_times() -> None:
     assert len(sent(scene)) == 3
 
 
-def test_an_outcome_that_cannot_be_stored_is_told_and_stored_later() -> None:
+def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:
     scene = Scene()
     job = send(scene)
     do = scene.store.do
@@ -142,7 +142,7 @@ def test_an_outcome_that_cannot_be_stored_is_told_and_stored_later() -> None:
     found = scene.store.database.find(job.id, 0)
     assert found is not None
     assert found.result is None
-    scene.clock.advance(PAUSE_S)
+    scene.clock.advance(RETRY_S)
     found = scene.store.database.find(job.id, 0)
     assert found is not None
     assert found.result is not None

@@ -16,30 +16,30 @@ import pytest
 
 from cluster.errors import ConfigError, StorageError
 from cluster.gateway.jobs.storage import postgres, postgres_schema
-from cluster.gateway.jobs.storage.postgres import LEASE_S, PostgresJobs
+from cluster.gateway.jobs.storage.postgres import LEASE_S, PostgresEngine
 from cluster.gateway.jobs.storage.postgres_connection import UNREACHABLE, PostgresConnection
-from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
-from cluster.gateway.jobs.storage.store import Ownership
+from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, Ownership
+from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
 from tests.support.postgres import Server, needed, running
-from tests.unit.gateway import test_jobs_sqlite as of_one
-from tests.unit.gateway.test_jobs_sqlite import SETTINGS, add, ending, job, taken
+from tests.unit.gateway import test_jobs_sqlite as sqlite_tests
+from tests.unit.gateway.test_jobs_sqlite import SETTINGS, add, claim, ending, job
 
 pytestmark = [pytest.mark.exhaustive, needed]
 
 globals().update(
     {
         name: test
-        for name, test in vars(of_one).items()
+        for name, test in vars(sqlite_tests).items()
         if name.startswith("test_") and list(inspect.signature(test).parameters) == ["jobs"]
-        if name != "test_jobs_are_deleted_when_their_time_is_over"  # by the database's clock: see below
+        if name != "test_expired_jobs_are_purged"  # by the database's clock: see below
     }
 )
 """The tests of a gateway's own file run here with the fixture `jobs` of this module."""
 
-Open = Callable[..., PostgresJobs]
+Open = Callable[..., JobStore]
 
 
 @pytest.fixture(scope="module")
@@ -53,59 +53,53 @@ def gateway(server: Server) -> Iterator[Open]:
     """Opens an empty database, as a gateway with that id."""
     with psycopg.connect(server.address, autocommit=True) as admin:
         admin.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
-    opened: list[PostgresJobs] = []
+    opened: list[JobStore] = []
 
-    def open_as(node: int = 0, cluster: str = "demo") -> PostgresJobs:
-        opened.append(
-            PostgresJobs(
-                PostgresConnection(server.address, monotonic_seconds, lambda _text: None),
-                SETTINGS,
-                cluster,
-                node,
-            )
-        )
+    def open_as(node: int = 0, cluster: str = "demo") -> JobStore:
+        connection = PostgresConnection(server.address, monotonic_seconds, lambda _text: None)
+        opened.append(JobStore(PostgresEngine(connection, SETTINGS, cluster, node)))
         return opened[-1]
 
     yield open_as
     for one in opened:
-        one.close()
+        one.engine.close()
 
 
 @pytest.fixture
-def jobs(gateway: Open) -> Iterator[PostgresJobs]:
+def jobs(gateway: Open) -> Iterator[JobStore]:
     jobs = gateway()
     yield jobs
     jobs.validate()
 
 
-def pass_time(jobs: PostgresJobs, seconds: float) -> None:
+def pass_time(jobs: JobStore, seconds: float) -> None:
     """Let leases be older."""
     with jobs.transaction():
-        jobs._db.execute("UPDATE gateways SET since = since - ?, until = until - ?", (seconds, seconds))
+        jobs.engine.execute("UPDATE gateways SET since = since - ?, until = until - ?", (seconds, seconds))
 
 
-def renew(*gateways: PostgresJobs) -> None:
+def renew(*gateways: JobStore) -> None:
     for one in gateways:
         with one.transaction():
-            one.renew()
+            one.engine.renew()
 
 
-def look(jobs: PostgresJobs, *names: str) -> list[Ownership]:
+def locate(jobs: JobStore, *names: str) -> list[Ownership]:
     with jobs.transaction():
-        return list(jobs.look(names).values())
+        return list(jobs.engine.locate(names).values())
 
 
 # --- leases ----------------------------------------------------------------------------------------------
 
 
-def test_a_job_is_given_to_one_gateway_and_known_to_all(gateway: Open) -> None:
+def test_job_is_claimed_by_one_gateway_and_visible_to_all(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     add(one, *(job(f"a{n}", key=f"k{n}") for n in range(4)))
     (again,) = add(other, job("b", key="k2"))
     assert isinstance(again, JobRecord)
     assert again.id == "a2"
-    assert taken(one, 2) + taken(other, 1) + taken(one) + taken(other) == ["a0", "a1", "a2", "a3"]
-    assert look(other, "a0", "a2", "none") == [Ownership.ELSEWHERE, Ownership.LOCAL, Ownership.ENDED]
+    assert claim(one, 2) + claim(other, 1) + claim(one) + claim(other) == ["a0", "a1", "a2", "a3"]
+    assert locate(other, "a0", "a2", "none") == [Ownership.ELSEWHERE, Ownership.LOCAL, Ownership.ENDED]
     with one.transaction():
         assert [one.end(name, ending(5), 0) for name in ("a0", "a2")] == [True, False], "its own alone"
     with other.transaction():
@@ -117,7 +111,7 @@ def test_a_job_is_given_to_one_gateway_and_known_to_all(gateway: Open) -> None:
     other.validate()
 
 
-def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_count(gateway: Open) -> None:
+def test_expired_lease_requeues_its_jobs_and_fences_its_results(gateway: Open) -> None:
     gone, other = gateway(1), gateway(2)
     add(gone, job("a"), job("b"))
     with gone.transaction():
@@ -125,7 +119,7 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
     renew(gone, other)
     pass_time(other, LEASE_S + 1)
     renew(other)
-    assert taken(other) == ["b"], "its own lease was late, too: the database may have been away"
+    assert claim(other) == ["b"], "its own lease was late, too: the database may have been away"
     for _ in range(2):
         pass_time(other, LEASE_S - 1)
         renew(other)
@@ -137,7 +131,7 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
         assert not gone.end("a", ending(1), 0)
         assert not gone.refuse("a")
         gone.requeue("a", 0)
-    assert look(gone, "a") == [Ownership.ELSEWHERE]
+    assert locate(gone, "a") == [Ownership.ELSEWHERE]
     with other.transaction():
         assert other.end("a", ending(2), 0)
     found = gone.find("a", 0)
@@ -145,65 +139,65 @@ def test_the_jobs_of_a_gateway_that_is_gone_wait_again_and_its_answers_do_not_co
     assert found.result == ending(2)
     renew(gone)
     add(gone, job("c"))
-    assert taken(gone) == ["c"], "it has a lease again"
+    assert claim(gone) == ["c"], "it has a lease again"
 
 
-def test_an_older_gateway_takes_no_job_that_it_would_run_without_its_tests(gateway: Open) -> None:
+def test_older_gateway_claims_no_job_that_it_would_run_without_its_tests(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     plain = job("plain")
     judged = msgspec.structs.replace(plain.spec.program, judging=Judging((TestCase(b"9"),)))
     add(one, plain, attrs.evolve(plain, id="judged", spec=JobSpec(judged)))
-    known = one._link.execute("SELECT name FROM tallies WHERE kind = 'kind' AND number > 0")
+    known = one.engine._connection.execute("SELECT name FROM tallies WHERE kind = 'kind' AND number > 0")
     assert known.fetchall() == [("",)], "an older gateway takes jobs of these kinds"
-    assert taken(other) == ["plain", "judged"]
+    assert claim(other) == ["plain", "judged"]
     with other.transaction():
         assert other.end("judged", ending(), 0)
-    assert taken(one) == []
+    assert claim(one) == []
     for each in (one, other):
         each.validate()
 
 
-def test_jobs_are_deleted_by_the_clock_of_the_database(gateway: Open) -> None:
+def test_jobs_expire_by_the_database_clock(gateway: Open) -> None:
     one = gateway()
     add(one, job("old"), job("new"))
-    for name in taken(one):
+    for name in claim(one):
         with one.transaction():
             assert one.end(name, ending(), 10**12)
     with one.transaction():
-        one._db.execute("UPDATE jobs SET ended = ended - ? WHERE id = 'old'", (SETTINGS.jobs_s,))
+        one.engine.execute("UPDATE jobs SET ended = ended - ? WHERE id = 'old'", (SETTINGS.jobs_s,))
     assert one.find("old", 0) is None
     with one.transaction():
         assert (one.find("new", 10**12) is None, one.purge_expired(0), one.purge_expired(0)) == (False, 1, 0)
 
 
-def test_a_lease_that_was_late_is_renewed_if_nobody_has_ended_it(gateway: Open) -> None:
+def test_expired_lease_is_renewed_unless_revoked(gateway: Open) -> None:
     one = gateway(1)
     add(one, job("a"))
-    assert taken(one) == ["a"]
+    assert claim(one) == ["a"]
     pass_time(one, 10 * LEASE_S)
     renew(one)
-    assert look(one, "a") == [Ownership.LOCAL]
+    assert locate(one, "a") == [Ownership.LOCAL]
 
 
-@pytest.mark.parametrize("leave", [lambda _one: None, PostgresJobs.close], ids=["killed", "stopped"])
-def test_a_gateway_that_starts_again_has_its_jobs_at_once(
-    gateway: Open, leave: Callable[..., object]
-) -> None:
+@pytest.mark.parametrize(
+    "leave", [lambda _one: None, lambda one: one.engine.close()], ids=["killed", "stopped"]
+)
+def test_restarted_gateway_reclaims_its_jobs_at_once(gateway: Open, leave: Callable[..., object]) -> None:
     one = gateway(1)
     add(one, job("a"))
-    assert taken(one) == ["a"]
+    assert claim(one) == ["a"]
     leave(one)
-    assert taken(gateway(1)) == ["a"]
+    assert claim(gateway(1)) == ["a"]
 
 
 # --- the connection --------------------------------------------------------------------------------------
 
 
 def test_nothing_is_lost_or_done_twice_when_the_server_dies(gateway: Open, server: Server) -> None:
-    """Everybody is told at once that it is away; when it is back, the gateway goes on with its lease."""
+    """Requests fail fast meanwhile; afterwards the gateway still has its lease."""
     one = gateway(1)
     add(one, job("a"), job("b"))
-    assert taken(one, 1) == ["a"]
+    assert claim(one, 1) == ["a"]
     server.stop()
     try:
         began = monotonic_seconds()
@@ -213,78 +207,78 @@ def test_nothing_is_lost_or_done_twice_when_the_server_dies(gateway: Open, serve
         assert monotonic_seconds() - began < 5
     finally:
         server.start()
-    one._link._not_before = 0
-    assert look(one, "a", "b", "c") == [Ownership.LOCAL, Ownership.ELSEWHERE, Ownership.ENDED]
+    one.engine._connection._not_before = 0
+    assert locate(one, "a", "b", "c") == [Ownership.LOCAL, Ownership.ELSEWHERE, Ownership.ENDED]
     with one.transaction():
         assert one.end("a", ending(), 0)
-    assert taken(one) == ["b"]
+    assert claim(one) == ["b"]
 
 
-def test_a_server_that_does_not_answer_is_left(gateway: Open) -> None:
+def test_interrupt_aborts_a_transaction_on_a_hung_server(gateway: Open) -> None:
     one = gateway(1)
     add(one, job("a"))
-    connection = one._link._connection
+    connection = one.engine._connection._connection
     assert connection is not None
     backend = connection.info.backend_pid
     os.kill(backend, signal.SIGSTOP)
     try:
-        late = threading.Timer(0.2, one.interrupt)
+        late = threading.Timer(0.2, one.engine.interrupt)
         late.start()
         with pytest.raises(StorageError, match=UNREACHABLE):
             add(one, job("b"))
     finally:
         os.kill(backend, signal.SIGCONT)
-    assert taken(one) == ["a"]
+    assert claim(one) == ["a"]
 
 
-def test_a_transaction_that_takes_too_long_holds_up_others_for_a_while(gateway: Open) -> None:
+def test_slow_transaction_blocks_others_until_the_lock_timeout(gateway: Open) -> None:
     one, other = gateway(1), gateway(2)
     add(one, job("a"))
     add(other, job("b"))
-    other._link._live.execute("SET lock_timeout = '50ms'")
+    other.engine._connection._live.execute("SET lock_timeout = '50ms'")
     with one.transaction(), pytest.raises(StorageError, match="is busy"):
         add(other, job("c"))
-    assert taken(other) == ["a", "b"]
+    assert claim(other) == ["a", "b"]
 
 
 class Cut:
     """Ends the connection before or after the server has the next COMMIT, and before the gateway knows."""
 
-    def __init__(self, link: PostgresConnection, *, after: bool) -> None:
-        self._commit = link.commit
-        self._link = link
+    def __init__(self, connection: PostgresConnection, *, after: bool) -> None:
+        self._commit = connection.commit
+        self._connection = connection
         self._after = after
-        link.commit = self  # type: ignore[method-assign]
+        connection.commit = self  # type: ignore[method-assign]
 
     def __call__(self) -> None:
-        self._link.commit = self._commit  # type: ignore[method-assign]
+        self._connection.commit = self._commit  # type: ignore[method-assign]
         if self._after:
             self._commit()
-        self._link.close()
+        self._connection.close()
         raise psycopg.OperationalError("the connection is lost")
 
 
-def test_a_commit_whose_answer_is_lost_is_looked_up(gateway: Open) -> None:
+def test_in_doubt_commit_is_looked_up(gateway: Open) -> None:
     one = gateway(1)
     add(one, job("a"))
-    Cut(one._link, after=True)
+    Cut(one.engine._connection, after=True)
     add(one, job("b"))
-    Cut(one._link, after=False)
+    Cut(one.engine._connection, after=False)
     with pytest.raises(StorageError):
         add(one, job("c"))
-    assert taken(one) == ["a", "b"]
+    assert claim(one) == ["a", "b"]
 
 
-def test_jobs_that_nobody_was_told_of_wait_again(gateway: Open) -> None:
+def test_jobs_claimed_by_an_in_doubt_commit_are_requeued(gateway: Open) -> None:
     """The server stays away for longer, so that the gateway does not know what became of its transaction."""
     one = gateway(1)
     add(one, job("a"))
-    Cut(one._link, after=True)
-    connect, one._link.connect = one._link.connect, _refused  # type: ignore[method-assign]
+    Cut(one.engine._connection, after=True)
+    connect, one.engine._connection.connect = one.engine._connection.connect, _refused  # type: ignore[method-assign]
     with pytest.raises(StorageError):
-        taken(one)
-    one._link.connect = connect  # type: ignore[method-assign]
-    assert taken(one) == ["a"]
+        claim(one)
+    one.engine._connection.connect = connect  # type: ignore[method-assign]
+    assert claim(one) == ["a"]
 
 
 def _refused() -> None:
@@ -294,12 +288,12 @@ def _refused() -> None:
 # --- the tables ------------------------------------------------------------------------------------------
 
 
-def test_two_gateways_that_start_at_once_make_the_tables_once(gateway: Open) -> None:
+def test_concurrent_starts_create_the_tables_once(gateway: Open) -> None:
     gateways = [gateway(node) for node in range(4)]
     with ThreadPoolExecutor(4) as threads:
-        found = list(threads.map(lambda one: add(one, job(f"a{one._node}")), gateways))
+        found = list(threads.map(lambda one: add(one, job(f"a{one.engine._node}")), gateways))
     assert len(found) == 4
-    assert len(taken(gateways[0])) == 4
+    assert len(claim(gateways[0])) == 4
 
 
 def test_a_newer_format_and_another_cluster_are_refused_with_the_remedy(
@@ -311,7 +305,7 @@ def test_a_newer_format_and_another_cluster_are_refused_with_the_remedy(
     newer = (*postgres_schema.MIGRATIONS, ("ALTER TABLE jobs ADD COLUMN wish TEXT",))
     monkeypatch.setattr(postgres, "MIGRATIONS", newer)
     monkeypatch.setattr(postgres, "FORMAT", len(newer))
-    assert taken(gateway(2)) == ["a"], "migrated"
+    assert claim(gateway(2)) == ["a"], "migrated"
     monkeypatch.undo()
     add(gateway(), job("c"))  # both releases can use it
     with psycopg.connect(server.address, autocommit=True) as admin:
@@ -321,7 +315,7 @@ def test_a_newer_format_and_another_cluster_are_refused_with_the_remedy(
 
 
 @pytest.mark.parametrize("address", ["", "secret", "host=a secret", "postgresql://u:secret@[::1/x"])
-def test_an_address_that_is_none_is_refused_and_not_repeated(address: str) -> None:
+def test_invalid_connection_string_is_refused_without_quoting_it(address: str) -> None:
     with pytest.raises(ConfigError) as caught:
         PostgresConnection(address, monotonic_seconds, print)
     assert "secret" not in f"{caught.value}{caught.value.__cause__}"

@@ -1,4 +1,4 @@
-"""The file of jobs: order, room, migrations, crashes at each step, full disks and damaged files."""
+"""The job store on SQLite: order, capacity, migrations, crashes, full disks and damaged files."""
 
 from __future__ import annotations
 
@@ -30,7 +30,8 @@ from cluster.gateway.jobs.storage.records import (
     unpack,
 )
 from cluster.gateway.jobs.storage.schema import FORMAT
-from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.sqlite import SqliteEngine
+from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.wire.jobs import Options, Outcome, Program, Run, Source, Upload, Verdict
 
@@ -50,26 +51,26 @@ def ending(size: int = 0) -> StoredResult:
     return StoredResult(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * size),)))
 
 
-def add(jobs: SqliteJobs, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:
+def add(jobs: JobStore, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:
     with jobs.transaction():
         return [jobs.add(one, 0, 1000, at_once=at_once) for one in new]
 
 
-def taken(jobs: SqliteJobs, number: int = 1000, size: int = 10**9, **most: int) -> list[str]:
+def claim(jobs: JobStore, number: int = 1000, size: int = 10**9, **most: int) -> list[str]:
     with jobs.transaction():
         return [due.record.id for due in jobs.claim(number, size, most)]
 
 
 @pytest.fixture
-def jobs() -> Iterator[SqliteJobs]:
+def jobs() -> Iterator[JobStore]:
     """Jobs in memory, whose numbers agree with the tables at the end of every test."""
-    jobs = SqliteJobs(Path(":memory:"), SETTINGS)
+    jobs = JobStore(SqliteEngine(Path(":memory:"), SETTINGS))
     yield jobs
     jobs.validate()
 
 
 @patch.object(listing, "ROWS", 4)
-def test_lists_have_pages_that_end_after_some_rows(jobs: SqliteJobs) -> None:
+def test_pages_end_after_the_row_limit(jobs: JobStore) -> None:
     """A page behind which there may be more says so, even if nothing was found so far."""
     for number in range(10):
         labelled = attrs.evolve(job(f"j{number}", "ab"[number % 2]), label="x" if number == 3 else "")
@@ -88,8 +89,8 @@ def test_lists_have_pages_that_end_after_some_rows(jobs: SqliteJobs) -> None:
         assert jobs.list_page(JobFilter("a", "x"), START, 3, 0.0) == Page([], None)
 
 
-def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_its_end(
-    jobs: SqliteJobs,
+def test_callback_is_due_after_the_job_and_retried_unless_recorded(
+    jobs: JobStore,
 ) -> None:
     add(jobs, *(attrs.evolve(job(name), callback="http://x/") for name in ("a", "b")))
 
@@ -97,7 +98,7 @@ def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_
         with jobs.transaction():
             return [(call.job, call.attempt) for call in jobs.claim_callbacks(10, 0.0, hold_s).due]
 
-    assert taken(jobs, 1) == ["a"]
+    assert claim(jobs, 1) == ["a"]
     assert due() == []
     with jobs.transaction():
         jobs.end("a", ending(), 0.0)
@@ -113,7 +114,7 @@ def test_a_call_back_is_due_once_its_job_has_ended_and_again_where_nobody_notes_
     assert found.callback_state is CallbackState.DELIVERED
 
 
-def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: SqliteJobs) -> None:
+def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: JobStore) -> None:
     names = ["a" * 64, "b" * 64]
     program = Program((Source("", "x"),), uploads=(Upload("stdin", names[0]), Upload("expected", names[0])))
     with jobs.transaction():
@@ -126,18 +127,18 @@ def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: SqliteJobs) -> N
         assert jobs.file_sizes("bob", names, 0.0) == {}
     add(jobs, attrs.evolve(job("j"), spec=JobSpec(program)))
     with jobs.transaction():
-        jobs._db.execute("UPDATE files SET used = 0")  # more than a week ago, by any clock
+        jobs.engine.execute("UPDATE files SET used = 0")  # more than a week ago, by any clock
         assert jobs.purge_files(1e9) == 1
         assert jobs.read_files(names[:1]) == [b"\0\xff"]
-    taken(jobs)
+    claim(jobs)
     with jobs.transaction():
         jobs.end("j", ending(), 0.0)
         assert jobs.purge_files(1e9) == 1
 
 
-def test_what_is_deleted_is_gone_from_the_disk_once_it_is_scrubbed(tmp_path: Path) -> None:
-    """Neither the file nor its log of writes has a byte of it."""
-    jobs = SqliteJobs(tmp_path / "jobs.sqlite", SETTINGS)
+def test_scrub_erases_deleted_jobs_from_the_disk(tmp_path: Path) -> None:
+    """Neither the file nor its write-ahead log has a byte of it."""
+    jobs = JobStore(SqliteEngine(tmp_path / "jobs.sqlite", SETTINGS))
 
     def found(word: bytes) -> bool:
         return any(word in path.read_bytes() for path in tmp_path.iterdir())
@@ -154,83 +155,83 @@ def test_what_is_deleted_is_gone_from_the_disk_once_it_is_scrubbed(tmp_path: Pat
     with jobs.transaction():
         for number in range(20):
             jobs.delete(f"job{number}", 0.0)
-        jobs.scrub()
+        jobs.engine.scrub()
     for word in (b"Secret", b"of ann", b"her note", b"Ann A.", b"http://ann", b"job1"):
         assert not found(word), word
-    jobs.close()
+    jobs.engine.close()
 
 
-# --- whose turn it is ------------------------------------------------------------------------------------
+# --- fair queuing ----------------------------------------------------------------------------------------
 
 
-def test_tenants_take_turns_by_their_shares(jobs: SqliteJobs) -> None:
+def test_fair_queuing_follows_the_shares(jobs: JobStore) -> None:
     add(jobs, *(job(f"a{n}", "a") for n in range(9)))
-    assert taken(jobs, 2) == ["a0", "a1"]
+    assert claim(jobs, 2) == ["a0", "a1"]
     add(jobs, *(job(f"b{n}", "b", share=2) for n in range(4)), job("c0", "c"))
-    assert "".join(taken(jobs, 8)) == "b0c0b1a2b2b3a3a4"
+    assert "".join(claim(jobs, 8)) == "b0c0b1a2b2b3a3a4"
 
 
-def test_a_job_that_is_put_back_lets_others_go_first(jobs: SqliteJobs) -> None:
+def test_requeued_job_goes_behind_others(jobs: JobStore) -> None:
     add(jobs, *(job(f"a{n}") for n in range(4)))
-    assert taken(jobs, 1) == ["a0"]
+    assert claim(jobs, 1) == ["a0"]
     with jobs.transaction():
         jobs.requeue("a0", 2)
-    assert taken(jobs) == ["a1", "a0", "a2", "a3"]
+    assert claim(jobs) == ["a1", "a0", "a2", "a3"]
 
 
-def test_kinds_of_jobs_are_taken_apart_and_by_size(jobs: SqliteJobs) -> None:
+def test_claims_are_limited_by_kind_and_size(jobs: JobStore) -> None:
     add(jobs, *(job(f"new{n}", java=99, size=100) for n in range(3)), job("usual"))
     kind = job("", java=99).needs
-    assert taken(jobs, **{kind: 0}) == ["usual"]
-    assert taken(jobs, **{kind: 1}) == ["new0"]
-    assert taken(jobs, size=1) == ["new1"], "one at least, whatever its size"
-    assert taken(jobs) == ["new2"]
-    assert taken(jobs) == []
+    assert claim(jobs, **{kind: 0}) == ["usual"]
+    assert claim(jobs, **{kind: 1}) == ["new0"]
+    assert claim(jobs, size=1) == ["new1"], "one at least, whatever its size"
+    assert claim(jobs) == ["new2"]
+    assert claim(jobs) == []
 
 
 def test_the_order_survives_a_restart(tmp_path: Path) -> None:
-    jobs = SqliteJobs(tmp_path / "jobs", SETTINGS)
+    jobs = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
     add(jobs, *(job(f"a{n}", "a") for n in range(5)))
-    assert taken(jobs, 3) == ["a0", "a1", "a2"]
+    assert claim(jobs, 3) == ["a0", "a1", "a2"]
     with jobs.transaction():
         assert jobs.end("a0", ending(), 1)
         assert jobs.end("a1", ending(), 1)
-    again = SqliteJobs(tmp_path / "jobs", SETTINGS)
-    assert (jobs.generation, again.generation) == (0, 1)
+    again = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
+    assert (jobs.engine.generation, again.engine.generation) == (0, 1)
     add(again, job("b0", "b"), job("b1", "b"))
-    assert taken(again) == ["a2", "b0", "a3", "b1", "a4"]
+    assert claim(again) == ["a2", "b0", "a3", "b1", "a4"]
 
 
-# --- room ------------------------------------------------------------------------------------------------
+# --- capacity --------------------------------------------------------------------------------------------
 
 
-def ended(jobs: SqliteJobs, name: str, tenant: str = "", size: int = 0, at: float = 1) -> None:
+def ended(jobs: JobStore, name: str, tenant: str = "", size: int = 0, at: float = 1) -> None:
     add(jobs, job(name, tenant), at_once=True)
     with jobs.transaction():
         assert jobs.end(name, ending(size), at)
 
 
-def kept(jobs: SqliteJobs, *names: str) -> str:
+def kept(jobs: JobStore, *names: str) -> str:
     return "".join("+" if jobs.find(name, 1) else "-" for name in names)
 
 
-def test_room_is_made_of_the_oldest_ended_jobs_of_who_has_most(jobs: SqliteJobs) -> None:
+def test_eviction_takes_the_oldest_results_of_the_largest_tenant(jobs: JobStore) -> None:
     ended(jobs, "good", "good", 50_000)
     for number in range(4):
         ended(jobs, f"greedy{number}", "greedy", 100_000, at=2 + number)
     assert kept(jobs, "good", "greedy0", "greedy1", "greedy2", "greedy3") == "+-+++"
 
 
-def test_pending_jobs_are_never_deleted_and_shut_out_nobody(jobs: SqliteJobs) -> None:
+def test_pending_jobs_are_never_evicted_and_leave_capacity_for_others(jobs: JobStore) -> None:
     found = add(jobs, *(job(f"a{n}", "a") for n in range(31)), job("b", "b"))
     assert [isinstance(one, JobRecord) for one in found] == [True] * 30 + [False, True]
     (large,) = add(jobs, job("large", "c", size=300_000))
     assert isinstance(large, Rejection)
-    assert len(taken(jobs)) == 31
+    assert len(claim(jobs)) == 31
     assert (jobs.totals().pending, jobs.totals().ended) == (31, 0)
 
 
-def test_jobs_are_deleted_when_their_time_is_over(jobs: SqliteJobs) -> None:
+def test_expired_jobs_are_purged(jobs: JobStore) -> None:
     ended(jobs, "old")
     assert jobs.find("old", 100) is not None
     assert jobs.find("old", 101) is None
@@ -238,7 +239,7 @@ def test_jobs_are_deleted_when_their_time_is_over(jobs: SqliteJobs) -> None:
         assert (jobs.purge_expired(100), jobs.purge_expired(101), jobs.purge_expired(101)) == (0, 1, 0)
 
 
-def test_what_a_deleted_job_leaves_is_its_key(jobs: SqliteJobs) -> None:
+def test_deleted_job_leaves_a_tombstone_with_its_key(jobs: JobStore) -> None:
     for name, done in (("pending", False), ("done", True)):
         add(jobs, job(name, key=name, size=10_000), at_once=True)
         with jobs.transaction():
@@ -248,7 +249,7 @@ def test_what_a_deleted_job_leaves_is_its_key(jobs: SqliteJobs) -> None:
         (again,) = add(jobs, job("other", key=name))
         assert isinstance(again, JobRecord)
         assert (again.id, again.deleted, again.size < 1000) == (name, True, True)
-    assert jobs._db.execute(
+    assert jobs.engine.execute(
         "SELECT (SELECT count(*) FROM orders) + (SELECT count(*) FROM endings)"
     ).fetchone() == (0,)
 
@@ -258,7 +259,7 @@ def test_what_a_deleted_job_leaves_is_its_key(jobs: SqliteJobs) -> None:
 
 def test_a_crash_at_any_step_loses_nothing_that_was_committed(tmp_path: Path) -> None:
     """The file is copied before each statement, and each copy is opened as after a crash."""
-    jobs = SqliteJobs(tmp_path / "jobs", SETTINGS)
+    jobs = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
     statements: list[str] = []
 
     def copy(statement: str) -> None:
@@ -266,28 +267,28 @@ def test_a_crash_at_any_step_loses_nothing_that_was_committed(tmp_path: Path) ->
             shutil.copyfile(tmp_path / name, tmp_path / f"{len(statements)}-{name}".replace("-jobs", ""))
         statements.append(statement)
 
-    jobs._db.set_trace_callback(copy)
+    jobs.engine._db.set_trace_callback(copy)
     add(jobs, job("a", key="k"), job("b"))
-    taken(jobs)
+    claim(jobs)
     for work in (lambda: jobs.end("a", ending(), 1), lambda: jobs.delete("b", 1)):
         with jobs.transaction():
             work()
-    jobs._db.set_trace_callback(None)
+    jobs.engine._db.set_trace_callback(None)
     assert statements.count("COMMIT") == 4
     for number in range(len(statements)):
-        found = SqliteJobs(tmp_path / str(number), SETTINGS)
+        found = JobStore(SqliteEngine(tmp_path / str(number), SETTINGS))
         state = "".join(
             "-" if one is None else "." if one.result is None else "+"
             for one in (found.find("a", 1), found.find("b", 1))
         )
         assert state == ["--", "..", "..", "+."][statements[:number].count("COMMIT")], statements[number]
-        assert taken(found) == [name for name, one in zip("ab", state, strict=True) if one == "."]
+        assert claim(found) == [name for name, one in zip("ab", state, strict=True) if one == "."]
         found.validate()
 
 
 def test_a_full_disk_refuses_what_is_new_and_keeps_what_was_accepted(tmp_path: Path) -> None:
     """The remedy is in the message, and the store works again as soon as there is space."""
-    jobs = SqliteJobs(tmp_path / "jobs", SETTINGS)
+    jobs = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
     add(jobs, job("a"))
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, ((tmp_path / "jobs-wal").stat().st_size + 8192, hard))
@@ -298,17 +299,17 @@ def test_a_full_disk_refuses_what_is_new_and_keeps_what_was_accepted(tmp_path: P
         resource.setrlimit(resource.RLIMIT_FSIZE, (soft, hard))
     jobs.validate()
     add(jobs, job("c"))
-    assert taken(SqliteJobs(tmp_path / "jobs", SETTINGS)) == ["a", "c"]
+    assert claim(JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))) == ["a", "c"]
 
 
-def test_one_failure_undoes_nothing_of_the_others_work(jobs: SqliteJobs) -> None:
+def test_failed_work_does_not_roll_back_the_rest_of_its_batch(jobs: JobStore) -> None:
     def fail(_jobs: object) -> None:
         raise StorageError("for this one alone")
 
     works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "abc"]
     results = perform(jobs, [*works[:2], fail, works[2]])
     assert [type(one).__name__ for one in results] == ["JobRecord", "JobRecord", "Failure", "JobRecord"]
-    assert taken(jobs) == ["a", "b", "c"]
+    assert claim(jobs) == ["a", "b", "c"]
 
 
 DAMAGED = "damaged: restore it, or move it away"
@@ -324,16 +325,16 @@ DAMAGED = "damaged: restore it, or move it away"
         pytest.param(lambda path: (path.unlink(), path.symlink_to("/dev/null")), "check the file", id="link"),
     ],
 )
-def test_a_file_that_cannot_be_used_is_named_with_the_remedy(
+def test_unusable_file_is_reported_with_a_remedy(
     tmp_path: Path, damage: Callable[[Path], object], words: str
 ) -> None:
     path = tmp_path / "jobs"
-    jobs = SqliteJobs(path, SETTINGS)
+    jobs = JobStore(SqliteEngine(path, SETTINGS))
     add(jobs, *(job(f"a{n}") for n in range(30)))
-    jobs.close()
+    jobs.engine.close()
     damage(path)
     with pytest.raises(StorageError, match=words) as caught:
-        SqliteJobs(path, SETTINGS)
+        JobStore(SqliteEngine(path, SETTINGS))
     assert str(caught.value).startswith(str(path))
 
 
@@ -349,9 +350,9 @@ def _set_format(path: Path, number: int) -> None:
     database.close()
 
 
-def test_a_damaged_program_is_known_as_such(jobs: SqliteJobs) -> None:
+def test_corrupt_program_is_detected(jobs: JobStore) -> None:
     add(jobs, job("a"), job("b"))
-    jobs._db.execute("UPDATE orders SET data = substr(data, 1, 20) WHERE job = 1")
+    jobs.engine.execute("UPDATE orders SET data = substr(data, 1, 20) WHERE job = 1")
     with jobs.transaction():
         assert [due.spec is None for due in jobs.claim(2, 10_000, {})] == [True, False]
 
@@ -359,7 +360,7 @@ def test_a_damaged_program_is_known_as_such(jobs: SqliteJobs) -> None:
 def test_only_its_owner_may_read_the_file(tmp_path: Path) -> None:
     before = os.umask(0)
     try:
-        add(SqliteJobs(tmp_path / "jobs", SETTINGS), job("a"))
+        add(JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS)), job("a"))
     finally:
         os.umask(before)
     assert {stat.S_IMODE(path.stat().st_mode) for path in tmp_path.iterdir()} == {0o600}
@@ -372,7 +373,7 @@ def test_a_file_of_the_first_format_is_read_by_every_release(tmp_path: Path) -> 
     database = sqlite3.connect(tmp_path / "jobs")
     database.executescript(RECORDED.read_text(encoding="utf-8"))
     database.close()
-    jobs = SqliteJobs(tmp_path / "jobs", SETTINGS)
+    jobs = JobStore(SqliteEngine(tmp_path / "jobs", SETTINGS))
     done = jobs.find("d" * 32, 50)
     assert done is not None
     assert done.result is not None
@@ -388,7 +389,7 @@ def test_a_file_of_the_first_format_is_read_by_every_release(tmp_path: Path) -> 
     jobs.validate()
 
 
-def test_unknown_fields_of_a_newer_release_are_no_damage() -> None:
+def test_unknown_fields_of_a_newer_release_are_ignored() -> None:
     class Newer(msgspec.Struct):
         program: Program
         wish: str = "new"

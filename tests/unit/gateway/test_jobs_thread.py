@@ -1,4 +1,4 @@
-"""The thread beside the reactor that works on the database of jobs."""
+"""The job store's thread."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from twisted.internet.defer import CancelledError
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.jobs.storage.sqlite import SqliteJobs
+from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import StoreThread
 from tests.support.deferreds import failure_result_of, success_result_of
@@ -32,7 +32,7 @@ class Reactor:
             call(*args)
 
 
-class Counting(SqliteJobs):
+class Counting(JobStore):
     """Counts transactions."""
 
     count = 0
@@ -43,9 +43,9 @@ class Counting(SqliteJobs):
         return super().transaction()
 
 
-def test_what_comes_while_the_disk_is_busy_is_one_transaction(tmp_path: Path) -> None:
+def test_queued_work_shares_one_transaction(tmp_path: Path) -> None:
     """Results come in order; `close` finishes everything, also what nobody waits for any longer."""
-    database, reactor = Counting(tmp_path / "jobs", GatewaySettings()), Reactor()
+    database, reactor = Counting(SqliteEngine(tmp_path / "jobs", GatewaySettings())), Reactor()
     database.count = 0
     thread, busy = StoreThread(reactor, database), threading.Event()  # type: ignore[arg-type]
     done: list[int] = []

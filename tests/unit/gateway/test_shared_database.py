@@ -12,12 +12,12 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings, NodeConfig
 from cluster.errors import ConfigError
-from cluster.gateway.jobs.storage.postgres_config import open_shared_store
-from cluster.gateway.jobs.storage.store import Shared
+from cluster.gateway.jobs.storage.engine import SharedEngine
+from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.net.disk.atomic_write import read_secret
 
 
-def opened(path: Path | str) -> Shared | None:
+def opened(path: Path | str) -> SharedEngine | None:
     """Nothing connects here."""
     config = msgspec.convert(
         {
@@ -30,7 +30,7 @@ def opened(path: Path | str) -> Shared | None:
         NodeConfig,
     )
     config = msgspec.structs.replace(config, gateway=GatewaySettings(jobs_store_file=str(path)))
-    return open_shared_store(config, Clock(), read_secret)
+    return create_shared_engine(config, Clock(), read_secret)
 
 
 @pytest.fixture
@@ -41,7 +41,7 @@ def address(tmp_path: Path) -> Path:
     return path
 
 
-def test_the_address_is_read_from_a_file_that_is_closed_to_others(address: Path) -> None:
+def test_connection_string_file_must_be_private(address: Path) -> None:
     assert opened("") is None
     assert opened(address) is not None
     address.chmod(0o644)
@@ -49,7 +49,7 @@ def test_the_address_is_read_from_a_file_that_is_closed_to_others(address: Path)
         opened(address)
 
 
-def test_a_missing_file_and_what_is_no_address_are_named_with_the_remedy(address: Path) -> None:
+def test_missing_file_and_invalid_connection_string_are_reported_with_a_remedy(address: Path) -> None:
     with pytest.raises(ConfigError, match=r"jobs_store_file: .*none: the address of the database is missing"):
         opened(address.with_name("none"))
     address.write_text("secret")

@@ -129,7 +129,7 @@ def test_a_client_that_has_seen_the_end_is_told_that_no_more_will_come(
     post(connect())
     reader = connect()
     follow(reader)
-    held = gateway.jobs._known[JOB]  # nobody else need hold it between two requests
+    held = gateway.jobs._active[JOB]  # nobody else need hold it between two requests
     gateway.answer(printed(b"done"))
     last = so_far(reader)[-1].id
     for seen in (last, last + 1, 999_999_999):

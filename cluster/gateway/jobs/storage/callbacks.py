@@ -1,31 +1,22 @@
-"""The call-backs that a database still has to have told.
+"""The outbox of callbacks (webhooks).
 
-A call-back that is taken is due again after a while, unless its end was noted before. So one that was under
-way when its gateway died is tried again, by this gateway or by another one with the same database.
+A claimed callback becomes due again unless its attempt is recorded. So a gateway retries those that were in
+flight when it, or another one with the same database, crashed.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from typing import Any
+from collections.abc import Sequence
 
 import attrs
 
+from cluster.gateway.jobs.storage.engine import Execute
 from cluster.gateway.jobs.storage.records import CallbackState
-
-Execute = Callable[[str, Sequence[object]], Any]
-"""Executes a statement."""
 
 
 @attrs.frozen
 class CallbackAttempt:
-    """One try of a call-back.
-
-    Attributes:
-        job: the id of the job whose end is told.
-        tries: how many there are with this one.
-        size: bytes of the job.
-    """
+    """One delivery attempt, counted from 1; `size` is the job's bytes."""
 
     job: str
     url: str
@@ -35,25 +26,25 @@ class CallbackAttempt:
 
 @attrs.frozen
 class DueCallbacks:
-    """Call-backs that are due, and in how many seconds the next one is; None: there is none."""
+    """The callbacks that are due, and the seconds until the next one, if there is one."""
 
     due: Sequence[CallbackAttempt]
     next_s: float | None
 
 
 def add(execute: Execute, seq: int, url: str) -> None:
-    """Add the call-back of a new job."""
+    """Add the callback of a new job."""
     execute("INSERT INTO calls (job, url, state) VALUES (?, ?, ?)", (seq, url, CallbackState.PENDING.value))
 
 
-def state_of(execute: Execute, seq: int) -> CallbackState | None:
-    """Return how far the call-back of a job is."""
+def read_state(execute: Execute, seq: int) -> CallbackState | None:
+    """Return the state of a job's callback."""
     found = execute("SELECT state FROM calls WHERE job = ?", (seq,)).fetchone()
     return None if found is None else CallbackState(found[0])
 
 
 def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallbacks:
-    """Return up to `number` call-backs that are due; they are due again in `hold_s`."""
+    """Return up to `number` callbacks that are due; they are due again in `hold_s`."""
     rows = execute(
         "SELECT seq, id, url, tries, size FROM calls JOIN jobs ON seq = job"
         " WHERE due <= ? ORDER BY due LIMIT ?",
@@ -64,12 +55,12 @@ def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallba
     later = execute("SELECT min(due) FROM calls WHERE due IS NOT NULL", ()).fetchone()[0]
     next_s = None if later is None else max(0.0, later - now)
     return DueCallbacks(
-        [CallbackAttempt(job, url, tries + 1, size) for _seq, job, url, tries, size in rows], next_s
+        [CallbackAttempt(job, url, made + 1, size) for _seq, job, url, made, size in rows], next_s
     )
 
 
-def note(execute: Execute, job: str, state: CallbackState, due: float | None) -> None:
-    """Set how far a job's call-back is after one more try, and when it is tried again, if at all."""
+def record(execute: Execute, job: str, state: CallbackState, due: float | None) -> None:
+    """Record an attempt, and when to retry, if at all."""
     execute(
         "UPDATE calls SET state = ?, due = ?, tries = tries + 1"
         " WHERE job = (SELECT seq FROM jobs WHERE id = ?)",

@@ -1,28 +1,29 @@
 """Lists of jobs, the newest first, in pages.
 
-A page ends at a job's time and number, and the next one begins behind them, so that it is right whatever jobs
-have come or gone meanwhile. One call looks at `ROWS` jobs at most, as the other work of the database waits.
+Pagination is by keyset (creation time and sequence number), so that it stays correct while jobs come and go.
+One call reads at most `ROWS` rows, because other work waits meanwhile.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
-from typing import Any
+from collections.abc import Sequence
 
 import attrs
+
+from cluster.gateway.jobs.storage.engine import Execute
 
 ROWS = 500
 
 Cursor = tuple[float, int]
-"""Where a page ends: when its last job was sent, and its number."""
+"""The creation time and sequence number of a page's last job."""
 
 START: Cursor = (math.inf, 0)
 
 
 @attrs.frozen
 class JobSummary:
-    """A job in a list; the times are seconds since 1970, and `verdict` is empty while it is pending."""
+    """A job in a list; times are Unix time, and `verdict` is empty while it is pending."""
 
     id: str
     tenant: str
@@ -34,12 +35,11 @@ class JobSummary:
 
 @attrs.frozen
 class JobFilter:
-    """The jobs that a client wants listed.
+    """Which jobs to list; None matches all.
 
     Attributes:
-        tenant, label: their owner and their label; None for those of all.
-        since, until: when they were sent, in seconds since 1970; not at `until` itself.
-        verdicts: how they ended, the empty text for those that have not; None for all.
+        since, until: bounds of the creation time; `until` is exclusive.
+        verdicts: the empty string stands for pending jobs.
     """
 
     tenant: str | None = None
@@ -48,8 +48,8 @@ class JobFilter:
     until: float = math.inf
     verdicts: frozenset[str] | None = None
 
-    def has(self, job: JobSummary) -> bool:
-        """Whether a job of this time is wanted."""
+    def matches(self, job: JobSummary) -> bool:
+        """Whether a job within the time bounds matches."""
         return (
             (self.tenant is None or job.tenant == self.tenant)
             and (self.label is None or job.label == self.label)
@@ -65,28 +65,17 @@ class Page:
     next: Cursor | None
 
 
-def page_of(
-    execute: Callable[[str, Sequence[object]], Any],
-    wanted: JobFilter,
-    after: Cursor,
-    number: int,
-    over: float,
-) -> Page:
-    """Return up to `number` jobs behind a mark; fewer, or none, do not mean that there are no more.
+def read_page(execute: Execute, wanted: JobFilter, after: Cursor, number: int, expired: float) -> Page:
+    """Return up to `number` jobs after a cursor, without those that ended by the time `expired`.
 
-    Args:
-        execute: executes a statement.
-        wanted: which jobs.
-        after: where the page before ended, or `START`.
-        number: how many jobs at most.
-        over: jobs that ended until then are gone.
+    A short or empty page need not be the last.
     """
     created, seq = after
     conditions = ["created >= ?", "created < ?", "(created, seq) < (?, ?)"]
     values: list[object] = [wanted.since, wanted.until, created, seq]
-    # The statement has only conditions that an index answers, so that it reads no more than `ROWS` rows.
+    # Only indexed conditions, so that the query reads no more than `ROWS` rows.
     if wanted.label:
-        conditions.append("label = ? AND label <> ''")  # the index has no others
+        conditions.append("label = ? AND label <> ''")  # matches the partial index
         values.append(wanted.label)
     elif wanted.tenant is not None:
         conditions.append("tenant = ?")
@@ -99,8 +88,8 @@ def page_of(
     found: list[JobSummary] = []
     for seen, (*row, deleted, seq) in enumerate(rows, 1):
         job = JobSummary(*row)
-        gone = deleted or (job.ended is not None and job.ended <= over)
-        if not gone and wanted.has(job):
+        gone = deleted or (job.ended is not None and job.ended <= expired)
+        if not gone and wanted.matches(job):
             found.append(job)
         if len(found) >= number or seen >= ROWS:
             return Page(found, (job.created, seq))

@@ -1,4 +1,4 @@
-"""Opens the database of jobs that several gateways share, as the settings name it."""
+"""Creates the PostgreSQL engine from a node's settings; the driver is optional."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from twisted.logger import Logger
 
 from cluster.config import NodeConfig
 from cluster.errors import ConfigError, EnvironmentFault
-from cluster.gateway.jobs.storage.store import Shared
+from cluster.gateway.jobs.storage.engine import SharedEngine
 
 SETTING = "$.gateway.jobs_store_file"
 DRIVER = "pip install 'psycopg[binary]>=3.2'"
@@ -18,23 +18,18 @@ DRIVER = "pip install 'psycopg[binary]>=3.2'"
 _log = Logger()
 
 
-def open_shared_store(
+def create_shared_engine(
     config: NodeConfig, reactor: Any, read_secret: Callable[[Path, str, str], bytes]
-) -> Shared | None:
-    """Return the database, to which its thread will connect; None if the settings name none.
-
-    Args:
-        config: the node's settings.
-        reactor: the reactor; its clock is the node's.
-        read_secret: see `net.disk.atomic_write`.
+) -> SharedEngine | None:
+    """Return the engine, not yet connected; None if the settings name no database.
 
     Raises:
-        ConfigError: the driver is missing, or the file with the address, or others can read it.
+        ConfigError: the driver or the connection string's file is missing, or others can read the file.
     """
     if not config.gateway.jobs_store_file:
         return None
     try:
-        from cluster.gateway.jobs.storage.postgres import PostgresJobs
+        from cluster.gateway.jobs.storage.postgres import PostgresEngine
         from cluster.gateway.jobs.storage.postgres_connection import PostgresConnection
     except ImportError as error:  # the driver is needed for this setting alone
         raise ConfigError(f"{SETTING}: PostgreSQL's driver is missing ({error}): run `{DRIVER}`") from error
@@ -48,7 +43,7 @@ def open_shared_store(
         reactor.callFromThread(_log.error, "{text}", text=text)
 
     try:
-        link = PostgresConnection(address.decode(errors="replace").strip(), reactor.seconds, report)
+        connection = PostgresConnection(address.decode(errors="replace").strip(), reactor.seconds, report)
     except ConfigError as error:
         raise ConfigError(f"{SETTING}: {path}: {error}") from None
-    return PostgresJobs(link, config.gateway, config.cluster, config.node)
+    return PostgresEngine(connection, config.gateway, config.cluster, config.node)

@@ -1,7 +1,7 @@
-"""A connection to PostgreSQL that is made again after it was lost, for the thread of the jobs' store.
+"""A PostgreSQL connection with timeouts, reconnection and pipelining.
 
-The connection has bounds in time, so that the thread never waits for a server that is gone. After a failed
-attempt the next ones fail at once for a moment: many requests do not wait for the same server one by one.
+After a failed attempt to connect, the next ones fail fast for a moment, so that queued requests do not each
+wait for the same timeout.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ from psycopg.errors import LockNotAvailable, QueryCanceled
 
 from cluster.errors import ConfigError, StorageError
 
-PAUSE_S = 1.0
+BACKOFF_S = 1.0
 """Seconds after a failed attempt to connect in which no other one is made."""
 
 LOCK = 0x6A636C6A
-"""Number of the lock that a transaction holds, so that those of all gateways come one after another."""
+"""The advisory lock that serializes the transactions of all gateways."""
 
 _DEFAULTS = {
     "application_name": "javacluster",
@@ -34,7 +34,7 @@ _DEFAULTS = {
     "keepalives_count": "2",
     "tcp_user_timeout": "8000",
 }
-"""Parameters of libpq for an address that does not set them."""
+"""Defaults for libpq's parameters."""
 
 _SESSION = """
 SET lock_timeout = '20s';
@@ -44,9 +44,9 @@ SET jit = off;
 SET enable_seqscan = off;
 SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
 """
-"""A gateway that stops in a transaction holds up the others for 10 s; what is committed is on disk.
+"""A gateway that hangs in a transaction blocks the others for 10 s; commits are durable.
 
-Plans are kept, also those that were made for tables with a few rows: they use the indexes all the same.
+Queries use indexes even if the planner's statistics date from a nearly empty table.
 """
 
 UNREACHABLE = "the database of jobs does not answer"
@@ -57,18 +57,18 @@ class ConnectionLost(StorageError):
 
 
 class PostgresConnection:
-    """The connection, and the statements of `sqlite` in PostgreSQL's words."""
+    """Executes the store's SQL with psycopg."""
 
     def __init__(self, address: str, clock: Callable[[], float], report: Callable[[str], None]) -> None:
         """Connect with the first `connect`, not here.
 
         Args:
-            address: where the database is, as libpq has it: `host=... dbname=...` or `postgresql://...`.
+            address: a libpq connection string: `host=... dbname=...` or `postgresql://...`.
             clock: returns monotonic seconds.
-            report: tells the operator an error; clients are not told where the database is.
+            report: logs an error for the operator; clients must not see the database's address.
 
         Raises:
-            ConfigError: this is no address.
+            ConfigError: the connection string is invalid.
         """
         try:
             given = conninfo_to_dict(address)
@@ -80,7 +80,7 @@ class PostgresConnection:
         self._clock = clock
         self._report = report
         self._reported = ""
-        """The last error that was reported since there was a connection."""
+        """The last error that was reported since the last successful connect."""
         self._connection: psycopg.Connection[tuple[Any, ...]] | None = None
         self._pipeline = ExitStack()
         """Ends the pipeline in which statements are sent (`begin`)."""
@@ -94,11 +94,7 @@ class PostgresConnection:
         return self._connection is not None and not self._connection.closed
 
     def connect(self) -> None:
-        """Connect.
-
-        Raises:
-            Lost: that is not possible now.
-        """
+        """Connect, or raise `ConnectionLost`."""
         self.close()
         if self._clock() < self._not_before:
             raise ConnectionLost(UNREACHABLE)
@@ -108,23 +104,23 @@ class PostgresConnection:
                 self._connection.execute(_SESSION)
                 self._reported = ""
             except BaseException:
-                self.give_up()
+                self.back_off()
                 raise
 
-    def give_up(self) -> None:
-        """End the connection, and make no other one for a moment."""
+    def back_off(self) -> None:
+        """Disconnect, and do not reconnect for `BACKOFF_S`."""
         self.close()
-        self._not_before = self._clock() + PAUSE_S
+        self._not_before = self._clock() + BACKOFF_S
 
     def close(self) -> None:
-        """End the connection; its transaction is undone."""
+        """Disconnect, which rolls back the transaction."""
         if self._connection is not None:
             self._connection.close()
             self._connection = None
         self._pipeline.pop_all()
 
     def interrupt(self) -> None:
-        """End the connection, for which another thread waits."""
+        """Shut down the socket on which another thread blocks."""
         connection = self._connection
         with suppress(psycopg.Error, OSError):
             if connection is not None:
@@ -133,7 +129,7 @@ class PostgresConnection:
 
     @contextmanager
     def translate_errors(self) -> Iterator[None]:
-        """Turn an error of the database into one for clients, and report it."""
+        """Log a database error, and raise a `StorageError` that clients may see."""
         try:
             yield
         except psycopg.Error as error:
@@ -143,16 +139,14 @@ class PostgresConnection:
                 self._report(text)
             if not self.connected:
                 raise ConnectionLost(UNREACHABLE) from error
-            late = isinstance(error, LockNotAvailable | QueryCanceled)
-            raise StorageError(
-                f"the database of jobs {'is busy' if late else 'failed: the log of the gateway shows why'}"
-            ) from error
+            timed_out = isinstance(error, LockNotAvailable | QueryCanceled)
+            state = "is busy" if timed_out else "failed: the log of the gateway shows why"
+            raise StorageError(f"the database of jobs {state}") from error
 
     def begin(self, *queries: str) -> list[list[tuple[Any, ...]]]:
-        """Begin a transaction when those of other gateways have ended; return the rows of some queries.
+        """Begin a transaction, take the lock and return the rows of some queries, in one round trip.
 
-        All that goes to the server in one message. So do later statements, up to the next one whose rows are
-        read: a statement that fails may raise its error with a later one.
+        Later statements are pipelined, so a statement may raise an earlier one's error.
         """
         self.wrote = False
         texts = ("BEGIN", f"SELECT pg_advisory_xact_lock({LOCK})", *queries)
@@ -169,7 +163,7 @@ class PostgresConnection:
         self._pipeline.close()
 
     def roll_back(self) -> None:
-        """Undo the transaction; where that fails, the server does it, as the connection ends."""
+        """Roll back the transaction; if that fails, disconnect."""
         try:
             with suppress(psycopg.Error):
                 self._pipeline.close()
@@ -179,10 +173,10 @@ class PostgresConnection:
             self.close()
 
     def execute(self, statement: str, parameters: Sequence[object] = ()) -> psycopg.Cursor[tuple[Any, ...]]:
-        """Execute a statement of this program, never one with text of clients in it."""
+        """Execute a statement; clients' text belongs in `parameters` only."""
         if not statement.startswith("SELECT"):
             self.wrote = True
-        return self._live.execute(_translated(statement), parameters)
+        return self._live.execute(_convert_placeholders(statement), parameters)
 
     @property
     def _live(self) -> psycopg.Connection[tuple[Any, ...]]:
@@ -192,5 +186,5 @@ class PostgresConnection:
 
 
 @lru_cache(maxsize=256)
-def _translated(statement: str) -> str:
+def _convert_placeholders(statement: str) -> str:
     return statement.replace("%", "%%").replace("?", "%s")

@@ -10,7 +10,7 @@ from cluster.gateway.jobs.storage import schema
 FORMAT = schema.FORMAT
 
 OLDEST = 1
-"""The format whose releases can use a database of `FORMAT`, too: while gateways are updated, both do."""
+"""The oldest format whose releases can use a database of `FORMAT`, as they do during a rolling update."""
 
 _TYPES = {
     "INTEGER PRIMARY KEY REFERENCES": "BIGINT PRIMARY KEY REFERENCES",
@@ -45,13 +45,13 @@ _SHARED = (
 """The tables of each format besides those of `schema`.
 
 * `javacluster`: one row; `version` is the number of the last transaction that changed something.
-* `gateways`: the leases. `until` is when one may be ended, `since` when it was last renewed too late;
+* `gateways`: the leases. `until` is when one expires, `since` when it was last renewed too late;
   `wrote` is the number of the gateway's last transaction.
-* `sent`: the jobs that cores have, each with the lease that it is under (`owner`) and the number of the
-  transaction that took it (`version`). `jobs.lease` is how often the job was taken.
-* `tallies`: number and bytes of the jobs of each tenant, and number of those that need the same.
-* `later_kinds`: the same number, for needs that gateways of earlier formats don't know. These take only jobs
-  whose needs are in `tallies`, and would run a program without its tests.
+* `sent`: the claimed jobs, each with its lease (`owner`) and the transaction that claimed it (`version`).
+  `jobs.lease` is how often the job was claimed.
+* `tallies`: the counters of `usage`.
+* `later_kinds`: the counters of kinds that gateways of earlier formats don't know. Those gateways claim only
+  kinds in `tallies`; they would run a program without its tests.
 """
 
 MIGRATIONS = tuple(

@@ -1,14 +1,13 @@
-"""The rows that a database keeps for a job, and the bytes of programs and outcomes in them.
+"""The job store's records, and their encoding.
 
-Programs and outcomes are MessagePack, as between nodes (`cluster.wire.jobs`): every later release reads them,
-because fields are named, are only added, and have defaults. A checksum goes before the bytes, so that a
-damaged disk can't change a program or an answer unnoticed.
+Programs and outcomes are MessagePack, as between nodes (`cluster.wire.jobs`). Every later release reads them,
+because fields are named, are only added, and have defaults. A checksum before the bytes detects corruption.
 """
 
 from __future__ import annotations
 
 import zlib
-from enum import StrEnum
+from enum import Enum, StrEnum
 from typing import TypeVar
 
 import attrs
@@ -28,11 +27,11 @@ T = TypeVar("T")
 
 
 class JobSpec(msgspec.Struct, frozen=True):
-    """A program, and its client's wishes for the run (`core.events.RequestArrived`).
+    """A program and its run options (`core.events.RequestArrived`).
 
     Attributes:
-        slots: those of the cluster when the job was accepted: into so many parts it is cut, also by a gateway
-            that was restarted, which finds the parts by their ids (`submissions`).
+        slots: the cluster's slots when the job was accepted. They decide how it is sharded, so that a
+            restarted gateway derives the same shard ids.
     """
 
     program: Program
@@ -47,7 +46,7 @@ class StoredResult(msgspec.Struct, frozen=True):
 
     Attributes:
         cached: the outcome came from the cache, and was `age_s` seconds old.
-        last_event: number of the last event that its readers were told (`gateway.sse`).
+        last_event: id of the last event sent to its readers (`gateway.sse`).
     """
 
     outcome: Outcome
@@ -61,13 +60,13 @@ class NewJob:
     """A job to add.
 
     Attributes:
-        digest: hash of the program; tells a repeated request from a different one.
+        digest: hash of the program; distinguishes a retry from a different request.
         key: the tenant and its client's `Idempotency-Key`, or empty.
-        share: jobs of the tenant in each of its turns.
-        created: seconds since 1970.
+        share: the tenant's weight in the fair queue.
+        created: Unix time.
         note: data that another interface keeps with the job.
         label: the client's own name for this job and others, or empty.
-        callback: the URL that is told the job's end, or empty.
+        callback: the URL to notify when the job ends, or empty.
     """
 
     id: str
@@ -83,39 +82,38 @@ class NewJob:
 
     @property
     def size(self) -> int:
-        """Bytes that the job takes until its end."""
+        """The job's bytes while it is pending."""
         return program_bytes(self.spec.program) + len(self.note) + len(self.callback) + len(self.label)
 
     @property
     def needs(self) -> str:
-        """Needs that a worker must meet to run the job; jobs that need the same are of one kind."""
+        """The worker features that the job needs; jobs with the same needs are of one kind."""
         return " ".join(needs_of(self.spec.program))
 
 
 class CallbackState(StrEnum):
-    """How far the call-back of a job is."""
+    """The delivery state of a callback."""
 
     PENDING = "pending"
-    """The call-back is sent once the job has ended."""
+    """The callback is sent once the job has ended."""
     DELIVERED = "told"
     FAILED = "failed"
-    """No try was successful, and there is no further one."""
+    """All attempts failed."""
 
 
 @attrs.frozen
 class JobRecord:
-    """A job that the database has; for the attributes see `NewJob`.
+    """A stored job; for the other attributes see `NewJob`.
 
     Attributes:
-        size: bytes that it takes now.
-        accepted: the job may wait, and can't be refused; else its client waits for the answer.
-        deleted: its client deleted it, and only its key is left.
-        ended: seconds since 1970, or None; ending: how it ended, once it has.
-        whole: note and ending are there; large ones must be asked for.
-        new: it was added by this call.
-        label: see `NewJob`.
-        call: how far its call-back is; None if it has none.
-        lease: number of the lease under which this gateway has it; 0 where no other gateway could have it.
+        size: its current bytes.
+        accepted: the job is queued and can't be refused; otherwise its client waits for the response.
+        deleted: only a tombstone with its idempotency key is left.
+        ended: Unix time, or None while it is pending.
+        whole: `note` and `result` are loaded; large ones are loaded only on request.
+        new: this call added it.
+        callback_state: None if it has no callback.
+        lease: how often it was claimed; 0 if the store is not shared.
     """
 
     id: str
@@ -137,14 +135,14 @@ class JobRecord:
 
 @attrs.frozen
 class Rejection:
-    """A job for which there is no room.
+    """A job that was not added.
 
     Attributes:
-        kept: how many jobs are kept.
-        ahead: how many would go before this one; 0 if it is the room that is short.
+        stored: the number of stored jobs.
+        ahead: how many jobs would run before it; 0 if the reason is the store's capacity.
     """
 
-    kept: int
+    stored: int
     ahead: float = 0
 
 
@@ -159,16 +157,26 @@ class Totals:
 
 @attrs.frozen
 class ClaimedJob:
-    """A job whose turn it is; `order` is None if its bytes are damaged."""
+    """A job to run now; `spec` is None if its bytes are corrupt."""
 
     record: JobRecord
     needs: str
     spec: JobSpec | None
 
 
-def size_of(ending: StoredResult, note: bytes | int) -> int:
-    """Return the bytes that a job takes after its end."""
-    return outcome_bytes(ending.outcome) + (note if isinstance(note, int) else len(note))
+class Ownership(Enum):
+    """Who runs a job, as seen by one of several gateways."""
+
+    LOCAL = "local"
+    ELSEWHERE = "elsewhere"
+    """The job is queued, or another gateway runs it."""
+    ENDED = "ended"
+    """The job has ended, or is deleted."""
+
+
+def size_of(result: StoredResult, extra_bytes: int) -> int:
+    """Return the bytes of an ended job."""
+    return outcome_bytes(result.outcome) + extra_bytes
 
 
 def pack(value: msgspec.Struct) -> bytes:

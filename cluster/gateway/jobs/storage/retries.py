@@ -1,4 +1,4 @@
-"""Work on the database that is done in the end, however often the disk fails: the end of a job, above all."""
+"""Retries database writes that must not be lost, above all a job's result."""
 
 from __future__ import annotations
 
@@ -13,45 +13,44 @@ from twisted.python.failure import Failure
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import AsyncStore
 
-PAUSE_S = 5.0
-"""Seconds until the next try."""
+RETRY_S = 5.0
 
 T = TypeVar("T")
 
 
 class RetryingWriter:
-    """The work that has to be tried again."""
+    """Retries work on the store until it succeeds."""
 
     _log = Logger()
 
     def __init__(self, store: AsyncStore, clock: IReactorTime) -> None:
         self._store = store
         self._clock = clock
-        self._later: set[IDelayedCall] = set()
+        self._timers: set[IDelayedCall] = set()
         self._stopped = False
 
     def do(self, work: Callable[[JobStore], T], failed: Callable[[], None] = lambda: None) -> Deferred[T]:
-        """Return the result of the work once it is durable; `failed` is called after each try that failed."""
+        """Return the result of the work once it is durable; `failed` is called after each failed attempt."""
         done: Deferred[T] = Deferred()
 
-        def again(failure: Failure) -> None:
+        def retry(failure: Failure) -> None:
             self._log.error("jobs can't be stored: {why}", why=failure.getErrorMessage())
             failed()
             if not self._stopped:
-                later = self._clock.callLater(PAUSE_S, lambda: attempt(later))
-                self._later.add(later)
+                timer = self._clock.callLater(RETRY_S, lambda: attempt(timer))
+                self._timers.add(timer)
 
-        def attempt(later: IDelayedCall | None = None) -> None:
-            if later is not None:
-                self._later.discard(later)
-            self._store.do(work).addCallbacks(done.callback, again)
+        def attempt(timer: IDelayedCall | None = None) -> None:
+            if timer is not None:
+                self._timers.discard(timer)
+            self._store.do(work).addCallbacks(done.callback, retry)
 
         attempt()
         return done
 
     def stop(self) -> None:
-        """Try nothing again: what is not durable is done after the next start."""
+        """Cancel the retries: jobs without a stored result run again after the restart."""
         self._stopped = True
-        for later in self._later:
-            later.cancel()
-        self._later.clear()
+        for timer in self._timers:
+            timer.cancel()
+        self._timers.clear()

@@ -1,4 +1,4 @@
-"""The tables of the file of jobs, and how a file of an earlier format becomes one of the present format.
+"""The job store's tables, as a list of migrations.
 
 A format is never changed once it was released: a change is one more entry in `MIGRATIONS`.
 """
@@ -71,16 +71,16 @@ MIGRATIONS = (
 )
 """The statements that lead from each format to the next; the first ones make an empty file one of format 1.
 
-* `jobs`: one row for each job. `turn` orders those that wait (`sqlite`), `needs` is their kind. `accepted` is
-  0 for a job whose client waits for the answer, so that it may still be refused.
-* `orders`, `endings`, `notes`: the bytes of `records.JobSpec`, `records.StoredResult` and of notes. They
-  are in tables of their own, because SQLite writes a row anew when any of its columns changes.
-* `calls`: the call-backs (`records.CallbackState`); `due` is when the next try may begin, or null.
-* `files`, `contents`: what clients have uploaded (`uploads`), and `named`: which pending jobs name it.
-* `progress`: how often the file was opened before, and the turn of the job that was sent last.
+* `jobs`: `turn` orders the queue (`store`), `needs` is the job's kind. `accepted` is 0 while its client waits
+  for the response, so that it may still be refused.
+* `orders`, `endings`, `notes`: an encoded `JobSpec`, a `StoredResult`, and data of the drop-in APIs. They are
+  separate tables because SQLite rewrites a row when any of its columns changes.
+* `calls`: callbacks; `due` is the time of the next attempt, or null.
+* `files`, `contents`: uploads; `named`: which pending jobs refer to them.
+* `progress`: the store's generation (`life`), and the turn of the job that was claimed last.
 """
 
 FORMAT = len(MIGRATIONS)
 
 APPLICATION = 0x6A636C6A
-"""The number in the file's header by which SQLite files of this kind are told from others: `jclj`."""
+"""SQLite's `application_id`, which identifies the file type: `jclj`."""

@@ -1,7 +1,6 @@
-"""One thread that works for the reactor on a database of jobs, so that the reactor never waits for a disk.
+"""Runs the job store in one thread, so that the reactor never blocks on the database.
 
-Everything that was asked for while the thread was busy goes into one transaction: the disk is waited for
-once, however many jobs came meanwhile.
+Requests that arrive while the thread is busy share one transaction (group commit).
 """
 
 from __future__ import annotations
@@ -22,14 +21,14 @@ from cluster.gateway.jobs.storage.store import JobStore
 T = TypeVar("T")
 
 BATCH_MAX = 64
-"""Most requests in one transaction: the reactor is told of all of them in one step."""
+"""Requests in one transaction; the reactor handles all their results in one step."""
 
 Work = Callable[[JobStore], Any]
-"""Works on the database and nothing else: after a failed transaction it is called again."""
+"""Must have no effect outside the store: it is retried after a failed transaction."""
 
 
 class AsyncStore(Protocol):
-    """Performs work on a database of jobs."""
+    """The reactor's interface to a `JobStore`."""
 
     generation: int
 
@@ -40,16 +39,16 @@ class AsyncStore(Protocol):
         """Return the result of the work once it is durable.
 
         The work is done in the order of the calls, and done also if the Deferred is cancelled. The Deferred
-        fails with `StorageError` when the work could not be made durable, and nothing of it was done then.
+        fails with `StorageError` if the work was rolled back.
         """
 
 
 def perform(database: JobStore, works: Sequence[Work]) -> list[Any]:
-    """Do some work in one transaction, or one by one if that fails; a failure stands for its result."""
+    """Do some work in one transaction, or one by one if that fails; errors are returned as `Failure`s."""
     try:
         with database.transaction():
             return [work(database) for work in works]
-    except Exception:  # any error is passed on to the one that asked for the work
+    except Exception:  # any error is passed on to the caller
         if len(works) == 1:
             return [Failure()]
     return [perform(database, [work])[0] for work in works]
@@ -59,11 +58,11 @@ class StoreThread:
     """The thread; it starts with the first request."""
 
     def __init__(self, reactor: IReactorFromThreads, database: JobStore) -> None:
-        """The database belongs to this object from now on."""
-        self.generation = database.generation
+        """Take ownership of `database`."""
+        self.generation = database.engine.generation
         self._reactor = reactor
         self._database = database
-        self._asked: SimpleQueue[tuple[Work, Deferred[Any]] | None] = SimpleQueue()
+        self._queue: SimpleQueue[tuple[Work, Deferred[Any]] | None] = SimpleQueue()
         self._thread: Thread | None = None
         self._closed = False
 
@@ -79,31 +78,31 @@ class StoreThread:
             self._thread = Thread(target=self._run, name="jobs", daemon=True)
             self._thread.start()
         done: Deferred[T] = Deferred()
-        self._asked.put((work, done))
+        self._queue.put((work, done))
         return done
 
     def close(self) -> None:
-        """Finish what was asked for, and close the database. Blocks on the disk."""
+        """Finish the queued work, and close the database. Blocks on the disk."""
         if self._closed:
             return
         self._closed = True
         if self._thread is not None:
-            self._asked.put(None)
+            self._queue.put(None)
             self._thread.join()
-        self._database.close()
+        self._database.engine.close()
 
     def _run(self) -> None:
-        going = True
-        while going:
-            batch = [self._asked.get()]
-            while len(batch) < BATCH_MAX and not self._asked.empty():
-                batch.append(self._asked.get())
-            asked = [one for one in batch if one is not None]
-            going = len(asked) == len(batch)  # nothing is asked for after `close`
-            results = perform(self._database, [work for work, _done in asked])
-            self._reactor.callFromThread(_tell, [done for _work, done in asked], results)
+        running = True
+        while running:
+            batch = [self._queue.get()]
+            while len(batch) < BATCH_MAX and not self._queue.empty():
+                batch.append(self._queue.get())
+            requests = [one for one in batch if one is not None]
+            running = len(requests) == len(batch)  # `close` queues None last
+            results = perform(self._database, [work for work, _done in requests])
+            self._reactor.callFromThread(_deliver, [done for _work, done in requests], results)
 
 
-def _tell(asked: list[Deferred[Any]], results: list[Any]) -> None:
-    for done, result in zip(asked, results, strict=True):
+def _deliver(requests: list[Deferred[Any]], results: list[Any]) -> None:
+    for done, result in zip(requests, results, strict=True):
         done.callback(result)  # a `Failure` makes the Deferred fail

@@ -1,47 +1,44 @@
-"""The files that clients have uploaded, by their SHA-256 and by tenant.
+"""Uploaded files, by SHA-256 and tenant.
 
-Programs name them by their hashes. A file that nobody has named for a week is forgotten, but never while a
-pending job names it. A tenant who has no room for another file loses the one that was not used for longest.
+A file expires a week after its last use, but never while a pending job refers to it. A tenant at its quota
+loses its least recently used file.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Mapping, Sequence
 
 from cluster.core.shared.quota import admits
 from cluster.errors import StorageError
+from cluster.gateway.jobs.storage.engine import Execute
 from cluster.limits import MIB
 
-Execute = Callable[[str, Sequence[object]], Any]
-"""Executes a statement."""
-
 BYTES_MAX = 1024 * MIB
-"""Bytes of all files; each tenant may have as many as he leaves free (`core.shared.quota`)."""
+"""Bytes of all files; each tenant may have as many as it leaves free (`core.shared.quota`)."""
 
 OVERHEAD = 4096
 """Bytes that each file counts besides its own: so their number is bounded, too."""
 
 KEPT_S = 7 * 86400.0
-"""Seconds after its last use until a file is forgotten."""
+"""Seconds after its last use until a file expires."""
 
 SAFE_S = 3600.0
-"""Seconds after its last use in which a file is not deleted to make room: somebody may need it soon."""
+"""Seconds after its last use in which a file is not evicted: a job may be about to use it."""
 
-_FREE = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)"
-"""No pending job names the file."""
+_UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)"
+"""No pending job refers to the file."""
 
 
-def keep(execute: Execute, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
-    """Keep a file; return whether it is new, or None if there is no room for it."""
-    if sizes(execute, tenant, [sha256], now):
+def put(execute: Execute, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
+    """Store a file; return whether it is new, or None if it exceeds the tenant's quota."""
+    if touch(execute, tenant, [sha256], now):
         return False
     size = len(data) + OVERHEAD
     held = dict(execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
     total, mine = int(sum(held.values())), int(held.get(tenant, 0))
     while not admits(BYTES_MAX, total, mine, size):
         oldest = execute(
-            f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_FREE} ORDER BY used LIMIT 1",  # noqa: S608 (constant text)
+            f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_UNPINNED} ORDER BY used LIMIT 1",  # noqa: S608 (constant text)
             (tenant, now - SAFE_S),
         ).fetchone()
         if oldest is None:
@@ -56,8 +53,8 @@ def keep(execute: Execute, tenant: str, sha256: str, data: bytes, now: float) ->
     return True
 
 
-def sizes(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
-    """Return the bytes of those files that the tenant has, and note that they are used."""
+def touch(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
+    """Return the sizes of those files that the tenant has, and mark them as used."""
     found = {}
     for sha256 in dict.fromkeys(hashes):
         row = execute(
@@ -85,16 +82,16 @@ def read(execute: Execute, hashes: Sequence[str]) -> list[bytes]:
     return found
 
 
-def name(execute: Execute, seq: int, hashes: Iterable[str]) -> None:
-    """Note that a pending job names these files."""
+def pin(execute: Execute, seq: int, hashes: Iterable[str]) -> None:
+    """Keep these files while the job is pending."""
     for sha256 in sorted(set(hashes)):
         execute("INSERT INTO named VALUES (?, ?)", (seq, sha256))
 
 
 def purge_expired(execute: Execute, now: float, number: int) -> int:
-    """Delete up to `number` files that were not used for too long; return how many."""
+    """Delete up to `number` expired files; return how many."""
     rows = execute(
-        f"SELECT id FROM files WHERE used < ? AND {_FREE} ORDER BY used LIMIT ?",  # noqa: S608 (constant text)
+        f"SELECT id FROM files WHERE used < ? AND {_UNPINNED} ORDER BY used LIMIT ?",  # noqa: S608 (constant text)
         (now - KEPT_S, number),
     ).fetchall()
     for row in rows:
