@@ -12,7 +12,18 @@ from cluster.core.jobs.gateway.requests import Requests
 from cluster.ids import Epoch
 from cluster.limits import Limits
 from cluster.wire.features import FEATURES
-from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, Reason, Refusal, Source, Upload, Verdict
+from cluster.wire.jobs import (
+    Compilation,
+    DataFile,
+    Input,
+    Outcome,
+    Reason,
+    Refusal,
+    Run,
+    Source,
+    Upload,
+    Verdict,
+)
 from cluster.wire.messages import Refused, Result, Submit, Withdraw
 from tests.support.work import GATEWAY, LEADER, answers, frames, outcome, program, request
 from tests.support.world import World
@@ -262,6 +273,28 @@ def test_c2_what_chance_decides_is_not_kept_unless_a_setting_says_so() -> None:
         run(client_requests, 1, "dice", DICE)
         again = client_requests.request(request(2, "job2", "dice"), 2.0)
         assert [answer.cached for answer in answers(again)] == kept
+
+
+@pytest.mark.parametrize(
+    ("last", "cached", "coalesced"),
+    [
+        (Run(Verdict.OK, stdout=b"ada@example.org, ada@decade.org, 3@12"), True, True),
+        (Run(Verdict.TIME_LIMIT), False, True),
+        (Run(Verdict.RUNTIME_ERROR, message="java.lang.StackOverflowError"), False, False),
+        (Run(Verdict.OK, stdout=b"[I@251a69d7\n"), False, False),
+        (Run(Verdict.OK, stderr=b"[Node@70dea4e, null]"), False, False),
+        (Run(Verdict.OK, value=b"Node@70dea4e"), False, False),
+    ],
+)
+def test_c2_every_run_of_an_outcome_counts(last: Run, cached: bool, coalesced: bool) -> None:
+    result = Outcome(Verdict.WRONG_ANSWER, "", Compilation(), (Run(Verdict.WRONG_ANSWER), last))
+    client_requests = connected()
+    for number in (1, 2):
+        client_requests.request(request(number, f"job{number}", "same"), 0.0)
+    steps = client_requests.receive(4, Result(1, "job1", result), 1.0)
+    assert [answer.request for answer in answers(steps)] == ([1, 2] if coalesced else [1])
+    assert bool(answers(client_requests.request(request(3, "job3", "same"), 2.0))) is cached
+    client_requests.validate()
 
 
 def test_c4_equal_requests_are_run_each_where_chance_decides() -> None:

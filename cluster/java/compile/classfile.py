@@ -20,12 +20,15 @@ _BEFORE_JAVA_1 = 44
 """Difference between a class file's major version and its JDK's release: JDK 17 writes version 61."""
 _PREVIEWS = 0xFFFF
 """Minor version of a class file that uses preview features (JEP 12)."""
-UTF8 = 1
+_UTF8 = 1
 _CLASS = 7
-WIDE = frozenset({5, 6})
+_MEMBERS = frozenset({9, 10, 11})
+"""Tags of references to fields, methods and interface methods."""
+_NAME_AND_TYPE = 12
+_WIDE = frozenset({5, 6})
 """Tags of Long and Double constants, each of which takes two indices of the constant pool."""
-CONSTANT_BYTES = {3: 4, 4: 4, 5: 8, 6: 8, 7: 2, 8: 2, 9: 4, 10: 4, 11: 4, 12: 4, 15: 3, 16: 2, 17: 4, 18: 4}
-CONSTANT_BYTES |= {19: 2, 20: 2}
+_CONSTANT_BYTES = {3: 4, 4: 4, 5: 8, 6: 8, 7: 2, 8: 2, 9: 4, 10: 4, 11: 4, 12: 4, 15: 3, 16: 2, 17: 4, 18: 4}
+_CONSTANT_BYTES |= {19: 2, 20: 2}
 
 _NAMED = frozenset({b"run", b"main", b"Run", b"Main", b"<init>"})
 """Names of the methods that decide whether a class is an entry point, and of those meant to be one."""
@@ -120,7 +123,7 @@ class Reader:
 
 
 class Pool:
-    """The constant pool: only texts and class names are kept.
+    """The constant pool: texts, class names and references to members are kept.
 
     Each text is decoded only once, however often the class file refers to it: one text of 64 KiB can be the
     name of each of 65,535 methods.
@@ -128,7 +131,9 @@ class Pool:
 
     def __init__(self) -> None:
         self.texts: dict[int, bytes] = {}
-        self._classes: dict[int, int] = {}
+        self.classes: dict[int, int] = {}
+        self.members: list[tuple[int, int]] = []
+        self.signatures: dict[int, tuple[int, int]] = {}
         self._decoded: dict[int, str] = {}
         self._names: dict[int, str] = {}
 
@@ -138,15 +143,19 @@ class Pool:
         index = 1
         while index < count:
             tag = reader.u1()
-            if tag == UTF8:
+            if tag == _UTF8:
                 self.texts[index] = reader.take(reader.u2())
-            elif tag in CONSTANT_BYTES:
-                body = reader.take(CONSTANT_BYTES[tag])
+            elif tag in _CONSTANT_BYTES:
+                body = reader.take(_CONSTANT_BYTES[tag])
                 if tag == _CLASS:
-                    self._classes[index] = struct.unpack(">H", body)[0]
+                    self.classes[index] = struct.unpack(">H", body)[0]
+                elif tag in _MEMBERS:
+                    self.members.append(struct.unpack(">HH", body))
+                elif tag == _NAME_AND_TYPE:
+                    self.signatures[index] = struct.unpack(">HH", body)
             else:
                 raise MalformedClass("unknown constant")
-            index += 2 if tag in WIDE else 1
+            index += 2 if tag in _WIDE else 1
             if index % (8 * _STEP) < 2:
                 yield
 
@@ -160,9 +169,9 @@ class Pool:
 
     def class_name(self, index: int) -> str:
         """Return the name, with dots, of the class with this number."""
-        if index not in self._classes:
+        if index not in self.classes:
             raise MalformedClass("no such class")
-        of = self._classes[index]  # cached by text: any number of class constants may share one
+        of = self.classes[index]  # cached by text: any number of class constants may share one
         if (known := self._names.get(of)) is not None:
             return known
         return self._names.setdefault(of, self.text(of).replace("/", "."))

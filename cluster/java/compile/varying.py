@@ -1,112 +1,109 @@
-"""Tells from a program's class files whether chance or time may decide what it does.
+"""Decides from a program's class files whether it may be nondeterministic.
 
-The gateway neither caches nor shares the outcomes of such programs (C2, C4). What counts is which methods of
-the JDK a class refers to; whether the program calls them is not known before it runs. Calls by reflection are
-not found.
+The gateway neither caches nor coalesces such programs (C2, C4). A program is deterministic only if all that
+it refers to is its own or on the allowlist; whether it reaches a reference is not known before it runs.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Generator, Iterable
+from collections.abc import Generator, Iterable, Iterator
+from itertools import count
 
-from cluster.java.compile.classfile import CONSTANT_BYTES, UTF8, WIDE
+from cluster.java.compile.allowlist import ALL, Rule, find_rule
+from cluster.java.compile.classfile import MalformedClass
+from cluster.java.compile.references import References, read_references
 
-_CLASS, _METHOD, _INTERFACE_METHOD, _NAME_AND_TYPE = 7, 10, 11, 12
-_BEGIN = 10
-"""Bytes of a class file before its first constant."""
-_STEP = 8192
-"""Constants read between two yields, about a millisecond."""
-_TEXT_MAX = 200
-"""Bytes that are compared of a class name, a method name or a descriptor; all below are shorter."""
-
-_VARYING = re.compile(
-    rb"""
-      java/lang/(Strict)?Math\.random\(.*
-    | java/util/(Splittable)?Random\.<init>\(\)V
-    | java/util/concurrent/ThreadLocalRandom\..*
-    | java/util/random/RandomGenerator\.(of|getDefault)\(.*
-    | java/util/random/RandomGeneratorFactory\.create\(\).*
-    | java/util/Collections\.shuffle\(Ljava/util/List;\)V
-    | java/util/UUID\.randomUUID\(.*
-    | java/security/(SecureRandom|KeyPairGenerator)\..*
-    | javax/crypto/(KeyGenerator|Cipher)\..*
-
-    | java/lang/System\.(nanoTime|currentTimeMillis)\(.*
-    | java/time/([a-z]+/)?\w+\.now\((Ljava/time/ZoneId;)?\).*
-    | java/time/(Clock|InstantSource)\.(system|tick(Millis|Seconds|Minutes)\().*
-    | java/util/Date\.<init>\(\)V
-    | java/util/Calendar\.getInstance\(.*
-    | java/util/GregorianCalendar\.<init>\((Ljava/util/TimeZone;)?(Ljava/util/Locale;)?\)V
-
-    # The order of their elements differs from one JVM to the next, unless there is only one.
-    | java/util/Set\.(of\((Ljava/lang/Object;){2,}\)|of\(\[|copyOf\().*
-    | java/util/Map\.(of\((Ljava/lang/Object;){4,}\)|ofEntries\(|copyOf\().*
-    | java/util/stream/Collectors\.toUnmodifiable(Set|Map)\(.*
-
-    # The scheduler decides which thread is first.
-    | java/lang/Thread\.(<init>|startVirtualThread|ofVirtual|ofPlatform)\(.*
-    | java/util/Timer\.<init>\(.*
-    | java/util/concurrent/(Executors|ForkJoin\w*|Recursive\w*)\..*
-    | java/util/concurrent/CompletableFuture\.\w+Async\(.*
-    | java/util/[\w/]+\.parallel(Stream)?\(.*
-
-    | java/lang/Runtime\.freeMemory\(.*
-    | java/lang/ProcessHandle\..*
-    | java/lang/management/.*
-    | java/(io/File|nio/file/Files)\.createTemp.*
-    """,
-    re.VERBOSE | re.DOTALL,
+_STEP = 1024
+"""Checks between two yields, about a millisecond."""
+_JDK = (b"java/", b"javax/", b"jdk/", b"sun/", b"com/sun/")
+"""Packages in which the JDK's class is loaded even if the program has one of the same name."""
+_RESOURCE_ERRORS = frozenset(
+    b"java/lang/" + name
+    for name in (b"StackOverflowError", b"OutOfMemoryError", b"VirtualMachineError", b"Error", b"Throwable")
 )
-"""Matches `class.method` with its descriptor."""
+"""A handler for these sees how far the program got, which depends on the JIT compiler and the collector."""
+_NONDETERMINISTIC_TEXT = re.compile(rb"finalize|/dev/?|(.*/)?urandom|.*dev/random", re.DOTALL)
+"""The name of a finalizer, and paths of the random devices."""
+_CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
+"""Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
 
 def varying(classes: Iterable[bytes]) -> Generator[None, None, bool]:
-    """Return whether any of the classes refers to chance or time, working in steps of about a millisecond.
+    """Return whether the program may be nondeterministic, working in steps of about a millisecond."""
+    return (yield from find_unlisted(classes)) is not None
 
-    A file that is no class file refers to nothing.
-    """
+
+def find_unlisted(classes: Iterable[bytes]) -> Generator[None, None, bytes | None]:
+    """Return a reference that is not known to be deterministic, or None; works in steps like `varying`."""
+    scan, checks = _Scan(), count(1)
     for data in classes:
         try:
-            if (yield from _refers(data)):
-                return True
-        except (IndexError, KeyError):
-            continue
+            references = yield from read_references(data)
+        except MalformedClass:
+            return b"malformed class file"
+        if unlisted := (yield from _first(scan.check_class(references), checks)):
+            return unlisted
         yield
-    return False
+    return (yield from _first(scan.check_program(), checks))
 
 
-def _refers(data: bytes) -> Generator[None, None, bool]:
-    texts: dict[int, bytes] = {}
-    classes: dict[int, int] = {}
-    signatures: dict[int, tuple[int, int]] = {}
-    methods: list[tuple[int, int]] = []
-    index, at, count = 1, _BEGIN, _u2(data, _BEGIN - 2)
-    while index < count:
-        tag = data[at]
-        if tag == UTF8:
-            size = 2 + _u2(data, at + 1)
-            texts[index] = data[at + 3 : at + 1 + min(size, 2 + _TEXT_MAX)]
-        else:
-            size = CONSTANT_BYTES[tag]
-            if tag == _CLASS:
-                classes[index] = _u2(data, at + 1)
-            elif tag == _NAME_AND_TYPE:
-                signatures[index] = _u2(data, at + 1), _u2(data, at + 3)
-            elif tag in {_METHOD, _INTERFACE_METHOD}:
-                methods.append((_u2(data, at + 1), _u2(data, at + 3)))
-        at += 1 + size
-        index += 2 if tag in WIDE else 1
-        if index % _STEP < 2:
+def _first(results: Iterator[bytes | None], checks: Iterator[int]) -> Generator[None, None, bytes | None]:
+    for result in results:
+        if result:
+            return result
+        if next(checks) % _STEP == 0:
             yield
-    for number, (owner, signature) in enumerate(methods):
-        name, descriptor = signatures[signature]
-        if _VARYING.fullmatch(b"%b.%b%b" % (texts[classes[owner]], texts[name], texts[descriptor])):
-            return True
-        if number % _STEP == 0:
-            yield
-    return False
+    return None
 
 
-def _u2(data: bytes, at: int) -> int:
-    return data[at] << 8 | data[at + 1]
+class _Scan:
+    """Checks the classes of one program. Each check yields the offending reference, or None."""
+
+    def __init__(self) -> None:
+        self._defined: set[bytes] = set()
+        self._needed: set[bytes] = set()
+        self._own_members: set[bytes] = set()
+        self._inherited_rules: set[Rule] = set()
+
+    def check_class(self, references: References) -> Iterator[bytes | None]:
+        """Check the references to the JDK, and keep the others for `check_program`."""
+        self._defined.add(references.name)
+        yield min(references.caught & _RESOURCE_ERRORS, default=None)
+        for text in references.texts:
+            if descriptor := _CLASS_DESCRIPTOR.fullmatch(text):
+                self._need(descriptor[1])
+            yield text if _NONDETERMINISTIC_TEXT.fullmatch(text) else None
+        for name in references.classes:
+            self._need(name)
+            yield None
+        for name in references.supertypes - {b"java/lang/Object"}:  # javac names it as its members' class
+            if rule := find_rule(name):
+                self._inherited_rules.add(rule)
+            yield name if rule is None and name.startswith(_JDK) else None
+        for owner, member in references.members:
+            yield None if self._check_member(owner, member) else b"%b.%b" % (owner, member)
+
+    def _need(self, name: bytes) -> None:
+        if not name.startswith((b"[", *_JDK)):
+            self._needed.add(name)
+
+    def _check_member(self, owner: bytes, member: bytes) -> bool:
+        if owner.startswith(_JDK):
+            rule = find_rule(owner)
+            return rule is not None and rule.match(member) is not None
+        if not member.startswith(b"<init>:"):  # constructors are not inherited
+            self._own_members.add(member)
+        return True
+
+    def check_program(self) -> Iterator[bytes | None]:
+        """Check that no class comes from a library, and that no unlisted member is inherited from the JDK.
+
+        A member of the program's own class or interface may resolve to the JDK's. Checking it against every
+        JDK supertype in the program is conservative, and linear because the number of rules is fixed.
+        """
+        for name in self._needed:
+            yield None if name in self._defined else b"class " + name
+        for rule in self._inherited_rules - {ALL}:
+            for member in self._own_members:
+                yield None if rule.match(member) else member

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import OrderedDict
 
 import attrs
@@ -10,12 +11,28 @@ import msgspec
 
 from cluster.config import CacheSettings
 from cluster.core.shared.sizes import outcome_bytes
-from cluster.wire.jobs import Outcome, Program, deterministic, varies
+from cluster.wire.jobs import DETERMINISTIC, Outcome, Program, deterministic, varies
 
 CacheKey = bytes
 
 VARYING_MAX = 4096
 """Programs known to vary that a gateway remembers, so that equal requests don't wait for a shared run."""
+
+_IDENTITY_HASH = re.compile(rb"@[0-9a-f]{5,8}\b(?![.@-]\w)")
+"""The end of what `Object.toString` returns, but not a part of an email address."""
+
+
+def is_nondeterministic(outcome: Outcome) -> bool:
+    """Whether another run may have another result, judging by the program's classes and by its runs.
+
+    The classes show neither an uncaught stack overflow, whose depth depends on the JIT compiler, nor an
+    implicit call of `Object.toString`.
+    """
+    return varies(outcome) or any(
+        "StackOverflowError" in run.message
+        or any(_IDENTITY_HASH.search(text) for text in (run.stdout, run.stderr, run.value or b""))
+        for run in outcome.runs
+    )
 
 
 def cache_key(program: Program, runtimes: object) -> CacheKey:
@@ -79,11 +96,14 @@ class Cache:
             self._evictions += 1
 
     def _is_kept(self, outcome: Outcome) -> bool:
-        return deterministic(outcome) and (self._settings.nondeterministic or not varies(outcome))
+        # The outcome has the verdict of the first run that failed; a later one may have reached a limit.
+        if not deterministic(outcome) or any(run.verdict not in DETERMINISTIC for run in outcome.runs):
+            return False
+        return self._settings.nondeterministic or not is_nondeterministic(outcome)
 
     def must_run_each(self, key: CacheKey, outcome: Outcome) -> bool:
         """Whether each request needs a run of its own, as chance or time decides the outcome (C4)."""
-        if self._settings.nondeterministic or not varies(outcome):
+        if self._settings.nondeterministic or not is_nondeterministic(outcome):
             return False
         self._varying[key] = None
         self._varying.move_to_end(key)

@@ -1,0 +1,110 @@
+"""Reads what a class file refers to: classes, fields, methods, and the exceptions that it catches."""
+
+from __future__ import annotations
+
+import re
+import struct
+from collections.abc import Generator
+
+import attrs
+
+from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning
+
+TEXT_MAX = 512
+"""Bytes that are kept of a text. Without a limit, many references to one long text take quadratic time."""
+
+_STORE = rb"(?:[\x4b-\x4e]|\x3a.)"
+_LOAD = rb"(?:[\x2a-\x2d]|\x19.)"
+_SUPPRESS = _STORE + _LOAD + _LOAD + rb"\xb6.." + _LOAD + rb"\xbf"
+_CLOSE = _STORE + rb"(?:" + _LOAD + rb"\xc6..)?" + _LOAD + rb"(?:\xb6..|\xb9....)\xa7.." + _SUPPRESS
+_WRAP = _STORE + rb"\xbb..\x59" + _LOAD + rb"\xb6.." + _LOAD + rb"\xb7..\xbf"
+_RETHROWS = re.compile(b"|".join((_SUPPRESS, _CLOSE, _WRAP)), re.DOTALL)
+"""Bytecode of the `Throwable` handlers that javac generates, all of which end in `athrow`: two for
+try-with-resources (JLS 14.20.3.1), and one that wraps a record pattern's failure in `MatchException`."""
+
+
+@attrs.frozen
+class References:
+    """What one class refers to. Class names have slashes.
+
+    Attributes:
+        supertypes: its superclass and its interfaces.
+        classes: all class constants, including array types.
+        members: the class and `name:descriptor` of each field and method that it uses, also by method handle.
+        caught: the exceptions that it catches, except in handlers that javac generated.
+        texts: all names, descriptors and string literals.
+    """
+
+    name: bytes
+    supertypes: set[bytes]
+    classes: set[bytes]
+    members: set[tuple[bytes, bytes]]
+    caught: set[bytes]
+    texts: set[bytes]
+
+
+def read_references(data: bytes) -> Generator[None, None, References]:
+    """Read a class file in steps of about a millisecond.
+
+    Raises:
+        MalformedClass: the bytes are no class file, or a class name has more than `TEXT_MAX` bytes.
+    """
+    try:
+        return (yield from _read(Reader(data), Pool()))
+    except KeyError:
+        raise MalformedClass("no such constant") from None
+
+
+def _read(reader: Reader, pool: Pool) -> Generator[None, None, References]:
+    yield from beginning(reader, pool)
+    texts: dict[int, bytes] = {}
+    for index, text in pool.texts.items():
+        texts[index] = text[:TEXT_MAX]
+        if reader.pauses():
+            yield
+    classes: dict[int, bytes] = {}
+    for index, name in pool.classes.items():
+        if len(pool.texts[name]) > TEXT_MAX:
+            raise MalformedClass("class name too long")
+        classes[index] = texts[name]
+        if reader.pauses():
+            yield
+    reader.take(2)
+    found = References(classes[reader.u2()], set(), set(classes.values()), set(), set(), set(texts.values()))
+    for owner, signature in pool.members:
+        name, descriptor = pool.signatures[signature]
+        found.members.add((classes[owner], b"%b:%b" % (texts[name], texts[descriptor])))
+        if reader.pauses():
+            yield
+    if superclass := reader.u2():
+        found.supertypes.add(classes[superclass])
+    for _ in range(reader.u2()):
+        found.supertypes.add(classes[reader.u2()])
+        if reader.pauses():
+            yield
+    for _table in ("fields", "methods"):
+        for _ in range(reader.u2()):
+            yield from _read_handlers(reader, texts, classes, found.caught)
+    return found
+
+
+def _read_handlers(
+    reader: Reader, texts: dict[int, bytes], classes: dict[int, bytes], caught: set[bytes]
+) -> Generator[None, None, None]:
+    """Read one field or method, and add what its code catches to `caught` (JVMS 4.7.3)."""
+    reader.take(6)
+    if reader.pauses():
+        yield
+    for _ in range(reader.u2()):
+        name, body = texts[reader.u2()], Reader(reader.take(reader.u4()))
+        if reader.pauses():
+            yield
+        if name != b"Code":
+            continue
+        body.take(4)
+        code = body.take(body.u4())
+        for handler, exception in struct.iter_unpack(">4xHH", body.take(8 * body.u2())):
+            if exception and not _RETHROWS.match(code, handler):
+                caught.add(classes[exception])
+            if reader.pauses():
+                yield
