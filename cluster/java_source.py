@@ -85,7 +85,7 @@ def normalize(source: str) -> str:
         parts = _UNICODE_ESCAPE.split(source.replace("\\\\", _BACKSLASH_PAIR))
         parts[1::2] = [chr(int(digits, 16)) for digits in parts[1::2]]
         units = "".join(parts).replace(_BACKSLASH_PAIR, "\\\\").encode("utf-16", "surrogatepass")
-        source = units.decode("utf-16", "surrogatepass")  # joins surrogate pairs
+        source = units.decode("utf-16", "replace")  # joins surrogate pairs
     return source.replace("\\\\", "  ").replace('\\"', "  ").replace("\\'", "  ")
 
 

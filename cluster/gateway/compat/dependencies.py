@@ -50,7 +50,7 @@ class CompatDependencies:
         jobs: the jobs that clients come back to.
         answered: called with every answer and the seconds that it took.
         utc: returns seconds since 1970; only for display.
-        ignored: logs options for Java that have no effect.
+        ignored: logs options and fields that have no effect.
     """
 
     requests: CoreBridge

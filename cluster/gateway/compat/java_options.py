@@ -7,15 +7,18 @@ further.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator
+import shlex
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 import msgspec
 
 from twisted.logger import Logger
 
+from cluster.gateway.ignored_input import Ignored, ignored_headers
 from cluster.gateway.routes.java_request import feature_release_of
-from cluster.gateway.routes.schemas import MEMORY_MIN
+from cluster.gateway.routes.schemas import MEMORY_MIN, PROPERTIES_MAX
+from cluster.gateway.routes.system_properties import already_holds, property_error
 from cluster.limits import Limits
 from cluster.wire.jobs import LINTS, Options
 
@@ -34,7 +37,10 @@ _FLAGS: dict[str, tuple[str, Any]] = {
     "-disableassertions": ("assertions", False),
     "--enable-preview": ("preview", True),
     "-parameters": ("parameters", True),
+    "-Werror": ("werror", True),
 }
+_IMPLIED = frozenset({"-Xrs", "-encoding UTF-8", "-encoding UTF8"})
+"""Options that ask for nothing but what every program gets."""
 _CLASS_PATH = frozenset({"-cp", "-classpath", "--class-path"})
 _WITH_VALUE = _CLASS_PATH | {
     "-target",
@@ -43,14 +49,13 @@ _WITH_VALUE = _CLASS_PATH | {
     "--add-modules",
     "--add-exports",
     "--add-opens",
+    "--module-path",
+    "-p",
 }
 """Options whose value is the next word."""
 _LINT = "-Xlint"
 _SIZE = re.compile(r"-(Xss|Xmx)([0-9]{1,12})([kmg]?)", re.IGNORECASE)
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30}
-
-Ignored = Callable[[str], None]
-"""Is told each option that a program can't have."""
 
 
 class IgnoredOptions:
@@ -61,12 +66,22 @@ class IgnoredOptions:
     def __init__(self) -> None:
         self._logged: set[str] = set()
 
+    def log(self, items: Iterable[str]) -> None:
+        """Log the ignored parts of one request."""
+        for item in items:
+            self(item)
+
+    def report(self, items: Sequence[str]) -> dict[str, str]:
+        """Log the ignored parts of one request, and return the header that lists them for the client."""
+        self.log(items)
+        return ignored_headers(items)
+
     def __call__(self, word: str) -> None:
         """Log an option, unless it or `LOGGED_MAX` others were logged."""
         shown = ascii(word[:_SHOWN])
         if shown not in self._logged and len(self._logged) < LOGGED_MAX:
             self._logged.add(shown)
-            self._log.warn("an option for Java that a client sends is ignored: {option}", option=shown)
+            self._log.warn("an option or a field that a client sends is ignored: {option}", option=shown)
 
 
 def read_options(
@@ -84,16 +99,16 @@ def read_options(
     """
     chosen: dict[str, Any] = {}
     lint = list(options.lint)
-    if len(text) > TEXT_MAX:
-        ignored(f"all behind the first {TEXT_MAX} characters")
-        text = text[:TEXT_MAX].rpartition(" ")[0]  # half a word may be another option
-    words = iter(text.split())
+    properties = dict(options.properties)
+    words = iter(_split(text, ignored))
     for word in words:
         name, _, value = word.partition("=")
         size = _SIZE.fullmatch(word)
         if word in _FLAGS:
             field, setting = _FLAGS[word]
             chosen[field] = setting
+        elif word.startswith("-D"):
+            _set_property(properties, name[2:], value, ignored)
         elif name in _RELEASE:
             release = feature_release_of(value or next(words, ""))
             if release is None:
@@ -111,13 +126,33 @@ def read_options(
             lint.extend(_warnings(word, ignored))
         elif word in _WITH_VALUE:
             value = next(words, "")
-            if word not in _CLASS_PATH or not _is_beside(value):
+            if not (_is_beside(value) if word in _CLASS_PATH else f"{word} {value.upper()}" in _IMPLIED):
                 ignored(f"{word} {value}")
-        else:
+        elif word not in _IMPLIED:
             ignored(word)
     if chosen.get("preview") and "release" in chosen and not options.java:
         chosen["java"] = chosen["release"]  # preview features are those of the JDK itself
+    chosen["properties"] = tuple(sorted(properties.items()))
     return msgspec.structs.replace(options, lint=tuple(dict.fromkeys(lint)), **chosen), limits
+
+
+def _split(text: str, ignored: Ignored) -> list[str]:
+    """Split options into words as the shell of the other systems does."""
+    if len(text) > TEXT_MAX:
+        ignored(f"all behind the first {TEXT_MAX} characters")
+        text = text[:TEXT_MAX].rpartition(" ")[0]  # half a word may be another option
+    try:
+        return shlex.split(text)
+    except ValueError:
+        ignored("unbalanced quotes in the options")
+        return text.split()
+
+
+def _set_property(properties: dict[str, str], name: str, value: str, ignored: Ignored) -> None:
+    if property_error(name, value) or (name not in properties and len(properties) == PROPERTIES_MAX):
+        ignored(f"-D{name}")  # the value may be a secret
+    elif not already_holds(name, value):
+        properties[name] = value
 
 
 def _is_beside(path: str) -> bool:

@@ -11,8 +11,9 @@ disconnect cancels the method at its `await`.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 from http import HTTPStatus
+from types import MappingProxyType
 from typing import cast
 from urllib.parse import unquote
 
@@ -30,6 +31,7 @@ from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
 from cluster.gateway.dependencies import NodeDependencies
+from cluster.gateway.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
 from cluster.gateway.routes import cluster_info
 from cluster.gateway.routes.helpers import (
     Endpoint,
@@ -62,6 +64,9 @@ from cluster.gateway.server.connection import OTHER
 
 METRICS = "text/plain; version=0.0.4; charset=utf-8"
 
+_LISTS = frozenset({"Vary", IGNORED_HEADER})
+"""Headers that may have values already, to which those of a reply are added."""
+
 _NOTHING = HttpProblem(HTTPStatus.NOT_FOUND, "unknown path: GET / shows the endpoints")
 
 
@@ -72,9 +77,11 @@ class NodeSite:
         klein: the router that finds the endpoint for any path.
         variables: patterns for the ids in paths, and what replaces them: answers are counted by route, not by
             job.
+        query_parameters: by method and path, the parameters that an endpoint reads; others are reported.
     """
 
     variables: tuple[tuple[re.Pattern[str], str], ...] = ()
+    query_parameters: Mapping[tuple[str, str], Collection[str]] = MappingProxyType({})
     _log = Logger()
 
     def __init__(self, dependencies: NodeDependencies) -> None:
@@ -196,10 +203,13 @@ class NodeSite:
 
     def _add(self, path: str, methods: set[str], endpoint: Endpoint) -> None:
         observer, clock = self._dependencies.observer, self._dependencies.clock
+        known = self.query_parameters.get((min(methods), path))
 
         async def answer(request: IRequest, **variables: str) -> bytes | None:
             observer.opened(path)
             began = clock.seconds()
+            if known is not None and request.args:
+                _report_parameters(cast(Request, request), known)
             try:
                 reply = await endpoint(cast(Request, request), **variables)
             finally:
@@ -226,8 +236,7 @@ class NodeSite:
     def _send(self, request: Request, route: str, reply: Reply) -> bytes:
         begin(request, reply.status, reply.content_type)
         for name, value in reply.headers.items():
-            # The server may have set `Vary` already, for another header.
-            (request.responseHeaders.addRawHeader if name == "Vary" else request.setHeader)(name, value)
+            (request.responseHeaders.addRawHeader if name in _LISTS else request.setHeader)(name, value)
         if reply.status != HTTPStatus.NO_CONTENT and reply.chunks is None:
             request.setHeader("Content-Length", str(len(reply.body)))
         self._dependencies.observer.responded(route, reply.status)
@@ -265,6 +274,13 @@ class NodeSite:
             return self._refuse(request, path, Reply(HTTPStatus.NO_CONTENT, headers={"Allow": allowed}))
         problem = HttpProblem(HTTPStatus.METHOD_NOT_ALLOWED, f"use {allowed} here", {"Allow": allowed})
         return self._refuse(request, path, problem_reply(problem, plain=path == COMPILE_AND_RUN))
+
+
+def _report_parameters(request: Request, known: Collection[str]) -> None:
+    ignored: list[str] = []
+    report_unknown((name.decode(errors="replace") for name in request.args), known, ignored.append)
+    for name, value in ignored_headers(f"?{name}" for name in ignored).items():
+        request.setHeader(name, value)
 
 
 def node_resource(dependencies: NodeDependencies) -> RootResource[NodeSite]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from http import HTTPStatus
+from types import MappingProxyType
 
 from twisted.web.server import Request
 
@@ -54,6 +55,15 @@ class GatewaySite(NodeSite):
     variables = (
         (re.compile("^/v1/jobs/[^/<]+"), "/v1/jobs/<job>"),
         (re.compile("^/v1/files/[^/<]+"), FILE),
+    )
+    query_parameters = MappingProxyType(
+        {
+            ("POST", COMPILE_AND_RUN): (),
+            ("POST", "/v1/run"): (),
+            ("POST", "/v1/jobs"): (),
+            ("GET", "/v1/jobs/<job>"): ("wait",),
+            ("POST", "/run_code"): ("wait",),
+        }
     )
 
     def __init__(self, dependencies: NodeDependencies, gateway: GatewayDependencies) -> None:

@@ -141,14 +141,19 @@ def problem_document(problem: HttpProblem) -> Problem:
     )
 
 
+def cache_headers(answered: Answered) -> dict[str, str]:
+    """Return the headers that say whether a result, with its times, is from the cache."""
+    if not answered.cached:
+        return {"Cached-Response": "false"}
+    return {"Cached-Response": "true", "Age": str(max(0, int(answered.age_s)))}
+
+
 def job_headers(answered: Answered) -> dict[str, str]:
     """Return the headers of every answer that concerns a job."""
     result = answered.result
-    headers = {"Cached-Response": "true" if answered.cached else "false"}
+    headers = cache_headers(answered)
     if answered.job:
         headers["X-Job-Id"] = answered.job
-    if answered.cached:
-        headers["Age"] = str(max(0, int(answered.age_s)))
     if isinstance(result, Refusal):
         headers["X-Job-Verdict"] = result.reason.value
         headers["Server-Timing"] = _timing(0.0, 0.0, 0.0)

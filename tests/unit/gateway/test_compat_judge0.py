@@ -26,6 +26,7 @@ from cluster.wire.jobs import (
     Compilation,
     DataFile,
     Input,
+    Options,
     Outcome,
     Program,
     Reason,
@@ -178,7 +179,9 @@ def test_a_body_may_say_how_it_is_answered(gateway: Gateway) -> None:
 def test_texts_may_come_and_go_in_base64(gateway: Gateway) -> None:
     sent = body(source_code=encoded(SOURCE), stdin=encoded(b"\xff"), expected_output=encoded("x" * 60))
     gateway.result(post(gateway, sent, "?base64_encoded=true"))
-    assert gateway.arrived().program == Program((Source("", SOURCE),), inputs=(Input((), b"\xff"),))
+    assert gateway.arrived().program == Program(
+        (Source("", SOURCE),), inputs=(Input((), b"\xff"),), options=Options(expected_class="Main")
+    )
     gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x" * 60, exit_code=0),)))
     answer = told(gateway, "?base64_encoded=true&fields=stdout,stdin,status_id,source_code")
     assert list(answer) == ["stdout", "stdin", "status_id", "source_code"]

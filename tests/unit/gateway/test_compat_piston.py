@@ -18,6 +18,7 @@ from cluster.wire.jobs import (
     Compilation,
     DataFile,
     Input,
+    Options,
     Outcome,
     Program,
     Reason,
@@ -128,7 +129,9 @@ def test_without_a_living_jdk_no_runtime_is_known() -> None:
 
 def test_a_request_becomes_a_program_that_no_cache_answers(gateway: Gateway) -> None:
     asked = program(gateway, args=["1", "b c"], stdin="in")
-    assert asked == Program((Source("", SOURCE),), inputs=(Input(("1", "b c"), b"in\n"),))
+    assert asked == Program(
+        (Source("", SOURCE),), inputs=(Input(("1", "b c"), b"in\n"),), options=Options(expected_class="A")
+    )
     assert (gateway.arrived().use_cache, gateway.arrived().keep) == (False, False)
 
 

@@ -40,7 +40,13 @@ JSON = {"Content-Type": "application/json"}
             256 * MIB,
             ["-Xlint:@/etc/passwd"],
         ),
-        ("-Xrs -Dx=1 -XX:+UseZGC @args", Options(), 256 * MIB, ["-Xrs", "-Dx=1", "-XX:+UseZGC", "@args"]),
+        ("-Xrs -encoding utf-8 -XX:+UseZGC @args", Options(), 256 * MIB, ["-XX:+UseZGC", "@args"]),
+        (
+            "-Werror -Dx=0 -Dx='a =b' -DONLINE_JUDGE -Dfile.encoding=UTF8 -Djava.security.manager -D",
+            Options(werror=True, properties=(("ONLINE_JUDGE", ""), ("x", "a =b"))),
+            256 * MIB,
+            ["-Djava.security.manager", "-D"],
+        ),
         (
             "--release new -parameters --release",
             Options(parameters=True),
@@ -107,7 +113,7 @@ def piston(version: str) -> dict[str, Any]:
 def test_piston_runs_what_its_client_names_and_names_what_ran(selector: str, java: int) -> None:
     gateway = a_gateway()
     program, sent = send(gateway, "/api/v2/execute", piston(selector))
-    assert program.options == Options(java=java)
+    assert program.options == Options(java=java, expected_class="Main")
     gateway.answer(ran("21.0.4"))
     assert json.loads(gateway.result(sent)[1])["version"] == "21.0.4"
 
@@ -126,7 +132,7 @@ def test_a_client_of_a_cluster_with_one_jdk_asks_for_none() -> None:
     gateway = a_gateway()
     nodes = tuple(attrs.evolve(node, jdks=(), java="17.0.15") for node in gateway.view.nodes)
     gateway.view = a_view(nodes=nodes)
-    assert send(gateway, "/api/v2/execute", piston("15.0.2"))[0].options == Options()
+    assert send(gateway, "/api/v2/execute", piston("15.0.2"))[0].options == Options(expected_class="Main")
 
 
 def test_jobe_has_a_language_for_each_jdk() -> None:
@@ -140,7 +146,9 @@ def test_jobe_has_a_language_for_each_jdk() -> None:
     ]
     for language, java in (("java", 0), ("Java21", 21)):
         spec = {"language_id": language, "sourcecode": SOURCE}
-        assert send(gateway, f"{JOBE}/runs", {"run_spec": spec})[0].options == Options(java=java)
+        assert send(gateway, f"{JOBE}/runs", {"run_spec": spec})[0].options == Options(
+            java=java, expected_class="Main"
+        )
     spec = {"run_spec": {"language_id": "java22", "sourcecode": SOURCE}}
     response, _ = gateway.fetch("POST", f"{JOBE}/runs", data=json.dumps(spec).encode(), headers=JSON)
     assert response.code == 400
@@ -154,7 +162,9 @@ def test_jobes_arguments_for_compiler_and_interpreter_are_read() -> None:
     }
     spec = {"language_id": "java", "sourcecode": SOURCE, "parameters": parameters}
     program, _ = send(a_gateway(), f"{JOBE}/runs", {"run_spec": spec})
-    assert program.options == Options(assertions=True, release=17, lint=("all",), stack_bytes=8 * MIB)
+    assert program.options == Options(
+        assertions=True, release=17, lint=("all",), stack_bytes=8 * MIB, expected_class="Main"
+    )
     assert program.limits.memory_bytes == 500 * MIB
 
 
@@ -173,7 +183,7 @@ def test_judge0_has_a_number_for_each_jdk() -> None:
         assert listed(gateway, f"/languages/{number}")["name"] == names[number]
         submission = {"language_id": number, "source_code": SOURCE, "compiler_options": "-ea"}
         program, sent = send(gateway, "/submissions?wait=true&fields=language,compiler_options", submission)
-        assert program.options == Options(java=java, assertions=True)
+        assert program.options == Options(java=java, assertions=True, expected_class="Main")
         gateway.answer(ran("21.0.4"))
         told = json.loads(gateway.result(sent)[1])
         assert told["language"]["name"].endswith("JDK 21.0.4)")

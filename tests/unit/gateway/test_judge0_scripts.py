@@ -21,7 +21,7 @@ RUN = b"java Main"
         (
             b"",
             b'java -cp "out:lib/*" \\\n  -Xss64m a.b.Main 1 \'2 3\' "$@"',
-            Start("a.b.Main", "-Xss64m", ("1", "2 3")),
+            Start("a.b.Main", "-cp 'out:lib/*' -Xss64m", ("1", "2 3")),
         ),
     ],
 )

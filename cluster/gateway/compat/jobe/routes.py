@@ -20,7 +20,7 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
 from cluster.gateway.routes.helpers import Endpoint, body_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply
+from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers
 from cluster.text_files import json_of
 
 BASE = "/jobe/index.php/restapi"
@@ -112,6 +112,7 @@ class Jobe:
     async def runs(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
         settings = self._dependencies.settings
+        ignored: list[str] = []
         try:
             caller = self._dependencies.sender(request)
             program = jobe.program_of(
@@ -121,9 +122,11 @@ class Jobe:
                 self._dependencies.limits_max,
                 settings.source_bytes,
                 lambda file: self._files.get(caller.name, file),
-                self._dependencies.ignored,
+                ignored.append,
             )
-            return _json(jobe.result_of(await self._dependencies.run(program, caller)))
+            headers = self._dependencies.ignored.report(ignored)
+            answered = await self._dependencies.run(program, caller)
+            return _json(jobe.result_of(answered), headers=headers | cache_headers(answered))
         except jobe.Overload:
             return _json(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
         except JobeError as error:

@@ -14,12 +14,16 @@ from typing import Any
 
 import msgspec
 
-from cluster.gateway.compat.java_options import Ignored, read_options
+from cluster.gateway.compat.java_options import read_options
+from cluster.gateway.compat.jobe.runargs import split_runargs
+from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.uploads import is_source_name, misfit, support_of
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.data_files import Unusable, data_files
-from cluster.gateway.routes.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
+from cluster.gateway.ignored_input import Ignored, report_unknown
+from cluster.gateway.routes.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.tests_result import as_run
+from cluster.java_source import read_declarations
 from cluster.limits import Limits
 from cluster.text_files import json_of
 from cluster.wire.jobs import (
@@ -67,6 +71,9 @@ _NO_NAMES = ("", "prog.java", "NO_PUBLIC_CLASS_FOUND.java")
 _OVERLOAD = "!** TESTING OVERLOAD EXCEPTION **!"
 """Source by which clients test what they do when a server has too much work."""
 _ESCAPED = {byte: f"\\x{byte:02x}" for byte in {*range(256)} - {*range(0x20, 0x7F), *b"\n\r\t"}}
+_SPEC_FIELDS = ("language_id", "sourcecode", "sourcefilename", "input", "file_list", "parameters")
+_LIMITS = ("cputime", "memorylimit", "streamsize", "disklimit")
+_PARAMETERS = (*_LIMITS, "compileargs", "interpreterargs", "runargs", "main_class")
 _FILE_ID = re.compile(r"[A-Za-z0-9]{8,128}")
 _FILE_NAME = re.compile(r"[A-Za-z0-9._-]+")
 _BAD_NAME = re.compile(r"""[<>:"/\\|?*\x00-\x1f\x7f\xa0\xad#\[\]@!$&'()+,;=\s{}^~`]|^[.-]|^$""")
@@ -113,7 +120,7 @@ def program_of(
         highest: the highest limits that it may ask for.
         source_bytes: the most bytes that all sources may have together.
         file: returns the contents of an uploaded file by its id.
-        ignored: is told each option that has no effect.
+        ignored: receives each option and each field that has no effect.
 
     Raises:
         JobeError: 400 with Jobe's words; 404 where a file is missing, which makes CodeRunner upload it.
@@ -136,7 +143,10 @@ def program_of(
     stdin = str(spec.get("input") or "").encode()
     if len(stdin) > STDIN_MAX:
         raise JobeError(f"The input has {len(stdin)} bytes: at most {STDIN_MAX} are allowed")
-    args = _words(parameters.get("runargs"))
+    try:
+        args = split_runargs(parameters.get("runargs"), ignored)
+    except ValueError as error:
+        raise JobeError(f"The runargs {error}") from error
     program = Program(
         (Source(name, text),),
         _main_class(parameters),
@@ -148,7 +158,11 @@ def program_of(
     )
     if words := misfit(program, source_bytes):
         raise JobeError(words, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
-    return program
+    _report_unused(spec, parameters, ignored)
+    if any(other == name and data != text.encode() for other, data in named):
+        ignored(f"file_list: {name}")
+    options = msgspec.structs.replace(options, expected_class=_expected_class(spec, name, text))
+    return msgspec.structs.replace(program, options=options)
 
 
 def languages(usual_version: str, releases: Mapping[int, str]) -> list[tuple[str, str]]:
@@ -201,7 +215,7 @@ def result_of(answered: Answered) -> RunResult:
     run = result.runs[0]
     if run.detail == "compile":
         return RunResult(answered.job, COMPILATION_ERROR, cmpinfo=run.message)
-    stdout = run.stdout + (run.value or b"")
+    stdout = printed_output(run)
     stderr = _clean(run.stderr).replace("\n\t", "\n        ")
     if outcome in {SUCCESS, RUNTIME_ERROR} and run.signal is None:
         outcome = RUNTIME_ERROR if stderr else SUCCESS  # as in Jobe, whatever the exit status
@@ -243,7 +257,9 @@ def _release(language: str, releases: Mapping[int, str]) -> int:
 
 def _option_text(given: Any) -> str:
     """Return options as one text; Jobe takes a list, of which each entry may have several words."""
-    return " ".join(word for word in given if isinstance(word, str)) if isinstance(given, list) else ""
+    if isinstance(given, list):
+        return " ".join(word for word in given if isinstance(word, str))
+    return given if isinstance(given, str) else ""
 
 
 def _text(spec: Mapping[str, Any], name: str) -> str:
@@ -312,12 +328,23 @@ def _main_class(parameters: Mapping[str, Any]) -> str:
     return wanted if isinstance(wanted, str) else ""
 
 
-def _words(given: Any) -> tuple[str, ...]:
-    words = given if isinstance(given, list) else []
-    args = tuple(str(word) for word in words[: ARGS_MAX + 1])
-    if len(args) > ARGS_MAX or any(len(arg) > ARG_CHARACTERS_MAX or "\0" in arg for arg in args):
-        raise JobeError("The runargs are too many, too long, or hold a NUL")
-    return args
+def _expected_class(spec: Mapping[str, Any], name: str, text: str) -> str:
+    """Return the class that Jobe starts: that of the file's name, which by default is the public class."""
+    if name:
+        return name.partition(".")[0]
+    declarations = read_declarations(text)
+    stem = (spec.get("sourcefilename") or "").partition(".")[0]
+    return stem if stem in declarations.types else declarations.public or "prog"
+
+
+def _report_unused(spec: Mapping[str, Any], parameters: Mapping[str, Any], ignored: Ignored) -> None:
+    report_unknown((name for name, value in spec.items() if value), _SPEC_FIELDS, ignored)
+    report_unknown((name for name, value in parameters.items() if value), _PARAMETERS, ignored)
+    for name in _LIMITS:
+        if (value := parameters.get(name)) and value != "0" and _number(value) is None:
+            ignored(name)
+    if parameters.get("main_class") and not _main_class(parameters):
+        ignored("main_class")
 
 
 def _number(value: Any) -> float | None:

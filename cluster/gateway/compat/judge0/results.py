@@ -26,6 +26,7 @@ from cluster.gateway.compat.judge0.about import (
     language_name,
 )
 from cluster.gateway.compat.judge0.translate import KB, Submission, encoded
+from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.tests_result import as_run
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
@@ -238,8 +239,7 @@ def _message(run: Run, status: int) -> bytes | None:
 
 
 def _written(run: Run, *, merged: bool) -> bytes:
-    """Return standard output, followed by standard error if they are to be merged."""
-    return run.stdout + (run.value or b"") + (run.stderr if merged else b"")
+    return merged_output(run) if merged else printed_output(run)
 
 
 def _as_expected(outcome: Outcome, submission: Submission) -> bool:

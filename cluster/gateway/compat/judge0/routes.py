@@ -29,11 +29,12 @@ from cluster.gateway.compat.judge0.results import Moments, NotText
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.compat.support_files import runnable
+from cluster.gateway.ignored_input import bounded_items, ignored_headers
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.routes.helpers import Endpoint, argument, body_of
-from cluster.gateway.routes.responses import JSON, TEXT, HttpProblem, Reply
+from cluster.gateway.routes.responses import JSON, TEXT, HttpProblem, Reply, cache_headers
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal
 
@@ -70,6 +71,13 @@ class _Note(msgspec.Struct, frozen=True, tag="judge0"):
     """The data that is kept with a job; the submission is without its program, which the job has."""
 
     submission: Submission
+    ignored: tuple[str, ...] = ()
+
+
+class _NoteOfIgnored(msgspec.Struct, frozen=True):
+    """One field of `_Note`, which is decoded without a copy of the submission."""
+
+    ignored: tuple[str, ...] = ()
 
 
 class Judge0:
@@ -121,7 +129,7 @@ class Judge0:
             return _json(rejected.errors, HTTPStatus.UNPROCESSABLE_ENTITY)
         token = _token(job)
         if not wait:
-            return _json({"token": token}, HTTPStatus.CREATED)
+            return _json({"token": token}, HTTPStatus.CREATED, _headers([job]))
         await job.wait()
         if _overloaded(job):
             return _json(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
@@ -130,7 +138,7 @@ class Judge0:
         except NotText:
             error = judge0_answers.NOT_TEXT.format(what="this submission")
             return _json({"error": error, "token": token}, HTTPStatus.CREATED)
-        return _json(told, HTTPStatus.CREATED)
+        return _json(told, HTTPStatus.CREATED, _headers([job]))
 
     async def create_batch(self, request: Request) -> Reply:
         """Accept up to twenty submissions, or none; the answers are in their order, errors included."""
@@ -155,7 +163,7 @@ class Judge0:
             for job in jobs:  # the client never gets their tokens
                 await self._dependencies.jobs.delete(job)
             return refused.reply
-        return _json(answers, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY)
+        return _json(answers, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs))
 
     async def index(self, request: Request) -> Reply:
         """Return the caller's own submissions, in pages."""
@@ -175,7 +183,7 @@ class Judge0:
             return refused.reply
         except ValueError as error:
             return _json({"error": str(error)}, HTTPStatus.BAD_REQUEST)
-        return _json({"submissions": told, "meta": page.meta})
+        return _json({"submissions": told, "meta": page.meta}, headers=_headers(found))
 
     async def show(self, request: Request, token: str) -> Reply:
         """Return the present state of a submission."""
@@ -183,7 +191,8 @@ class Judge0:
         try:
             fields = _fields(given)
             job = await self._find(request, token)
-            return _json(self._document(job, fields, base64=_flag(given, "base64_encoded")))
+            told = self._document(job, fields, base64=_flag(given, "base64_encoded"))
+            return _json(told, headers=_headers([job]))
         except Refused as refused:
             return refused.reply
         except NotText:
@@ -204,7 +213,7 @@ class Judge0:
             told = self._documents(jobs, fields, base64=base64)
         except Refused as refused:
             return refused.reply
-        return _json({"submissions": told})
+        return _json({"submissions": told}, headers=_headers(jobs))
 
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
@@ -221,7 +230,7 @@ class Judge0:
             return _json({"error": error}, HTTPStatus.BAD_REQUEST)
         told = self._document(job, fields, base64=True)
         await self._dependencies.jobs.delete(job)
-        return _json(told)
+        return _json(told, headers=_headers([job]))
 
     async def authenticate(self, request: Request) -> Reply:
         """Tell whether a token is good, which some clients ask first, with the token in the address."""
@@ -252,6 +261,7 @@ class Judge0:
 
     async def _open(self, given: Given, encoded: bool, caller: Caller, *, wait: bool) -> StoredJob:
         dependencies = self._dependencies
+        ignored = [name for name in ("wait", "base64_encoded") if _is_misspelt(given.get(name))]
         submission = judge0.submission_of(
             given,
             encoded,
@@ -260,9 +270,10 @@ class Judge0:
             dependencies.limits_max,
             dependencies.settings.source_bytes,
             dependencies.callbacks.refusal,
-            dependencies.ignored,
+            ignored.append,
         )
-        note = _Note(msgspec.structs.replace(submission, program=Program(())))
+        dependencies.ignored.log(ignored)
+        note = _Note(msgspec.structs.replace(submission, program=Program(())), bounded_items(ignored))
         cache = dependencies.settings.compat.cache
         program = runnable(submission.program, dependencies.jobs.unsupported)
         order = JobSpec(program, use_cache=cache, keep=cache)
@@ -372,6 +383,16 @@ def _note_of(job: StoredJob) -> _Note | None:
         return None
 
 
+def _headers(jobs: Iterable[StoredJob | None]) -> dict[str, str]:
+    """Return the headers that say what these submissions ignored, and whether any result is cached."""
+    known = [job for job in jobs if job is not None]
+    notes = (msgspec.msgpack.decode(job.note, type=_NoteOfIgnored) for job in known)
+    headers = ignored_headers(item for note in notes for item in note.ignored)
+    if results := [job.answered for job in known if job.answered is not None]:
+        headers |= cache_headers(max(results, key=lambda result: (result.cached, result.age_s)))
+    return headers
+
+
 def _token(job: StoredJob) -> str:
     return str(uuid.UUID(job.id))
 
@@ -410,6 +431,11 @@ def _fields(given: Given) -> tuple[str, ...]:
 
 def _flag(given: Given, name: str) -> bool:
     return given.get(name) == "true"
+
+
+def _is_misspelt(flag: object) -> bool:
+    """Whether a flag has a value such as `True` or `1`, which Judge0 takes for false."""
+    return bool(flag) and flag != "true" and str(flag).lower() not in {"false", "0"}
 
 
 def _as_user(known: CompatDependencies, sent: Header) -> str | None:

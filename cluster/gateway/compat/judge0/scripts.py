@@ -13,6 +13,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 import attrs
 
+from cluster.java_source import has_top_level_main, read_declarations
+from cluster.limits import MIB
+
 LANGUAGE = 89
 NAME = "Multi-file program"
 
@@ -22,12 +25,18 @@ _RUN = ("run.sh", "run")
 
 _WITH_VALUE = frozenset(
     {
-        *("-cp", "-classpath", "--class-path", "-d", "-s", "-h", "-sourcepath", "--source-path", "-encoding"),
-        *("-processorpath", "--processor-path"),
+        *("-d", "-s", "-h", "-sourcepath", "--source-path", "-processorpath", "--processor-path"),
     }
 )
 """Options with a value that tell where files are: all of them are found here by themselves."""
-_RELEASES = frozenset({"--release", "-source", "--source", "-target", "--target"})
+_PASSED_WITH_VALUE = frozenset(
+    {
+        *("--release", "-source", "--source", "-target", "--target", "-encoding"),
+        *("-cp", "-classpath", "--class-path", "--add-modules", "--add-exports", "--add-opens"),
+    }
+)
+"""Options with a value that `java_options` applies or reports."""
+_MODULES = frozenset({"-m", "--module", "-p", "--module-path", "--module-source-path"})
 
 _HARMLESS = frozenset({"set", "mkdir", "find"})
 """Commands that only prepare for `javac` what is not needed here."""
@@ -36,7 +45,6 @@ SCRIPT_MAX = 8192
 """Bytes of a script: it is split into words in one step."""
 
 _END = re.compile(r"[;&|()<>]+")
-_PACKAGE = re.compile(r"^[ \t]*package[ \t]+([\w.]+)[ \t]*;", re.MULTILINE)
 _SHOWN = 80
 
 
@@ -59,8 +67,12 @@ class Start:
     args: tuple[str, ...] = ()
 
 
-def read_scripts(files: Iterable[tuple[str, bytes]]) -> tuple[Start, list[tuple[str, bytes]]]:
+def read_scripts(
+    files: Iterable[tuple[str, bytes]], source_bytes: int = MIB
+) -> tuple[Start, list[tuple[str, bytes]]]:
     """Return what a program's scripts say, and its other files.
+
+    Of a source, only the first `source_bytes` are scanned: a larger one is refused later.
 
     Raises:
         Unreadable: there is no script that starts it, or one has other commands than `javac` and `java`.
@@ -90,19 +102,21 @@ def read_scripts(files: Iterable[tuple[str, bytes]]) -> tuple[Start, list[tuple[
     if not start:
         raise Unreadable("`run` names no class: write `java Main`")
     args = tuple(arg for arg in start[1:] if arg != "$@")
-    return Start(_class_of(start[0], named), " ".join(options), args), others
+    return Start(_class_of(start[0], named, source_bytes), shlex.join(options), args), others
 
 
-def _class_of(started: str, files: Mapping[str, bytes]) -> str:
-    """Return the class that `java` starts, which may also be named by its source file."""
+def _class_of(started: str, files: Mapping[str, bytes], source_bytes: int) -> str:
+    """Return the class that `java` starts, which for a source file is the first one in it."""
     if not started.endswith(".java"):
         return started
     path = posixpath.normpath(started)
     if path not in files:
         raise Unreadable(f"`run` starts `{started[:_SHOWN]}`, which is not among the files")
-    package = _PACKAGE.search(files[path].decode(errors="replace").removeprefix("\ufeff"))
-    name = posixpath.basename(path).removesuffix(".java")
-    return f"{package[1]}.{name}" if package else name
+    text = files[path][:source_bytes].decode(errors="replace")
+    declarations = read_declarations(text)
+    if declarations.types and not has_top_level_main(text):
+        return declarations.qualify(declarations.types[0])
+    return declarations.qualify(posixpath.basename(path).removesuffix(".java"))
 
 
 def _script(files: Mapping[str, bytes], names: Iterable[str]) -> str | None:
@@ -142,7 +156,9 @@ def _split(words: Iterable[str]) -> tuple[list[str], list[str]]:
     for word in rest:
         if word in _WITH_VALUE:
             next(rest, None)
-        elif word in _RELEASES:
+        elif word.partition("=")[0] in _MODULES:
+            raise Unreadable("named modules are not supported: use the class path, as in `java -cp out Main`")
+        elif word in _PASSED_WITH_VALUE:
             options += [word, next(rest, "")]
         elif word == "-jar":
             raise Unreadable("`java -jar` is not supported: name the class, as in `java -cp x.jar Main`")

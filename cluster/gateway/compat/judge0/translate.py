@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import math
-import re
 import shlex
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
@@ -12,14 +11,17 @@ from typing import Any
 import msgspec
 
 from cluster.gateway.compat.base64_text import from_base64
-from cluster.gateway.compat.java_options import Ignored, read_options
+from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
 from cluster.gateway.compat.support_files import with_files
 from cluster.gateway.compat.uploads import as_text, misfit, sort_contents, support_of, unpack
 from cluster.gateway.data_files import Unusable
+from cluster.gateway.default_limits import default_wall_s
+from cluster.gateway.ignored_input import Ignored, report_unknown
 from cluster.gateway.routes.schemas import MEMORY_MIN, STDIN_MAX
 from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS
+from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits, written
 from cluster.wire.jobs import Input, Options, Program, Source
 
@@ -44,7 +46,11 @@ MEMORY_LEAST = 2048
 _NO_SOURCES = (Source("Empty.java", ""),)
 """Of a program that comes compiled: the compiler wants a file."""
 
-_MAIN = re.compile(r"\b(?:class|interface|enum|record)\s+Main\b")
+_MAIN = "Main"
+"""The class that Judge0 starts."""
+
+_NO_EFFECT = ("enable_per_process_and_thread_time_limit", "enable_per_process_and_thread_memory_limit")
+_REQUEST_PARAMETERS = ("wait", "base64_encoded", "fields")
 
 Errors = dict[str, list[str]]
 Given = Mapping[str, Any]
@@ -113,14 +119,14 @@ def submission_of(
     """The submission that the attributes describe.
 
     Args:
-        given: the attributes; unknown ones are ignored, as in Judge0.
+        given: the attributes; unknown ones are no error, as in Judge0.
         encoded: texts are in base64.
         releases: feature releases of the JDKs in the cluster.
         usual: the limits of a submission that asks for none.
         highest: the highest limits that a submission may ask for.
         source_bytes: the most bytes that all sources may have together.
         callback: returns why a call-back to a URL is refused; empty when it is not.
-        ignored: is told each of the compiler's options that has no effect.
+        ignored: receives each option and each attribute that has no effect.
 
     Raises:
         Rejected: with Judge0's words for what Judge0 refuses too.
@@ -132,7 +138,7 @@ def submission_of(
     files = _unpacked(reader, archive)
     start = Start()
     if language == scripts.LANGUAGE:
-        start, files = _project(reader, source, files)
+        start, files = _project(reader, source, files, source_bytes)
     elif not (source or b"").strip():
         reader.wrong("source_code", "can't be blank")
     if "language_id" not in reader.errors:
@@ -152,6 +158,7 @@ def submission_of(
     options = Options(
         java=release_of(language or 0, releases) or 0,
         stack_bytes=stack * KB if stack * KB > STACK_USUAL else 0,
+        expected_class=_MAIN,
     )
     words = f"{start.options} {flags[:OPTIONS_MAX]}"
     options, limits = read_options(words, options, limits, highest, ignored)
@@ -164,11 +171,13 @@ def submission_of(
     if url and (words := callback(url)):
         reader.wrong("callback_url", words)
     own = Source("", _source_text(reader, source))
+    # Workers of 0.2.1 ignore `expected_class`, and might start a class from the other files.
+    main_class = _MAIN if files and _MAIN in read_declarations(own.text[:source_bytes]).names() else ""
     runs = int(reader.number("number_of_runs", 1, 1, RUNS_MAX) or 1)
     share = min(limits.output_bytes, OUTPUTS_MAX // (STREAMS * runs))
     program = Program(
         (own,),
-        "Main" if files and _MAIN.search(own.text) else "",
+        main_class,
         (Input(args, stdin or b""),) * runs,
         msgspec.structs.replace(limits, output_bytes=share),
         options=options,
@@ -205,18 +214,21 @@ def submission_of(
     )
     if reader.errors:
         raise Rejected(reader.errors)
+    reader.report_unused(ignored)
+    if start.args and arguments:
+        ignored("command_line_arguments")
     return submission
 
 
 def _limits(reader: _Reader, cpu_s: float, usual: Limits, highest: Limits) -> Limits:
-    wall = reader.number("wall_time_limit", usual.wall_s, min(1, highest.wall_s), highest.wall_s)
+    wall = reader.number("wall_time_limit", None, min(1, highest.wall_s), highest.wall_s)
     memory = reader.number("memory_limit", usual.memory_bytes / KB, MEMORY_LEAST, highest.memory_bytes // KB)
     threads = reader.number("max_processes_and_or_threads", usual.processes, 1, highest.processes)
     size = int(reader.number("max_file_size", 0, 0, FILE_MAX) or 0) * KB
     return msgspec.structs.replace(
         usual,
         cpu_s=min(cpu_s, highest.cpu_s),
-        wall_s=wall or usual.wall_s,
+        wall_s=wall or default_wall_s(cpu_s, usual, highest),
         memory_bytes=max(int((memory or 0) * KB), MEMORY_MIN),
         output_bytes=min(size or usual.output_bytes, highest.output_bytes),
         processes=max(int(threads or 1), min(THREADS_MIN, highest.processes)),
@@ -259,7 +271,7 @@ def _of_several(program: Program, start: Start, files: list[tuple[str, bytes]]) 
 
 
 def _project(
-    reader: _Reader, source: bytes | None, files: list[tuple[str, bytes]]
+    reader: _Reader, source: bytes | None, files: list[tuple[str, bytes]], source_bytes: int
 ) -> tuple[Start, list[tuple[str, bytes]]]:
     """Return what the scripts of a program of several files say, and its other files."""
     if source:
@@ -268,7 +280,7 @@ def _project(
         reader.wrong("additional_files", "can't be blank")
     if "additional_files" not in reader.errors:
         try:
-            return read_scripts(files)
+            return read_scripts(files, source_bytes)
         except Unreadable as error:
             reader.wrong("additional_files", str(error))
     return Start(), []
@@ -288,7 +300,20 @@ class _Reader:
     def __init__(self, given: Given, encoded: bool) -> None:
         self._given = given
         self._encoded = encoded
+        self._read = {*_REQUEST_PARAMETERS}
         self.errors: Errors = {}
+
+    def report_unused(self, ignored: Ignored) -> None:
+        """Report the attributes that have a value and were not read, or that have no effect."""
+        report_unknown(
+            (name for name, value in self._given.items() if value is not None), self._read, ignored
+        )
+        for name in filter(self.wanted, _NO_EFFECT):
+            ignored(name)
+
+    def _get(self, name: str) -> Any:
+        self._read.add(name)
+        return self._given.get(name)
 
     def wrong(self, name: str, words: str) -> None:
         """Remember a mistake."""
@@ -296,7 +321,7 @@ class _Reader:
 
     def string(self, name: str) -> str:
         """A short text; empty for none."""
-        value = self._given.get(name)
+        value = self._get(name)
         return "" if value is None else str(value).strip()
 
     def text(self, name: str) -> bytes | None:
@@ -309,13 +334,13 @@ class _Reader:
 
     def wanted(self, name: str) -> bool:
         """A boolean; False for none."""
-        return str(self._given.get(name) or "").lower() in {"true", "1", "t", "yes", "on"}
+        return str(self._get(name) or "").lower() in {"true", "1", "t", "yes", "on"}
 
     def number(
         self, name: str, default: float | None, least: float | None, most: float | None
     ) -> float | None:
         """A number within its bounds, or the default where there is none."""
-        value = self._given.get(name)
+        value = self._get(name)
         if value is None or value == "":
             return default
         try:
@@ -334,7 +359,7 @@ class _Reader:
         return number
 
     def _bytes(self, name: str, encoded: bool) -> bytes | None:
-        value = self._given.get(name)
+        value = self._get(name)
         if value is None:
             return None
         if not isinstance(value, str):

@@ -17,7 +17,7 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.routes.helpers import Endpoint, body_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, job_headers, status_of
+from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers, job_headers, status_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
 BASE = "/api/v2"
@@ -82,6 +82,7 @@ class Piston:
     async def execute(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
         dependencies = self._dependencies
+        ignored: list[str] = []
         try:
             caller = dependencies.sender(request)
             if not (request.getHeader("Content-Type") or "").lower().startswith(JSON):
@@ -93,7 +94,9 @@ class Piston:
                 dependencies.limits,
                 dependencies.limits_max,
                 dependencies.settings.source_bytes,
+                ignored.append,
             )
+            headers = dependencies.ignored.report(ignored)
             answered = await dependencies.run(program, caller)
         except PistonError as error:
             return _json({"message": str(error)}, HTTPStatus.BAD_REQUEST)
@@ -105,7 +108,7 @@ class Piston:
         if isinstance(result, Refusal) or result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}:
             message = {"message": result.message or "the cluster could not run it: try again"}
             return _json(message, status_of(result), job_headers(answered))
-        return _json(piston.execution_of(answered, version))
+        return _json(piston.execution_of(answered, version), headers=headers | cache_headers(answered))
 
 
 def _refused(problem: HttpProblem) -> Reply:

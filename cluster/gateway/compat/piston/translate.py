@@ -12,13 +12,17 @@ import msgspec
 from msgspec import UNSET, UnsetType
 
 from cluster.gateway.compat.base64_text import from_base64
+from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.compat.support_files import with_files
 from cluster.gateway.compat.uploads import as_text, misfit
 from cluster.gateway.compat.versions import is_any, newest_matching, release_to_ask
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.data_files import Unusable
+from cluster.gateway.default_limits import default_wall_s
+from cluster.gateway.ignored_input import Ignored, report_unknown
 from cluster.gateway.routes.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.tests_result import as_run
+from cluster.java_source import read_declarations
 from cluster.limits import Limits, written
 from cluster.text_files import json_of
 from cluster.wire.jobs import (
@@ -48,6 +52,11 @@ _STATUS: Mapping[Verdict, str] = {
     Verdict.OUTPUT_LIMIT: "OL",
 }
 _KILLED = "SIGKILL"
+_FIELDS = (
+    *("language", "version", "files", "stdin", "args"),
+    *("run_timeout", "run_cpu_time", "run_memory_limit", "compile_timeout", "compile_cpu_time"),
+)
+_FILE_FIELDS = ("name", "content", "encoding")
 
 
 class PistonError(Exception):
@@ -58,7 +67,7 @@ class Stage(msgspec.Struct, frozen=True, kw_only=True):
     """The result of compiling or of running. Times in milliseconds, memory in bytes.
 
     Attributes:
-        output: standard output, then standard error.
+        output: both streams in the order in which they were written.
         status: `RE` an exit code, `SG` a signal, `TO` the time limit, `OL` too much standard output, `EL` too
             much standard error, `XX` an internal error.
     """
@@ -91,6 +100,7 @@ def program_of(
     usual: Limits,
     highest: Limits,
     source_bytes: int,
+    ignored: Ignored = lambda _field: None,
 ) -> tuple[Program, str]:
     """Return the program that a request asks for, and the version of the JDK that it should run on.
 
@@ -101,6 +111,7 @@ def program_of(
         usual: the limits where the request asks for none.
         highest: the highest limits that it may ask for.
         source_bytes: the most bytes that all sources may have together.
+        ignored: receives each field that has no effect.
 
     Raises:
         PistonError: the request is refused, with Piston's words.
@@ -141,7 +152,16 @@ def program_of(
         raise PistonError(str(error)) from error
     if words := misfit(program, source_bytes):
         raise PistonError(words)
-    return program, version
+    report_unknown((name for name, value in asked.items() if value and value != -1), _FIELDS, ignored)
+    report_unknown((name for file in files for name in file), _FILE_FIELDS, ignored)
+    options = msgspec.structs.replace(options, expected_class=_expected_class(source))
+    return msgspec.structs.replace(program, options=options), version
+
+
+def _expected_class(source: Source) -> str:
+    """Return the class that Piston starts: it runs `java FILE`, which starts the first one in the file."""
+    declarations = read_declarations(source.text)
+    return declarations.qualify(next(iter(declarations.types), "Main"))
 
 
 def package_of(body: bytes, versions: Sequence[str]) -> str | None:
@@ -195,6 +215,7 @@ def limits_of(asked: Mapping[str, Any], usual: Limits, highest: Limits) -> Limit
     changed: dict[str, Any] = {
         name: value / MILLISECONDS for name, value in seconds.items() if value is not None
     }
+    changed.setdefault("wall_s", default_wall_s(changed.get("cpu_s", usual.cpu_s), usual, highest))
     if "run_memory_limit" in chosen:
         changed["memory_bytes"] = max(MEMORY_MIN, int(chosen["run_memory_limit"]))
     return msgspec.structs.replace(usual, **changed)
@@ -304,14 +325,14 @@ def _compile_failed(result: Outcome, compilation: Compilation) -> Stage:
 
 
 def _ran(run: Run) -> Stage:
-    stdout = (run.stdout + (run.value or b"")).decode(errors="replace")
+    stdout = printed_output(run).decode(errors="replace")
     stderr = run.stderr.decode(errors="replace")
     status = _status(run)
     killed = status in {"TO", "OL", "EL"}
     return Stage(
         stdout=stdout,
         stderr=stderr,
-        output=stdout + stderr,
+        output=merged_output(run).decode(errors="replace"),
         code=None if killed else run.exit_code,
         signal=_KILLED if killed else None if run.signal is None else signal_name(run.signal),
         message=_message(run, status),

@@ -24,9 +24,10 @@ from cluster.gateway.compat.sandboxfusion.kept import KeptCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
 from cluster.gateway.compat.sandboxfusion.turns import Turns
 from cluster.gateway.core_bridge import Answered
+from cluster.gateway.ignored_input import ignored_headers
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.routes.helpers import Endpoint, body_of, integer, sender_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply
+from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
 OUTAGE_S = 600.0
@@ -70,6 +71,7 @@ class SandboxFusion:
     async def run_code(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result, if it has one within `wait` seconds."""
         dependencies = self._dependencies
+        ignored: list[str] = []
         try:
             caller = sender_of(request, dependencies.access, self._authorization)
             wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
@@ -79,13 +81,15 @@ class SandboxFusion:
                 dependencies.limits,
                 dependencies.limits_max,
                 dependencies.settings.source_bytes,
+                ignored.append,
             )
         except Unprocessable as error:
             return _json({"detail": error.detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
         except HttpProblem as problem:
             return _refused(problem)
+        dependencies.ignored.log(ignored)
         if not wait_s:
-            return _answer(await self._perform(call, caller))
+            return _answer(await self._perform(call, caller), ignored)
         key = caller.name or "", body
         answered = await self._kept.answer(
             key, wait_s, lambda: Deferred.fromCoroutine(self._perform(call, caller))
@@ -93,7 +97,7 @@ class SandboxFusion:
         if answered is None:
             told = fusion.error_of("there is no result yet: send the same call again")
             return _json(told, HTTPStatus.GATEWAY_TIMEOUT)
-        return _answer(answered)
+        return _answer(answered, ignored)
 
     async def _perform(self, call: Call, caller: Caller) -> Answered:
         """Run a program when its turn comes."""
@@ -155,7 +159,7 @@ class SandboxFusion:
         return f"Bearer {password or name}"
 
 
-def _answer(answered: Answered) -> Reply:
+def _answer(answered: Answered, ignored: Iterable[str]) -> Reply:
     """Return an answer.
 
     What the cluster could not run gets the status 504, upon which training frameworks try again.
@@ -164,7 +168,8 @@ def _answer(answered: Answered) -> Reply:
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
         return _json({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
-    return _json(fusion.answer_of(answered), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK)
+    headers = cache_headers(answered) | ignored_headers([*ignored, *fusion.skipped_classes(answered)])
+    return _json(fusion.answer_of(answered), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers)
 
 
 def _refused(problem: HttpProblem) -> Reply:

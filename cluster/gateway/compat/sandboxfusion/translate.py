@@ -8,11 +8,14 @@ from typing import Any
 
 import msgspec
 
+from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
 from cluster.gateway.compat.uploads import misfit, sort_contents
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.data_files import Unusable
+from cluster.gateway.ignored_input import Ignored, report_unknown
 from cluster.gateway.routes.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
+from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits
 from cluster.text_files import json_of
 from cluster.wire.jobs import (
@@ -26,6 +29,7 @@ from cluster.wire.jobs import (
     Source,
     Support,
     TestVerdict,
+    UnitTest,
     UnitTests,
     Verdict,
 )
@@ -52,9 +56,10 @@ _KILLED = -9
 _BINARIES = (".jar", ".class")
 _PLACE = re.compile(r" - at `(?:key in )?\$(.*)`$", re.DOTALL)
 _MISSING = re.compile(r"Object missing required field `(.*)`", re.DOTALL)
-_PUBLIC = re.compile(
-    r"\bpublic\s+(?:(?:final|abstract|sealed|strictfp)\s+)*(?:class|interface|enum|record)\s+(\w+)"
-)
+_MAIN = "Main"
+"""The class that SandboxFusion starts."""
+_TEST_CLASS = re.compile(r"(?:^|[.$])Test|Tests?(?:$|\$)")
+"""Matches the classes that JUnit's console launcher runs by default, and those nested in them."""
 
 
 class Unprocessable(Exception):
@@ -113,7 +118,9 @@ class Call(msgspec.Struct, frozen=True):
     memory_bytes: int
 
 
-def call_of(body: bytes, usual: Limits, highest: Limits, source_bytes: int) -> Call:
+def call_of(
+    body: bytes, usual: Limits, highest: Limits, source_bytes: int, ignored: Ignored = lambda _field: None
+) -> Call:
     """Return what a request asks for.
 
     Args:
@@ -121,6 +128,7 @@ def call_of(body: bytes, usual: Limits, highest: Limits, source_bytes: int) -> C
         usual: the limits where the request asks for none.
         highest: the highest limits: a request that asks for more gets these.
         source_bytes: the most bytes that all sources may have together.
+        ignored: receives each field that has no effect.
 
     Raises:
         Unprocessable: the request is refused.
@@ -138,7 +146,7 @@ def call_of(body: bytes, usual: Limits, highest: Limits, source_bytes: int) -> C
     limits = _limits(asked, usual, highest)
     tested = asked.language == JUNIT
     try:
-        contents = sort_contents(_files(asked), limits)
+        contents = sort_contents(_files(asked, source_bytes), limits)
     except Unusable as error:
         raise Unprocessable(str(error), "files") from error
     # Unit tests are compiled with all sources that lie beside them, a program with those that it mentions.
@@ -156,12 +164,17 @@ def call_of(body: bytes, usual: Limits, highest: Limits, source_bytes: int) -> C
         inputs=(Input((), stdin),),
         limits=limits,
         files=tuple(file for file in contents.files if file not in support.binaries),
-        options=Options(assertions=not tested),
+        options=Options() if tested else Options(assertions=True, expected_class=_MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
     )
     if words := misfit(program, source_bytes):
         raise Unprocessable(words, "code")
+    report_unknown(
+        msgspec.json.decode(json_of(body), type=dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored
+    )
+    if asked.fetch_files:
+        ignored("fetch_files")
     return Call(program, _memory(asked, highest))
 
 
@@ -179,10 +192,10 @@ def _decoded(body: bytes) -> RunCode:
         raise Unprocessable(f"JSON decode error: {error}", kind="json_invalid") from error
 
 
-def _files(asked: RunCode) -> list[tuple[str, bytes]]:
+def _files(asked: RunCode, source_bytes: int) -> list[tuple[str, bytes]]:
     """Return the files but for one with the name of the program's own, which takes its place there."""
-    public = _PUBLIC.search(asked.code) if asked.language == JUNIT else None
-    own = f"{public[1] if public else 'Main'}.java" if asked.code else ""
+    public = read_declarations(asked.code[:source_bytes]).public if asked.language == JUNIT else ""
+    own = f"{public or _MAIN}.java" if asked.code else ""
     found: list[tuple[str, bytes]] = []
     for name, content in asked.files.items():
         if content is None or name == own:
@@ -270,10 +283,18 @@ def answer_of(answered: Answered) -> Answer:
     good = last.status == FINISHED and last.return_code == 0
     return Answer(
         status=SUCCESS if good else FAILED,
+        message=_output_limit_message(result),
         compile_result=compiled,
         run_result=ran,
         executor_pod_name=str(result.worker) if result.worker >= 0 else None,
     )
+
+
+def _output_limit_message(outcome: Outcome) -> str:
+    """Return the message about too much output, which SandboxFusion's statuses can only call a timeout."""
+    messages = [run.message for run in outcome.runs if run.verdict is Verdict.OUTPUT_LIMIT]
+    messages += [test.message for test in _select_tests(outcome) if test.verdict is TestVerdict.OUTPUT_LIMIT]
+    return f"output limit exceeded: {messages[0]}".removesuffix(": ") if messages else ""
 
 
 def _compiled(outcome: Outcome) -> CommandResult | None:
@@ -310,7 +331,7 @@ def _ran(outcome: Outcome) -> CommandResult | None:
         status=TIME_LIMIT if late else FINISHED,
         execution_time=run.wall_s,
         return_code=None if late else _code(run),
-        stdout=(run.stdout + (run.value or b"")).decode(errors="replace"),
+        stdout=printed_output(run).decode(errors="replace"),
         stderr=run.stderr.decode(errors="replace"),
     )
 
@@ -325,16 +346,31 @@ def _code(run: Run) -> int:
     return -run.signal if run.signal else _KILLED
 
 
+def _select_tests(outcome: Outcome) -> tuple[UnitTest, ...]:
+    """Return the tests that the console launcher would run; all if it would find none, and pass."""
+    tests = outcome.unit_tests
+    if not any(_TEST_CLASS.search(test.test_class) for test in tests):
+        return tests
+    return tuple(test for test in tests if not test.test_class or _TEST_CLASS.search(test.test_class))
+
+
 def _tested(outcome: Outcome) -> CommandResult:
     """Return the result of unit tests as that of JUnit's console launcher."""
-    seconds = sum(test.wall_s for test in outcome.unit_tests)
-    late = any(
-        test.verdict in {TestVerdict.TIME_LIMIT, TestVerdict.OUTPUT_LIMIT} for test in outcome.unit_tests
-    )
+    tests = _select_tests(outcome)
+    seconds = sum(test.wall_s for test in tests)
+    late = any(test.verdict in {TestVerdict.TIME_LIMIT, TestVerdict.OUTPUT_LIMIT} for test in tests)
     return CommandResult(
         status=TIME_LIMIT if late else FINISHED,
         execution_time=seconds,
-        return_code=None if late else int(any(map(has_failed, outcome.unit_tests))),
-        stdout=console_text(outcome.unit_tests, seconds),
+        return_code=None if late else int(any(map(has_failed, tests))),
+        stdout=console_text(tests, seconds),
         stderr="",
     )
+
+
+def skipped_classes(answered: Answered) -> list[str]:
+    """Return the test classes that do not count because of their names."""
+    if isinstance(answered.result, Refusal):
+        return []
+    counted = {test.test_class for test in _select_tests(answered.result)}
+    return [test.test_class for test in answered.result.unit_tests if test.test_class not in counted]

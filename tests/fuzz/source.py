@@ -1,0 +1,46 @@
+"""Fuzz target for the Java source scanner."""
+
+from __future__ import annotations
+
+from cluster.gateway.routes.lost_line_ends import hint_for
+from cluster.java_source import (
+    has_top_level_main,
+    normalize,
+    read_declarations,
+    scan_tokens,
+    strip_code,
+    strip_comments,
+)
+from tests.fuzz.target import Target, require
+
+
+def scan(data: bytes) -> None:
+    """Scan any text; the scanner's views of it must agree."""
+    source = data.decode(errors="replace")
+    text, code = normalize(source), strip_code(source)
+    require(len(code) <= len(source), "the code is no longer than the source")
+    require(not any(mark in code for mark in ('"', "'", "//", "/*")), "no comment or literal is left")
+    parts, position = [], 0
+    for token in scan_tokens(source):
+        parts.append(text[position : token.start])
+        position = token.start + len(token.text)
+    require(" ".join([*parts, text[position:]]) == code, "the tokens are exactly what is stripped")
+    declarations = read_declarations(source)
+    require(all(name in code for name in declarations.types), "types come from the code")
+    require(declarations.public in {"", *declarations.types}, "the public type is one of them")
+    require("".join(declarations.names()).encode() is not None, "names can be encoded")
+    require(read_declarations(f"/* class X {{ */{source}") == declarations, "a comment changes nothing")
+    strip_comments(source)
+    has_top_level_main(source)
+    hint_for(source)
+
+
+def _seeds() -> tuple[bytes, ...]:
+    return (
+        b"package a.b; import org.junit.*; /* c */ public class A { String s = \"\\\"}\"; char c = '\\''; }",
+        b'record R(int a) { String t = """\n  \\""" // no\n  """; } // \\u000a enum E {}',
+        b'void main() { IO.println("\\\\u0022"); } class \\uuD835\\uDC00 {} class \\ud800 {} /* open',
+    )
+
+
+TARGETS = (Target("source", "code without comments and literals, and its declarations", scan, _seeds, 2048),)
