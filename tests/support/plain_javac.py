@@ -14,7 +14,9 @@ public class Batch {
         for (String file : files) {
             String directory = new File(file).getParent();
             var told = new ByteArrayOutputStream();
-            javac.run(null, told, told, "-proc:none", "-cp", directory, "-d", directory, file);
+            var arguments = new java.util.ArrayList<>(Files.readAllLines(Path.of(directory, "..", "flags")));
+            arguments.addAll(java.util.List.of("-proc:none", "-cp", directory, "-d", directory, file));
+            javac.run(null, told, told, arguments.toArray(new String[0]));
             Files.write(Path.of(directory, "told"), told.toByteArray());
         }
     }
@@ -22,9 +24,12 @@ public class Batch {
 """
 
 
-def compile_each(base: Path, files: Iterable[tuple[str, str]]) -> list[tuple[str, list[bytes]]]:
-    """Return what `javac NAME` prints of each file's name and text, and the classes that come of it."""
+def compile_each(
+    base: Path, files: Iterable[tuple[str, str]], flags: Iterable[str] = ()
+) -> list[tuple[str, list[bytes]]]:
+    """Return what `javac FLAGS NAME` prints of each file's name and text, and the classes that come of it."""
     (base / "Batch.java").write_text(_BATCH)
+    (base / "flags").write_text("\n".join(flags))
     paths = []
     for number, (name, text) in enumerate(files):
         path = base / str(number) / name

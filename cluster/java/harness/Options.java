@@ -67,6 +67,9 @@ record Options(
         if (parameters) {
             flags.add("-parameters");
         }
+        if (werror) {
+            flags.add("-Werror");
+        }
         List<String> known = new ArrayList<>(lint);
         known.removeIf(name -> javac.isSupportedOption("-Xlint:".concat(name)) < 0);
         if (!known.isEmpty()) {
