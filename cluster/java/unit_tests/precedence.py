@@ -8,16 +8,19 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Collection, Iterable
+from itertools import islice
 
 import attrs
 import msgspec
 
+from cluster.java_source import read_declarations, scan_tokens, strip_code
 from cluster.wire.jobs import DataFile, Program, Source, UnitTests
 
 _MODULE = "module-info.java"
 """Name of a source that would make a module of the program, which sees no library; Eclipse writes one."""
-_PACKAGE = re.compile(r"(?:\s++|//[^\n]*+|/\*(?>.*?\*/))*+package\s+([\w.]+)\s*;", re.DOTALL)
-_IMPORT = re.compile(r"^[ \t]*import\s+(static\s+)?([\w.]+)\.(\w+|\*)\s*;", re.MULTILINE)
+_PACKAGE = re.compile(r"(?<![\w$])package\s[^;]*+;?")
+_IMPORT = re.compile(r"(?<![\w$])import\s++(static\s++)?+([^;]*+);?")
+_NOT_LINE_END = re.compile(r"[^\r\n]")
 _LIBRARY = re.compile(r"(javax?|jdk|junit|org\.(junit|hamcrest|assertj|opentest4j|mockito))\..*")
 """Names that no program declares, whatever its tests import."""
 
@@ -74,8 +77,7 @@ def choose(program: Program, tests: UnitTests) -> Chosen:
 
 def package_of(source: Source) -> str:
     """Return the package that a source declares; empty for none."""
-    found = _PACKAGE.match(source.text.removeprefix("\ufeff"))
-    return found[1] if found else ""
+    return read_declarations(source.text).package
 
 
 def place(source: Source) -> str:
@@ -128,7 +130,7 @@ def without_foreign_services(chosen: Chosen, tests: UnitTests, classes: Iterable
     return attrs.evolve(chosen, files=files, left_out=left_out)
 
 
-def _move(sources: Collection[Source], tests: Iterable[Source]) -> tuple[str, str] | None:
+def _move(sources: Collection[Source], tests: Collection[Source]) -> tuple[str, str] | None:
     """Return from which package to which one a program must move so that its tests find it.
 
     None if it need not, or if there is more than one way.
@@ -138,7 +140,7 @@ def _move(sources: Collection[Source], tests: Iterable[Source]) -> tuple[str, st
         return None
     (old,) = present
     homes = {package_of(source) for source in tests}
-    if old in homes or (old and any(f"{old}." in source.text for source in tests)):
+    if old in homes or (old and _is_referenced(old, sources, tests)):
         return None
     imported = {found for source in tests for found in _imports(source)}
     names = {_file_name(source).removesuffix(".java") for source in sources}
@@ -147,11 +149,26 @@ def _move(sources: Collection[Source], tests: Iterable[Source]) -> tuple[str, st
     return (old, wanted.pop()) if len(wanted) == 1 else None
 
 
+def _is_referenced(package: str, sources: Iterable[Source], tests: Iterable[Source]) -> bool:
+    """Whether the tests name a program's classes with their package: in code, or as for `Class.forName`."""
+    types = {name for source in sources for name in read_declarations(source.text).types}
+    literals = {f'"{package}.{name}"' for name in types}
+    member = re.compile(rf"(?<![\w$.]){re.escape(package)}\.([\w$]++|\*)")
+    for test in tests:
+        code = ".".join(part.strip() for part in strip_code(test.text).split("."))
+        if any(name == "*" or name in types for name in member.findall(code)):
+            return True
+        if any(token.text in literals for token in scan_tokens(test.text)):
+            return True
+    return False
+
+
 def _imports(source: Source) -> Iterable[tuple[str, str]]:
     """Return the packages that tests import classes from, and the classes' names, or `*`."""
-    for static, above, name in _IMPORT.findall(source.text):
+    for static, imported in _IMPORT.findall(strip_code(source.text)):
+        above, _, name = "".join(imported.split()).rpartition(".")
         package, _, type_name = above.rpartition(".") if static else (above, "", name)
-        if not _LIBRARY.match(f"{above}."):
+        if above and not _LIBRARY.match(f"{above}."):
             yield package, type_name
 
 
@@ -159,14 +176,25 @@ def _moved(source: Source, old: str, new: str) -> Source:
     """Return a source in another package; its lines keep their numbers."""
     text = source.text.removeprefix("\ufeff")
     declared = f"package {new};" if new else ""
-    if found := _PACKAGE.match(text):
-        begin = text.rindex("package", 0, found.start(1))
-        text = text[:begin] + declared + "\n" * text.count("\n", begin, found.end()) + text[found.end() :]
-        own = re.compile(rf"^([ \t]*import\s+(?:static\s+)?){re.escape(old)}\.", re.MULTILINE)
-        if new:
-            text = own.sub(rf"\g<1>{new}.", text)
-        else:  # classes of one package need no import
-            text = re.sub(rf"^[ \t]*import\s+{re.escape(old)}\.[\w.*]+\s*;", "", text, flags=re.MULTILINE)
-    else:
-        text = declared + text
-    return msgspec.structs.replace(source, text=text)
+    if not old:
+        return msgspec.structs.replace(source, text=declared + text)
+    code = _mask(text)
+    edits = [(found.span(), declared) for found in islice(_PACKAGE.finditer(code), 1)]
+    for found in _IMPORT.finditer(code, edits[0][0][1] if edits else 0):
+        static, name = "static " if found[1] else "", "".join(found[2].split())
+        if name.startswith(f"{old}.") and (new or not static):  # classes of one package need no import
+            edits.append((found.span(), f"import {static}{new}{name.removeprefix(old)};" if new else ""))
+    parts, position = [], 0
+    for (start, end), replacement in edits:
+        parts += [text[position:start], replacement, _NOT_LINE_END.sub("", text[start:end])]
+        position = end
+    return msgspec.structs.replace(source, text="".join([*parts, text[position:]]))
+
+
+def _mask(text: str) -> str:
+    """Return a source with spaces in place of its comments and literals, at the same offsets."""
+    parts, position = [], 0
+    for token in scan_tokens(text.replace("\\u", "\\_")):  # translated Unicode escapes would shift offsets
+        parts += [text[position : token.start], " " * len(token.text)]
+        position = token.start + len(token.text)
+    return "".join([*parts, text[position:]])

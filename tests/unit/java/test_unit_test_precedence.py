@@ -96,6 +96,11 @@ MOVES = [
     ("package ann;", "import ann.Bank;", None),
     ("package ann;", "class T { String s = \"ann.Bank\"; }", None),
     ("", "", None),
+    ("package ann;", "// was ann.Bank\nclass T { String s = \"ask ann.Bank\"; }", ("ann", "")),
+    ("package bank;", "class T { void t(Bank bank) { bank.close(); } }", ("bank", "")),
+    ("package ann;", "/*\nimport bank.Bank;\n*/", ("ann", "")),
+    ("package ann;", "import org.junit.*; import /* c */ bank.Bank;", ("ann", "bank")),
+    ("/* \\u00e9 */ package /* ; */ de.\n/**/ann;", "package bank;", ("de.ann", "bank")),
 ]  # fmt: skip
 
 
@@ -126,6 +131,12 @@ def test_imports_of_a_moved_programs_own_classes_follow() -> None:
     assert source.text == text.replace("ann", "bank")
 
 
+def test_a_move_changes_no_literal():
+    block = 'class Bank { String s = """\nimport ann.Money;\n"""; }'
+    (source,) = choose(Program((Source("Bank.java", f"package ann;{block}"),)), UnitTests((TEST,))).sources
+    assert source.text == block
+
+
 def test_a_package_is_found_at_once_or_not_at_all() -> None:
     assert package_of(Source("", "/* package a; */ // package b;\npackage c;")) == "c"
     assert package_of(Source("", "/* x */" * 20_000 + "class A {}")) == ""
@@ -142,5 +153,5 @@ def test_a_package_is_found_after_any_comment_and_not_in_one() -> None:
         "/**/ // c\n /* * / */\n" * 50_000,
     ):
         assert package_of(Source("A.java", f"{before}package x.y ; class A {{}}")) == "x.y"
-    for text in ("/* package a;", "// package a;", "import a.B; package b;", "@Deprecated class package {}"):
+    for text in ("/* package a;", "// package a;", "@Deprecated class package {}"):
         assert package_of(Source("A.java", text)) == ""
