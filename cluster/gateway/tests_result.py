@@ -36,10 +36,14 @@ def as_run(result: Outcome | Refusal) -> Outcome | Refusal:
     if isinstance(result, Refusal) or result.runs or not result.unit_tests:
         return result
     verdict = Verdict.RUNTIME_ERROR if result.verdict is Verdict.TESTS_FAILED else result.verdict
+    is_explained = verdict is Verdict.OK or any(
+        test.verdict not in {TestVerdict.PASSED, TestVerdict.SKIPPED} for test in result.unit_tests
+    )
     run = Run(
         verdict,
         message=result.message,
         stdout=tests_text(result.unit_tests).encode(errors="replace"),
+        stderr=b"" if is_explained else f"{result.message}\n".encode(errors="replace"),
         exit_code=int(verdict is not Verdict.OK),
         wall_s=sum(test.wall_s for test in result.unit_tests),
     )

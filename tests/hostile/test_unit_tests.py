@@ -150,7 +150,7 @@ def test_each_kind_of_test_has_a_result_by_its_name(java: JavaDriver) -> None:
     expected = dict(each.split() for _, ends in KINDS.values() for each in ends.split(", "))
     assert verdicts(outcome) == expected
     failing = sum(verdict not in {"passed", "skipped"} for verdict in expected.values())
-    assert outcome.message == f"{failing} of {len(expected)} tests failed"
+    assert outcome.message.startswith(f"{failing} of {len(expected)} tests failed; does not compile: Each")
     (varies,) = (test for test in outcome.unit_tests if test.name == "varies(int)")
     assert varies.message == "[2] 2: expected: <1> but was: <2>"
     assert (varies.expected, varies.actual) == ("1", "2")

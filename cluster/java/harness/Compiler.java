@@ -82,6 +82,9 @@ public final class Compiler {
     private static final String NO_MEMORY = "the compiler ran out of memory on this source";
     private static final String NO_STACK = "the compiler ran out of stack: the source nests too deeply";
 
+    /** The error that {@code -Werror} adds: it is about no file, but javac attaches the one that it is working on. */
+    private static final String WERROR = "compiler.err.warnings.and.werror";
+
     /** In place of the number of the unit tests' own sources. */
     private static final int NO_TESTS = -1;
 
@@ -211,10 +214,16 @@ public final class Compiler {
             kind.renew();
             last = new Compilation(texts, own, first.support);
             omissions.misnamed().forEach(last::letNameDiffer);
+            if (!complete) {
+                last.sources.add(new StubError());
+            }
             last.perform(kind);
             if (complete) {
                 first = last;
             }
+        }
+        if (!complete && last.outputs.stream().anyMatch(output -> StubError.isObscuredBy(output.name))) {
+            last.status = FAILED;
         }
         first.status = last.status == SUCCEEDED || first == last ? last.status : FAILED;
         first.outputs = last.outputs;
@@ -376,6 +385,9 @@ public final class Compiler {
         private String refusal = "";
         private Context context;
         private final int own;
+
+        /** How many of the sources came with the request. */
+        private final int sent;
         private final Support support;
         private Precedence precedence;
         private Omissions omissions;
@@ -388,6 +400,7 @@ public final class Compiler {
          */
         Compilation(List<String[]> texts, int own, Support support) {
             this.own = own;
+            this.sent = texts.size();
             this.support = support;
             for (byte[] content : support.classes().values()) {
                 bytes += content.length;  // as the answer has them, too
@@ -452,7 +465,7 @@ public final class Compiler {
             for (Diagnostic<? extends JavaFileObject> diagnostic : diagnostics) {
                 String message = messages.next();
                 int source = sources.indexOf(diagnostic.getSource());
-                if (diagnostic.getKind() == Diagnostic.Kind.ERROR && source >= 0) {
+                if (diagnostic.getKind() == Diagnostic.Kind.ERROR && source >= 0 && source < sent) {
                     problems.add(new Omissions.Problem(
                             source,
                             (int) diagnostic.getPosition(),
@@ -470,7 +483,8 @@ public final class Compiler {
         private void begin(Context met, Kind kind) {
             context = met;
             if (own != NO_TESTS) {
-                precedence = new Precedence(own, sources.size(), kind::hasClasses, met);
+                precedence = new Precedence(
+                        own, sent, name -> name.equals(StubError.PACKAGE) || kind.hasClasses(name), met);
                 MultiTaskListener.instance(met).add(precedence);
             }
         }
@@ -550,7 +564,7 @@ public final class Compiler {
                 warnings += error || diagnostic.getKind() == Diagnostic.Kind.NOTE ? 0 : 1;
                 describe(
                         out,
-                        diagnostic.getSource(),
+                        WERROR.equals(diagnostic.getCode()) ? null : diagnostic.getSource(),
                         diagnostic.getLineNumber(),
                         diagnostic.getColumnNumber(),
                         diagnostic.getKind(),

@@ -33,7 +33,7 @@ final class FileName {
     private boolean isClass;
 
     private FileName(String text) {
-        this.text = text;
+        this.text = Code.of(text);
     }
 
     /** Returns a name such as {@code Report.java}. */
@@ -109,7 +109,7 @@ final class FileName {
         String previous = "";
         while (at < text.length()) {
             int character = text.codePointAt(at);
-            if (character == '\n') {
+            if (character == '\n' || character == '\r') {
                 lineStart = ++at;
                 indentation = -1;
                 continue;
@@ -121,15 +121,7 @@ final class FileName {
             if (indentation < 0) {
                 indentation = at - lineStart;
             }
-            if (text.startsWith("//", at)) {
-                at = end("\n", at);
-            } else if (text.startsWith("/*", at)) {
-                at = end("*/", at + 2) + 2;
-            } else if (text.startsWith("\"\"\"", at)) {
-                at = endOfString("\"\"\"", at + 3);
-            } else if (character == '"' || character == '\'') {
-                at = endOfString(Character.toString(character), at + 1);
-            } else if (Character.isJavaIdentifierStart(character)) {
+            if (Character.isJavaIdentifierStart(character)) {
                 String word = word();
                 meet(word, previous);
                 previous = word;
@@ -144,21 +136,6 @@ final class FileName {
     private int end(String mark, int from) {
         int found = text.indexOf(mark, from);
         return found < 0 ? text.length() : found;
-    }
-
-    /** Only a text block, whose quotes are three, has several lines. */
-    private int endOfString(String quote, int from) {
-        for (int next = from; next < text.length(); next++) {
-            char character = text.charAt(next);
-            if (text.startsWith(quote, next)) {
-                return next + quote.length();
-            } else if (character == '\n' && quote.length() == 1) {
-                return next;
-            } else if (character == '\\') {
-                next++;
-            }
-        }
-        return text.length();
     }
 
     private String word() {

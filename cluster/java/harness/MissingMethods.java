@@ -14,13 +14,14 @@ import java.util.Map;
 /** Finds the methods that a class should have, according to what it extends and implements, and has not. */
 final class MissingMethods {
     private static final String ERROR = "compiler.err.does.not.override.abstract";
+    static final String BAD_OVERRIDE = "compiler.err.override.";
 
     private MissingMethods() {}
 
     /** A method: its name, and what is wrong, in javac's words. */
     record Missing(String name, String message) {}
 
-    /** The methods by their declarations without bodies; empty if the error is another one. */
+    /** The methods by their declarations without bodies; also the one that a method fails to override. */
     static Map<String, Missing> of(JCDiagnostic error, Context context) {
         Map<String, Missing> heads = new LinkedHashMap<>();
         if (error.getCode().equals(ERROR) && error.getArgs()[0] instanceof ClassSymbol type) {
@@ -34,6 +35,14 @@ final class MissingMethods {
                     }
                 }
             }
+        }
+        if (error.getCode().startsWith(BAD_OVERRIDE)
+                && error.getArgs()[0] instanceof JCDiagnostic which
+                && which.getArgs().length > 2
+                && which.getArgs()[0] instanceof MethodSymbol method
+                && which.getArgs()[2] instanceof MethodSymbol overridden
+                && method.owner instanceof ClassSymbol type) {
+            heads.put(head(overridden, type, Types.instance(context)), new Missing(method.name.toString(), ""));
         }
         return heads;
     }

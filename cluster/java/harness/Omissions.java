@@ -34,14 +34,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Modifier;
-import javax.lang.model.type.TypeKind;
 
 /**
  * Leaves out of sources what does not compile, so that the rest does, for unit tests: a method that is wrong or missing
  * costs the tests that call it and no others.
  *
  * <p>The texts are changed, not javac's trees: these only tell where everything is. A body with an error becomes one
- * that throws an {@code Error} with the compiler's message, and so does what an error in a field or in the head of a
+ * that throws a {@link StubError} with the compiler's message, and so does what an error in a field or in the head of a
  * class makes unusable. As little as possible is removed, because tests must be found by their names to be failed. All
  * lines keep their numbers.
  *
@@ -56,7 +55,7 @@ final class Omissions {
      * @param at offset in its text
      * @param place file and line, as they begin a message
      * @param said by javac, on several lines
-     * @param missing the abstract methods that a class lacks, by their declarations, if that is the error
+     * @param missing the methods that a class lacks or fails to override, by their declarations, if that is the error
      */
     record Problem(
             int source, int at, String place, String code, String said, Map<String, MissingMethods.Missing> missing) {
@@ -66,7 +65,11 @@ final class Omissions {
 
         /** The simple name of the class that is not found, if that is the error; else empty. */
         String unknownClass() {
-            Matcher found = UNKNOWN_CLASS.matcher(said);
+            return unknown(UNKNOWN_CLASS);
+        }
+
+        private String unknown(Pattern symbol) {
+            Matcher found = symbol.matcher(said);
             return code.contains(".cant.resolve") && found.find() ? found.group(1) : "";
         }
     }
@@ -74,12 +77,10 @@ final class Omissions {
     /** What was left out: a method, or a class without any method's name. */
     record Place(String type, String method) {}
 
-    private static final String THROWING = "throw new Error(\"does not compile: ";
+    private static final String THROWING = "throw new " + StubError.NAME + "(";
     private static final int MESSAGE_MAX = 500;
     private static final Pattern UNKNOWN_CLASS = Pattern.compile("symbol:\\s+class (\\w+)");
-
-    /** How the body of a class begins of which no object can be made. */
-    private static final String SPOILT = "{/**/";
+    private static final Pattern UNKNOWN_VARIABLE = Pattern.compile("symbol:\\s+variable (\\w+)");
 
     /** How often parts of the same source are left out before all of it is. */
     private static final int TIMES_MAX = 6;
@@ -90,6 +91,12 @@ final class Omissions {
     private final Map<Place, String> omissions = new LinkedHashMap<>();
     private final Set<String> replaced = new LinkedHashSet<>();
     private final Set<Integer> misnamed = new LinkedHashSet<>();
+
+    /** Classes of which no object can be made, since an earlier round. */
+    private final Set<String> spoilt = new LinkedHashSet<>();
+
+    /** Static fields that were removed, by simple name, with the message about the reason. */
+    private final Map<String, String> removedFields = new LinkedHashMap<>();
 
     /**
      * @param texts pairs of name and text; they are replaced by changed ones
@@ -165,7 +172,7 @@ final class Omissions {
 
     /** The beginning of a statement that tells the message of an error. */
     private static String throwing(String message) {
-        StringBuilder text = new StringBuilder(THROWING);
+        StringBuilder text = new StringBuilder(THROWING).append("\"does not compile: ");
         for (char character : message.toCharArray()) {
             if (character == '"' || character == '\\') {
                 text.append('\\');
@@ -175,7 +182,7 @@ final class Omissions {
         return text.append("\")").toString();
     }
 
-    /** The message about a problem; where a class is not found that was left out, the message about that. */
+    /** The message about a problem; where a class or field is not found that was left out, the message about that. */
     private String messageOf(Problem problem) {
         String unknown = problem.unknownClass();
         for (Map.Entry<Place, String> omission : omissions.entrySet()) {
@@ -184,7 +191,7 @@ final class Omissions {
                 return omission.getValue();
             }
         }
-        return problem.message();
+        return removedFields.getOrDefault(problem.unknown(UNKNOWN_VARIABLE), problem.message());
     }
 
     private static String onOneLine(String message) {
@@ -198,14 +205,17 @@ final class Omissions {
     private final class Unit {
         private final int number;
         private final String text;
+        private final String code;
         private final CompilationUnitTree tree;
         private final SourcePositions positions;
         private final List<Edit> edits = new ArrayList<>();
+        private final Set<String> newlySpoilt = new LinkedHashSet<>();
         private boolean renamed;
 
         Unit(int number, CompilationUnitTree tree, SourcePositions positions) {
             this.number = number;
             this.text = texts.get(number)[1];
+            this.code = Code.aligned(text);
             this.tree = tree;
             this.positions = positions;
         }
@@ -214,6 +224,7 @@ final class Omissions {
             for (Problem problem : problems) {
                 meet(problem);
             }
+            spoilt.addAll(newlySpoilt);
             if (++times[number] > TIMES_MAX) {
                 removeAll(problems.get(0));
             }
@@ -286,7 +297,7 @@ final class Omissions {
                     return;
                 }
             }
-            if (problem.at < text.length() && text.charAt(problem.at) == '}') {
+            if (problem.at < text.length() && code.charAt(problem.at) == '}') {
                 edit(problem.at, problem.at + 1, " ");
             } else {
                 removeAll(problem);
@@ -307,10 +318,13 @@ final class Omissions {
                     inField(field, type, name, problem);
                 } else if (member instanceof BlockTree block) {
                     omissions.putIfAbsent(new Place(name, ""), messageOf(problem));
-                    int brace = text.indexOf('{', start(block));
-                    int from = block.isStatic() ? text.lastIndexOf("static", brace) : brace;
+                    int brace = code.indexOf('{', start(block));
+                    int from = block.isStatic() ? code.lastIndexOf("static", brace) : brace;
                     edit(from, end(block), " " + lines(from, end(block)));
-                    spoil(type, problem);  // an error at the start of a class would be told only once
+                    if (block.isStatic()) {
+                        removeStaticFields(type, null, problem);
+                    }
+                    spoil(type, name, problem);  // an error at the start of a class would be told only once
                 } else {
                     inHead(type, name, problem);
                 }
@@ -322,7 +336,12 @@ final class Omissions {
         private void inMethod(MethodTree method, Problem problem) {
             BlockTree body = method.getBody();
             Tree unknown = unknown(method, body, problem);
-            if (within(body, problem.at) ? !isLeftOut(body) : removeAnnotation(method.getModifiers(), problem)) {
+            if (isBadOverride(problem) && body != null && !within(body, problem.at) && !isLeftOut(body)) {
+                // Without a stub, tests would call the inherited method, and might pass.
+                String head = problem.missing.keySet().iterator().next();
+                String stub = head + "{" + throwing(messageOf(problem)) + ";}";
+                edit(start(method), end(method), stub + lines(start(method), end(method)));
+            } else if (within(body, problem.at) ? !isLeftOut(body) : removeAnnotation(method.getModifiers(), problem)) {
                 leaveOut(body, problem);
             } else if (!within(body, problem.at) && unknown != null) {
                 boolean thrown = method.getThrows().stream().anyMatch(each -> within(each, problem.at));
@@ -331,6 +350,10 @@ final class Omissions {
             } else {
                 remove(method);
             }
+        }
+
+        private static boolean isBadOverride(Problem problem) {
+            return problem.code.startsWith(MissingMethods.BAD_OVERRIDE) && !problem.missing.isEmpty();
         }
 
         /** Makes a body throw; a constructor's call of another constructor stays, if it is not what is wrong. */
@@ -355,8 +378,8 @@ final class Omissions {
             if (within(value, problem.at) && !isLeftOut(value)) {
                 omissions.putIfAbsent(new Place(name, ""), messageOf(problem));
                 if (type.getKind() == Tree.Kind.CLASS && isStatic(field.getModifiers())) {
-                    edit(start(value), end(value), nothing(field.getType()) + lines(start(value), end(value)));
-                    spoil(type, problem);
+                    removeStaticFields(type, field, problem);
+                    spoil(type, name, problem);
                     return;
                 }
                 String thrown = throwing(messageOf(problem)) + ";" + lines(start(value), end(value));
@@ -370,6 +393,27 @@ final class Omissions {
             }
         }
 
+        /** Removes the fields that a broken static initialisation would leave with wrong values: all but constants. */
+        private void removeStaticFields(ClassTree type, VariableTree broken, Problem problem) {
+            String message = messageOf(problem);
+            Set<Integer> declarations = new LinkedHashSet<>();  // the fields of one declaration have the same start
+            for (Tree member : type.getMembers()) {
+                if (member instanceof VariableTree field
+                        && isStatic(field.getModifiers())
+                        && (field == broken || !isImmutable(field) || declarations.contains(start(field)))) {
+                    declarations.add(start(field));
+                    removedFields.putIfAbsent(field.getName().toString(), message);
+                    remove(field);
+                }
+            }
+        }
+
+        private static boolean isImmutable(VariableTree field) {
+            return field.getModifiers().getFlags().contains(Modifier.FINAL)
+                    && field.getInitializer() != null
+                    && (field.getType() instanceof PrimitiveTypeTree || "String".equals(String.valueOf(field.getType())));
+        }
+
         private void inHead(ClassTree type, String name, Problem problem) {
             if (problem.code.endsWith(".duplicate.class")) {
                 replace(type);
@@ -379,7 +423,7 @@ final class Omissions {
                 renamed |= misnamed.add(number);
                 return;
             }
-            if (!problem.missing.isEmpty()) {
+            if (!problem.missing.isEmpty() && !isBadOverride(problem)) {
                 StringBuilder stubs = new StringBuilder(";");
                 problem.missing.forEach((head, method) -> {
                     Place place = new Place(name, method.name());
@@ -393,31 +437,27 @@ final class Omissions {
             if (removeAnnotation(type.getModifiers(), problem)) {
                 return;
             }
-            if (isSpoilt(type) && clauses(type).isEmpty()
+            if (spoilt.contains(name) && clauses(type).isEmpty()
                     || type.getKind() != Tree.Kind.CLASS && type.getKind() != Tree.Kind.INTERFACE) {
                 remove(type);
                 return;
             }
             cutClauses(type);
-            spoil(type, problem);
+            spoil(type, name, problem);
         }
 
         /** Makes a class useless that is still there: no object of it can be made, and its static methods throw. */
-        private void spoil(ClassTree type, Problem problem) {
+        private void spoil(ClassTree type, String name, Problem problem) {
             boolean isClass = type.getKind() == Tree.Kind.CLASS;
-            if (!isSpoilt(type)) {
-                String thrown = isClass ? "{if(true)" + throwing(messageOf(problem)) + ";}" : "";
-                edit(brace(type), brace(type) + 1, SPOILT + thrown);
+            if (isClass && !spoilt.contains(name)) {
+                edit(brace(type), brace(type) + 1, "{{if(true)" + throwing(messageOf(problem)) + ";}");
             }
+            newlySpoilt.add(name);
             for (Tree member : type.getMembers()) {
                 if (member instanceof MethodTree method && (!isClass || isStatic(method.getModifiers()))) {
                     leaveOut(method.getBody(), problem);
                 }
             }
-        }
-
-        private boolean isSpoilt(ClassTree type) {
-            return text.startsWith(SPOILT, brace(type));
         }
 
         private static boolean isStatic(ModifiersTree modifiers) {
@@ -432,8 +472,8 @@ final class Omissions {
             }
             int from = named.stream().mapToInt(this::start).min().getAsInt();
             int to = named.stream().mapToInt(this::end).max().getAsInt();
-            int word = Math.max(text.lastIndexOf("extends", from), text.lastIndexOf("implements", from));
-            word = Math.max(word, text.lastIndexOf("permits", from));
+            int word = Math.max(code.lastIndexOf("extends", from), code.lastIndexOf("implements", from));
+            word = Math.max(word, code.lastIndexOf("permits", from));
             if (word > start(type)) {
                 edit(word, to, " " + lines(word, to));
             }
@@ -454,7 +494,7 @@ final class Omissions {
             before.addAll(type.getTypeParameters());
             before.add(type.getModifiers());
             int from = Math.max(start(type), before.stream().mapToInt(this::end).max().getAsInt());
-            return text.indexOf('{', from);
+            return code.indexOf('{', from);
         }
 
         /** An enum's constant, unlike a field, has its name first. */
@@ -505,16 +545,8 @@ final class Omissions {
             return found[0];
         }
 
-        /** A value for a field that nobody comes to read. */
-        private static String nothing(Tree type) {
-            if (type instanceof PrimitiveTypeTree primitive) {
-                return primitive.getPrimitiveTypeKind() == TypeKind.BOOLEAN ? "false" : "0";
-            }
-            return "null";
-        }
-
         private boolean isLeftOut(Tree part) {
-            return piece(start(part), end(part)).contains(THROWING);
+            return start(part) >= 0 && code.substring(start(part), end(part)).contains(THROWING);
         }
 
         private void remove(Tree part) {

@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import javax.lang.model.SourceVersion;
 import javax.tools.JavaFileObject;
 
 /**
@@ -55,6 +56,7 @@ final class Precedence implements TaskListener {
     private final List<CompilationUnitTree> units = new ArrayList<>();
     private final List<Import> imports = new ArrayList<>();
     private final Set<Hiding> hiding = new LinkedHashSet<>();
+    private final Set<String> testClasses = new LinkedHashSet<>();
     private boolean entered;
 
     /**
@@ -94,7 +96,22 @@ final class Precedence implements TaskListener {
     @Override
     public void finished(TaskEvent event) {
         if (event.getKind() == TaskEvent.Kind.PARSE && units.size() < count) {
+            findDuplicates(event.getCompilationUnit());
             units.add(event.getCompilationUnit());
+        }
+    }
+
+    /** A class that the tests declare, too, is replaced by theirs: that is no compile error of the program. */
+    private void findDuplicates(CompilationUnitTree unit) {
+        for (Tree declared : unit.getTypeDecls()) {
+            if (declared instanceof ClassTree type && SourceVersion.isIdentifier(type.getSimpleName())) {
+                String name = packageOf(unit) + "." + type.getSimpleName();
+                if (units.size() < own) {
+                    testClasses.add(name);
+                } else if (testClasses.contains(name)) {
+                    hiding.add(new Hiding(units.size(), type.getSimpleName().toString()));
+                }
+            }
         }
     }
 

@@ -29,9 +29,9 @@ class Placed:
         files: data files for the working directory.
         test_classes: binary names of the classes whose tests are run.
         left_out: names of submitted files that do not count.
-        omitted: what does not compile. Each such method throws an `Error` whose message begins with
-            `does not compile: `, and so do the constructors of a class that is omitted as a whole, unless it
-            is not even among `classes`.
+        omitted: what does not compile. Each such method is a stub that fails the test which calls it, and
+            so are the constructors of a class that is omitted as a whole, unless it is not among `classes`.
+        error: the first compile error, on one line; empty if there is none.
     """
 
     classes: Mapping[str, bytes]
@@ -39,6 +39,7 @@ class Placed:
     test_classes: tuple[str, ...]
     left_out: tuple[str, ...] = ()
     omitted: tuple[Omission, ...] = ()
+    error: str = ""
 
 
 @inlineCallbacks
@@ -67,18 +68,19 @@ def compiled_with_tests(
         return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
     found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
+    has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
+    error = first_error(answer) if has_errors else ""
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:
         why = f"the class `{unknown[0]}` is not among the compiled classes: {_some(names)}"
     elif not wanted:
         why = f"no class has unit tests (classes: {_some(names)}); write methods with `@Test`"
-        if any(found.severity == "error" for found in answer.diagnostics):  # such as a missing library
-            why = first_error(answer)
+        why = error or why  # such as a missing library
     else:
         classes = {**answer.classes, **answer.beside}
         files = with_binaries(program, chosen.files)
-        return compilation, Placed(classes, files, wanted, left_out, answer.omitted)
+        return compilation, Placed(classes, files, wanted, left_out, answer.omitted, error)
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)
     return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)

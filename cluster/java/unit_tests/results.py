@@ -60,6 +60,7 @@ class Results:
 
     Attributes:
         stopped: the run that ended because the job was cancelled or its deadline passed; None else.
+        overflowed: whether there are tests or failures that the results have no room for.
     """
 
     def __init__(self, classes: Sequence[str], *, cpu_s: float, jvm_cpu_s: float, output_bytes: int) -> None:
@@ -72,6 +73,7 @@ class Results:
         self._besides: dict[tuple[str, str], UnitTest] = {}
         self._barren = ""
         self.stopped: Run | None = None
+        self.overflowed = False
         self._enter()
 
     def _enter(self) -> None:
@@ -132,6 +134,8 @@ class Results:
             test = _Test(found if is_listed else _UNLISTED)
             if is_listed:
                 self._tests[key] = test
+            else:
+                self.overflowed = True
         return test
 
     def _has_room(self, found: Found) -> bool:
@@ -209,6 +213,8 @@ class Results:
         test = UnitTest(test_class, "", test_class, verdict, message=message, trace=trace)
         if (test_class, message) in self._besides or self._has_room(Found(test_class, "", test_class)):
             self._besides[test_class, message] = test
+        else:
+            self.overflowed = True
 
     def unit_tests(self) -> tuple[UnitTest, ...]:
         """Return a result for each test, in the order in which JUnit listed them."""

@@ -97,7 +97,14 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
 def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Outcome:
     """Return the outcome with the results of all tests."""
     tests = results.unit_tests()
-    verdict, message = _verdict(tests, placed)
+    faults = [_describe_failures(tests, placed)]
+    if results.overflowed:
+        faults.append(f"only {len(tests)} tests fit into one result: split the tests over several requests")
+    if placed.error:
+        faults.append(f"does not compile: {placed.error}")
+    message = "; ".join(filter(None, faults))
+    # Not `compile_error`: clients take that to mean that no test ran, and the cache keeps it (C2).
+    verdict = Verdict.TESTS_FAILED if message else Verdict.OK
     if results.stopped is not None:
         verdict, message = results.stopped.verdict, results.stopped.message
         if verdict is Verdict.EXPIRED:
@@ -106,13 +113,8 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Ou
     return Outcome(verdict, message, compilation, unit_tests=tests, left_out=placed.left_out)
 
 
-def _verdict(tests: tuple[UnitTest, ...], placed: Placed) -> tuple[Verdict, str]:
-    failed = sum(test.verdict not in _RIGHT for test in tests)
-    if failed:
-        return Verdict.TESTS_FAILED, f"{failed} of {len(tests)} tests failed"
+def _describe_failures(tests: tuple[UnitTest, ...], placed: Placed) -> str:
     if not tests:
-        return (
-            Verdict.TESTS_FAILED,
-            f"no unit tests were found in {', '.join(placed.test_classes) or 'the files'}",
-        )
-    return Verdict.OK, ""
+        return f"no unit tests were found in {', '.join(placed.test_classes) or 'the files'}"
+    failed = sum(test.verdict not in _RIGHT for test in tests)
+    return f"{failed} of {len(tests)} tests failed" if failed else ""

@@ -12,11 +12,13 @@ import pytest
 
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS
-from cluster.java.unit_tests.events import decode
+from cluster.java.unit_tests.events import Ended, Found, Listed, Over, decode
+from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.points import USUAL, points_of
 from cluster.java.unit_tests.results import LEAST_OUTPUT, TESTS_MAX, Results
+from cluster.java.unit_tests.running import outcome_of
 from cluster.limits import FRAME_MAX
-from cluster.wire.jobs import Outcome, Run, TestVerdict, Verdict
+from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, Verdict
 
 EXITED = Run(Verdict.OK, exit_code=0, stdout=b"last words", wall_s=0.5)
 KILLED = Run(Verdict.SIGNALLED, message="it died of SIGKILL", signal=SIGKILL)
@@ -233,3 +235,15 @@ def test_however_long_names_and_messages_are_the_outcome_fits_a_frame() -> None:
     assert (tests[0].display_name, tests[0].trace) == (text, text)
     size = len(msgspec.msgpack.encode(Outcome(Verdict.TESTS_FAILED, unit_tests=tests)))
     assert size < FRAME_MAX - OUTPUTS_MAX // STREAMS - TESTS_MAX * LEAST_OUTPUT, "there is room for output"
+
+
+def test_tests_beyond_the_limit_do_not_pass_unseen():
+    results = Results(["A"], cpu_s=1, jvm_cpu_s=9, output_bytes=0)
+    results.arguments()
+    tests = tuple(Found("A", f"t{number}()", "") for number in range(TESTS_MAX + 1))
+    ends = [Ended(number, "A", TestVerdict.PASSED) for number in range(TESTS_MAX)]
+    for event in (Listed(tests), *ends, Ended(TESTS_MAX, "A", TestVerdict.FAILED), Over()):
+        results.heard(msgspec.json.encode(event), b"", 0.0)
+    outcome = outcome_of(Compilation(), Placed({}, (), ("A",)), results)
+    assert outcome.verdict is Verdict.TESTS_FAILED
+    assert outcome.message.startswith(f"only {TESTS_MAX} tests fit")

@@ -127,8 +127,12 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         private final Map<String, Result> byId = new LinkedHashMap<>();
         private final Map<String, Result> byKey = new LinkedHashMap<>();
         private final int threads = threads();
+        private final StubCalls stubs = new StubCalls();
         private TestPlan plan;
         private Result running;
+
+        /** A stub has left something behind that would decide the results of later tests. */
+        private boolean stale;
 
         Results(Consumer<byte[]> tell) {
             this.tell = tell;
@@ -155,6 +159,11 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         List<Result> of(TestPlan plan) {
             this.plan = plan;
             plan.getRoots().forEach(root -> list(root, ""));
+            StubCalls.Calls calls = stubs.poll();
+            if (calls != null) {  // JUnit 4 computes parameters during the discovery
+                List<Result> callers = testsOf(calls.classes());
+                blame(calls, callers.isEmpty() ? byKey.values() : callers);
+            }
             return List.copyOf(byKey.values());
         }
 
@@ -184,8 +193,46 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             return test.pending.contains(at.getUniqueId()) && !test.isSplit ? "" : at.getDisplayName();
         }
 
+        private List<Result> testsOf(Set<String> classes) {
+            return byKey.values().stream().filter(test -> classes.contains(test.testClass)).toList();
+        }
+
+        /** Charges the calls of stubs since the last event to a test, or to all remaining tests of a class. */
+        private void checkStubs(TestIdentifier scope) {
+            StubCalls.Calls calls = stubs.poll();
+            if (calls == null) {
+                return;
+            }
+            List<Result> tests = new ArrayList<>();
+            tests.add(find(scope));
+            plan.getDescendants(scope).forEach(each -> tests.add(byId.get(each.getUniqueId())));
+            tests.removeIf(test -> test == null);
+            blame(calls, tests);
+        }
+
+        private void blame(StubCalls.Calls calls, Iterable<Result> tests) {
+            tests.forEach(test -> test.reached(calls.error()));
+            for (String name : calls.initialised()) {  // a static initialiser runs only once in a JVM
+                List<Result> own = testsOf(Set.of(name));
+                own.forEach(test -> test.reached(calls.error()));
+                stale |= own.isEmpty();
+            }
+            stale |= calls.otherThread() && threads() > threads;
+        }
+
+        /** Whether the next test needs a new JVM; one that has failed already does not. */
+        private boolean needsNewJvm() {
+            return stale
+                    && byKey.values().stream()
+                            .filter(test -> !test.pending.isEmpty())
+                            .limit(1)
+                            .anyMatch(test -> test.stubError == null);
+        }
+
         @Override
         public void executionStarted(TestIdentifier at) {
+            // Constructors and @BeforeAll methods run before this event. An engine has no code of the tests.
+            plan.getParent(at).ifPresent(parent -> checkStubs(parent.getParentId().isPresent() ? parent : at));
             Result test = byId.get(at.getUniqueId());
             if (test != null) {
                 running = test;
@@ -206,6 +253,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
 
         @Override
         public void executionFinished(TestIdentifier at, TestExecutionResult result) {
+            checkStubs(at);
             Result test = find(at);
             Throwable failure = result.getThrowable().orElse(null);
             switch (result.getStatus()) {
@@ -257,7 +305,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             }
             running = null;
             int others = threads() - threads;
-            boolean spoilt = others > THREADS_MAX | !test.restore();
+            boolean spoilt = others > THREADS_MAX | !test.restore() | needsNewJvm();
             try {
                 out.flush();
             } catch (java.io.IOException impossible) {

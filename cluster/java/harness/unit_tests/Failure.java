@@ -13,9 +13,6 @@ import org.opentest4j.ValueWrapper;
  * <p>The exception may be the program's own, and so may its methods: whatever they throw is no reason to fail here.
  */
 record Failure(Throwable thrown, String invocation) {
-    /** Beginning of the message of what stands in place of a method that does not compile. */
-    private static final String UNCOMPILED = "does not compile: ";
-
     private static final Set<String> COMPARING =
             Set.of("org.junit.ComparisonFailure", "junit.framework.ComparisonFailure");
     private static final String TIMED_OUT = "org.junit.runners.model.TestTimedOutException";
@@ -28,7 +25,7 @@ record Failure(Throwable thrown, String invocation) {
         String message = message(thrown);
         Throwable at = thrown;
         for (int depth = 0; at != null && depth < CAUSES_MAX; at = cause(at), depth++) {
-            if (at.getClass() == Error.class && text(at).startsWith(UNCOMPILED)) {
+            if (StubCalls.isStubError(at)) {
                 verdict = "compile_error";
                 message = text(at);
                 break;

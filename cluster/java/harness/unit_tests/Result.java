@@ -28,6 +28,9 @@ final class Result {
     boolean passed;
     boolean isSplit;
 
+    /** The error of a stub that the test reached: it fails, whoever caught that. */
+    Throwable stubError;
+
     private Failure failure;
     private String skipped;
     private String aborted;
@@ -98,6 +101,10 @@ final class Result {
         return this;
     }
 
+    void reached(Throwable error) {
+        stubError = stubError == null ? error : stubError;
+    }
+
     byte[] began(boolean accompanied) {
         before = State.now();
         began = System.nanoTime();
@@ -120,11 +127,14 @@ final class Result {
 
     byte[] ended(boolean accompanied, boolean spoilt) {
         Driver.Json json = new Driver.Json("ended").value("number", number).text("test_class", testClass);
-        if (failure != null) {
+        boolean disabled = skipped != null && !passed && failure == null && aborted == null;
+        if (stubError != null && !disabled) {
+            new Failure(stubError, failure == null ? "" : failure.invocation()).write(json);
+        } else if (failure != null) {
             failure.write(json);
         } else if (aborted != null) {
             json.text("verdict", "aborted").text("message", aborted);
-        } else if (passed || skipped == null) {
+        } else if (!disabled) {
             json.text("verdict", "passed");
         } else {
             json.text("verdict", "skipped").text("message", skipped);
