@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import importlib.util
-import ssl
 from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 import click
 import msgspec
@@ -16,18 +16,19 @@ import msgspec
 from cluster import client
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.systems import LINUX, system
-from cluster.client.address import LOCAL, PORT, hint_for
-from cluster.client.encoding import build_headers, decode_response
-from cluster.errors import EnvironmentFault, JobError, RemoteProtocolError, Unavailable
+from cluster.client.address import LOCAL, PORT
+from cluster.client.blocking import send_to
+from cluster.client.calls import Call
+from cluster.client.encoding import build_headers
+from cluster.client.errors import Unreachable
+from cluster.errors import EnvironmentFault, JobError, Unavailable
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.routes.schemas import ProgramResult, Runtimes
 
-if TYPE_CHECKING:
-    import httpx2
-
 T = TypeVar("T")
 
-CONNECT_S = 10.0
+CONCURRENCY_MAX = 100
+"""Requests in flight; each has a thread."""
 
 
 @click.command()
@@ -53,25 +54,20 @@ def _usual(directory: Path) -> str:
 
 
 async def _serve(address: str, token: str) -> None:
-    import httpx2
     from mcp.server.stdio import stdio_server
 
     from cluster.gateway.mcp.server import server_of
 
-    tls = ssl.create_default_context() if address.startswith("https:") else False
-    timeout = httpx2.Timeout(client.PATIENCE_S, connect=CONNECT_S)
-    # The environment's proxies are for the web; the other commands use none either.
-    async with httpx2.AsyncClient(base_url=address, timeout=timeout, verify=tls, trust_env=False) as http:
-        server = server_of(_Gateway(http, address, token))
-        async with stdio_server() as (received, sent):
-            await server.run(received, sent, server.create_initialization_options())
+    asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(CONCURRENCY_MAX))
+    server = server_of(_Gateway(address, token))
+    async with stdio_server() as (received, sent):
+        await server.run(received, sent, server.create_initialization_options())
 
 
 class _Gateway:
     """Runs programs on a gateway. Cancelling a call closes its connection, which cancels the program."""
 
-    def __init__(self, http: httpx2.AsyncClient, address: str, token: str) -> None:
-        self._http = http
+    def __init__(self, address: str, token: str) -> None:
         self._address = address
         self._token = token
 
@@ -84,35 +80,27 @@ class _Gateway:
         return await self._call("GET", "/v1/runtimes", Runtimes)
 
     async def _call(self, method: str, path: str, kind: type[T], body: bytes = b"") -> T:
-        import httpx2
-
+        from cluster.client.transport import Cancellation
         from cluster.gateway.mcp.server import NotTaken
 
+        call, cancellation = Call(method, path, kind, build_headers(self._token), body), Cancellation()
         try:
-            answer = await self._http.request(method, path, content=body, headers=build_headers(self._token))
-        except httpx2.ConnectError as error:
-            raise Unavailable(
-                f"no gateway answers at {self._address} ({error}){hint_for(self._address)}. Start one, "
-                "on Linux with `javacluster up`, or name another one: `javacluster mcp --gateway URL`"
-            ) from error
-        except httpx2.TransportError as error:
-            raise Unavailable(
-                f"the connection to {self._address} failed ({str(error) or type(error).__name__}): try again"
-            ) from error
-        if answer.is_redirect:
-            place = answer.headers.get("Location", "another address")
-            raise RemoteProtocolError(
-                "not a gateway", f"{self._address} redirects to {place}: use that address"
-            )
-        wait = answer.headers.get("Retry-After", "")
-        try:
-            return decode_response(answer.status_code, wait, answer.content, kind, answer.reason_phrase)
-        except client.Refused as error:
-            raise NotTaken(str(error), error.retry_after_s) from error
+            return await asyncio.to_thread(send_to, self._address, call, client.PATIENCE_S, cancellation)
+        except Unavailable as error:
+            if type(error) is client.Refused:
+                raise NotTaken(str(error), error.retry_after_s) from error
+            if isinstance(error.__cause__, Unreachable):
+                raise Unavailable(
+                    f"{error.__cause__}. Start one, on Linux with `javacluster up`, or name another one: "
+                    "`javacluster mcp --gateway URL`"
+                ) from error
+            raise
         except client.Rejected as error:
             if error.status == HTTPStatus.UNAUTHORIZED:
                 raise
             raise JobError(error.detail) from error
+        finally:
+            cancellation.cancel()
 
 
 COMMANDS = (mcp,)

@@ -1,28 +1,41 @@
-"""Addresses of gateways as people type them, and connections to them."""
+"""Gateway URLs as users type them, and the proxy for each."""
 
 from __future__ import annotations
 
+import base64
 import contextlib
-import http.client
-import ssl
-from urllib.parse import urlsplit
+import ipaddress
+import re
+import warnings
+from typing import NamedTuple
+from urllib.parse import quote, unquote, urlsplit
 
-from cluster.errors import RemoteProtocolError
+from cluster.errors import EnvironmentFault, RemoteProtocolError
 
 PORT = 8888
-"""Where a gateway listens, unless it is configured otherwise."""
+"""The default port of a gateway."""
 
 LOCAL = "127.0.0.1"
-"""Where `:8888` is."""
+"""The host of `:8888`."""
 
-_REDIRECTS = frozenset({301, 302, 303, 307, 308})
+_ROUTE = re.compile(
+    r"/(v1|cluster-info|compileandrun|logs|pages|livez|readyz|metrics|mcp|openapi\.json)(/|$)"
+)
+"""A path that begins with a gateway's own route was copied from a browser or from curl: it is no prefix."""
+
+
+class Proxy(NamedTuple):
+    """A forward proxy; its credentials are only in `headers`, so that `url` can appear in messages."""
+
+    url: str
+    headers: dict[str, str]
 
 
 def normalize_url(text: str) -> str:
-    """Return an address as a URL: `host:8888` becomes `http://host:8888`, and a path is left out.
+    """Return an address as a base URL: `host:8888/java/` becomes `http://host:8888/java`.
 
     Raises:
-        RemoteProtocolError: the text is no address of an HTTP server.
+        RemoteProtocolError: the text is not the address of an HTTP server.
     """
     text = text.strip()
     try:
@@ -30,56 +43,59 @@ def normalize_url(text: str) -> str:
         host, port = parts.hostname or "", parts.port
         host = host if host or port is None else LOCAL
         host.encode("idna")
-    except ValueError:  # an impossible port, or a host name that none can have
+    except ValueError:  # an invalid port or host name
         host, port = "", None
     if not host or not host.isprintable() or " " in host or parts.scheme not in {"http", "https"}:
         raise RemoteProtocolError("not an address", f"write http://HOST:PORT, not `{text}`")
+    if parts.username is not None:
+        warnings.warn(
+            f"the user name and password in the URL of {host} are ignored: use a token", stacklevel=2
+        )
     host = f"[{host}]" if ":" in host else host
-    return f"{parts.scheme}://{host}" if port is None else f"{parts.scheme}://{host}:{port}"
+    prefix = "" if _ROUTE.match(parts.path) else quote(parts.path.rstrip("/"), safe="/%:@!$&'()*+;=")
+    return f"{parts.scheme}://{host}{'' if port is None else f':{port}'}{prefix}"
 
 
-def connection_to(address: str, patience_s: float | None) -> http.client.HTTPConnection:
-    """Return a connection to a gateway, which is made with the first request.
-
-    Raises:
-        RemoteProtocolError: the address is none of an HTTP server.
-    """
-    parts = urlsplit(normalize_url(address))
-    host = parts.hostname or ""
-    if parts.scheme == "https":
-        context = ssl.create_default_context()
-        return http.client.HTTPSConnection(host, parts.port, timeout=patience_s, context=context)
-    return http.client.HTTPConnection(host, parts.port, timeout=patience_s)
-
-
-def answer_to(connection: http.client.HTTPConnection) -> http.client.HTTPResponse:
-    """Wait for the head of an answer.
+def find_proxy(url: str) -> Proxy | None:
+    """Return the proxy that the environment sets for a URL, as urllib does; loopback never has one.
 
     Raises:
-        RemoteProtocolError: the server names another address. A token is not sent there unasked.
+        EnvironmentFault: it is not an HTTP proxy.
     """
-    response = connection.getresponse()
-    if response.status in _REDIRECTS:
-        place = response.getheader("Location", "")
-        with contextlib.suppress(RemoteProtocolError):
-            place = normalize_url(place) if "//" in place else place
-        raise RemoteProtocolError("not a gateway", f"it redirects to {place}: use that address")
-    return response
+    target = urlsplit(url)
+    host = target.hostname or ""
+    if host.rstrip(".").rpartition(".")[2] == "localhost" or _in_networks(host, "127.0.0.0/8,::1,0.0.0.0,::"):
+        return None
+    from urllib.request import getproxies, proxy_bypass  # slow to import
+
+    proxies = getproxies()
+    text = proxies.get(target.scheme)
+    if not text or proxy_bypass(target.netloc) or _in_networks(host, proxies.get("no", "")):
+        return None
+    try:
+        parts = urlsplit(text if "//" in text else f"http://{text}")
+        address = normalize_url(f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}")
+    except (ValueError, RemoteProtocolError):
+        name = f"{target.scheme.upper()}_PROXY"
+        raise EnvironmentFault(f"{name} is not http://HOST:PORT: fix it, or add {host} to NO_PROXY") from None
+    if parts.username is None:
+        return Proxy(address, {})
+    credentials = base64.b64encode(unquote(f"{parts.username}:{parts.password or ''}").encode())
+    return Proxy(address, {"Proxy-Authorization": f"Basic {credentials.decode()}"})
 
 
-def reason_of(error: OSError, address: str) -> str:
-    """Tell why no connection was made, and what may help."""
-    if isinstance(error, ssl.SSLCertVerificationError):
-        return f"this host does not trust its certificate: {error.verify_message}"
-    without_tls = urlsplit(normalize_url(address)).scheme == "http"
-    hint = hint_for(address) if without_tls or isinstance(error, ssl.SSLError) else ""
-    return f"{error.strerror or error}{hint}"
+def _in_networks(host: str, networks: str) -> bool:
+    """Whether a host is an IP address in one of these comma-separated networks; other entries are skipped."""
+    for network in networks.split(","):
+        with contextlib.suppress(ValueError):
+            if ipaddress.ip_address(host) in ipaddress.ip_network(network.strip(), strict=False):
+                return True
+    return False
 
 
 def hint_for(address: str) -> str:
-    """Name the usual address of a gateway, if this one lacks a port, or has TLS, which is a proxy's work."""
-    url = normalize_url(address)
-    parts = urlsplit(url)
+    """Suggest a gateway's default address if this one has no port, or has TLS, which only a proxy adds."""
+    parts = urlsplit(normalize_url(address))
     if parts.scheme == "https":
-        return f"; a gateway itself has no TLS, only a proxy before it: try {url.replace('https', 'http', 1)}"
-    return "" if parts.port else f"; a gateway's own port is {PORT}: try {url}:{PORT}"
+        return f"; a gateway itself has no TLS, only a proxy before it: try http://{parts.netloc}"
+    return "" if parts.port else f"; a gateway's own port is {PORT}: try http://{parts.netloc}:{PORT}"

@@ -1,34 +1,50 @@
-"""The HTTP requests of the command line to a node.
+"""The requests of the command line to one node.
 
-Each request has its own connection and blocks: a command has nothing else to do meanwhile.
+They have no `Idempotency-Key`, so that closing the connection cancels a program. Only a lost response is
+retried: the user learns at once that a node is down or busy.
 """
 
 from __future__ import annotations
 
 import contextlib
-import http.client
 import os
+import time
 from collections.abc import Iterator, Mapping
+from http import HTTPStatus
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
 
-from cluster.client.address import answer_to, connection_to, hint_for, reason_of
-from cluster.client.calls import PATIENCE_S
-from cluster.client.encoding import ANSWER_MAX, ClusterView
-from cluster.client.errors import UNAVAILABLE, Rejected, error_detail, parse_retry_after
-from cluster.errors import ClusterError, EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.client.address import hint_for, normalize_url
+from cluster.client.calls import PATIENCE_S, Call
+from cluster.client.encoding import ClusterView, build_headers, decode_json
+from cluster.client.errors import (
+    NotHttp,
+    Rejected,
+    Response,
+    ResponseLost,
+    Unreachable,
+    error_detail,
+    raise_for_status,
+    status_error,
+)
+from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.schemas import JobDocument, OutputEvent, ProgramResult, RestartedEvent
 from cluster.text_files import NotText, text_of
 
+if TYPE_CHECKING:
+    from cluster.client.transport import Cancellation
+
 GLANCE_S = 2.0
-"""How long a look at the cluster's state may take."""
+"""Timeout of a request for the cluster's state."""
+
+RETRY = Retry(tries=4, longest_s=1.0)
 
 T = TypeVar("T")
 
-_OK = 200
-_SERVER_ERROR = 500
+_EVENT_STREAM = "text/event-stream"
 
 
 class Reply(msgspec.Struct, frozen=True):
@@ -84,24 +100,16 @@ def run(gateway: str, source: bytes, patience_s: float = PATIENCE_S, token: str 
         JobError: the gateway refuses the request itself.
         RemoteProtocolError: the server is not a gateway.
     """
-    with _connected(gateway, patience_s) as connection:
-        headers = {"Content-Type": "text/x-java-source; charset=utf-8", **_authorization(token)}
-        connection.request("POST", "/compileandrun", source, headers)
-        response = answer_to(connection)
-        text = response.read(ANSWER_MAX).decode("utf-8", "replace")
-        if response.status in UNAVAILABLE:
-            raise Unavailable(
-                error_detail(text) or response.reason,
-                parse_retry_after(response.getheader("Retry-After", "")),
-            )
-        if response.status != _OK and not response.getheader("X-Job-Verdict"):
-            raise Rejected(response.status, error_detail(text) or response.reason)
-        return Reply(
-            response.status == _OK,
-            text,
-            response.getheader("Cached-Response", "") == "true",
-            response.getheader("X-Job-Id", ""),
-        )
+    headers = {"Content-Type": "text/x-java-source; charset=utf-8", **_authorization(token)}
+    response = send_to(gateway, Call("POST", "/compileandrun", Response, headers, source), patience_s)
+    if response.status != HTTPStatus.OK and "x-job-verdict" not in response.headers:
+        raise Rejected(response.status, error_detail(response))
+    return Reply(
+        response.status == HTTPStatus.OK,
+        response.body.decode(errors="replace"),
+        response.headers.get("cached-response") == "true",
+        response.headers.get("x-job-id", ""),
+    )
 
 
 def run_program(
@@ -126,11 +134,9 @@ def run_program(
         JobError: the gateway refuses the request itself.
         RemoteProtocolError: the server is not a gateway.
     """
-    with _connected(gateway, patience_s) as connection:
-        response = _post(connection, request, token, "application/json", fresh=fresh)
-        body = response.read(ANSWER_MAX)
-    _check(response, body)
-    return _convert(body, ProgramResult)
+    headers = build_headers(token or "", fresh=fresh)
+    call = Call("POST", "/v1/run", ProgramResult, headers, msgspec.json.encode(request))
+    return send_to(gateway, call, patience_s)
 
 
 def follow_program(
@@ -144,27 +150,29 @@ def follow_program(
     """Send a program as JSON; yield its output as it arrives, and its whole result at the end.
 
     Arguments and errors are those of `run_program`, but `patience_s` limits how long the gateway may send
-    nothing at all. Closing the iterator early cancels the program.
+    nothing at all. Closing the iterator early cancels the program. A retry yields a `RestartedEvent`.
     """
-    with _connected(gateway, patience_s) as connection:
-        response = _post(connection, request, token, "text/event-stream", fresh=fresh)
-        if response.status != _OK:
-            _check(response, response.read(ANSWER_MAX))
-        if not response.getheader("Content-Type", "").startswith("text/event-stream"):
-            raise RemoteProtocolError("not a stream of events", response.getheader("Content-Type", ""))
-        for name, data in _events(response):
-            if name == "output":
-                yield _convert(data, OutputEvent)
-            elif name == "restarted":
-                yield _convert(data, RestartedEvent)
-            elif name == "verdict":
-                job = _convert(data, JobDocument)
-                if job.problem is not None:
-                    raise _problem(job.problem.status, job.problem.detail)
-                assert job.result is not None  # noqa: S101 (for the type checker: one of them is there)
-                yield job.result
-                return
-    raise Unavailable("the connection to the gateway broke before the program ended: try again")
+    headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
+    call = Call("POST", "/v1/run", Response, headers, msgspec.json.encode(request))
+    attempts, job = _attempts(gateway), ""
+    while True:
+        try:
+            with _stream_lines(gateway, call, patience_s, _EVENT_STREAM) as lines:
+                for name, data in _parse_events(lines):
+                    if name == "output":
+                        event = decode_json(data, OutputEvent)
+                        job = event.job
+                        yield event
+                    elif name == "restarted":
+                        yield decode_json(data, RestartedEvent)
+                    elif name == "verdict":
+                        yield _extract_result(decode_json(data, JobDocument))
+                        return
+            raise ResponseLost("the connection to the gateway broke before the program ended: try again")
+        except ResponseLost as error:
+            time.sleep(attempts.fail(error))
+            if job:
+                yield RestartedEvent(job)
 
 
 def look(gateway: str, patience_s: float = GLANCE_S) -> ClusterView:
@@ -174,18 +182,15 @@ def look(gateway: str, patience_s: float = GLANCE_S) -> ClusterView:
         Unavailable: no gateway answers.
         RemoteProtocolError: the server is not a gateway.
     """
-    return _decoded(look_raw(gateway, patience_s))
+    return decode_json(look_raw(gateway, patience_s), ClusterView)
 
 
 def look_raw(gateway: str, patience_s: float = GLANCE_S) -> bytes:
     """Ask a gateway for the cluster's current state, and return its JSON as it is."""
-    with _connected(gateway, patience_s) as connection:
-        connection.request("GET", "/cluster-info", headers={"Accept": "application/json"})
-        response = answer_to(connection)
-        body = response.read(ANSWER_MAX)
-        if response.status != _OK:
-            raise Unavailable(f"{gateway}/cluster-info answers {response.status} {response.reason}")
-        return body
+    response = send_to(gateway, Call("GET", "/cluster-info", Response, build_headers("")), patience_s)
+    if response.status != HTTPStatus.OK:
+        raise Unavailable(f"{gateway}/cluster-info answers {response.status} {response.reason}")
+    return response.body
 
 
 def log_lines(
@@ -211,93 +216,79 @@ def log_lines(
         Unavailable: the node does not answer, or stopped while it was followed.
         JobError: it refuses to show the log.
     """
-    with _connected(node, None if follow else PATIENCE_S) as connection:
-        path = f"/logs/{level}?lines={lines}{'&follow=1' if follow else ''}"
-        path += "" if of is None else f"&node={of}"
-        connection.request("GET", path, headers=_authorization(token))
-        response = answer_to(connection)
-        if response.status != _OK:
-            _check(response, response.read(ANSWER_MAX))
-        for line in response:
-            yield line.decode("utf-8", "replace").rstrip("\n")
+    path = f"/logs/{level}?lines={lines}{'&follow=1' if follow else ''}{'' if of is None else f'&node={of}'}"
+    call = Call("GET", path, Response, _authorization(token))
+    if not follow:
+        raise_for_status(response := send_to(node, call, PATIENCE_S))
+        text = response.body.decode(errors="replace")
+        yield from text.removesuffix("\n").split("\n") if text else ()
+        return
+    with _stream_lines(node, call, None) as received:  # not retried: lines would be repeated
+        yield from (line.decode(errors="replace") for line in received)
+
+
+def send_to(node: str, call: Call[T], timeout_s: float, cancellation: Cancellation | None = None) -> T:
+    """Send a request to one node, and decode the response."""
+    from cluster.client.transport import send  # urllib3 is slow to import
+
+    with _explain_errors(node):
+        return send(call, _attempts(node), timeout_s, cancellation=cancellation)
+
+
+def _attempts(node: str) -> Attempts:
+    return Attempts(Gateways(node), RETRY, retryable=ResponseLost)
 
 
 @contextlib.contextmanager
-def _connected(url: str, patience_s: float | None) -> Iterator[http.client.HTTPConnection]:
-    """Open a connection whose failures are raised as exceptions of `cluster.errors`."""
-    connection = connection_to(url, patience_s)
+def _stream_lines(
+    node: str, call: Call[Any], timeout_s: float | None, media_type: str = ""
+) -> Iterator[Iterator[bytes]]:
+    """Make one attempt, and yield the lines of a successful response."""
+    from cluster.client.transport import open_stream, read_lines, read_response  # as in `send_to`
+
+    with _explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
+        if stream.status != HTTPStatus.OK:
+            raise_for_status(read_response(stream), call.path)
+        if not (content_type := stream.headers.get("Content-Type", "")).startswith(media_type):
+            raise RemoteProtocolError("not a stream of events", content_type)
+        yield read_lines(stream)
+
+
+@contextlib.contextmanager
+def _explain_errors(node: str) -> Iterator[None]:
+    """Give connection errors the messages and exit statuses of the command line."""
     try:
-        yield connection
-    except TimeoutError as error:
-        raise Unavailable(f"no answer from {url} within {patience_s:g} s{hint_for(url)}") from error
-    except OSError as error:
-        reason, hint = reason_of(error, url), hint_for(url)
-        # A hint says that the address itself may be wrong; then the state of its nodes is no help.
-        advice = "" if hint and hint in reason else ": `javacluster status` on that host shows its nodes"
-        raise Unavailable(f"no node answers at {url} ({reason}){advice}") from error
-    except http.client.HTTPException as error:
-        raise RemoteProtocolError("not http", f"{url}: {error!r}") from error
-    finally:
-        connection.close()
+        yield
+    except NotHttp as error:
+        raise RemoteProtocolError("not http", str(error)) from error
+    except Unreachable as error:
+        # A hint means that the address may be wrong; then the state of its nodes is no help.
+        hinted = (hint := hint_for(node)) and hint in error.reason
+        advice = "" if hinted else ": `javacluster status` on that host shows its nodes"
+        raise Unavailable(f"no node answers at {node} ({error.reason}){advice}") from error
 
 
 def _authorization(token: str | None) -> dict[str, str]:
     return {"Authorization": f"Bearer {token}"} if token else {}
 
 
-def _post(
-    connection: http.client.HTTPConnection,
-    request: Mapping[str, Any],
-    token: str | None,
-    accept: str,
-    *,
-    fresh: bool,
-) -> http.client.HTTPResponse:
-    headers = {"Content-Type": "application/json", "Accept": accept, **_authorization(token)}
-    if fresh:
-        headers["Cache-Control"] = "no-cache"
-    connection.request("POST", "/v1/run", msgspec.json.encode(request), headers)
-    return answer_to(connection)
+def _extract_result(job: JobDocument) -> ProgramResult:
+    if job.problem is not None:
+        raise status_error(job.problem.status, job.problem.detail, result=job.problem.result)
+    if job.result is None:
+        raise RemoteProtocolError("not a gateway's response", "the job ended without a result")
+    return job.result
 
 
-def _check(response: http.client.HTTPResponse, body: bytes) -> None:
-    """Raise the exception that fits the status, unless it is 200."""
-    if response.status != _OK:
-        detail = error_detail(body.decode(errors="replace")) or response.reason
-        raise _problem(response.status, detail, parse_retry_after(response.getheader("Retry-After", "")))
-
-
-def _problem(status: int, detail: str, retry_after_s: float = 1.0) -> ClusterError:
-    if status in UNAVAILABLE:
-        return Unavailable(detail, retry_after_s)
-    if status >= _SERVER_ERROR:
-        return RemoteProtocolError("the gateway failed", detail)
-    return Rejected(status, detail)
-
-
-def _events(response: http.client.HTTPResponse) -> Iterator[tuple[str, bytes]]:
-    """Yield name and data of each server-sent event; the gateway writes the data of each in one line."""
+def _parse_events(lines: Iterator[bytes]) -> Iterator[tuple[str, bytes]]:
+    """Yield the name and data of each server-sent event; the gateway writes the data in one line."""
     name, data = "", b""
-    for line in response:
-        field, _, value = line.rstrip(b"\n").partition(b": ")
+    for line in lines:
+        field, _, value = line.partition(b": ")
         if field == b"event":
             name = value.decode("ascii", "replace")
         elif field == b"data":
             data = value
-        elif not field and name:
+        elif not line and name:
             yield name, data
             name, data = "", b""
-
-
-def _convert(body: bytes, kind: type[T]) -> T:
-    try:
-        return msgspec.json.decode(body, type=kind)
-    except msgspec.DecodeError as error:
-        raise RemoteProtocolError("not a result", str(error)) from error
-
-
-def _decoded(body: bytes) -> ClusterView:
-    try:
-        return msgspec.json.decode(body, type=ClusterView)
-    except msgspec.DecodeError as error:
-        raise RemoteProtocolError("not a cluster", str(error)) from error

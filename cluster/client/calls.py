@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Generic, Literal, TypedDict, TypeVar
 from urllib.parse import quote, urlencode
@@ -19,8 +19,8 @@ from cluster.client.encoding import (
     encode_request,
     new_key,
 )
-from cluster.client.errors import Refused, Unfinished
-from cluster.client.retry import Retry
+from cluster.client.errors import Unfinished
+from cluster.client.retry import Search
 from cluster.errors import JobError, Unavailable
 from cluster.gateway.routes.schemas import (
     BatchAnswer,
@@ -38,6 +38,9 @@ PATIENCE_S = 270.0
 """How long an answer may take: longer than a gateway lets its clients wait (`work.deadline_s`), also for the
 longest program that it allows by default."""
 
+CONNECT_S = 5.0
+"""Connect timeout: short, so that a host that is down does not delay the failover."""
+
 POLL_S = 30
 """How long the gateway holds one request for a job's result until the job ends."""
 
@@ -46,48 +49,25 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
     """One request, which may be sent several times.
 
     Attributes:
-        answer: the type that its answer is decoded to.
+        response_type: the type that the response is decoded to.
     """
 
     method: str
     path: str
-    answer: type[T]
+    response_type: type[T]
     headers: Mapping[str, str]
     body: bytes = b""
+    search: Search = "one"
 
 
 class Calls(msgspec.Struct, frozen=True):
     """Builds the requests of one client.
 
     Attributes:
-        urls: the addresses of the gateways, which are tried in turn.
         token: a bearer token; empty for none.
     """
 
-    urls: tuple[str, ...]
     token: str
-    retry: Retry
-
-    @classmethod
-    def to(cls, urls: str, token: str, retry: Retry | None) -> Calls:
-        """Make the calls to gateways whose addresses are given in one text, separated by commas."""
-        named = (url.strip().rstrip("/") for url in urls.split(","))
-        return cls(tuple(url if "//" in url else f"http://{url}" for url in named), token, retry or Retry())
-
-    def tries(self) -> Iterator[tuple[str, float | None]]:
-        """Yield for each try the gateway's address and the planned pause after it; None after the last."""
-        for number, pause in enumerate((*self.retry.pauses(), None)):
-            yield self.urls[number % len(self.urls)], pause
-
-    def pause(self, planned_s: float | None, error: Refused) -> float:
-        """How long to wait before the next try.
-
-        Raises:
-            Refused: that was the last try.
-        """
-        if planned_s is None:
-            raise error
-        return self.retry.pause(planned_s, error)
 
     def run(self, source: str, parts: ProgramParts, key: str, *, fresh: bool) -> Call[ProgramResult]:
         """Build the request to run a program and wait for it; without a `key` it gets a new one."""
@@ -101,11 +81,19 @@ class Calls(msgspec.Struct, frozen=True):
 
     def job(self, job: str, wait_s: int) -> Call[JobDocument]:
         """Build the request for a job's state: now, or once it has ended or `wait_s` seconds have passed."""
-        return Call("GET", f"/v1/jobs/{_quote_id(job)}?wait={wait_s}", JobDocument, build_headers(self.token))
+        return Call(
+            "GET",
+            f"/v1/jobs/{_quote_id(job)}?wait={wait_s}",
+            JobDocument,
+            build_headers(self.token),
+            search="all",
+        )
 
     def cancel(self, job: str) -> Call[JobDocument]:
         """Build the request to cancel a job."""
-        return Call("DELETE", f"/v1/jobs/{_quote_id(job)}", JobDocument, build_headers(self.token))
+        return Call(
+            "DELETE", f"/v1/jobs/{_quote_id(job)}", JobDocument, build_headers(self.token), search="all"
+        )
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Call[tuple[BatchAnswer, ...]]:
         """Build the request to submit several programs; each has a key, so that it is accepted once."""

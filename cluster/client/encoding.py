@@ -8,21 +8,12 @@ import secrets
 import warnings
 from collections.abc import Collection, Mapping, Sequence
 from http import HTTPStatus
-from typing import Any, Literal, TypedDict, TypeVar
+from typing import Any, Literal, TypedDict, TypeVar, cast
 
 import msgspec
 
-from cluster.client.errors import (
-    RETRYABLE,
-    UNAVAILABLE,
-    Refused,
-    Rejected,
-    Unfinished,
-    error_detail,
-    parse_retry_after,
-    partial_result,
-)
-from cluster.errors import JobError, RemoteProtocolError, Unavailable
+from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
+from cluster.errors import JobError, RemoteProtocolError
 from cluster.gateway.routes.schemas import (
     SOURCE_ENDING,
     BatchedJob,
@@ -272,29 +263,23 @@ def build_headers(token: str, key: str = "", *, fresh: bool = False) -> dict[str
     return headers
 
 
-def decode_response(status: int, retry_after: str, body: bytes, kind: type[T], reason: str = "") -> T:
-    """Decode an answer.
+def decode_response(response: Response, kind: type[T], path: str = "") -> T:
+    """Decode the JSON body of a response, or raise its error; `path` is that of the request.
 
-    Raises:
-        Refused: the cluster can't run the program now, and has not run it.
-        Unfinished: some runs of the program were done.
-        Unavailable: the cluster could not finish the program.
-        Rejected: the gateway refuses the request itself.
-        RemoteProtocolError: the gateway failed, or the server is not a gateway.
+    With `kind=Response` it is returned as it is, unless it is a redirect or means "try later".
     """
-    if status >= HTTPStatus.BAD_REQUEST:
-        detail = error_detail(body.decode(errors="replace")) or reason or str(status)
-        if status == HTTPStatus.GATEWAY_TIMEOUT and (partial := partial_result(body)) is not None:
-            raise Unfinished(detail, partial)
-        if status in UNAVAILABLE:
-            kind_of_error = Refused if status in RETRYABLE else Unavailable
-            raise kind_of_error(detail, parse_retry_after(retry_after))
-        if status >= HTTPStatus.INTERNAL_SERVER_ERROR:
-            raise RemoteProtocolError("the gateway failed", detail)
-        raise Rejected(status, detail)
-    if kind is type(None):
-        return None
+    if kind is not Response or response.status in UNAVAILABLE or response.status < HTTPStatus.BAD_REQUEST:
+        raise_for_status(response, path)
+    if kind in {Response, type(None)}:
+        return cast(T, response if kind is Response else None)
+    return decode_json(response.body, kind)
+
+
+def decode_json(data: bytes, kind: type[T]) -> T:
+    """Decode a gateway's JSON."""
     try:
-        return msgspec.json.decode(body, type=kind)
-    except msgspec.DecodeError as error:
-        raise RemoteProtocolError("not a gateway's answer", str(error)) from error
+        return msgspec.json.decode(data, type=kind)
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        if str(error) == "Input data was truncated":  # the only sign, if a proxy sends no length
+            raise ResponseLost("the response was truncated") from error
+        raise RemoteProtocolError("not a gateway's response", str(error)) from error

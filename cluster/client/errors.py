@@ -1,33 +1,51 @@
-"""The exceptions of the clients, and how error responses are read."""
+"""The exceptions of the clients, and which response raises which."""
 
 from __future__ import annotations
 
 import contextlib
 from http import HTTPStatus
-from typing import Any
 
 import msgspec
 
-from cluster.errors import JobError, Unavailable
+from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.schemas import Problem, ProgramResult
 
 UNAVAILABLE = frozenset({429, 502, 503, 504})
 RETRYABLE = frozenset({429, 503})
-"""The part of `UNAVAILABLE` after which the same request may be sent again: the cluster did not run it."""
+"""The statuses of `UNAVAILABLE` that mean that the cluster did not run the request."""
+
+_SERVER_ERROR = 500
+_REDIRECTS = frozenset({301, 302, 303, 307, 308})
 
 
 class Refused(Unavailable):
-    """The cluster did not take a request, or its answer was lost: the same request may be sent again.
+    """The cluster did not accept a request, or the response was lost: the request may be retried.
 
-    If the answer was lost, the request may have arrived; its `Idempotency-Key` prevents a second run.
+    If the response was lost, the request may have arrived; its `Idempotency-Key` prevents a second run.
     """
 
 
+class Unreachable(Refused):
+    """The connection failed or timed out before a response began."""
+
+    def __init__(self, url: str, reason: str) -> None:
+        super().__init__(f"no gateway answers at {url}: {reason}")
+        self.reason = reason
+
+
+class ResponseLost(Refused):
+    """The response was truncated, or a proxy sent 502 instead."""
+
+
+class NotHttp(Refused):
+    """The server's response is not HTTP."""
+
+
 class Rejected(JobError):
-    """The gateway refuses a request.
+    """The gateway rejects a request.
 
     Attributes:
-        status: of the answer, such as 422.
+        status: the HTTP status, such as 422.
     """
 
     def __init__(self, status: int, detail: str) -> None:
@@ -43,7 +61,7 @@ class Unfinished(Unavailable):
     """The cluster did not finish a program, such as one that reached its deadline.
 
     Attributes:
-        result: the result with the runs that were done.
+        result: the result with the completed runs.
     """
 
     def __init__(self, message: str, result: ProgramResult) -> None:
@@ -51,21 +69,57 @@ class Unfinished(Unavailable):
         self.result = result
 
 
-def partial_result(body: bytes) -> ProgramResult | None:
-    """Return the result in a problem, if it has one."""
-    try:
-        return msgspec.json.decode(body, type=Problem).result
-    except (msgspec.DecodeError, UnicodeDecodeError):
-        return None
+class Response(msgspec.Struct, frozen=True):
+    """A complete HTTP response; the header names are in lower case."""
+
+    status: int
+    headers: dict[str, str]
+    body: bytes
+    reason: str = ""
 
 
-def error_detail(text: str) -> str:
-    """Return the line of an error that users need: the first of plain text, the detail of problem+json."""
-    with contextlib.suppress(msgspec.DecodeError):
-        problem: Any = msgspec.json.decode(text)
-        if isinstance(problem, dict):
-            return str(problem.get("detail") or problem.get("title") or "")
-    return text.strip().partition("\n")[0]
+def raise_for_status(response: Response, path: str = "") -> None:
+    """Raise the exception for a redirect or an error status; `path` is that of the request."""
+    status, headers = response.status, response.headers
+    if status in _REDIRECTS:  # not followed: the token would go to another server
+        target = headers.get("location", "").partition("?")[0].removesuffix(path.partition("?")[0])
+        raise RemoteProtocolError("not a gateway", f"it redirects to {target or '/'}: use that address")
+    if status < HTTPStatus.BAD_REQUEST:
+        return
+    if status == HTTPStatus.BAD_GATEWAY and not _problem_detail(response) and "x-job-verdict" not in headers:
+        raise ResponseLost("the proxy got no response from the gateway (502)")
+    result = None
+    with contextlib.suppress(msgspec.DecodeError, UnicodeDecodeError):
+        result = msgspec.json.decode(response.body, type=Problem).result
+    retry_after_s = parse_retry_after(headers.get("retry-after", ""))
+    raise status_error(status, error_detail(response), retry_after_s, result)
+
+
+def status_error(
+    status: int, detail: str, retry_after_s: float = 1.0, result: ProgramResult | None = None
+) -> ClusterError:
+    """Return the exception for a gateway's error status; `result` has the completed runs, if any."""
+    if status == HTTPStatus.GATEWAY_TIMEOUT and result is not None:
+        return Unfinished(detail, result)
+    if status in UNAVAILABLE:
+        return (Refused if status in RETRYABLE else Unavailable)(detail, retry_after_s)
+    if status >= _SERVER_ERROR:
+        return RemoteProtocolError("the gateway failed", detail)
+    return Rejected(status, detail)
+
+
+def error_detail(response: Response) -> str:
+    """Return a problem's detail, or the first line of plain text, or else (as for HTML) the status."""
+    line = response.body.decode(errors="replace").strip().partition("\n")[0]
+    plain = "" if line.startswith(("<", "{")) else line
+    return _problem_detail(response) or plain or response.reason or str(response.status)
+
+
+def _problem_detail(response: Response) -> str:
+    with contextlib.suppress(msgspec.DecodeError, UnicodeDecodeError):
+        problem = msgspec.json.decode(response.body, type=dict[str, object])
+        return str(problem.get("detail") or problem.get("title") or "")
+    return ""
 
 
 def parse_retry_after(retry_after: str) -> float:

@@ -311,7 +311,13 @@ class Grading:
     def _look(self) -> Steps:
         """Ask for the result of the program that was sent first; without one it becomes the last."""
         program = self._in_flight.popleft()
-        call = Call("GET", f"/v1/jobs/{program.job}?wait={WAIT_S}", Job, build_headers(self._calls.token))
+        call = Call(
+            "GET",
+            f"/v1/jobs/{program.job}?wait={WAIT_S}",
+            Job,
+            build_headers(self._calls.token),
+            search="reachable",
+        )
         try:
             job = yield from _send_with_retry(call)
         except Rejected as error:

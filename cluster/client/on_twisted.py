@@ -9,8 +9,6 @@ from collections.abc import Callable, Coroutine, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar, Unpack
 
-import msgspec
-
 from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeout
@@ -20,7 +18,6 @@ from twisted.internet.task import deferLater
 from twisted.internet.threads import deferToThreadPool
 from twisted.python.failure import Failure
 from twisted.web.client import (
-    Agent,
     HTTPConnectionPool,
     RequestGenerationFailed,
     RequestTransmissionFailed,
@@ -30,14 +27,14 @@ from twisted.web.client import (
 )
 from twisted.web.http import PotentialDataLoss
 from twisted.web.http_headers import Headers
-from twisted.web.iweb import IResponse
 
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
-from cluster.client.errors import Refused
-from cluster.client.retry import Retry
+from cluster.client.errors import Response, Unreachable
+from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
-from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobList, ProgramResult, Runtimes
+from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
 
 if TYPE_CHECKING:
     from cluster.client.grading import Kept
@@ -76,7 +73,7 @@ class _Body(Protocol):
         if self._size > ANSWER_MAX:
             self._leave()
             self.whole.errback(
-                RemoteProtocolError("not a gateway's answer", f"larger than {ANSWER_MAX} bytes")
+                RemoteProtocolError("not a gateway's response", f"larger than {ANSWER_MAX} bytes")
             )
         else:
             self._parts.append(data)
@@ -122,10 +119,12 @@ class TwistedClient:
         http: HTTPClient | None = None,
     ) -> None:
         self._reactor = reactor
-        self._calls = Calls.to(urls, token, retry)
+        self._calls = Calls(token)
+        self._gateways = Gateways(urls)
+        self._retry = retry or Retry()
         self._patience_s = patience_s
         self._pool = HTTPConnectionPool(reactor)
-        self._http = http or HTTPClient(Agent(reactor, pool=self._pool))
+        self._http = http or HTTPClient(EnvironmentAgent(reactor, self._pool))
 
     def run(
         self,
@@ -153,8 +152,8 @@ class TwistedClient:
         return self._start(self._calls.submit_all(programs))
 
     def jobs(self, after: str = "", **wanted: Unpack[JobFilter]) -> Deferred[JobList]:
-        """Get a page of the jobs of this client's tenant; `after` is `next` of the page before."""
-        return self._start(self._calls.jobs(wanted, after))
+        """List all jobs of this client's tenant, newest first, from all pages; `next` is None."""
+        return _started(lambda over: self._list_jobs(wanted, after, over))
 
     def delete_all(self, label: str) -> Deferred[int]:
         """Delete all jobs that have this label, pending ones too; fires with how many there were."""
@@ -209,8 +208,8 @@ class TwistedClient:
         from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
         from cluster.grading.grades import Grade
 
-        calls = self._calls
-        steps = grading_steps(calls, *given)
+        retry = self._retry
+        steps = grading_steps(self._calls, *given)
         grades: list[Grade] = []
         answer, error = None, None
         while True:
@@ -230,9 +229,9 @@ class TwistedClient:
                     pool = self._reactor.getThreadPool()
                     answer = await deferToThreadPool(self._reactor, pool, step.call)
                 else:
-                    answer = await self._send(step, over, calls)
+                    answer = await self._send(step, over, retry)
                     # A gateway that has answered will be back.
-                    calls = msgspec.structs.replace(calls, retry=LONG_RETRY)
+                    retry = LONG_RETRY
             except ClusterError as raised:
                 error = raised
 
@@ -242,39 +241,52 @@ class TwistedClient:
             pass
         return result
 
-    async def _send(self, call: Call[T], over: Over, calls: Calls | None = None) -> T:
-        calls = calls or self._calls
-        for url, pause in calls.tries():
+    async def _list_jobs(self, wanted: JobFilter, after: str | None, over: Over) -> JobList:
+        rows: list[JobRow] = []
+        while after is not None:
+            page = await self._send(self._calls.jobs(wanted, after), over)
+            rows += page.jobs
+            after = page.next
+        return JobList(tuple(rows), None)
+
+    async def _send(self, call: Call[T], over: Over, retry: Retry | None = None) -> T:
+        attempts = Attempts(self._gateways, retry or self._retry, call.search)
+        while True:
             try:
-                return await self._once(url, call)
-            except Refused as error:
+                return await self._attempt(attempts.url, call)
+            except ClusterError as error:
                 if over():
                     raise CancelledError from error
-                await deferLater(self._reactor, calls.pause(pause, error))
-        raise AssertionError("the last try returns or raises")
+                if delay_s := attempts.fail(error):
+                    await deferLater(self._reactor, delay_s)
 
-    async def _once(self, url: str, call: Call[T]) -> T:
-        exchange: Deferred[tuple[IResponse, bytes]] = Deferred.fromCoroutine(self._exchange(url, call))
+    async def _attempt(self, url: str, call: Call[T]) -> T:
+        exchange: Deferred[Response] = Deferred.fromCoroutine(self._exchange(url, call))
         try:
-            response, body = await exchange.addTimeout(self._patience_s, self._reactor)
+            response = await exchange.addTimeout(self._patience_s, self._reactor)
         except DeferredTimeout as error:
-            raise Refused(f"no answer from {url} within {self._patience_s:g} s") from error
-        (retry_after,) = response.headers.getRawHeaders("Retry-After", [""])[:1]
-        return decode_response(response.code, retry_after, body, call.answer)
+            raise Unreachable(url, "no response in time") from error
+        return decode_response(response, call.response_type, call.path)
 
-    async def _exchange(self, url: str, call: Call[T]) -> tuple[IResponse, bytes]:
-        """Send one request and wait for its whole answer."""
-        headers = Headers({name: [value] for name, value in call.headers.items()})
+    async def _exchange(self, url: str, call: Call[T]) -> Response:
+        """Send one request and read the whole response."""
         try:
             response = await self._http.request(
-                call.method, url + call.path, data=call.body or None, headers=headers, unbuffered=True
+                call.method,
+                url + call.path,
+                data=call.body or None,
+                headers=Headers({name: [value] for name, value in call.headers.items()}),
+                unbuffered=True,
+                allow_redirects=False,
             )
             body = _Body()
             response.deliverBody(body)
-            return response, await body.whole
+            raw = response.headers.getAllRawHeaders()
+            headers = {name.decode().lower(): values[0].decode("latin-1") for name, values in raw}
+            return Response(response.code, headers, await body.whole, response.phrase.decode("latin-1"))
         except _BROKEN as error:
             # The request may have arrived; its `Idempotency-Key` prevents a second run.
-            raise Refused(f"no gateway answers at {url}: {error}") from error
+            raise Unreachable(url, str(error)) from error
 
 
 def _started(work: Callable[[Over], Coroutine[Deferred[Any], Any, T]]) -> Deferred[T]:

@@ -6,19 +6,14 @@ answer was lost finds the job of the first one, instead of running twice.
 
 from __future__ import annotations
 
-import http.client
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar, Unpack
 
-import msgspec
-
-from cluster.client.address import answer_to, connection_to, reason_of
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
-from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
-from cluster.client.errors import Refused
-from cluster.client.retry import Retry
+from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
+from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import ClusterError
 from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 
@@ -51,7 +46,9 @@ class Client:
         retry: Retry | None = None,
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
-        self._calls = Calls.to(urls, token, retry)
+        self._calls = Calls(token)
+        self._gateways = Gateways(urls)
+        self._retry = retry or Retry()
         self._patience_s = patience_s
         self._sleep = sleep
 
@@ -160,7 +157,7 @@ class Client:
         from cluster.grading.grades import Grade
 
         steps = grading_steps(self._calls, assignment, submissions, kept)
-        calls, answer, error = self._calls, None, None
+        retry, answer, error = self._retry, None, None
         while True:
             try:
                 step = steps.send(answer) if error is None else steps.throw(error)
@@ -176,33 +173,14 @@ class Client:
                 elif isinstance(step, Work):
                     answer = step.call()
                 else:
-                    answer = self._send(step, calls)
+                    answer = self._send(step, retry)
                     # A gateway that has answered will be back.
-                    calls = msgspec.structs.replace(calls, retry=LONG_RETRY)
+                    retry = LONG_RETRY
             except ClusterError as raised:
                 error = raised
 
-    def _send(self, call: Call[T], calls: Calls | None = None) -> T:
-        calls = calls or self._calls
-        for url, pause in calls.tries():
-            try:
-                return self._once(url, call)
-            except Refused as error:
-                self._sleep(calls.pause(pause, error))
-        raise AssertionError("the last try returns or raises")
+    def _send(self, call: Call[T], retry: Retry | None = None) -> T:
+        from cluster.client.transport import send  # urllib3 is slow to import
 
-    def _once(self, url: str, call: Call[T]) -> T:
-        connection = connection_to(url, self._patience_s)
-        try:
-            connection.request(call.method, call.path, call.body or None, dict(call.headers))
-            response = answer_to(connection)
-            body = response.read(ANSWER_MAX)
-        except http.client.HTTPException as error:
-            # The connection ended early. The request may have arrived; its key prevents a second run.
-            raise Refused(f"{url}: the connection broke: {error!r}") from error
-        except OSError as error:
-            raise Refused(f"no gateway answers at {url}: {reason_of(error, url)}") from error
-        finally:
-            connection.close()
-        retry_after = response.getheader("Retry-After", "")
-        return decode_response(response.status, retry_after, body, call.answer, response.reason)
+        attempts = Attempts(self._gateways, retry or self._retry, call.search)
+        return send(call, attempts, self._patience_s, self._sleep)

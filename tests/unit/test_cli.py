@@ -6,7 +6,6 @@ import http.server
 import importlib
 import json
 import os
-import socket
 import subprocess
 import sys
 import threading
@@ -29,11 +28,14 @@ from cluster.local.cluster import Layout, Life, LocalCluster
 from cluster.local.processes import Process
 from cluster.version import PROTOCOL_VERSION, __version__
 from cluster.wire.runtimes import feature_release
+from tests.support.listeners import listening
 
-CLOSED = socket.socket()
-CLOSED.bind(("127.0.0.1", 0))
-GONE = f"http://127.0.0.1:{CLOSED.getsockname()[1]}"
-"""An address where nothing answers: the socket is bound but does not listen."""
+
+@pytest.fixture
+def dead_port() -> Iterator[int]:
+    """The port of a listener that closes each connection without a response."""
+    with listening() as url:
+        yield int(url.rpartition(":")[2])
 
 
 class Gateway(http.server.BaseHTTPRequestHandler):
@@ -450,10 +452,10 @@ def test_a_limit_that_is_none_is_wrong_usage(program: str, limit: str) -> None:
     assert _ran("run", "--limit", limit, program).exit_code == 2
 
 
-def test_run_without_a_gateway_is_told_in_one_line(program: str) -> None:
-    ran = _ran("run", "--gateway", GONE, program)
+def test_run_without_a_gateway_is_told_in_one_line(program: str, dead_port: int) -> None:
+    ran = _ran("run", "--gateway", f":{dead_port}", program)
     assert ran.exit_code == 75
-    assert GONE in ran.stderr
+    assert f"http://127.0.0.1:{dead_port}" in ran.stderr
     assert ran.stderr.count("\n") == 1
 
 
@@ -469,9 +471,9 @@ def test_a_setting_that_is_no_setting_is_wrong_usage(text: str, tmp_path: Path) 
     assert not (tmp_path / "c").exists()
 
 
-def test_a_new_cluster_keeps_the_java_that_it_was_made_with(tmp_path: Path) -> None:
+def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
-    port = CLOSED.getsockname()[1]  # taken, so that no node starts
+    port = dead_port  # taken, so that no node starts
 
     def up(*settings: str) -> Result:
         ran = _ran("up", "--directory", str(cluster.directory), "--http-port", str(port), *settings)
@@ -488,11 +490,11 @@ def test_a_new_cluster_keeps_the_java_that_it_was_made_with(tmp_path: Path) -> N
 
 
 def test_libraries_that_are_missing_are_told_with_the_command(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(libraries, "_JARS", tmp_path)
     monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "debian"})
-    port = CLOSED.getsockname()[1]  # taken, so that no node starts
+    port = dead_port  # taken, so that no node starts
     up = ("up", "--directory", str(tmp_path / "c"), "--http-port", str(port), "--peers", "1")
     ran = _ran(*up, "--set", "java.libraries.junit4=[]")
     assert "Install them with `apt-get install junit5 libassertj-core-java`" in ran.stdout
@@ -554,8 +556,10 @@ def test_status_tells_by_its_exit_status_whether_any_node_runs(
     assert _ran("status", "--directory", str(cluster.directory)).exit_code == 0
 
 
-def test_status_shows_what_the_process_table_knows_when_no_gateway_answers(tmp_path: Path) -> None:
-    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=9999))
+def test_status_shows_what_the_process_table_knows_when_no_gateway_answers(
+    dead_port: int, tmp_path: Path
+) -> None:
+    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=dead_port))
     ran = _ran("status", "--json", "--directory", str(tmp_path / "c"))
     shown = json.loads(ran.stdout)
     assert ran.exit_code == 3
@@ -563,9 +567,9 @@ def test_status_shows_what_the_process_table_knows_when_no_gateway_answers(tmp_p
     assert "javacluster up" in shown["remark"]
 
 
-def test_status_says_why_a_node_ended(tmp_path: Path) -> None:
+def test_status_says_why_a_node_ended(dead_port: int, tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=2))
+    cluster.make(Layout(peers=2, http_port=dead_port))
     for node, last in ((1, "Error: no JDK found"), (2, "t1 2: stopped by SIGTERM")):
         cluster.output_file(node).parent.mkdir(parents=True, exist_ok=True)
         cluster.output_file(node).write_text(f"t0 {node}: started\n{last}\n", encoding="utf-8")
@@ -589,9 +593,9 @@ def test_status_names_the_step_of_a_node_that_is_starting_and_nothing_of_a_dead_
 
 @pytest.mark.parametrize("form", ["--json", "--interval=1"])
 def test_status_can_be_watched_until_interrupted(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, form: str
+    dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, form: str
 ) -> None:
-    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=9999))
+    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=dead_port))
     naps: list[float] = []
 
     def nap(seconds: float) -> None:

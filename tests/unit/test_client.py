@@ -39,7 +39,7 @@ from cluster.client import (
     input_of,
 )
 from cluster.client.encoding import decode_response, encode_request
-from cluster.client.errors import Rejected, error_detail, parse_retry_after
+from cluster.client.errors import Rejected, Response, error_detail, parse_retry_after
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.routes.run_request import program_of
@@ -58,6 +58,7 @@ from cluster.gateway.routes.schemas import (
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Source
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
+from tests.support.listeners import listening
 
 JOB = "0123456789abcdef0123456789abcdef"
 RESULT = {"job": JOB, "verdict": "ok", "runs": [{"verdict": "ok", "stdout": "hi\n"}]}
@@ -119,7 +120,7 @@ def url(gateway: Gateway) -> Iterator[str]:
             """Say nothing."""
 
     server = ThreadingHTTPServer(("127.0.0.1", 0), Asked)
-    thread = threading.Thread(target=server.serve_forever, daemon=True)
+    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
     thread.start()
     yield f"http://127.0.0.1:{server.server_port}"
     server.shutdown()
@@ -307,16 +308,16 @@ def test_files_may_be_bytes(source: str) -> None:
 def test_every_status_blames_the_right_side(status: int, error: type[Exception]) -> None:
     body = b'{"title": "T", "detail": "what to do"}'
     with pytest.raises(error, match="what to do") as caught:
-        decode_response(status, "7", body, ProgramResult)
+        decode_response(Response(status, {"retry-after": "7"}, body), ProgramResult)
     assert type(caught.value) is error
     if isinstance(caught.value, Unavailable):
         assert caught.value.retry_after_s == 7
 
 
 def test_what_is_no_answer_of_a_gateway_is_told() -> None:
-    with pytest.raises(RemoteProtocolError, match="not a gateway's answer"):
-        decode_response(200, "", b"<html>", ProgramResult)
-    assert error_detail("plain text\nmore") == "plain text"
+    with pytest.raises(RemoteProtocolError, match="not a gateway's response"):
+        decode_response(Response(200, {}, b"<html>"), ProgramResult)
+    assert error_detail(Response(400, {}, b"plain text\nmore")) == "plain text"
     assert [parse_retry_after(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
 
 
@@ -370,7 +371,8 @@ def test_what_another_try_does_not_cure_is_not_tried_again(gateway: Gateway, url
 
 def test_another_gateway_takes_over(gateway: Gateway, url: str) -> None:
     gateway.answers = [(200, {}, RESULT)]
-    assert client(f"http://127.0.0.1:1, {url}", []).run("class A {}").job == JOB
+    with listening() as down:
+        assert client(f"{down}, {url}", []).run("class A {}").job == JOB
 
 
 def test_a_job_is_handed_in_watched_and_cancelled(gateway: Gateway, url: str) -> None:
@@ -642,11 +644,13 @@ def test_on_twisted_a_request_that_is_refused_fails(gateway: Gateway) -> None:
 
 
 def test_on_twisted_many_jobs_are_handed_in_listed_and_deleted(gateway: Gateway) -> None:
-    page = {"jobs": [ROW], "next": None}
-    gateway.answers = [(202, {}, ANSWERS), (200, {}, page), (200, {}, {"deleted": 7})]
+    pages = [(200, {}, {"jobs": [ROW], "next": after}) for after in ("y", None)]
+    gateway.answers = [(202, {}, ANSWERS), *pages, (200, {}, {"deleted": 7})]
     twisted = Twisted(gateway)
     assert twisted.result(twisted.client.submit_all(PROGRAMS))[0].job == JOB
-    assert twisted.result(twisted.client.jobs(after="x", label="ann")).jobs[0].label == "ann"
+    listed = twisted.result(twisted.client.jobs(after="x", label="ann"))
+    assert ([row.label for row in listed.jobs], listed.next) == (["ann", "ann"], None)
+    assert gateway.asked[-1][1] == "/v1/jobs?label=ann&after=y"
     assert twisted.result(twisted.client.delete_all("ann")) == 7
 
 

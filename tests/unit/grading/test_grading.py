@@ -15,6 +15,7 @@ from cluster.grading.answers import Answer
 from cluster.grading.grades import Grade
 from cluster.grading.store import Store
 from tests.support.grading_gateway import GradingGateway, serving
+from tests.support.listeners import listening
 from tests.unit.grading.test_assignment import TEST, made
 
 
@@ -104,8 +105,8 @@ def test_a_gateway_may_go_away_and_have_no_room(url: str, gateway: GradingGatewa
 
 def test_a_wrong_address_is_told_soon(course: Path) -> None:
     slept: list[float] = []
-    with pytest.raises(Unavailable, match="no gateway answers"):
-        points(Client("http://127.0.0.1:1", sleep=slept.append).grade(course / "sum", course / "class"))
+    with listening() as down, pytest.raises(Unavailable, match="no gateway answers"):
+        points(Client(down, sleep=slept.append).grade(course / "sum", course / "class"))
     assert sum(slept) < 20
 
 
