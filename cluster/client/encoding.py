@@ -175,9 +175,6 @@ def _encode_fields(given: Mapping[str, Any]) -> dict[str, Any]:
         fields["source"] = _decode_source("source", fields["source"])
     if isinstance(fields.get("files"), Mapping):
         files = {name: _encode_file(name, data) for name, data in fields.pop("files").items()}
-        if fields.get("source") and any(name.endswith(SOURCE_ENDING) for name in files):
-            source = fields.pop("source")  # a gateway takes several sources only in `files`
-            files[_name_source(source, files)] = source
         fields |= {"files": files} if files else {}
     return {name: _encode_value(name, value) for name, value in fields.items()}
 
@@ -199,19 +196,6 @@ def _encode_value(name: str, value: Any) -> Any:
     if isinstance(value, bytes | bytearray | memoryview):  # would arrive as its base64 text
         raise JobError(f"{name}: must be str, not {type(value).__name__}")
     return value
-
-
-def _name_source(source: str, files: Collection[str]) -> str:
-    """Return the file name that javac expects for a source."""
-    from cluster.java_source import read_declarations  # rarely needed, and slow to import
-
-    declared = read_declarations(source)
-    stems = [declared.public] if declared.public else ["Main", *declared.types]
-    names = [f"{declared.folder}{stem}{SOURCE_ENDING}" for stem in stems]
-    for name in names:
-        if name not in files:
-            return name
-    raise JobError(f"`source` would be {names[0]}, which is also in `files`: remove one of them")
 
 
 def _encode_file(name: str, data: Any) -> Any:
