@@ -24,7 +24,7 @@ TESTS = (("1 2", "3"), ("-5 5", "0"), ("2147483647 1", "2147483648"), ("one two"
 
 
 def main(gateway: str) -> None:
-    """Run it, and say what became of each input."""
+    """Run the program, and print the result for each input."""
     result = Client(gateway).run(
         SUM, tests=[input_of(stdin) for stdin, _expected in TESTS], limits=LimitsAsked(cpu_s=2)
     )

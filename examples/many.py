@@ -1,4 +1,4 @@
-"""Many programs at once on Twisted: handed in together, answered as they end.
+"""Run many programs concurrently on Twisted.
 
 python examples/many.py http://127.0.0.1:8888
 """
@@ -29,7 +29,7 @@ def main(
     reactor: Any,
     gateway: str = "http://127.0.0.1:8888",
 ) -> Generator[Deferred[Any], Any, None]:
-    """Run ten, and print their answers in order."""
+    """Run ten programs, and print their output in order."""
     client = TwistedClient(reactor, gateway)
     running = [client.run(SQUARE, args=[str(number)]) for number in range(10)]
     results: list[ProgramResult] = yield gatherResults(running)

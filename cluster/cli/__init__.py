@@ -1,7 +1,7 @@
 """The command line: `javacluster COMMAND`.
 
 Exit statuses: 0 done; 1 the program failed; 2 wrong usage; 3 no node runs (`status` alone); 65 the request
-is wrong; 69 the host lacks something; 70 another error; 75 the cluster does not answer now, try again; 78 the
+is wrong; 69 the host lacks something; 70 another error; 75 the cluster is unavailable, retry; 78 the
 configuration is wrong (from 65 the numbers of sysexits(3)). Every error is one line that says
 what to do.
 
@@ -36,7 +36,7 @@ EXIT_STATUS: tuple[tuple[type[ClusterError], int], ...] = (
 """The exit status of each class of errors; the first match wins."""
 
 
-ELSEWHERE = {
+LAZY_COMMANDS = {
     "cluster.cli.up": ("up",),
     "cluster.cli.cluster": ("down", "kill", "start"),
     "cluster.cli.run": ("run",),
@@ -50,7 +50,7 @@ ELSEWHERE = {
 """Modules of the other commands, imported only when needed: importing all takes a third of a second."""
 
 
-NEEDS = {
+PLATFORMS = {
     **dict.fromkeys(("keys",), POSIX),
     **dict.fromkeys(("up", "down", "kill", "start", "node", "init"), LINUX),
     **dict.fromkeys(("bench", "soak", "drill", "capacity", "pressure"), LINUX),
@@ -58,11 +58,10 @@ NEEDS = {
 """The operating systems of the commands that do not work on all of them."""
 
 
-GARBAGE = 100_000
-"""Objects after which a command searches for garbage.
+GC_THRESHOLD = 100_000
+"""Allocations between two garbage collections.
 
-Importing makes many objects that all stay. With Python's own threshold, searching them again and again takes
-a sixth of the time that a command needs to start.
+Imports create many long-lived objects. With Python's default, scanning them takes a sixth of the start-up.
 """
 
 
@@ -71,15 +70,15 @@ class Commands(click.Group):
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Name every command."""
-        return sorted(chain(super().list_commands(ctx), *ELSEWHERE.values()))
+        return sorted(chain(super().list_commands(ctx), *LAZY_COMMANDS.values()))
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import the module of a command that is asked for; it may need what other systems lack."""
-        if system() not in NEEDS.get(cmd_name, {system()}):
-            return _refusal(cmd_name)
-        for module, names in ELSEWHERE.items():
+        if system() not in PLATFORMS.get(cmd_name, {system()}):
+            return _unsupported_command(cmd_name)
+        for module, names in LAZY_COMMANDS.items():
             if cmd_name in names:
-                gc.set_threshold(GARBAGE)
+                gc.set_threshold(GC_THRESHOLD)
                 commands: tuple[click.Command, ...] = importlib.import_module(module).COMMANDS
                 return next(command for command in commands if command.name == cmd_name)
         return super().get_command(ctx, cmd_name)
@@ -98,12 +97,12 @@ class Commands(click.Group):
             ctx.exit(next(status for kind, status in EXIT_STATUS if isinstance(error, kind)))
 
 
-def _refusal(name: str) -> click.Command:
+def _unsupported_command(name: str) -> click.Command:
     """Return a command that says which operating system the one with this name needs."""
     return click.Command(
         name,
-        callback=lambda: require(NEEDS[name], f"`javacluster {name}`"),
-        help=f"Needs {names_of(NEEDS[name])}.",
+        callback=lambda: require(PLATFORMS[name], f"`javacluster {name}`"),
+        help=f"Needs {names_of(PLATFORMS[name])}.",
         context_settings={"ignore_unknown_options": True, "allow_extra_args": True},
     )
 
@@ -200,7 +199,7 @@ def node(config: Path) -> None:
 
     On SIGTERM, it finishes its programs and stops.
     """
-    gc.disable()  # for the reason of `GARBAGE`, until the node has started
+    gc.disable()  # for the reason of `GC_THRESHOLD`, until the node has started
     from cluster.config import ignored_limits, load
     from cluster.local.processes import raise_open_files
     from cluster.local.provision import require_record

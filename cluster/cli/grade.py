@@ -35,8 +35,8 @@ SOLUTION = Student("the solution")
 FILE_WIDTH = 1000
 """Characters of a line where standard output is no terminal."""
 
-NOTICED_S = 2.0
-"""A pause from which on the user is told that the cluster does not answer."""
+REPORTED_DELAY_S = 2.0
+"""The shortest retry delay that is reported to the user."""
 
 
 @click.command()
@@ -87,15 +87,18 @@ def grade(
     a change it runs only what has changed. If the gateway requires a token, set $JAVACLUSTER_TOKEN, or name a
     file that has it in $JAVACLUSTER_TOKEN_FILE.
     """
-    folder = results or _beside(assignment)
+    folder = results or _default_results_folder(assignment)
     task = read_assignment(assignment, [*submissions, folder, *([class_list] if class_list else [])])
     listed = read_class_list(class_list.read_bytes(), str(class_list)) if class_list else None
     found = submissions_in(submissions, [assignment, folder])
     where = ",".join(gateways) or local_cluster(directory).gateway_url
-    click.echo(f"{task.title}: {_counted(task)}; {_many(found, 'submission')}{_from(found)}")
-    store = _store(folder, again=again)
+    click.echo(
+        f"{task.title}: {_describe_tests(task)}; "
+        f"{_pluralize(found, 'submission')}{_describe_platforms(found)}"
+    )
+    store = _open_store(folder, again=again)
     try:
-        grades = _graded(where, task, found, store)
+        grades = _grade_all(where, task, found, store)
     finally:
         store.close()
     notes = [*lost_points(task, (test for each in grades for test in each.tests)), *unpassed(grades)]
@@ -120,12 +123,12 @@ def grade(
         ctx.exit(EXIT_UNFINISHED)
 
 
-def _beside(assignment: Path) -> Path:
+def _default_results_folder(assignment: Path) -> Path:
     whole = assignment.resolve()
     return whole.with_name(f"{whole.name}-results")
 
 
-def _store(folder: Path, *, again: bool) -> Store:
+def _open_store(folder: Path, *, again: bool) -> Store:
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -139,33 +142,33 @@ def _dialect(decimal: str | None) -> Dialect:
     return Dialect(";", ",") if decimal == "comma" else Dialect()
 
 
-def _counted(task: Assignment) -> str:
+def _describe_tests(task: Assignment) -> str:
     parts = []
     if task.tests:
-        parts.append(f"{_many(task.tests, 'file')} of unit tests")
+        parts.append(f"{_pluralize(task.tests, 'file')} of unit tests")
     if task.cases:
-        parts.append(_many(task.cases, "input"))
+        parts.append(_pluralize(task.cases, "input"))
     return " and ".join(parts)
 
 
-def _many(things: Sized, name: str) -> str:
+def _pluralize(things: Sized, name: str) -> str:
     return f"{len(things)} {name}" if len(things) == 1 else f"{len(things)} {name}s"
 
 
-def _from(found: Sequence[Submission]) -> str:
+def _describe_platforms(found: Sequence[Submission]) -> str:
     names = {"moodle": "Moodle", "canvas": "Canvas", "blackboard": "Blackboard", "ilias": "ILIAS"}
     platforms = {names[each.student.platform] for each in found if each.student.platform}
     return f" from {' and '.join(sorted(platforms))}" if platforms else ""
 
 
-def _graded(where: str, task: Assignment, found: Sequence[Submission], store: Store) -> list[Grade]:
-    """Grade everything, and show how far it is."""
+def _grade_all(where: str, task: Assignment, found: Sequence[Submission], store: Store) -> list[Grade]:
+    """Grade all submissions, and show the progress."""
     wanted = [*([Submission(SOLUTION, task.solution)] if task.solution else []), *found]
     grades: list[Grade] = []
-    with _Shown(len(wanted)) as shown:
+    with _ProgressDisplay(len(wanted)) as shown:
 
         def pause(seconds: float) -> None:
-            if seconds >= NOTICED_S:
+            if seconds >= REPORTED_DELAY_S:
                 shown.wait(f"{where} does not answer or is busy: waiting")
             time.sleep(seconds)
 
@@ -180,8 +183,8 @@ def _graded(where: str, task: Assignment, found: Sequence[Submission], store: St
     return grades
 
 
-class _Shown:
-    """How far the grading is: a bar on a terminal, else a line for each submission."""
+class _ProgressDisplay:
+    """The progress of grading: a bar on a terminal, else a line for each submission."""
 
     def __init__(self, total: int) -> None:
         self._total = total
@@ -192,7 +195,7 @@ class _Shown:
         self._task = self._bar.add_task("", total=total)
         self._live = sys.stderr.isatty()
 
-    def __enter__(self) -> _Shown:
+    def __enter__(self) -> _ProgressDisplay:
         """Show the bar."""
         if self._live:
             self._bar.start()
@@ -214,7 +217,7 @@ class _Shown:
             click.echo(f"{self._done} of {self._total}: {text}", err=True)
 
     def wait(self, why: str) -> None:
-        """Say why nothing happens."""
+        """Show why there is no progress."""
         if self._live:
             self._bar.update(self._task, description=why)
         elif not self._waiting:
@@ -238,12 +241,12 @@ def _show(grades: Sequence[Grade]) -> None:
 def _rows(grades: Sequence[Grade]) -> Iterator[tuple[str, str, str, str]]:
     for each in grades:
         points = "-" if each.points is None else f"{number(each.points)}/{number(each.points_max)}"
-        remark = each.trouble or _why(each) or "; ".join(each.notes)
+        remark = each.trouble or _first_failure(each) or "; ".join(each.notes)
         yield each.name, points, f"{each.passed}/{len(each.tests)}", remark
 
 
-def _why(each: Grade) -> str:
-    """Say in one line why the first test failed that did; empty if none did."""
+def _first_failure(each: Grade) -> str:
+    """Describe the first failed test in one line; empty if none failed."""
     failed = next((test for test in each.tests if not test.passed and test.verdict != "skipped"), None)
     if failed is None:
         return ""

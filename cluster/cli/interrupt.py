@@ -1,7 +1,7 @@
 """Ctrl-C while a command waits for the network.
 
 Windows does not interrupt a call that waits for the network, and Python notices Ctrl-C after such a call.
-There a thread makes the call, and the main thread looks for Ctrl-C meanwhile.
+There a thread makes the call, and the main thread polls for Ctrl-C meanwhile.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ from cluster.cli.systems import system
 
 T = TypeVar("T")
 
-NOTICE_S = 0.1
+POLL_S = 0.1
 """How soon Ctrl-C is noticed on Windows."""
 
-_AHEAD = 100
-"""Items that the thread takes before the first of them is used."""
+_PREFETCH = 100
+"""Items that the thread may read ahead."""
 
 
 def interruptible(items: Iterable[T]) -> Iterator[T]:
@@ -32,11 +32,11 @@ def interruptible(items: Iterable[T]) -> Iterator[T]:
     if system() != "win32":
         yield from items
         return
-    arrived: queue.Queue[T | _Ended] = queue.Queue(_AHEAD)
-    Thread(target=_take, args=(items, arrived), daemon=True).start()
+    arrived: queue.Queue[T | _Ended] = queue.Queue(_PREFETCH)
+    Thread(target=_produce, args=(items, arrived), daemon=True).start()
     while True:
         try:
-            item = arrived.get(timeout=NOTICE_S)
+            item = arrived.get(timeout=POLL_S)
         except queue.Empty:
             continue
         if isinstance(item, _Ended):
@@ -57,7 +57,7 @@ class _Ended(msgspec.Struct, frozen=True):
     error: Exception | None = None
 
 
-def _take(items: Iterable[T], arrived: queue.Queue[T | _Ended]) -> None:
+def _produce(items: Iterable[T], arrived: queue.Queue[T | _Ended]) -> None:
     try:
         for item in items:
             arrived.put(item)

@@ -42,7 +42,7 @@ def _file_option(command: Callable[..., None]) -> Callable[..., None]:
 @click.argument("name")
 @_file_option
 @click.option("--rate", type=float, help="Programs per second on average.  [default: 10]")
-@click.option("--burst", type=int, help="Programs at once after a pause.  [default: 20]")
+@click.option("--burst", type=int, help="Largest burst of programs.  [default: 20]")
 @click.option(
     "--share",
     type=click.IntRange(1, SHARE_MAX),

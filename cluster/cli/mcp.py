@@ -37,17 +37,17 @@ CONCURRENCY_MAX = 100
 def mcp(directory: Path, gateway: str | None) -> None:
     """Let an assistant run Java on the cluster.
 
-    This is a server of the Model Context Protocol on standard input and output. Add the command to the
+    This is a Model Context Protocol (MCP) server on standard input and output. Add the command to the
     assistant's settings. If the gateway requires a token, set $JAVACLUSTER_TOKEN, or name a file that has it
     in $JAVACLUSTER_TOKEN_FILE.
     """
     if importlib.util.find_spec("mcp") is None:
         raise EnvironmentFault(MISSING)
-    asyncio.run(_serve(gateway or _usual(directory), client.token_of_environment() or ""))
+    asyncio.run(_serve(gateway or _default_gateway(directory), client.token_of_environment() or ""))
 
 
-def _usual(directory: Path) -> str:
-    """Return the address of the local cluster's gateway, or the usual one: assistants start this anywhere."""
+def _default_gateway(directory: Path) -> str:
+    """Return the local cluster's gateway, or the default address: assistants start this anywhere."""
     if system() in LINUX and (cluster := local_cluster(directory)).exists:
         return cluster.gateway_url
     return f"http://{LOCAL}:{PORT}"

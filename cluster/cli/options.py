@@ -36,25 +36,25 @@ def gateway_option(command: Callable[..., None]) -> Callable[..., None]:
     return click.option(
         "--gateway",
         metavar="URL",
-        callback=_gateway,
+        callback=_parse_gateway,
         help="Use this gateway, such as http://HOST:8888, instead of the local cluster.",
     )(command)
 
 
 def gateways_option(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the option `--gateway` for commands that go on with another gateway when one is lost."""
+    """Add the option `--gateway` for commands that fail over to another gateway."""
     return click.option(
         "--gateway",
         "gateways",
         metavar="URL",
         multiple=True,
-        callback=lambda ctx, option, texts: tuple(_gateway(ctx, option, text) for text in texts),
+        callback=lambda ctx, option, texts: tuple(_parse_gateway(ctx, option, text) for text in texts),
         help="Use this gateway, such as http://HOST:8888, instead of the local cluster. Repeat it for "
         "gateways that share their jobs.",
     )(command)
 
 
-def _gateway(_ctx: click.Context, _option: click.Parameter, text: str | None) -> str | None:
+def _parse_gateway(_ctx: click.Context, _option: click.Parameter, text: str | None) -> str | None:
     if text is None:
         return None
     try:

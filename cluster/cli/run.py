@@ -28,7 +28,7 @@ from cluster.gateway.routes.schemas import (
 )
 from cluster.wire.jobs import Verdict
 
-_PLACE = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)
+_FILE_NAME = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)
 """Matches the file name in a message of the compiler, and in a note about the whole file."""
 
 EXIT_PROGRAM_FAILED = 1
@@ -40,7 +40,7 @@ _OUTPUT_DIFFERS = "\nthe program was run again, and its output differs; from the
 _LIMITS = ", ".join(LimitsAsked.__struct_fields__)
 
 
-class _Split(click.Command):
+class _PassThroughCommand(click.Command):
     """A command that passes the arguments after `--` to the program that it starts."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
@@ -51,7 +51,7 @@ class _Split(click.Command):
         return super().parse_args(ctx, args)
 
 
-def _limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, float]:
+def _parse_limits(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, float]:
     """Split texts such as `wall_s=2` into name and number; the gateway checks whether they are allowed."""
     limits: dict[str, float] = {}
     for text in texts:
@@ -72,7 +72,7 @@ def _parse_properties(
     return {name: value for name, _equals, value in (text.partition("=") for text in texts)}
 
 
-@click.command(cls=_Split)
+@click.command(cls=_PassThroughCommand)
 @directory_option
 @gateway_option
 @click.option(
@@ -88,7 +88,7 @@ def _parse_properties(
     "--limit",
     "limits",
     multiple=True,
-    callback=_limits,
+    callback=_parse_limits,
     metavar="NAME=NUMBER",
     help=f"Set a limit: {_LIMITS}.",
 )
@@ -154,15 +154,15 @@ def run(
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
 
     The exit status is that of the program. It is 1 if the program does not compile or exceeds a limit, 65 if
-    the gateway refuses the request, and 75 if the cluster does not answer now.
+    the gateway refuses the request, and 75 if the cluster is unavailable.
     """
     found = files_of(files)
     sources = sources_of(found, files)
     request = {
-        **_program(found, sources),
+        **_read_program(found, sources),
         "main_class": main_class,
         "args": ctx.meta.get("rest", ()),
-        "stdin_base64": base64.b64encode(_input(stdin)).decode(),
+        "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
         "limits": limits,
     }
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
@@ -173,36 +173,36 @@ def run(
         request["libraries"] = libraries
     where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
     if as_json:
-        with _waiting():
+        with _spinner():
             result = awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
         result = _follow(client.follow_program(where, request, fresh=fresh, token=token))
         _show(result, sources)
     if timing:
-        click.echo(_told(result), err=True)
-    ctx.exit(_status(result))
+        click.echo(_format_timing(result), err=True)
+    ctx.exit(_exit_status(result))
 
 
 def _follow(events: Iterator[OutputEvent | RestartedEvent | ProgramResult]) -> ProgramResult:
     """Print the program's output as it arrives; return its result."""
     terminal = Terminal()
-    told = interruptible(events)
+    received = interruptible(events)
     try:
-        with _waiting() as sign:
-            for one in told:
-                if isinstance(one, ProgramResult):
+        with _spinner() as stop_spinner:
+            for event in received:
+                if isinstance(event, ProgramResult):
                     terminal.finish()
-                    return one
-                sign()  # something arrived: remove the waiting indicator
-                if isinstance(one, OutputEvent):
-                    terminal.write(one)
+                    return event
+                stop_spinner()
+                if isinstance(event, OutputEvent):
+                    terminal.write(event)
                 else:
                     terminal.restart()
     except KeyboardInterrupt:
         raise Unavailable("interrupted: the program was cancelled") from None
     finally:
-        told.close()  # type: ignore[attr-defined]  # a generator: closing it cancels the program
+        received.close()  # type: ignore[attr-defined]  # a generator: closing it cancels the program
     raise AssertionError("a program ends with its result")
 
 
@@ -215,51 +215,51 @@ class Terminal:
     """
 
     def __init__(self) -> None:
-        self._shown = {"stdout": bytearray(), "stderr": bytearray()}
-        self._again: dict[str, bytearray] = {}
+        self._printed = {"stdout": bytearray(), "stderr": bytearray()}
+        self._replayed: dict[str, bytearray] = {}
 
     def write(self, event: OutputEvent) -> None:
         """Print the next bytes of a stream, unless an earlier attempt has printed them."""
-        data = _bytes_of(event)
-        again = self._again.get(event.stream)
-        if again is None:
-            self._put(event.stream, data)
+        data = _event_bytes(event)
+        replayed = self._replayed.get(event.stream)
+        if replayed is None:
+            self._print(event.stream, data)
             return
-        again += data
-        shown = self._shown[event.stream]
-        if not (shown.startswith(again) or again.startswith(shown)):
+        replayed += data
+        printed = self._printed[event.stream]
+        if not (printed.startswith(replayed) or replayed.startswith(printed)):
             click.echo(_OUTPUT_DIFFERS, err=True)
-            shown.clear()
-        if len(again) >= len(shown):
-            del self._again[event.stream]
-            self._put(event.stream, bytes(again[len(shown) :]))
+            printed.clear()
+        if len(replayed) >= len(printed):
+            del self._replayed[event.stream]
+            self._print(event.stream, bytes(replayed[len(printed) :]))
 
     def restart(self) -> None:
         """Expect the output of another attempt, from its beginning."""
-        self._again = {name: bytearray() for name in self._shown}
+        self._replayed = {name: bytearray() for name in self._printed}
 
     def finish(self) -> None:
         """Print the last attempt's output again if it is shorter than what an earlier attempt printed."""
-        for name, output in self._again.items():
-            if output != self._shown[name]:
+        for name, output in self._replayed.items():
+            if output != self._printed[name]:
                 click.echo(_OUTPUT_DIFFERS, err=True)
-                self._put(name, bytes(output))
+                self._print(name, bytes(output))
 
-    def _put(self, name: str, data: bytes) -> None:
-        self._shown[name] += data
+    def _print(self, name: str, data: bytes) -> None:
+        self._printed[name] += data
         stream = sys.stdout if name == "stdout" else sys.stderr
         stream.flush()
         stream.buffer.write(data)
         stream.buffer.flush()
 
 
-def _bytes_of(event: OutputEvent) -> bytes:
+def _event_bytes(event: OutputEvent) -> bytes:
     if isinstance(event.base64, str):
         return base64.b64decode(event.base64)
     return event.text.encode() if isinstance(event.text, str) else b""
 
 
-def _program(files: list[Path], sources: list[Path]) -> dict[str, Any]:
+def _read_program(files: list[Path], sources: list[Path]) -> dict[str, Any]:
     """Return the files for a request; several sources keep their names and folders.
 
     A single one is sent without its name, as the compiler names it after its public class.
@@ -271,7 +271,7 @@ def _program(files: list[Path], sources: list[Path]) -> dict[str, Any]:
     return {"source": next(iter(texts.values())), **({"files": data} if data else {})}
 
 
-def _input(stdin: Any) -> bytes:
+def _read_stdin(stdin: Any) -> bytes:
     """Read the program's standard input from a file or a pipe; a terminal is not read."""
     if stdin is None:
         if sys.stdin is None or sys.stdin.isatty():
@@ -284,15 +284,15 @@ def _input(stdin: Any) -> bytes:
 
 
 @contextlib.contextmanager
-def _waiting() -> Iterator[Callable[[], None]]:
-    """Show a waiting indicator on a terminal until the yielded function is called."""
+def _spinner() -> Iterator[Callable[[], None]]:
+    """Show a spinner on a terminal until the yielded function is called."""
     if not sys.stderr.isatty():
         yield lambda: None
         return
     from rich.console import Console  # takes a quarter of this command's start; only terminals need it
 
-    with Console(stderr=True).status("running on the cluster …") as sign:
-        yield sign.stop
+    with Console(stderr=True).status("running on the cluster …") as spinner:
+        yield spinner.stop
 
 
 def _show(result: ProgramResult, sources: list[Path]) -> None:
@@ -303,13 +303,13 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
             # In UTF-8, as what the program wrote, whatever encoding this command's own messages have.
             click.echo(("null" if one.value is None else one.value).encode())
     if compilation is not None and compilation.text:
-        click.echo(_named(compilation.text, sources), err=True, nl=False)
+        click.echo(_restore_file_name(compilation.text, sources), err=True, nl=False)
     for warning in _list_warnings(result):
         click.echo(f"warning: {warning}", err=True)
-    run = _telling(result)
-    told = run is not None and (run.exit_code or run.stderr)
-    if result.verdict is Verdict.OK or (result.verdict is Verdict.RUNTIME_ERROR and told):
-        return  # the program's own output or exit status tells enough
+    run = _deciding_run(result)
+    explained = run is not None and (run.exit_code or run.stderr)
+    if result.verdict is Verdict.OK or (result.verdict is Verdict.RUNTIME_ERROR and explained):
+        return  # the program's own output or exit status explains it
     if result.verdict is not Verdict.COMPILE_ERROR or not (compilation and compilation.text):
         click.echo(f"{result.verdict}: {result.message}".removesuffix(": "), err=True)
 
@@ -324,20 +324,20 @@ def _list_warnings(result: ProgramResult) -> Iterator[str]:
                 yield f"{name} was truncated: raise --limit output_bytes"
 
 
-def _named(text: str, sources: list[Path]) -> str:
+def _restore_file_name(text: str, sources: list[Path]) -> str:
     """Put the local file name into the compiler's messages: a single file is sent without its name."""
-    return _PLACE.sub(lambda place: f"{place[1] or ''}{sources[0]}", text) if len(sources) == 1 else text
+    return _FILE_NAME.sub(lambda place: f"{place[1] or ''}{sources[0]}", text) if len(sources) == 1 else text
 
 
-def _telling(result: ProgramResult) -> RunResult | None:
+def _deciding_run(result: ProgramResult) -> RunResult | None:
     """Find the run that decided the verdict."""
     return next((run for run in result.runs if run.verdict is result.verdict), None)
 
 
-def _status(result: ProgramResult) -> int:
+def _exit_status(result: ProgramResult) -> int:
     if result.verdict is Verdict.OK:
         return 0
-    run = _telling(result)
+    run = _deciding_run(result)
     if run is None or result.verdict not in {Verdict.RUNTIME_ERROR, Verdict.SIGNALLED}:
         return EXIT_PROGRAM_FAILED
     if run.signal:
@@ -345,8 +345,8 @@ def _status(result: ProgramResult) -> int:
     return run.exit_code or EXIT_PROGRAM_FAILED
 
 
-def _told(result: ProgramResult) -> str:
-    """Tell in one line where the program ran and how long each phase took."""
+def _format_timing(result: ProgramResult) -> str:
+    """Return in one line where the program ran and how long each phase took."""
     where = "from the cache" if result.cached else f"node {result.worker}"
     where += f", Java {result.java}" if result.java else ""
     compiled = result.compilation.seconds if result.compilation else 0.0

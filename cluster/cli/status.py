@@ -1,4 +1,4 @@
-"""The commands that change nothing: `status`, `logs`, `runtimes`, `completion`."""
+"""The read-only commands: `status`, `logs`, `runtimes`, `completion`."""
 
 from __future__ import annotations
 
@@ -27,13 +27,13 @@ if TYPE_CHECKING:
 
 INTERVAL_S = 1.0
 
-NOTHING_RUNS = 3
+EXIT_NOT_RUNNING = 3
 """The exit status of `status` if no node runs, as that of `systemctl status` for a stopped service."""
 
-PATIENCE_S = 10.0
-"""How long a gateway on another machine may take to tell the cluster's state."""
+TIMEOUT_S = 10.0
+"""Timeout of a request to a remote gateway."""
 
-_Whole = dict[str, Any]
+_Snapshot = dict[str, Any]
 
 
 @click.command()
@@ -57,54 +57,54 @@ def status(
     Exits with 3 if no node runs. With --gateway, the nodes are shown as that gateway sees them, without
     processes.
     """
-    look = partial(_look_at, gateway) if gateway else partial(_look, local_cluster(directory))
+    fetch = partial(_fetch_remote, gateway) if gateway else partial(_fetch_local, local_cluster(directory))
     if not watch:
-        whole = awaited(look)
+        snapshot = awaited(fetch)
         if as_json:
-            click.echo(msgspec.json.format(msgspec.json.encode(whole)))
+            click.echo(msgspec.json.format(msgspec.json.encode(snapshot)))
         else:
-            _show(whole)
-        if all(row.get("pid") == "-" for row in whole["nodes"]):
-            ctx.exit(NOTHING_RUNS)
+            _show(snapshot)
+        if all(row.get("pid") == "-" for row in snapshot["nodes"]):
+            ctx.exit(EXIT_NOT_RUNNING)
         return
     if as_json or not sys.stdout.isatty():
-        for whole in _again(look, interval):
+        for snapshot in _poll(fetch, interval):
             if as_json:
-                click.echo(msgspec.json.encode(whole))
+                click.echo(msgspec.json.encode(snapshot))
             else:
-                _show(whole)
+                _show(snapshot)
                 click.echo()
         return
     from rich.console import Console
     from rich.live import Live
 
     with Live(console=Console(), auto_refresh=False) as live:
-        for whole in _again(look, interval):
-            live.update(_table(whole), refresh=True)
+        for snapshot in _poll(fetch, interval):
+            live.update(_table(snapshot), refresh=True)
 
 
-def _again(look: Callable[[], _Whole], interval: float) -> Iterator[_Whole]:
+def _poll(fetch: Callable[[], _Snapshot], interval: float) -> Iterator[_Snapshot]:
     """Yield the cluster's state now and after each interval, until Ctrl-C."""
     try:
         while True:
             try:
-                whole = awaited(look)
+                snapshot = awaited(fetch)
             except (Unavailable, RemoteProtocolError) as error:
-                whole = _whole(client.ClusterView(), str(error), [])
-            yield whole
+                snapshot = _snapshot(client.ClusterView(), str(error), [])
+            yield snapshot
             time.sleep(interval)
     except KeyboardInterrupt:
         return
 
 
-def _look_at(gateway: str) -> _Whole:
+def _fetch_remote(gateway: str) -> _Snapshot:
     """Return the state of a cluster anywhere, as its gateway sees it."""
-    view = client.look(gateway, PATIENCE_S)
-    return _whole(view, _remark(view), [_row(node.id, node.role, node, node.state) for node in view.nodes])
+    view = client.look(gateway, TIMEOUT_S)
+    return _snapshot(view, _remark(view), [_row(node.id, node.role, node, node.state) for node in view.nodes])
 
 
-def _look(cluster: LocalCluster) -> _Whole:
-    """Return the state of the cluster on this machine, also while no gateway answers."""
+def _fetch_local(cluster: LocalCluster) -> _Snapshot:
+    """Return the state of the cluster on this machine, also while no gateway responds."""
     processes = cluster.processes()
     try:
         view = client.look(cluster.gateway_url)
@@ -123,32 +123,32 @@ def _look(cluster: LocalCluster) -> _Whole:
         rows.append(_row(process.id, role, seen, state, pid=process.pid or "-"))
         if not process.pid and (error := _last_error(cluster, process.id)):
             remark += f"{'; ' if remark else ''}{role} {process.id} stopped: {error}"
-    return _whole(view, remark, rows)
+    return _snapshot(view, remark, rows)
 
 
 def _last_error(cluster: LocalCluster, node: int) -> str:
     """Return the error with which a node's process ended; empty if it was stopped, or never started."""
     try:
-        said = cluster.output_file(node).read_text(encoding="utf-8", errors="replace").rstrip()
+        output = cluster.output_file(node).read_text(encoding="utf-8", errors="replace").rstrip()
     except OSError:
         return ""
-    last = said.rpartition("\n")[2]
+    last = output.rpartition("\n")[2]
     return last.removeprefix("Error: ") if last.startswith("Error: ") else ""
 
 
-def _whole(view: client.ClusterView, remark: str, rows: list[dict[str, Any]]) -> _Whole:
+def _snapshot(view: client.ClusterView, remark: str, rows: list[dict[str, Any]]) -> _Snapshot:
     return {"leader": view.leader, "epoch": view.epoch, "remark": remark, "nodes": rows}
 
 
 def _remark(view: client.ClusterView) -> str:
-    """Say what the gateway lacks, and which nodes are still starting or can't run programs."""
+    """Report why the gateway is not ready, and which nodes are still starting or can't run programs."""
     gateway = "" if view.ready else f"the gateway is not ready: {view.not_ready_reason}"
-    lacking = (
+    troubles = (
         f"{node.role} {node.id}: {node.trouble}"
         for node in view.nodes
         if node.trouble and node.status != "FAILED"
     )
-    return "; ".join(filter(None, (gateway, *lacking)))
+    return "; ".join(filter(None, (gateway, *troubles)))
 
 
 def _row(node: int, role: str, seen: client.NodeView, state: str | None, **more: object) -> dict[str, Any]:
@@ -165,31 +165,31 @@ def _row(node: int, role: str, seen: client.NodeView, state: str | None, **more:
     }
 
 
-def _show(whole: _Whole) -> None:
+def _show(snapshot: _Snapshot) -> None:
     """Print the state: a table on a terminal, aligned plain lines in a pipe."""
-    rows = whole["nodes"]
+    rows = snapshot["nodes"]
     if sys.stdout.isatty():
         from rich.console import Console  # takes a quarter of this command's start; only terminals need it
 
-        Console().print(_table(whole))
+        Console().print(_table(snapshot))
         return
     _echo_aligned([[*rows[0]], *([*map(str, row.values())] for row in rows)] if rows else [])
-    if whole["remark"]:
-        click.echo(whole["remark"])
+    if snapshot["remark"]:
+        click.echo(snapshot["remark"])
 
 
 def _echo_aligned(lines: Sequence[Sequence[str]]) -> None:
-    """Print lines with their columns below each other."""
+    """Print rows with aligned columns."""
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     for line in lines:
         click.echo("  ".join(map(str.ljust, line, widths)).rstrip())
 
 
-def _table(whole: _Whole) -> Table:
+def _table(snapshot: _Snapshot) -> Table:
     from rich.table import Table
 
-    rows = whole["nodes"]
-    table = Table(*(rows[0] if rows else ()), caption=whole["remark"] or None)
+    rows = snapshot["nodes"]
+    table = Table(*(rows[0] if rows else ()), caption=snapshot["remark"] or None)
     for row in rows:
         down = str(row["state"]).startswith(("DOWN", "not ")) or row["status"] == "FAILED"
         leads = row["state"] == "LEADING"
@@ -225,11 +225,11 @@ def logs(
     level = "verbose" if verbose else "summary"
     where = None if node is not None or as_json else gateway or local_cluster(directory).gateway_url
     if gateway:
-        node, found = _log_at(gateway, node, level, lines, follow=follow)
+        node, found = _remote_log(gateway, node, level, lines, follow=follow)
     else:
         cluster = local_cluster(directory)
         node = cluster.layout.gateway_ids()[0] if node is None else node
-        found = _log(cluster, node, level, lines, follow=follow)
+        found = _local_log(cluster, node, level, lines, follow=follow)
     try:
         for line in interruptible(found):
             click.echo(_as_json(node, line) if as_json else line)
@@ -240,18 +240,18 @@ def logs(
 
 
 def _show_remark(gateway: str) -> None:
-    """Say below a gateway's log which nodes are starting or can't run programs, as only their logs do."""
+    """Report below a gateway's log which nodes are starting or can't run programs, as only their logs do."""
     with suppress(Unavailable, RemoteProtocolError):
-        if remark := _remark(client.look(gateway, PATIENCE_S)):
+        if remark := _remark(client.look(gateway, TIMEOUT_S)):
             click.echo(f"{remark} (`javacluster logs ID` shows more)", err=True)
 
 
-def _log_at(
+def _remote_log(
     gateway: str, node: int | None, level: str, lines: int, *, follow: bool
 ) -> tuple[int | None, Iterator[str]]:
     """Return the id of a node, by default the gateway's own, and its log as the gateway fetches it."""
     token = client.token_of_environment()
-    view = awaited(partial(client.look, gateway, PATIENCE_S))
+    view = awaited(partial(client.look, gateway, TIMEOUT_S))
     if node is None or node == view.told_by:
         return view.told_by, client.log_lines(gateway, level, lines, follow=follow, token=token)
     if view.node(node) is None:
@@ -265,7 +265,7 @@ def _log_at(
     return node, followed(tail, lines) if follow else iter(tail(lines))
 
 
-def _log(cluster: LocalCluster, node: int, level: str, lines: int, *, follow: bool) -> Iterator[str]:
+def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, follow: bool) -> Iterator[str]:
     """Return the log of a node on this machine: from the node itself, or from its file while it is down."""
     if node not in cluster.layout.ids():
         raise ConfigError(
@@ -316,18 +316,18 @@ def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
     """Show the JDKs and libraries that programs can use."""
     where = gateway or local_cluster(directory).gateway_url
     token = client.token_of_environment() or ""
-    ask = client.Client(where, token=token, patience_s=PATIENCE_S, retry=client.Retry(tries=1)).runtimes
-    told = awaited(ask)
+    fetch = client.Client(where, token=token, patience_s=TIMEOUT_S, retry=client.Retry(tries=1)).runtimes
+    available = awaited(fetch)
     if as_json:
-        click.echo(msgspec.json.format(msgspec.json.encode(told)))
+        click.echo(msgspec.json.format(msgspec.json.encode(available)))
         return
-    jdks = ((one.version, " ".join(map(str, one.nodes)), str(one.slots)) for one in told.runtimes)
+    jdks = ((one.version, " ".join(map(str, one.nodes)), str(one.slots)) for one in available.runtimes)
     _echo_aligned([("JDK", "NODES", "SLOTS"), *jdks])
-    if told.default_java:
-        click.echo(f"Programs that ask for no version run on Java {told.default_java}.")
-    if told.libraries:
+    if available.default_java:
+        click.echo(f"Programs that ask for no version run on Java {available.default_java}.")
+    if available.libraries:
         click.echo()
-        libraries = ((one.name, " ".join(one.packages)) for one in told.libraries)
+        libraries = ((one.name, " ".join(one.packages)) for one in available.libraries)
         _echo_aligned([("LIBRARY", "PACKAGES"), *libraries])
 
 

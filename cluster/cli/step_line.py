@@ -1,4 +1,4 @@
-"""Shows what the nodes of a starting cluster prepare: one changing line on a terminal, else a few lines."""
+"""Shows what the nodes of a starting cluster prepare: a status line on a terminal, else a few lines."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from cluster.local.start_watch import StartWatch
 if TYPE_CHECKING:
     from rich.status import Status
 
-AGAIN_S = 10.0
-"""Seconds until a line is printed again because the nodes are farther in the same steps."""
+REPRINT_S = 10.0
+"""Seconds until a line is printed again to show progress within the same steps."""
 
 
 class StepLine:
-    """The line, from `with` to its end; it is gone afterwards where it is one that changes."""
+    """A context manager for the line; on a terminal, it is removed at the end."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         """Nothing is shown before the first step."""
         self._clock = clock
-        self._status = _changing_line() if sys.stdout.isatty() else None
+        self._status = _status_line() if sys.stdout.isatty() else None
         self._shown = False
         self._steps: tuple[str, ...] = ()
         self._text = ""
@@ -38,7 +38,7 @@ class StepLine:
     def __exit__(
         self, _kind: type[BaseException] | None, _error: BaseException | None, _at: TracebackType | None
     ) -> None:
-        """Remove the changing line."""
+        """Remove the status line."""
         if self._status is not None and self._shown:
             self._status.stop()
 
@@ -54,12 +54,12 @@ class StepLine:
                 self._shown = True
             return
         now, steps = self._clock(), watch.steps()
-        if text and text != self._text and (steps != self._steps or now - self._printed_at >= AGAIN_S):
+        if text and text != self._text and (steps != self._steps or now - self._printed_at >= REPRINT_S):
             click.echo(text)
             self._text, self._steps, self._printed_at = text, steps, now
 
 
-def _changing_line() -> Status:
+def _status_line() -> Status:
     from rich.console import Console  # takes a quarter of a command's start; only terminals need it
     from rich.status import Status
 

@@ -22,7 +22,7 @@ def system() -> str:
 
 
 def names_of(systems: frozenset[str]) -> str:
-    """Name operating systems as people do."""
+    """Return the display names of operating systems."""
     return " or ".join(_NAMES[name] for name in sorted(systems, reverse=True))
 
 

@@ -31,7 +31,7 @@ GATEWAYS_MAX = 9
 MAX_PORT = 65535 - 10 * (PEERS_MAX + GATEWAYS_MAX) - 3
 
 
-def _setting(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, Any]:
+def _parse_settings(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ...]) -> dict[str, Any]:
     """Split texts such as `work.queue_timeout_s=3` into key and value; the value is read as YAML."""
     settings = {}
     for text in texts:
@@ -65,7 +65,7 @@ def _setting(_ctx: click.Context, _option: click.Parameter, texts: tuple[str, ..
     "--set",
     "settings",
     multiple=True,
-    callback=_setting,
+    callback=_parse_settings,
     metavar="KEY=VALUE",
     help="Set KEY of node.yml, also for later starts. `--set KEY=` removes it.",
 )
@@ -99,7 +99,7 @@ def up(
     )
     if not cluster.exists and "java.default" not in {**settings, **layout.settings}:
         # An update of the machine's packages must not change the JDK that its programs run on.
-        chosen = {"java.default": _releases_here(layout)[0], **layout.settings}
+        chosen = {"java.default": _installed_releases(layout)[0], **layout.settings}
         layout = msgspec.structs.replace(layout, settings=chosen)
     if not cluster.exists:
         _require_sandbox(layout)
@@ -115,7 +115,7 @@ def up(
         click.echo(f"settings: {shown(layout.settings)}")
         for warning in ignored_limits(cluster.config_file(GATEWAY).read_text(encoding="utf-8")):
             click.echo(f"warning: {warning}", err=True)
-        _warn_of_lacking_java(layout)
+        _warn_if_jdk_missing(layout)
     libraries = install_advice(load(cluster.config_file(GATEWAY)).java.libraries)
     if libraries and not all(process.pid for process in cluster.processes()):
         click.echo(
@@ -126,10 +126,10 @@ def up(
         click.echo(f"running {example}:")
         token = client.token_of_environment()
         click.echo(client.run(cluster.gateway_url, example.read_bytes(), token=token).text)
-    _say_what_next(cluster, view, example)
+    _print_next_steps(cluster, view, example)
 
 
-def _releases_here(layout: Layout) -> list[int]:
+def _installed_releases(layout: Layout) -> list[int]:
     """Return the feature releases of the JDKs that the peers will find here, their own default first.
 
     Raises:
@@ -147,11 +147,11 @@ def _require_sandbox(layout: Layout) -> None:
         found(sandbox.bwrap, "bubblewrap")
 
 
-def _warn_of_lacking_java(layout: Layout) -> None:
-    """Say so if the JDK of programs that ask for no version is gone, as after an update of the packages."""
+def _warn_if_jdk_missing(layout: Layout) -> None:
+    """Warn if the default JDK is missing, as after a package update."""
     default = layout.settings.get("java.default")
     with suppress(EnvironmentFault):  # which the peers report
-        if default and default not in (there := _releases_here(layout)):
+        if default and default not in (there := _installed_releases(layout)):
             click.echo(
                 f"warning: programs get Java {default}, and this host has {', '.join(map(str, there))}: "
                 f"`javacluster up --set java.default={there[0]}`",
@@ -160,7 +160,7 @@ def _warn_of_lacking_java(layout: Layout) -> None:
 
 
 def _start_all(cluster: LocalCluster) -> client.ClusterView:
-    """Start what does not run, restart what runs with earlier settings, and return once all serves."""
+    """Start stopped nodes, restart those with outdated settings, and wait until the cluster is ready."""
     outdated = cluster.outdated()
     if any(sections & TOGETHER for sections in outdated.values()):
         click.echo(
@@ -196,14 +196,14 @@ def _wait(cluster: LocalCluster, started: tuple[int, ...]) -> client.ClusterView
         return cluster.wait_until_serving(show=line.show, started=started)
 
 
-def _say_what_next(cluster: LocalCluster, view: client.ClusterView, example: Path | None) -> None:
+def _print_next_steps(cluster: LocalCluster, view: client.ClusterView, example: Path | None) -> None:
     gateways = cluster.layout.gateway_ids()
     followers = (node.id for node in view.nodes if node.id not in {*gateways, view.leader})
     victim = next(followers, view.leader)
     file = example or "FILE.java"
     default = Path(".javacluster").absolute() == cluster.directory
     program = Path(sys.executable).with_name("javacluster")
-    command = shlex.quote(_shortest(program)) if program.exists() else "javacluster"
+    command = shlex.quote(_relative_path(program)) if program.exists() else "javacluster"
     place = "" if default else f"  export JAVACLUSTER_DIRECTORY={shlex.quote(str(cluster.directory))}\n"
     click.echo(
         f"\nthe gateway:  {cluster.gateway_url}\n"
@@ -218,7 +218,7 @@ def _say_what_next(cluster: LocalCluster, view: client.ClusterView, example: Pat
     )
 
 
-def _shortest(path: Path) -> str:
+def _relative_path(path: Path) -> str:
     """Return a path relative to the current directory if it lies below it, else unchanged."""
     return str(path.relative_to(Path.cwd())) if path.is_relative_to(Path.cwd()) else str(path)
 

@@ -48,11 +48,11 @@ _EVENT_STREAM = "text/event-stream"
 
 
 class Reply(msgspec.Struct, frozen=True):
-    """A gateway's answer to a program that was sent as plain source.
+    """A gateway's response to a program that was sent as plain source.
 
     Attributes:
-        ok: the program ran and returned; else `text` tells what went wrong with it.
-        cached: the answer was taken from the gateway's cache (C3).
+        ok: the program ran and returned; else `text` describes its failure.
+        cached: the result came from the gateway's cache (C3).
     """
 
     ok: bool
@@ -96,7 +96,7 @@ def run(gateway: str, source: bytes, patience_s: float = PATIENCE_S, token: str 
     """Send one source file to be compiled and run.
 
     Raises:
-        Unavailable: no gateway answers, or it can't serve now; trying again may help.
+        Unavailable: no gateway responds, or it is unavailable; a retry may help.
         JobError: the gateway refuses the request itself.
         RemoteProtocolError: the server is not a gateway.
     """
@@ -125,12 +125,12 @@ def run_program(
     Args:
         gateway: the gateway's URL.
         request: the fields of a `RunRequest`.
-        fresh: run the program even if its answer is in the cache (C3).
-        patience_s: how long to wait.
+        fresh: run the program even if its result is cached (C3).
+        patience_s: the read timeout.
         token: a bearer token, if the gateway asks for one.
 
     Raises:
-        Unavailable: no gateway answers, or it can't serve now; trying again may help.
+        Unavailable: no gateway responds, or it is unavailable; a retry may help.
         JobError: the gateway refuses the request itself.
         RemoteProtocolError: the server is not a gateway.
     """
@@ -149,8 +149,8 @@ def follow_program(
 ) -> Iterator[OutputEvent | RestartedEvent | ProgramResult]:
     """Send a program as JSON; yield its output as it arrives, and its whole result at the end.
 
-    Arguments and errors are those of `run_program`, but `patience_s` limits how long the gateway may send
-    nothing at all. Closing the iterator early cancels the program. A retry yields a `RestartedEvent`.
+    Arguments and errors are those of `run_program`. Closing the iterator early cancels the program. A retry
+    yields a `RestartedEvent`.
     """
     headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
     call = Call("POST", "/v1/run", Response, headers, msgspec.json.encode(request))
@@ -179,7 +179,7 @@ def look(gateway: str, patience_s: float = GLANCE_S) -> ClusterView:
     """Ask a gateway for the cluster's current state.
 
     Raises:
-        Unavailable: no gateway answers.
+        Unavailable: no gateway responds.
         RemoteProtocolError: the server is not a gateway.
     """
     return decode_json(look_raw(gateway, patience_s), ClusterView)
@@ -208,12 +208,12 @@ def log_lines(
         node: the URL of the node that is asked.
         level: `summary` or `verbose`.
         lines: how many.
-        follow: go on with new lines; a node does this for its own log alone.
+        follow: stream new lines; a node does this for its own log alone.
         token: a bearer token, if the node is a gateway that asks for one.
         of: the id of another node, whose log the gateway at `node` fetches.
 
     Raises:
-        Unavailable: the node does not answer, or stopped while it was followed.
+        Unavailable: the node does not respond, or stopped while it was followed.
         JobError: it refuses to show the log.
     """
     path = f"/logs/{level}?lines={lines}{'&follow=1' if follow else ''}{'' if of is None else f'&node={of}'}"

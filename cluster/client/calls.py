@@ -35,18 +35,17 @@ from cluster.wire.jobs import Verdict
 T = TypeVar("T")
 
 PATIENCE_S = 270.0
-"""How long an answer may take: longer than a gateway lets its clients wait (`work.deadline_s`), also for the
-longest program that it allows by default."""
+"""Default read timeout: above a gateway's deadline (`work.deadline_s`) for its longest default program."""
 
 CONNECT_S = 5.0
 """Connect timeout: short, so that a host that is down does not delay the failover."""
 
 POLL_S = 30
-"""How long the gateway holds one request for a job's result until the job ends."""
+"""Duration of one long poll for a job's result."""
 
 
 class Call(msgspec.Struct, Generic[T], frozen=True):
-    """One request, which may be sent several times.
+    """One request, which may be retried.
 
     Attributes:
         response_type: the type that the response is decoded to.
@@ -100,9 +99,9 @@ class Calls(msgspec.Struct, frozen=True):
         body = encode_batch(programs)
         return Call("POST", "/v1/jobs", tuple[BatchAnswer, ...], build_headers(self.token), body)
 
-    def jobs(self, wanted: JobFilter, after: str) -> Call[JobList]:
+    def jobs(self, filters: JobFilter, after: str) -> Call[JobList]:
         """Build the request for a page of jobs."""
-        query = urlencode({**_text_of(wanted), **({"after": after} if after else {})})
+        query = urlencode({**_encode_filters(filters), **({"after": after} if after else {})})
         return Call("GET", f"/v1/jobs?{query}", JobList, build_headers(self.token))
 
     def delete_all(self, label: str) -> Call[DeletedJobs]:
@@ -120,7 +119,7 @@ class Calls(msgspec.Struct, frozen=True):
 
 
 class JobFilter(TypedDict, total=False):
-    """Which jobs are listed; the times have a zone."""
+    """Which jobs are listed; the times need a time zone."""
 
     label: str
     status: Literal["pending", "finished", "failed"]
@@ -129,10 +128,10 @@ class JobFilter(TypedDict, total=False):
     created_before: datetime
 
 
-def _text_of(wanted: JobFilter) -> dict[str, str]:
+def _encode_filters(filters: JobFilter) -> dict[str, str]:
     return {
         name: value.isoformat() if isinstance(value, datetime) else str(value)
-        for name, value in drop_unknown(wanted, JobFilter.__optional_keys__).items()
+        for name, value in drop_unknown(filters, JobFilter.__optional_keys__).items()
         if value is not None
     }
 

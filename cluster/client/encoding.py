@@ -1,4 +1,4 @@
-"""Encode requests and decode answers, without I/O; shared by the blocking client and the one for Twisted."""
+"""Encode requests and decode responses, without I/O; shared by all clients."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from cluster.text_files import NotText, text_of
 T = TypeVar("T")
 
 ANSWER_MAX = 64 * 1024 * 1024
-"""Bytes of an answer that are read at most."""
+"""Maximum size of a response body."""
 
 JSON = "application/json"
 KEY_BYTES = 16
@@ -43,7 +43,7 @@ _KEYWORDS = _JAVA_OPTIONS.union(BatchedJob.__struct_fields__)
 
 
 class NodeView(msgspec.Struct, frozen=True):
-    """One node as a gateway sees it; fields that are missing in the answer keep their defaults."""
+    """One node as a gateway sees it; fields that are missing in the response keep their defaults."""
 
     id: int
     role: str = ""
@@ -62,7 +62,7 @@ class ClusterView(msgspec.Struct, frozen=True):
     """The cluster as a gateway sees it.
 
     Attributes:
-        told_by: the id of the node that answered.
+        told_by: the id of the node that responded.
     """
 
     leader: int | None = None
@@ -231,7 +231,7 @@ def _base64(data: str | bytes) -> str:
 
 
 def new_key() -> str:
-    """Make a new `Idempotency-Key`: with it a request that is sent twice runs once."""
+    """Make a new `Idempotency-Key`: with it, a retried request runs once."""
     return secrets.token_hex(KEY_BYTES)
 
 

@@ -1,4 +1,4 @@
-"""Grades submissions on a cluster: which requests are sent, in which order, and what follows from answers.
+"""Grades submissions on a cluster: which requests are sent, in which order, and what follows from results.
 
 This module sends nothing itself: it yields steps, which the blocking client and the one for Twisted take.
 Programs are sent to `/v1/jobs`, several at once. Their `Idempotency-Key` follows from their contents and the
@@ -32,22 +32,22 @@ from cluster.grading.submissions import Submission, submissions_in
 T = TypeVar("T")
 
 IN_FLIGHT_MAX = 100
-"""Programs that are sent and not answered: enough for a large cluster, and few enough to be sent again."""
+"""Programs that are submitted and unfinished: enough for a large cluster, and few enough to resubmit."""
 
 BATCH_BYTES = 4 * 1024 * 1024
 """Bytes of programs that are sent at once; a larger one is sent alone."""
 
 ATTEMPTS_MAX = 3
-"""How often a program is run that the cluster could not finish."""
+"""Attempts for a program that the cluster could not finish."""
 
 LONG_RETRY = Retry(tries=60, longest_s=15.0)
-"""How often requests are sent again to a gateway that has answered before: for some ten minutes."""
+"""The retry policy once a gateway has responded: about ten minutes."""
 
 BAD_RESPONSES_MAX = 20
-"""Answers in a row that are none of a gateway's, as a proxy gives them while a gateway starts."""
+"""Consecutive server errors that are tolerated, as a proxy sends them while a gateway starts."""
 
 WAIT_S = 5
-"""How long the gateway holds a request for the result of one job, before another one is asked for."""
+"""Duration of the long poll for one job, before the next job is polled."""
 
 LABEL_MAX = 200
 
@@ -65,11 +65,11 @@ _ASSIGNMENT_FIELDS = (
     "$.interactor",
     "$.main_class",
 )
-"""Parts of a request that no submission changes."""
+"""Request fields that no submission changes."""
 
 
 class Kept(Protocol):
-    """Answers of earlier gradings.
+    """Results of earlier gradings.
 
     Attributes:
         round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
@@ -83,17 +83,17 @@ class Kept(Protocol):
         """Begin another round."""
 
     def get(self, key: str) -> Answer | None:
-        """Return the answer to a request, by its hash."""
+        """Return the result of a request, by its hash."""
 
     def put(self, key: str, answer: Answer) -> None:
-        """Keep an answer."""
+        """Store a result."""
 
 
 class InMemory:
-    """Answers that are forgotten with the process."""
+    """Results that last as long as the process."""
 
     def __init__(self) -> None:
-        self._known: dict[str, Answer] = {}
+        self._cached: dict[str, Answer] = {}
         self.round = new_key()
 
     def finish(self) -> None:
@@ -101,12 +101,12 @@ class InMemory:
         self.round = new_key()
 
     def get(self, key: str) -> Answer | None:
-        """Return the answer to a request, by its hash."""
-        return self._known.get(key)
+        """Return the result of a request, by its hash."""
+        return self._cached.get(key)
 
     def put(self, key: str, answer: Answer) -> None:
-        """Keep an answer."""
-        self._known[key] = answer
+        """Store a result."""
+        self._cached[key] = answer
 
 
 @attrs.frozen
@@ -131,7 +131,7 @@ Steps = Generator[Step, Any, None]
 
 @attrs.define
 class _Owner:
-    """A submission, and the answers to its tasks as they come."""
+    """A submission, and the results of its tasks as they arrive."""
 
     submission: Submission
     notes: tuple[str, ...]
@@ -182,10 +182,10 @@ class Grading:
         """Yield the steps, and each grade as soon as it is known.
 
         Raises:
-            Unavailable: no gateway answers for long; what was graded is kept.
+            Unavailable: no gateway responds for a long time; what was graded is kept.
             JobError: the gateway refuses all requests.
         """
-        yield self._calls.runtimes()  # tells at once whether there is a gateway
+        yield self._calls.runtimes()  # fails fast if there is no gateway
         requests = yield Work(lambda: Requests(self._assignment))
         more = True
         while more or self._waiting or self._in_flight:
@@ -193,14 +193,14 @@ class Grading:
                 submission = next(self._submissions, None)
                 more = submission is not None
                 if submission is not None:
-                    yield from self._begin(requests, submission)
+                    yield from self._plan(requests, submission)
             if self._waiting:
                 yield from self._send()
             if self._in_flight:
-                yield from self._look()
+                yield from self._poll()
         yield Work(self._kept.finish)
 
-    def _begin(self, requests: Requests, submission: Submission) -> Steps:
+    def _plan(self, requests: Requests, submission: Submission) -> Steps:
         """Find out what must be run for a submission."""
 
         def read() -> tuple[list[Task], list[Answer | list[int]], tuple[str, ...]]:
@@ -209,7 +209,7 @@ class Grading:
             notes = contents.notes
             if replaced:
                 notes += (f"{', '.join(replaced)} ignored: the assignment has the same classes",)
-            return tasks, [_known(task, self._kept, {}) for task in tasks], notes
+            return tasks, [_cached(task, self._kept, {}) for task in tasks], notes
 
         try:
             tasks, known, notes = yield Work(read)
@@ -225,7 +225,7 @@ class Grading:
         yield from self._finish(owner)
 
     def _finish(self, owner: _Owner) -> Steps:
-        """Yield the grade, if all answers are there."""
+        """Yield the grade, if all results have arrived."""
         if None not in owner.answers:
             answers = [answer for answer in owner.answers if answer is not None]
             yield grade_of(self._assignment, owner.submission, answers, owner.notes)
@@ -253,7 +253,7 @@ class Grading:
                 pause = max(pause, answer.retry_after_s, 1.0)
                 self._waiting.append(program)
             else:
-                yield from self._refused(program, answer.problem)
+                yield from self._handle_rejection(program, answer.problem)
         if pause and not self._in_flight:
             yield Pause(pause)
 
@@ -273,8 +273,8 @@ class Grading:
                 answers = [*answers, *(yield from self._post([body]))]
         return answers
 
-    def _refused(self, program: _Program, problem: Trouble) -> Steps:
-        """Send a program again under another key or with its uploads; give up where that does not help.
+    def _handle_rejection(self, program: _Program, problem: Trouble) -> Steps:
+        """Retry a program with another key or with its uploads; give up where that does not help.
 
         Raises:
             ConfigError: the reason is the assignment, and would be the same for all submissions.
@@ -287,7 +287,7 @@ class Grading:
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
-            yield from self._answered(program, Answer("refused", problem.detail))
+            yield from self._handle_result(program, Answer("refused", problem.detail))
 
     def _upload(self, task: Task) -> Steps:
         """Upload the contents that a request names by their hashes, if the gateway does not have them."""
@@ -308,8 +308,8 @@ class Grading:
                     raise
             self._uploaded.add(name)
 
-    def _look(self) -> Steps:
-        """Ask for the result of the program that was sent first; without one it becomes the last."""
+    def _poll(self) -> Steps:
+        """Poll the oldest job; if it is still pending, move it to the end of the queue."""
         program = self._in_flight.popleft()
         call = Call(
             "GET",
@@ -323,30 +323,30 @@ class Grading:
         except Rejected as error:
             if error.status != HTTPStatus.NOT_FOUND:
                 raise
-            yield from self._failed(program, Trouble("the gateway does not know this job any more"))
+            yield from self._handle_failure(program, Trouble("the gateway does not know this job any more"))
             return
         result = job.result
         if result is not None and result.unfinished:
-            yield from self._failed(program, Trouble(result.unfinished))
+            yield from self._handle_failure(program, Trouble(result.unfinished))
         elif result is not None:
-            yield from self._answered(program, shortened(result))
+            yield from self._handle_result(program, shortened(result))
         elif job.problem is not None:
-            yield from self._failed(program, job.problem)
+            yield from self._handle_failure(program, job.problem)
         else:
             self._in_flight.append(program)
 
-    def _failed(self, program: _Program, problem: Trouble) -> Steps:
-        """Run a program again that the cluster did not finish; at last take what there is of its result."""
+    def _handle_failure(self, program: _Program, problem: Trouble) -> Steps:
+        """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
         program.tries += 1
         if program.tries < ATTEMPTS_MAX:
             self._waiting.append(program)
         else:
             part = problem.result or Answer("")
             whole = msgspec.structs.replace(part, verdict="expired", message=problem.detail)
-            yield from self._answered(program, shortened(whole))
+            yield from self._handle_result(program, shortened(whole))
 
-    def _answered(self, program: _Program, answer: Answer) -> Steps:
-        """Keep an answer, and yield the grade if it was the last one."""
+    def _handle_result(self, program: _Program, answer: Answer) -> Steps:
+        """Store a result, and yield the grade if it was the last one."""
         owner = program.owner
         owner.answers[program.number] = yield Work(
             lambda: _store_result(program.task, program.wanted, answer, self._kept)
@@ -355,22 +355,22 @@ class Grading:
 
 
 def _send_with_retry(call: Call[T]) -> Generator[Step, Any, T]:
-    """Take a step that sends a request; go on while a proxy answers in place of a gateway."""
+    """Yield a request, and retry it after server errors."""
     for number in range(BAD_RESPONSES_MAX):
         try:
             answer: T = yield call
             return answer
         except Refused:
-            raise  # the client has tried it for long
+            raise  # the client has exhausted its retries
         except (Unavailable, RemoteProtocolError):
             if number == BAD_RESPONSES_MAX - 1:
                 raise
         yield Pause(min(number + 1.0, 15.0))
-    raise AssertionError("the last try returns or raises")
+    raise AssertionError("the last attempt returns or raises")
 
 
-def _known(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[int]:
-    """Return the answer to a task if all of it is known, else the numbers of the tests that must be run.
+def _cached(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[int]:
+    """Return the result of a task if all of it is known, else the numbers of the tests that must be run.
 
     Args:
         fresh: results that were just computed, and may be of a kind that is not kept.
@@ -394,7 +394,7 @@ def _known(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[in
 
 
 def _store_result(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept) -> Answer:
-    """Keep what an answer says of the program, and return the answer to the whole task."""
+    """Store the cacheable parts of a result, and return the result of the whole task."""
     fresh = dict(zip(wanted, answer.runs, strict=False))
     verdicts = {answer.verdict, *(test.verdict for test in answer.unit_tests)}
     if not answer.runs and not verdicts & NOBODYS:
@@ -404,7 +404,7 @@ def _store_result(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept)
             kept.put(task.keys[number], Answer(run.verdict, runs=(run,)))
     if not task.tests:
         return answer
-    known = _known(task, kept, fresh)
+    known = _cached(task, kept, fresh)
     if isinstance(known, Answer):
         return msgspec.structs.replace(known, compilation=answer.compilation)
     runs = {number: old.runs[0] for number, key in enumerate(task.keys) if (old := kept.get(key)) is not None}
@@ -412,7 +412,7 @@ def _store_result(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept)
 
 
 def _fill_runs(task: Task, answer: Answer, runs: Mapping[int, Ran]) -> Answer:
-    """Return an answer with a run for each test; one that was not run says why."""
+    """Return a result with a run for each test; one that was not run says why."""
     why = Ran(
         "not_run" if answer.verdict in PASSED or (runs and answer.verdict not in NOBODYS) else answer.verdict
     )

@@ -44,58 +44,58 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-_BROKEN = (
+_CONNECTION_ERRORS = (
     *(ConnectError, ConnectingCancelledError, ConnectionClosed, OSError),
     *(RequestGenerationFailed, RequestTransmissionFailed, ResponseFailed, ResponseNeverReceived),
 )
 
-Over = Callable[[], bool]
-"""Tells whether a call was cancelled meanwhile."""
+IsCancelled = Callable[[], bool]
+"""Returns whether the call was cancelled."""
 
 
-class _Body(Protocol):
-    """Collects the body of an answer; a cancelled call closes the connection even if the gateway is silent.
+class _BodyReader(Protocol):
+    """Collects the body of a response; a cancelled call closes the connection even if the gateway is silent.
 
     Attributes:
-        whole: fires with the whole body; cancelling it closes the connection.
+        finished: fires with the body; cancelling it closes the connection.
     """
 
     def __init__(self) -> None:
-        self.whole: Deferred[bytes] = Deferred(lambda _whole: self._leave())
+        self.finished: Deferred[bytes] = Deferred(lambda _finished: self._disconnect())
         self._parts: list[bytes] = []
         self._size = 0
 
     def dataReceived(self, data: bytes) -> None:
         """Store a part of the body; fail and close the connection after `ANSWER_MAX` bytes."""
         self._size += len(data)
-        if self.whole.called:
+        if self.finished.called:
             return
         if self._size > ANSWER_MAX:
-            self._leave()
-            self.whole.errback(
+            self._disconnect()
+            self.finished.errback(
                 RemoteProtocolError("not a gateway's response", f"larger than {ANSWER_MAX} bytes")
             )
         else:
             self._parts.append(data)
 
     def connectionLost(self, reason: Failure = connectionDone) -> None:
-        """Fire `whole` with the complete body, or fail it if the connection broke."""
-        if self.whole.called:
+        """Fire `finished` with the complete body, or fail it if the connection broke."""
+        if self.finished.called:
             return
         if reason.check(ResponseDone, PotentialDataLoss):
-            self.whole.callback(b"".join(self._parts))
+            self.finished.callback(b"".join(self._parts))
         else:
-            self.whole.errback(reason)
+            self.finished.errback(reason)
 
-    def _leave(self) -> None:
+    def _disconnect(self) -> None:
         if self.transport is not None:
             self.transport.loseConnection()
 
 
 class TwistedClient:
-    """A client of one gateway, or of several gateways of one cluster that are tried in turn.
+    """A client of one gateway, or of several gateways of one cluster with failover between them.
 
-    Cancelling the Deferred of a method ends that call: nothing is sent again. A program that a gateway has
+    Cancelling the Deferred of a method ends that call: it is not retried. A program that a gateway has
     accepted by then runs to its end, as its `Idempotency-Key` allows a client to ask for its result later;
     `cancel` ends a job.
 
@@ -103,8 +103,8 @@ class TwistedClient:
         reactor: connects and keeps time.
         urls: such as `http://127.0.0.1:8888`; several separated by commas.
         token: sent as `Authorization: Bearer`; empty for none.
-        patience_s: how long one answer may take.
-        retry: how often a request is sent again.
+        patience_s: the timeout of one attempt.
+        retry: the retry policy.
         http: sends the requests; by default a new one, whose connections `close` ends.
     """
 
@@ -151,13 +151,13 @@ class TwistedClient:
         """Submit up to 1000 programs at once; see `session.Client.submit_all`."""
         return self._start(self._calls.submit_all(programs))
 
-    def jobs(self, after: str = "", **wanted: Unpack[JobFilter]) -> Deferred[JobList]:
+    def jobs(self, after: str = "", **filters: Unpack[JobFilter]) -> Deferred[JobList]:
         """List all jobs of this client's tenant, newest first, from all pages; `next` is None."""
-        return _started(lambda over: self._list_jobs(wanted, after, over))
+        return _start_cancellable(lambda is_cancelled: self._list_jobs(filters, after, is_cancelled))
 
     def delete_all(self, label: str) -> Deferred[int]:
         """Delete all jobs that have this label, pending ones too; fires with how many there were."""
-        return self._start(self._calls.delete_all(label)).addCallback(lambda told: told.deleted)
+        return self._start(self._calls.delete_all(label)).addCallback(lambda response: response.deleted)
 
     def job(self, job: str, wait_s: int = 0) -> Deferred[JobDocument]:
         """Get a job's state: now, or once it has ended or `wait_s` seconds (60 at most) have passed."""
@@ -165,7 +165,7 @@ class TwistedClient:
 
     def result(self, job: str) -> Deferred[ProgramResult]:
         """Wait for a job's result, however long it takes; fails with Unavailable if the job failed."""
-        return _started(lambda over: self._result(job, over))
+        return _start_cancellable(lambda is_cancelled: self._result(job, is_cancelled))
 
     def cancel(self, job: str) -> Deferred[JobDocument]:
         """Cancel a job if it is pending, and delete it from the gateway."""
@@ -192,18 +192,23 @@ class TwistedClient:
         Args:
             told: called with each result as soon as it is known.
         """
-        return _started(lambda over: self._grade((assignment, submissions, kept), told, over))
+        return _start_cancellable(
+            lambda is_cancelled: self._grade((assignment, submissions, kept), told, is_cancelled)
+        )
 
     def close(self) -> Deferred[None]:
-        """End the connections that are kept open."""
+        """Close the idle connections."""
         closed: Deferred[None] = self._pool.closeCachedConnections()
         return closed
 
     def _start(self, call: Call[T]) -> Deferred[T]:
-        return _started(lambda over: self._send(call, over))
+        return _start_cancellable(lambda is_cancelled: self._send(call, is_cancelled))
 
     async def _grade(
-        self, given: tuple[Any, Any, Kept | None], told: Callable[[Grade], object] | None, over: Over
+        self,
+        given: tuple[Any, Any, Kept | None],
+        told: Callable[[Grade], object] | None,
+        is_cancelled: IsCancelled,
     ) -> list[Grade]:
         from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
         from cluster.grading.grades import Grade
@@ -211,13 +216,13 @@ class TwistedClient:
         retry = self._retry
         steps = grading_steps(self._calls, *given)
         grades: list[Grade] = []
-        answer, error = None, None
+        result, error = None, None
         while True:
             try:
-                step = steps.send(answer) if error is None else steps.throw(error)
+                step = steps.send(result) if error is None else steps.throw(error)
             except StopIteration:
                 return grades
-            answer, error = None, None
+            result, error = None, None
             try:
                 if isinstance(step, Grade):
                     grades.append(step)
@@ -227,35 +232,35 @@ class TwistedClient:
                     await deferLater(self._reactor, step.seconds)
                 elif isinstance(step, Work):
                     pool = self._reactor.getThreadPool()
-                    answer = await deferToThreadPool(self._reactor, pool, step.call)
+                    result = await deferToThreadPool(self._reactor, pool, step.call)
                 else:
-                    answer = await self._send(step, over, retry)
-                    # A gateway that has answered will be back.
+                    result = await self._send(step, is_cancelled, retry)
+                    # A gateway that has responded once is probably restarting.
                     retry = LONG_RETRY
             except ClusterError as raised:
                 error = raised
 
-    async def _result(self, job: str, over: Over) -> ProgramResult:
+    async def _result(self, job: str, is_cancelled: IsCancelled) -> ProgramResult:
         call = self._calls.job(job, POLL_S)
-        while (result := result_of(await self._send(call, over))) is None:
+        while (result := result_of(await self._send(call, is_cancelled))) is None:
             pass
         return result
 
-    async def _list_jobs(self, wanted: JobFilter, after: str | None, over: Over) -> JobList:
+    async def _list_jobs(self, filters: JobFilter, after: str | None, is_cancelled: IsCancelled) -> JobList:
         rows: list[JobRow] = []
         while after is not None:
-            page = await self._send(self._calls.jobs(wanted, after), over)
+            page = await self._send(self._calls.jobs(filters, after), is_cancelled)
             rows += page.jobs
             after = page.next
         return JobList(tuple(rows), None)
 
-    async def _send(self, call: Call[T], over: Over, retry: Retry | None = None) -> T:
+    async def _send(self, call: Call[T], is_cancelled: IsCancelled, retry: Retry | None = None) -> T:
         attempts = Attempts(self._gateways, retry or self._retry, call.search)
         while True:
             try:
                 return await self._attempt(attempts.url, call)
             except ClusterError as error:
-                if over():
+                if is_cancelled():
                     raise CancelledError from error
                 if delay_s := attempts.fail(error):
                     await deferLater(self._reactor, delay_s)
@@ -279,34 +284,34 @@ class TwistedClient:
                 unbuffered=True,
                 allow_redirects=False,
             )
-            body = _Body()
+            body = _BodyReader()
             response.deliverBody(body)
             raw = response.headers.getAllRawHeaders()
             headers = {name.decode().lower(): values[0].decode("latin-1") for name, values in raw}
-            return Response(response.code, headers, await body.whole, response.phrase.decode("latin-1"))
-        except _BROKEN as error:
+            return Response(response.code, headers, await body.finished, response.phrase.decode("latin-1"))
+        except _CONNECTION_ERRORS as error:
             # The request may have arrived; its `Idempotency-Key` prevents a second run.
             raise Unreachable(url, str(error)) from error
 
 
-def _started(work: Callable[[Over], Coroutine[Deferred[Any], Any, T]]) -> Deferred[T]:
-    """Start a coroutine whose Deferred can be cancelled; `work` gets a function that tells whether it was.
+def _start_cancellable(work: Callable[[IsCancelled], Coroutine[Deferred[Any], Any, T]]) -> Deferred[T]:
+    """Start a coroutine whose Deferred can be cancelled; `work` gets a function that returns whether it was.
 
-    The error of the cancelled request does not tell: it differs with the state of the connection, and most of
-    these errors look like a gateway that went away.
+    The error of a cancelled request depends on the state of the connection, and mostly looks like that of a
+    gateway that went down.
     """
-    over = False
+    cancelled = False
 
-    def cancel(_told: Deferred[T]) -> None:
-        nonlocal over
-        over = True
+    def cancel(_outer: Deferred[T]) -> None:
+        nonlocal cancelled
+        cancelled = True
         running.cancel()
 
-    def tell(result: Any) -> None:
-        if not told.called:
-            told.callback(result)
+    def forward(result: Any) -> None:
+        if not outer.called:
+            outer.callback(result)
 
-    told: Deferred[T] = Deferred(cancel)
-    running = Deferred.fromCoroutine(work(lambda: over))
-    running.addBoth(tell)
-    return told
+    outer: Deferred[T] = Deferred(cancel)
+    running = Deferred.fromCoroutine(work(lambda: cancelled))
+    running.addBoth(forward)
+    return outer

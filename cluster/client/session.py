@@ -1,7 +1,7 @@
-"""A blocking client with typed results, which sends a program again when the cluster could not take it.
+"""A blocking client with typed results, which retries when the cluster is unavailable.
 
-Every request that runs something carries an `Idempotency-Key`. A request that is sent again because its
-answer was lost finds the job of the first one, instead of running twice.
+Every request that runs something carries an `Idempotency-Key`. A retry after a lost response finds the job
+of the first attempt, instead of running twice.
 """
 
 from __future__ import annotations
@@ -27,14 +27,14 @@ T = TypeVar("T")
 
 
 class Client:
-    """A client of one gateway, or of several gateways of one cluster that are tried in turn.
+    """A client of one gateway, or of several gateways of one cluster with failover between them.
 
     Args:
         urls: such as `http://127.0.0.1:8888`; several separated by commas.
         token: sent as `Authorization: Bearer`; empty for none.
-        patience_s: how long the gateway may send nothing while an answer is awaited.
-        retry: how often a request is sent again.
-        sleep: waits between two tries.
+        patience_s: the read timeout.
+        retry: the retry policy.
+        sleep: waits between two attempts.
     """
 
     def __init__(
@@ -64,12 +64,12 @@ class Client:
 
         Args:
             source: the program's text; `files` may have further sources, or all of them.
-            fresh: run the program even if its answer is in the cache.
-            key: the `Idempotency-Key` of this run, to send it again later; by default a new one.
+            fresh: run the program even if its result is cached.
+            key: the `Idempotency-Key` of this run, to retry it later; by default a new one.
             parts: see `ProgramParts`; an unknown keyword is ignored with a warning.
 
         Raises:
-            Unavailable: the cluster did not take the program in any try, or could not finish it.
+            Unavailable: the cluster did not accept the program in any attempt, or could not finish it.
             JobError: the request itself is refused.
             RemoteProtocolError: the gateway failed, or the server is not a gateway.
         """
@@ -89,18 +89,18 @@ class Client:
         return self._send(self._calls.submit(source, parts, key))
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Sequence[BatchAnswer]:
-        """Submit up to 1000 programs at once; the answers are in their order.
+        """Submit up to 1000 programs at once; the results are in the same order.
 
-        Each answer has the `job`, or the `problem` for which the program was not accepted. Raises as `run`
+        Each result has the `job`, or the `problem` for which the program was not accepted. Raises as `run`
         does if the request as a whole was refused.
         """
         return self._send(self._calls.submit_all(programs))
 
-    def jobs(self, **wanted: Unpack[JobFilter]) -> Iterator[JobRow]:
+    def jobs(self, **filters: Unpack[JobFilter]) -> Iterator[JobRow]:
         """Yield the jobs of this client's tenant, the newest first; they are fetched as they are needed."""
         after: str | None = ""
         while after is not None:
-            page = self._send(self._calls.jobs(wanted, after))
+            page = self._send(self._calls.jobs(filters, after))
             yield from page.jobs
             after = page.next
 
@@ -146,24 +146,24 @@ class Client:
         Args:
             assignment: a folder with tests (docs/how-to/course.md).
             submissions: files, folders, zip files, or the export of a learning platform.
-            kept: answers of earlier gradings, which are not computed again.
+            kept: results of earlier gradings, which are not computed again.
 
         Raises:
             ConfigError: the assignment can't be used.
             JobError: there are no submissions, or the gateway refuses all requests.
-            Unavailable: no gateway answers for long.
+            Unavailable: no gateway responds for a long time.
         """
         from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
         from cluster.grading.grades import Grade
 
         steps = grading_steps(self._calls, assignment, submissions, kept)
-        retry, answer, error = self._retry, None, None
+        retry, result, error = self._retry, None, None
         while True:
             try:
-                step = steps.send(answer) if error is None else steps.throw(error)
+                step = steps.send(result) if error is None else steps.throw(error)
             except StopIteration:
                 return
-            answer, error = None, None
+            result, error = None, None
             if isinstance(step, Grade):
                 yield step
                 continue
@@ -171,10 +171,10 @@ class Client:
                 if isinstance(step, Pause):
                     self._sleep(step.seconds)
                 elif isinstance(step, Work):
-                    answer = step.call()
+                    result = step.call()
                 else:
-                    answer = self._send(step, retry)
-                    # A gateway that has answered will be back.
+                    result = self._send(step, retry)
+                    # A gateway that has responded once is probably restarting.
                     retry = LONG_RETRY
             except ClusterError as raised:
                 error = raised

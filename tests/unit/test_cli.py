@@ -19,7 +19,7 @@ import pytest
 import yaml
 from click.testing import CliRunner, Result
 
-from cluster.cli import ELSEWHERE, main, sources
+from cluster.cli import LAZY_COMMANDS, main, sources
 from cluster.client import ClusterView, NodeView
 from cluster.gateway.routes.schemas import LimitsInfo
 from cluster.java import host_packages, libraries
@@ -280,7 +280,7 @@ def test_run_sends_a_single_file_without_its_name(
     assert json.loads(Gateway.asked[0][1])["source"] == "public class P {}"
 
 
-def test_run_prints_the_very_bytes(gateway: str, program: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_run_prints_the_exact_bytes(gateway: str, program: str, monkeypatch: pytest.MonkeyPatch) -> None:
     _answer(monkeypatch, 200, _result(stdout="\ufffd", stdout_base64="/w=="))
     assert _ran("run", "--gateway", gateway, program).stdout_bytes == b"\xff"
 
@@ -301,7 +301,7 @@ def test_run_prints_what_run_returned(gateway: str, program: str, monkeypatch: p
         (_result("time_limit", exit_code=None), 1, "time_limit: m\n"),
     ],
 )
-def test_run_ends_as_the_program_did(
+def test_run_exits_with_the_programs_status(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch, answer: str, status: int, stderr: str
 ) -> None:
     _answer(monkeypatch, 200, answer)
@@ -327,9 +327,7 @@ def test_run_names_a_single_file_as_it_is_called_here(
     assert _ran("run", "--gateway", gateway, "b.java").stderr == told.replace("Main.java", "b.java")
 
 
-def test_run_can_tell_the_time_and_speak_json(
-    gateway: str, program: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_run_prints_timing_and_json(gateway: str, program: str, monkeypatch: pytest.MonkeyPatch) -> None:
     _answer(monkeypatch, 200, _result(stdout="out"))
     ran = _ran("run", "--json", "--time", "--gateway", gateway, program)
     assert json.loads(ran.stdout)["runs"][0]["stdout"] == "out"
@@ -353,7 +351,7 @@ def test_run_does_not_write_twice_what_a_second_attempt_writes_again(
     assert (ran.stdout, ran.stderr) == ("one two three", "")
 
 
-def test_run_says_when_a_second_attempt_writes_otherwise(
+def test_run_reports_a_second_attempt_with_different_output(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     _answer(monkeypatch, 200, _result(stdout="now"))
@@ -421,7 +419,7 @@ def test_run_without_the_token_that_is_needed_says_what_to_do(
 
 
 @pytest.mark.parametrize("status", [429, 502, 503, 504])
-def test_run_tells_what_may_work_later_by_status_75(
+def test_run_exits_with_75_on_temporary_errors(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch, status: int
 ) -> None:
     _answer(monkeypatch, status, json.dumps({"detail": "nobody leads"}), Retry_After="2")
@@ -429,7 +427,7 @@ def test_run_tells_what_may_work_later_by_status_75(
     assert (ran.exit_code, ran.stderr) == (75, "Error: nobody leads\n")
 
 
-def test_run_tells_a_refused_request_by_status_65(
+def test_run_exits_with_65_on_a_rejected_request(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     _answer(monkeypatch, 422, json.dumps({"detail": "$.limits.wall_s: too much"}))
@@ -438,7 +436,7 @@ def test_run_tells_a_refused_request_by_status_65(
 
 
 @pytest.mark.parametrize(("status", "body"), [(500, "{}"), (200, "nonsense"), (200, "{}")])
-def test_run_tells_a_broken_gateway_by_status_70(
+def test_run_exits_with_70_on_a_broken_gateway(
     gateway: str, program: str, monkeypatch: pytest.MonkeyPatch, status: int, body: str
 ) -> None:
     _answer(monkeypatch, status, body)
@@ -448,11 +446,11 @@ def test_run_tells_a_broken_gateway_by_status_70(
 
 
 @pytest.mark.parametrize("limit", ["wall=1", "wall_s", "wall_s=x"])
-def test_a_limit_that_is_none_is_wrong_usage(program: str, limit: str) -> None:
+def test_an_invalid_limit_is_a_usage_error(program: str, limit: str) -> None:
     assert _ran("run", "--limit", limit, program).exit_code == 2
 
 
-def test_run_without_a_gateway_is_told_in_one_line(program: str, dead_port: int) -> None:
+def test_run_reports_a_missing_gateway_in_one_line(program: str, dead_port: int) -> None:
     ran = _ran("run", "--gateway", f":{dead_port}", program)
     assert ran.exit_code == 75
     assert f"http://127.0.0.1:{dead_port}" in ran.stderr
@@ -466,7 +464,7 @@ def test_run_of_a_file_that_is_not_there_names_it(gateway: str) -> None:
 
 
 @pytest.mark.parametrize("text", ["novalue", "=1", "a..b=1", "a.b=["])
-def test_a_setting_that_is_no_setting_is_wrong_usage(text: str, tmp_path: Path) -> None:
+def test_an_invalid_setting_is_a_usage_error(text: str, tmp_path: Path) -> None:
     assert _ran("up", "--directory", str(tmp_path / "c"), "--set", text).exit_code == 2
     assert not (tmp_path / "c").exists()
 
@@ -489,7 +487,7 @@ def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_
     assert f"programs get Java 99, and this host has {here}" in up("--set", "java.default=99").stderr
 
 
-def test_libraries_that_are_missing_are_told_with_the_command(
+def test_missing_libraries_are_reported_with_the_install_command(
     dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(libraries, "_JARS", tmp_path)
@@ -509,7 +507,7 @@ def test_check_config_prints_a_line_for_each_problem(tmp_path: Path) -> None:
     assert _ran("check-config", str(tmp_path / "none.yml")).exit_code == 78
 
 
-def test_check_config_tells_which_files_a_node_would_lack(tmp_path: Path) -> None:
+def test_check_config_reports_missing_files(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=3))
     peer, gateway = cluster.config_file(1), cluster.config_file(0)
@@ -537,15 +535,13 @@ def test_check_config_tells_which_files_a_node_would_lack(tmp_path: Path) -> Non
         assert (ran.exit_code, "ok" in ran.stdout) == (0, False)
 
 
-def test_every_command_is_summed_up_in_a_line_of_80_columns() -> None:
+def test_every_summary_fits_in_80_columns() -> None:
     for command in ([], ["keys"]):
         ran = CliRunner().invoke(main, [*command, "--help"], terminal_width=80)
         assert "..." not in ran.stdout.partition("Commands:")[2]
 
 
-def test_status_tells_by_its_exit_status_whether_any_node_runs(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_status_exits_with_3_if_no_node_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
     monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: ClusterView())
@@ -619,7 +615,7 @@ def test_completion_prints_a_script_for_the_shell(shell: str) -> None:
     assert "_JAVACLUSTER_COMPLETE" in ran.stdout
 
 
-def test_a_shell_is_told_commands_and_nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_completion_offers_commands_and_nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     directory = str(tmp_path / "c")
     LocalCluster(tmp_path / "c").make(Layout(peers=2))
     monkeypatch.setenv("_JAVACLUSTER_COMPLETE", "bash_complete")
@@ -634,9 +630,7 @@ def test_a_shell_is_told_commands_and_nodes(tmp_path: Path, monkeypatch: pytest.
         assert {line.partition(",")[2] for line in told.splitlines()} == offered
 
 
-def test_below_a_gateways_log_stands_what_other_nodes_prepare(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_logs_reports_nodes_that_are_starting(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Its own log does not say why it can run nothing yet."""
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
@@ -677,7 +671,7 @@ def test_every_command_has_one_line_of_help() -> None:
 
 
 def test_every_command_of_a_module_is_offered() -> None:
-    for module, names in ELSEWHERE.items():
+    for module, names in LAZY_COMMANDS.items():
         assert {command.name for command in importlib.import_module(module).COMMANDS} == set(names)
 
 

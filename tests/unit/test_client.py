@@ -1,4 +1,4 @@
-"""The client package: what it sends, what it makes of answers, and that sending again does not run twice."""
+"""The client package: what it sends, how it decodes responses, and that a retry does not run twice."""
 
 # mypy: allow-untyped-calls
 # Twisted's web resources and treq's test tools are not annotated.
@@ -75,16 +75,16 @@ Answer = tuple[int, dict[str, str], Any]
 
 
 class Gateway:
-    """Answers in order, and remembers what was asked."""
+    """Responds in order, and records the requests."""
 
     def __init__(self) -> None:
-        self.answers: list[Answer] = []
-        self.asked: list[tuple[str, str, dict[str, str], Any]] = []
+        self.responses: list[Answer] = []
+        self.requests: list[tuple[str, str, dict[str, str], Any]] = []
 
     def answer(self, method: str, path: str, headers: dict[str, str], body: bytes) -> Answer | None:
         """The next answer; None breaks the connection."""
-        self.asked.append((method, path, headers, json.loads(body) if body else None))
-        answer = self.answers.pop(0)
+        self.requests.append((method, path, headers, json.loads(body) if body else None))
+        answer = self.responses.pop(0)
         return None if answer[0] == 0 else answer
 
 
@@ -189,7 +189,7 @@ def test_every_field_of_the_schema_arrives(gateway, url, flat):
     if flat:
         fields |= msgspec.structs.asdict(request.java)
         fields["java"] = fields.pop("version")
-    gateway.answers = [(200, {}, RESULT), (202, {}, PENDING), (202, {}, ANSWERS)] * 2
+    gateway.responses = [(200, {}, RESULT), (202, {}, PENDING), (202, {}, ANSWERS)] * 2
     twisted = Twisted(gateway)
     for each, wait in ((client(url, []), bool), (twisted.client, twisted.result)):
         wait(each.run(**fields))
@@ -197,7 +197,7 @@ def test_every_field_of_the_schema_arrives(gateway, url, flat):
         wait(each.submit_all([{**fields, "key": "k"}]))
     expected = json.loads(msgspec.json.encode(request))
     assert expected.keys() == set(JobAsked.__struct_fields__)
-    assert [body for *_, body in gateway.asked] == [
+    assert [body for *_, body in gateway.requests] == [
         expected,
         expected,
         [expected | {"idempotency_key": "k"}],
@@ -218,14 +218,14 @@ def test_only_the_given_fields_are_sent():
 
 
 def test_an_unknown_keyword_warns_at_the_callers_line(gateway, url):
-    gateway.answers = [(200, {}, RESULT), (202, {}, ANSWERS), (200, {}, {"jobs": [], "next": None})]
+    gateway.responses = [(200, {}, RESULT), (202, {}, ANSWERS), (200, {}, {"jobs": [], "next": None})]
     with pytest.warns(UserWarning, match="unknown keyword") as caught:
         client(url, []).run("a", unit_test=True)
         client(url, []).submit_all([{"source": "a", "sdtin": ""}])
         list(client(url, []).jobs(lable="ann", status=None))
     assert [str(each.message).split("`")[3] for each in caught] == ["unit_tests", "stdin", "label"]
     assert {each.filename for each in caught} == {__file__}
-    assert (gateway.asked[0][3], gateway.asked[2][1].rstrip("?")) == ({"source": "a"}, "/v1/jobs")
+    assert (gateway.requests[0][3], gateway.requests[2][1].rstrip("?")) == ({"source": "a"}, "/v1/jobs")
 
 
 def test_source_is_sent_together_with_further_sources():
@@ -259,7 +259,7 @@ def test_ambiguous_input_is_an_error(url, call, message):
         call(client(url, []))
 
 
-def test_a_source_that_is_no_text_is_named() -> None:
+def test_an_undecodable_source_is_named() -> None:
     with pytest.raises(JobError, match=r"^A\.java: the text is not UTF-8: line 2"):
         encode_request("", {"files": {"A.java": b"class A {\n// Zo\xeb\n}"}})
 
@@ -293,7 +293,7 @@ def test_files_may_be_bytes(source: str) -> None:
         (504, Unavailable),
     ],
 )
-def test_every_status_blames_the_right_side(status: int, error: type[Exception]) -> None:
+def test_each_status_raises_its_exception(status: int, error: type[Exception]) -> None:
     body = b'{"title": "T", "detail": "what to do"}'
     with pytest.raises(error, match="what to do") as caught:
         decode_response(Response(status, {"retry-after": "7"}, body), ProgramResult)
@@ -302,14 +302,14 @@ def test_every_status_blames_the_right_side(status: int, error: type[Exception])
         assert caught.value.retry_after_s == 7
 
 
-def test_what_is_no_answer_of_a_gateway_is_told() -> None:
+def test_a_foreign_response_is_reported() -> None:
     with pytest.raises(RemoteProtocolError, match="not a gateway's response"):
         decode_response(Response(200, {}, b"<html>"), ProgramResult)
     assert error_detail(Response(400, {}, b"plain text\nmore")) == "plain text"
     assert [parse_retry_after(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
 
 
-def test_pauses_grow_to_a_bound_and_the_gateways_wish_counts() -> None:
+def test_backoff_is_capped_and_honours_retry_after() -> None:
     retry = Retry(tries=6, first_s=0.5, longest_s=3.0)
     assert list(retry.pauses()) == [0.5, 1.0, 2.0, 3.0, 3.0]
     assert retry.pause(0.5, Refused("x", 2.0)) == 2.0
@@ -320,10 +320,10 @@ def test_pauses_grow_to_a_bound_and_the_gateways_wish_counts() -> None:
 
 
 def test_a_run_gives_a_typed_result(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(200, {}, RESULT)]
+    gateway.responses = [(200, {}, RESULT)]
     result = client(url, [], token="secret").run("class A {}", stdin="in", tenant="me", fresh=True)
     assert (result.verdict, result.runs[0].stdout) == (Verdict.OK, "hi\n")
-    ((method, path, headers, body),) = gateway.asked
+    ((method, path, headers, body),) = gateway.requests
     assert (method, path) == ("POST", "/v1/run")
     assert body == {"source": "class A {}", "stdin_base64": "aW4=", "tenant": "me"}
     assert headers["Authorization"] == "Bearer secret"
@@ -331,52 +331,56 @@ def test_a_run_gives_a_typed_result(gateway: Gateway, url: str) -> None:
     assert len(headers["Idempotency-Key"]) == 32
 
 
-def test_what_was_lost_or_refused_is_sent_again_under_the_same_key(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(0, {}, None), (503, {"Retry-After": "2"}, {"detail": "no leader"}), (200, {}, RESULT)]
+def test_retries_keep_the_idempotency_key(gateway: Gateway, url: str) -> None:
+    gateway.responses = [
+        (0, {}, None),
+        (503, {"Retry-After": "2"}, {"detail": "no leader"}),
+        (200, {}, RESULT),
+    ]
     slept: list[float] = []
     assert client(url, slept).run("class A {}").job == JOB
     assert slept == [1.0, 2.0]
-    keys = {headers["Idempotency-Key"] for _method, _path, headers, _body in gateway.asked}
+    keys = {headers["Idempotency-Key"] for _method, _path, headers, _body in gateway.requests}
     assert len(keys) == 1
-    assert len(gateway.asked) == 3
+    assert len(gateway.requests) == 3
 
 
-def test_it_gives_up_after_the_last_try(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(503, {}, {"detail": "no leader"})] * 3
+def test_the_last_attempt_raises(gateway: Gateway, url: str) -> None:
+    gateway.responses = [(503, {}, {"detail": "no leader"})] * 3
     slept: list[float] = []
     with pytest.raises(Refused, match="no leader"):
         client(url, slept, retry=Retry(tries=3)).run("class A {}")
-    assert (len(gateway.asked), len(slept)) == (3, 2)
+    assert (len(gateway.requests), len(slept)) == (3, 2)
 
 
 @pytest.mark.parametrize("status", [400, 422, 500, 502, 504])
-def test_what_another_try_does_not_cure_is_not_tried_again(gateway: Gateway, url: str, status: int) -> None:
-    gateway.answers = [(status, {}, {"detail": "so"})]
+def test_permanent_errors_are_not_retried(gateway: Gateway, url: str, status: int) -> None:
+    gateway.responses = [(status, {}, {"detail": "so"})]
     with pytest.raises((JobError, RemoteProtocolError, Unavailable), match="so"):
         client(url, []).run("class A {}")
-    assert len(gateway.asked) == 1
+    assert len(gateway.requests) == 1
 
 
-def test_another_gateway_takes_over(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(200, {}, RESULT)]
+def test_failover_to_another_gateway(gateway: Gateway, url: str) -> None:
+    gateway.responses = [(200, {}, RESULT)]
     with listening() as down:
         assert client(f"{down}, {url}", []).run("class A {}").job == JOB
 
 
-def test_a_job_is_handed_in_watched_and_cancelled(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(202, {}, PENDING), (200, {}, PENDING), (200, {}, FINISHED), (200, {}, FINISHED)]
+def test_a_job_is_submitted_polled_and_cancelled(gateway: Gateway, url: str) -> None:
+    gateway.responses = [(202, {}, PENDING), (200, {}, PENDING), (200, {}, FINISHED), (200, {}, FINISHED)]
     asking = client(url, [])
     job = asking.submit(files={"A.java": "class A {}"}, key="mine")
     assert (job.status, job.job) == ("pending", JOB)
     assert asking.result(job.job).verdict is Verdict.OK
     assert asking.cancel(job.job).status == "finished"
-    asked = [(method, path) for method, path, _headers, _body in gateway.asked]
+    asked = [(method, path) for method, path, _headers, _body in gateway.requests]
     assert asked == [
         ("POST", "/v1/jobs"),
         *[("GET", f"/v1/jobs/{JOB}?wait=30")] * 2,
         ("DELETE", f"/v1/jobs/{JOB}"),
     ]
-    assert gateway.asked[0][2]["Idempotency-Key"] == "mine"
+    assert gateway.requests[0][2]["Idempotency-Key"] == "mine"
 
 
 ROW = {
@@ -392,9 +396,9 @@ PROGRAMS: list[BatchedProgram] = [{"source": "class A {}", "label": "ann"}, {"so
 ANSWERS = [{"job": JOB}, {"problem": {"title": "x", "status": 422, "detail": "no"}}]
 
 
-def test_many_jobs_are_handed_in_listed_and_deleted(gateway: Gateway, url: str) -> None:
+def test_many_jobs_are_submitted_listed_and_deleted(gateway: Gateway, url: str) -> None:
     pages = [{"jobs": [ROW], "next": "a+b"}, {"jobs": [], "next": "c"}, {"jobs": [ROW], "next": None}]
-    gateway.answers = [
+    gateway.responses = [
         (0, {}, None),
         (202, {}, ANSWERS),
         *((200, {}, page) for page in pages),
@@ -407,12 +411,12 @@ def test_many_jobs_are_handed_in_listed_and_deleted(gateway: Gateway, url: str) 
     since = datetime(2026, 1, 31, tzinfo=UTC)
     assert [row.label for row in asking.jobs(status="finished", created_after=since)] == ["ann", "ann"]
     assert asking.delete_all("ann & bob") == 7
-    first, again = (body for _method, _path, _headers, body in gateway.asked[:2])
+    first, again = (body for _method, _path, _headers, body in gateway.requests[:2])
     assert first == again, "with the same keys, so that none runs twice"
     assert (len(first[0].pop("idempotency_key")), first[1]["idempotency_key"]) == (32, "k")
     assert first[0] == PROGRAMS[0]
     query = "status=finished&created_after=2026-01-31T00%3A00%3A00%2B00%3A00"
-    assert [path for _method, path, _headers, _body in gateway.asked[2:]] == [
+    assert [path for _method, path, _headers, _body in gateway.requests[2:]] == [
         f"/v1/jobs?{query}",
         f"/v1/jobs?{query}&after=a%2Bb",
         f"/v1/jobs?{query}&after=c",
@@ -420,9 +424,9 @@ def test_many_jobs_are_handed_in_listed_and_deleted(gateway: Gateway, url: str) 
     ]
 
 
-def test_what_was_done_by_the_deadline_comes_with_the_error(gateway: Gateway, url: str) -> None:
+def test_a_deadline_error_has_the_partial_result(gateway: Gateway, url: str) -> None:
     late = {"title": "x", "status": 504, "detail": "after 1 of 9 runs", "result": RESULT}
-    gateway.answers = [(504, {}, late), (200, {}, {**FAILED, "problem": late})]
+    gateway.responses = [(504, {}, late), (200, {}, {**FAILED, "problem": late})]
     asking = client(url, [])
     for call in (lambda: asking.run("class A {}"), lambda: asking.result(JOB)):
         with pytest.raises(Unfinished, match="1 of 9") as raised:
@@ -431,12 +435,12 @@ def test_what_was_done_by_the_deadline_comes_with_the_error(gateway: Gateway, ur
 
 
 def test_a_job_that_failed_says_why(gateway: Gateway, url: str) -> None:
-    gateway.answers = [(200, {}, FAILED)]
+    gateway.responses = [(200, {}, FAILED)]
     with pytest.raises(Unavailable, match="no leader"):
         client(url, []).result(JOB)
 
 
-def test_what_is_no_address_is_told() -> None:
+def test_an_invalid_address_is_reported() -> None:
     with pytest.raises(RemoteProtocolError, match="write http://HOST:PORT, not `ftp://x`"):
         client("ftp://x", []).cluster()
 
@@ -491,7 +495,7 @@ HEAD = b"HTTP/1.1 200 OK\r\nContent-Length: 5000\r\n\r\n"
 
 
 @pytest.mark.parametrize("stage", ["connecting", "sending", "asking", "reading", "pausing"])
-def test_on_twisted_a_cancelled_call_is_over(stage: str) -> None:
+def test_on_twisted_a_cancelled_call_is_not_retried(stage: str) -> None:
     """Nothing is sent again, and the connection does not stay."""
     wire = Wire()
     running: Deferred[Any] = wire.client.run("class A {}") if stage == "sending" else wire.client.job(JOB)
@@ -516,7 +520,7 @@ def test_on_twisted_a_cancelled_call_is_over(stage: str) -> None:
     assert wire.reactor.getDelayedCalls() == []
 
 
-def test_on_twisted_a_gateway_that_falls_silent_in_its_answer_is_left() -> None:
+def test_on_twisted_a_stalled_response_is_disconnected() -> None:
     """The connection is closed after `patience_s`, not with the next byte, which may never come."""
     wire = Wire(patience_s=10, retry=Retry(tries=1))
     running = wire.client.job(JOB)
@@ -527,7 +531,7 @@ def test_on_twisted_a_gateway_that_falls_silent_in_its_answer_is_left() -> None:
     assert failure_result_of(running).check(Refused)
 
 
-def test_on_twisted_what_is_too_large_for_an_answer_is_not_read_on(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_on_twisted_an_oversized_response_is_disconnected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cluster.client.on_twisted.ANSWER_MAX", 100)
     wire = Wire()
     running = wire.client.job(JOB)
@@ -537,7 +541,7 @@ def test_on_twisted_what_is_too_large_for_an_answer_is_not_read_on(monkeypatch: 
     assert failure_result_of(running).check(RemoteProtocolError)
 
 
-def test_on_twisted_patience_is_for_the_whole_answer() -> None:
+def test_on_twisted_the_timeout_covers_the_whole_response() -> None:
     """An answer that arrives too slowly is given up and requested again, although bytes keep coming."""
     wire = Wire(patience_s=10, retry=Retry(tries=2))
     running = wire.client.job(JOB)
@@ -602,17 +606,17 @@ def _as_client(stub: Any) -> HTTPClient:
 
 
 def test_on_twisted_a_run_gives_a_typed_result(gateway: Gateway) -> None:
-    gateway.answers = [(200, {}, RESULT)]
+    gateway.responses = [(200, {}, RESULT)]
     twisted = Twisted(gateway, token="secret")
     result: ProgramResult = twisted.result(twisted.client.run("class A {}", args=["x"]))
     assert result.runs[0].stdout == "hi\n"
-    ((method, path, headers, body),) = gateway.asked
+    ((method, path, headers, body),) = gateway.requests
     assert (method, path, body) == ("POST", "/v1/run", {"source": "class A {}", "args": ["x"]})
     assert headers["Authorization"] == "Bearer secret"
 
 
-def test_on_twisted_a_refusal_is_sent_again_under_the_same_key(gateway: Gateway) -> None:
-    gateway.answers = [(503, {"Retry-After": "2"}, {"detail": "no leader"}), (200, {}, RESULT)]
+def test_on_twisted_retries_keep_the_idempotency_key(gateway: Gateway) -> None:
+    gateway.responses = [(503, {"Retry-After": "2"}, {"detail": "no leader"}), (200, {}, RESULT)]
     twisted = Twisted(gateway)
     running = twisted.client.run("class A {}")
     twisted.stub.flush()
@@ -620,30 +624,30 @@ def test_on_twisted_a_refusal_is_sent_again_under_the_same_key(gateway: Gateway)
     assert_no_result(running)
     twisted.clock.advance(0.1)
     assert twisted.result(running).job == JOB
-    assert gateway.asked[0][2]["Idempotency-Key"] == gateway.asked[1][2]["Idempotency-Key"]
+    assert gateway.requests[0][2]["Idempotency-Key"] == gateway.requests[1][2]["Idempotency-Key"]
 
 
 def test_on_twisted_a_request_that_is_refused_fails(gateway: Gateway) -> None:
-    gateway.answers = [(422, {}, {"detail": "$.source: no"})]
+    gateway.responses = [(422, {}, {"detail": "$.source: no"})]
     twisted = Twisted(gateway)
     running = twisted.client.run("")
     twisted.stub.flush()
     assert failure_result_of(running).check(JobError)
 
 
-def test_on_twisted_many_jobs_are_handed_in_listed_and_deleted(gateway: Gateway) -> None:
+def test_on_twisted_many_jobs_are_submitted_listed_and_deleted(gateway: Gateway) -> None:
     pages = [(200, {}, {"jobs": [ROW], "next": after}) for after in ("y", None)]
-    gateway.answers = [(202, {}, ANSWERS), *pages, (200, {}, {"deleted": 7})]
+    gateway.responses = [(202, {}, ANSWERS), *pages, (200, {}, {"deleted": 7})]
     twisted = Twisted(gateway)
     assert twisted.result(twisted.client.submit_all(PROGRAMS))[0].job == JOB
     listed = twisted.result(twisted.client.jobs(after="x", label="ann"))
     assert ([row.label for row in listed.jobs], listed.next) == (["ann", "ann"], None)
-    assert gateway.asked[-1][1] == "/v1/jobs?label=ann&after=y"
+    assert gateway.requests[-1][1] == "/v1/jobs?label=ann&after=y"
     assert twisted.result(twisted.client.delete_all("ann")) == 7
 
 
-def test_on_twisted_a_job_is_handed_in_watched_and_cancelled(gateway: Gateway) -> None:
-    gateway.answers = [(202, {}, PENDING), (200, {}, PENDING), (200, {}, FINISHED), (200, {}, FINISHED)]
+def test_on_twisted_a_job_is_submitted_polled_and_cancelled(gateway: Gateway) -> None:
+    gateway.responses = [(202, {}, PENDING), (200, {}, PENDING), (200, {}, FINISHED), (200, {}, FINISHED)]
     twisted = Twisted(gateway)
     job: JobDocument = twisted.result(twisted.client.submit("class A {}"))
     result = twisted.client.result(job.job)

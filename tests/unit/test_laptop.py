@@ -16,7 +16,7 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from cluster.cli import ELSEWHERE, NEEDS, main
+from cluster.cli import LAZY_COMMANDS, PLATFORMS, main
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.sources import common_names, read_sources
 from cluster.cli.systems import make_printable
@@ -46,14 +46,14 @@ def test_a_command_that_needs_linux_says_so(
 def test_help_lists_all_commands_on_every_system(monkeypatch: pytest.MonkeyPatch) -> None:
     context = click.Context(main)
     listed = main.list_commands(context)
-    assert set(NEEDS) < set(listed)
-    assert {name for names in ELSEWHERE.values() for name in names} < set(listed)
+    assert set(PLATFORMS) < set(listed)
+    assert {name for names in LAZY_COMMANDS.values() for name in names} < set(listed)
     monkeypatch.setattr(sys, "platform", "win32")
     shown = CliRunner().invoke(main, ["--help"]).stdout
     assert [name for name in listed if f"\n  {name} " not in shown] == []
 
 
-def test_what_talks_to_a_gateway_loads_nothing_of_a_node() -> None:
+def test_client_commands_import_no_node_modules() -> None:
     """The parts of a node import modules that only Linux has."""
     statement = "import sys, cluster.cli.run, cluster.cli.status, cluster.client; print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", statement], capture_output=True, text=True, check=True)
@@ -81,7 +81,7 @@ def test_an_address_may_be_typed_in_many_ways(typed: str, url: str) -> None:
 @pytest.mark.parametrize(
     "typed", ["", "ftp://host", "host:port", "host:99999", "http:\\\\host", "a b", "a..b", "::1"]
 )
-def test_what_is_no_address_is_wrong_usage(typed: str) -> None:
+def test_an_invalid_address_is_a_usage_error(typed: str) -> None:
     with pytest.raises(RemoteProtocolError, match="write http://HOST:PORT"):
         normalize_url(typed)
     ran = CliRunner().invoke(main, ["status", "--gateway", typed])
@@ -89,7 +89,7 @@ def test_what_is_no_address_is_wrong_usage(typed: str) -> None:
     assert "http://HOST:PORT" in ran.stderr
 
 
-def test_where_nobody_answers_the_usual_address_is_named() -> None:
+def test_the_hint_names_the_default_address() -> None:
     assert "try http://host:8888" in hint_for("host")
     assert "try http://host:8888" in hint_for("https://host:8888")
     assert hint_for("host:8888") == ""
@@ -139,7 +139,7 @@ def test_a_token_is_taken_as_windows_keeps_it(monkeypatch: pytest.MonkeyPatch, t
         token_of_environment()
 
 
-def test_what_a_console_can_not_show_is_escaped(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unprintable_characters_are_escaped(monkeypatch: pytest.MonkeyPatch) -> None:
     console = io.TextIOWrapper(io.BytesIO(), encoding="cp1252")
     monkeypatch.setattr(sys, "stdout", console)
     make_printable()
@@ -164,7 +164,7 @@ def test_waiting_passes_on_items_and_errors(monkeypatch: pytest.MonkeyPatch, sys
     assert (awaited(threading.current_thread) is threading.current_thread()) == (system == "linux")
 
 
-def test_a_log_is_followed_by_its_end(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_log_is_followed_by_polling_its_tail(monkeypatch: pytest.MonkeyPatch) -> None:
     """A line is told once, even if the log says the same again, and a quiet log says nothing."""
     ends = iter([["a", "b", "b"], ["a", "b", "b"], ["b", "b", "c", "b"], ["x", "y"]])
     asked: list[int] = []

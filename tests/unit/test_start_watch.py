@@ -6,7 +6,7 @@ import io
 
 import pytest
 
-from cluster.cli.step_line import AGAIN_S, StepLine
+from cluster.cli.step_line import REPRINT_S, StepLine
 from cluster.java.compile import compiler_process
 from cluster.java.jdk import cds_archive, commands, harness, modules_image, view
 from cluster.local.start_watch import STEP_S, StartWatch
@@ -99,7 +99,7 @@ def test_without_a_terminal_a_line_is_printed_for_new_steps_and_else_now_and_the
         line.show(scene.watch)
     assert capsys.readouterr().out.splitlines() == [
         "peer 1: warming the compiler (1 of 72)",
-        f"peer 1: warming the compiler ({1 + AGAIN_S:.0f} of 72)",
+        f"peer 1: warming the compiler ({1 + REPRINT_S:.0f} of 72)",
         "peer 1: running a first program",
     ]
 
