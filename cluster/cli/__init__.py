@@ -50,6 +50,16 @@ LAZY_COMMANDS = {
 """Modules of the other commands, imported only when needed: importing all takes a third of a second."""
 
 
+HELP_SECTIONS = {
+    "Run and grade programs": ("run", "grade", "runtimes", "mcp"),
+    "Manage a cluster on this host": ("up", "status", "logs", "kill", "start", "down"),
+    "Operate production nodes": ("init", "check-config", "node", "keys"),
+    "Benchmark and test a cluster": ("bench", "soak", "drill", "capacity", "pressure"),
+    "Other commands": ("completion", "version"),
+}
+"""The commands by audience, as `--help` lists them."""
+
+
 PLATFORMS = {
     **dict.fromkeys(("keys",), POSIX),
     **dict.fromkeys(("up", "down", "kill", "start", "node", "init"), LINUX),
@@ -82,6 +92,17 @@ class Commands(click.Group):
                 commands: tuple[click.Command, ...] = importlib.import_module(module).COMMANDS
                 return next(command for command in commands if command.name == cmd_name)
         return super().get_command(ctx, cmd_name)
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """List the commands by audience."""
+        width = max(map(len, self.list_commands(ctx)))
+        for title, names in HELP_SECTIONS.items():
+            commands = filter(None, (self.get_command(ctx, name) for name in names))
+            with formatter.section(title):
+                limit = formatter.width - 6 - width  # as click's own list
+                formatter.write_dl(
+                    [(f"{each.name:{width}}", each.get_short_help_str(limit)) for each in commands]
+                )
 
     def main(self, *args: Any, **kwargs: Any) -> Any:
         """Run the command line."""

@@ -538,7 +538,7 @@ def test_check_config_reports_missing_files(tmp_path: Path) -> None:
 def test_every_summary_fits_in_80_columns() -> None:
     for command in ([], ["keys"]):
         ran = CliRunner().invoke(main, [*command, "--help"], terminal_width=80)
-        assert "..." not in ran.stdout.partition("Commands:")[2]
+        assert "..." not in ran.stdout.partition("Options:")[2]
 
 
 def test_status_exits_with_3_if_no_node_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
