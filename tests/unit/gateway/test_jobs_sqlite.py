@@ -222,6 +222,36 @@ def test_eviction_takes_the_oldest_results_of_the_largest_tenant(jobs: JobStore)
     assert kept(jobs, "good", "greedy0", "greedy1", "greedy2", "greedy3") == "+-+++"
 
 
+def test_eviction_deletes_nothing_if_it_cannot_free_enough(jobs: JobStore) -> None:
+    for tenant in "abc":
+        ended(jobs, tenant, tenant, 120_000)
+    (large,) = add(jobs, job("large", "d", size=150_000))
+    assert isinstance(large, Rejection), "its tenant would use more than the victims"
+    assert kept(jobs, "a", "b", "c") == "+++"
+
+
+@pytest.mark.parametrize("largest_has_results", [True, False])
+def test_eviction_does_not_scan_other_jobs(largest_has_results: bool) -> None:
+    """The cost is counted in steps of SQLite's virtual machine."""
+
+    def count_steps(jobs_max: int) -> int:
+        jobs = JobStore(SqliteEngine(Path(":memory:"), GatewaySettings(jobs_max=jobs_max)))
+        for number in range(jobs_max):
+            if number < 0.55 * jobs_max:
+                ended(jobs, str(number), f"older{number % 2}")
+            elif largest_has_results:
+                ended(jobs, str(number), "largest", at=2)
+            else:
+                add(jobs, job(str(number), "largest"))
+        steps: list[None] = []
+        jobs.engine._db.set_progress_handler(lambda: steps.append(None), 1)
+        assert isinstance(add(jobs, job("new", "new"))[0], JobRecord)
+        assert jobs.totals().pending + jobs.totals().ended == jobs_max
+        return len(steps)
+
+    assert count_steps(400) < 1.2 * count_steps(40)
+
+
 def test_pending_jobs_are_never_evicted_and_leave_capacity_for_others(jobs: JobStore) -> None:
     found = add(jobs, *(job(f"a{n}", "a") for n in range(31)), job("b", "b"))
     assert [isinstance(one, JobRecord) for one in found] == [True] * 30 + [False, True]

@@ -68,6 +68,7 @@ MIGRATIONS = (
         )""",
         "CREATE INDEX named_by_hash ON named (sha256)",
     ),
+    ("CREATE INDEX jobs_by_eviction ON jobs (tenant, ended, seq) WHERE ended IS NOT NULL",),
 )
 """The statements that lead from each format to the next; the first ones make an empty file one of format 1.
 

@@ -10,8 +10,10 @@ single job is a return value; an exception rolls back the transaction. `now` is 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
+from operator import attrgetter
 from typing import NamedTuple
 
 import attrs
@@ -40,6 +42,8 @@ STEP = 1_000_000
 
 PURGE_MAX = 100
 """Expired jobs or files that one call deletes: other work waits meanwhile."""
+
+_NEXT_VICTIM = "ended IS NOT NULL AND tenant = ? AND (ended, seq) > (?, ?) ORDER BY ended, seq LIMIT 1"
 
 
 class _Row(NamedTuple):
@@ -351,26 +355,34 @@ class JobStore:
     def _evict_for(self, tenant: str, number: int, size: int) -> bool:
         """Evict ended jobs until `number` more jobs and `size` more bytes of this tenant fit.
 
-        The tenant that uses most loses its oldest results. Return False and evict none if too few can go.
+        The tenant that uses most loses its oldest results, but never to one that would then use more.
+        If that does not free enough, evict none and return False.
         """
         wanted = zip(self._usage.pending, (number, size), strict=True)
         if any(more and not quota.admits(tenant, more) for quota, more in wanted):
             return False
-        victims: set[int] | None = set()
-        for quota, more, weight in zip(self._usage.stored, (number, size), ("1", "size"), strict=True):
-            victims = quota.evict_for(tenant, more, self._scan_ended(weight), victims or ())
-            if victims is None:
-                return False
-        for seq in victims or ():
-            self._drop(self._select("seq = ?", seq)[0])
+        victims: list[_Row] = []
+        latest: dict[str, tuple[float | None, int]] = {}
+        weights = (lambda _row: 1), attrgetter("size")
+        for quota, more, weigh in zip(self._usage.stored, (number, size), weights, strict=True):
+            if (excess := quota.held + more - quota.room - sum(map(weigh, victims))) <= 0:
+                continue
+            used = Counter(quota.holders)
+            used[tenant] += more
+            for row in victims:
+                used[row.tenant] -= weigh(row)
+            candidates = list(used)
+            while excess > 0:
+                largest = max(candidates, key=used.__getitem__, default=None)
+                if largest is None or used[largest] < used[tenant]:
+                    return False
+                if not (rows := self._select(_NEXT_VICTIM, largest, *latest.get(largest, (-1.0, 0)))):
+                    candidates.remove(largest)
+                for row in rows:
+                    victims.append(row)
+                    latest[largest] = row.ended, row.seq
+                    used[largest] -= weigh(row)
+                    excess -= weigh(row)
+        for row in victims:
+            self._drop(row)
         return True
-
-    def _scan_ended(self, weight: str) -> Iterator[tuple[int, str, int]]:
-        after = (-1.0, 0)
-        while rows := self._execute(
-            f"SELECT seq, tenant, {weight}, ended FROM jobs"  # noqa: S608 (constant names)
-            " WHERE ended IS NOT NULL AND (ended, seq) > (?, ?) ORDER BY ended, seq LIMIT 200",
-            after,
-        ).fetchall():
-            yield from (row[:3] for row in rows)
-            after = rows[-1][3], rows[-1][0]
