@@ -66,6 +66,10 @@ class Server:
         while subprocess.run(ready, check=False).returncode:
             assert self.process.poll() is None, (self.folder / "log").read_text()
 
+    def run(self, program: str, *arguments: str | Path) -> None:
+        """Run one of PostgreSQL's client programs on the database."""
+        subprocess.run([self.programs / program, "-d", self.address, *arguments], check=True)
+
     def stop(self) -> None:
         """Stop at once: the server ends its connections, as if it had crashed."""
         if self.process is not None:

@@ -239,6 +239,8 @@ class Dispatcher:
         self._pause(RETRY_S)
 
     def _send(self, claimed: ClaimedJob) -> None:
+        if claimed.record.id in self._sent:  # reclaimed under a new lease while it still runs here
+            return
         job, spec = self._job_of(claimed), claimed.spec
         run_s = 0.0 if spec is None else longest_s(spec.program) + SPARE_S
         sent = self._sent[job.id] = _Sent(

@@ -40,6 +40,16 @@ def test_the_core_has_two_jobs_for_each_slot() -> None:
     assert sent(scene) == [job.id for job in jobs[:5]]
 
 
+def test_job_reclaimed_after_a_lost_lease_is_not_sent_twice() -> None:
+    scene = Scene()
+    job = send(scene)
+    scene.store.database.engine.execute("DELETE FROM sent")
+    scene.jobs.wake()
+    assert sent(scene) == [job.id]
+    scene.end(job)
+    assert (scene.jobs.totals().ended, len(scene.jobs._dispatcher)) == (1, 0)
+
+
 def test_new_workers_get_jobs_while_all_others_are_busy() -> None:
     scene = Scene(slots=1)
     for _ in range(10):

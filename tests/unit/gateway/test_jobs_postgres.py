@@ -8,6 +8,7 @@ import signal
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import attrs
 import msgspec
@@ -205,6 +206,7 @@ def test_nothing_is_lost_or_done_twice_when_the_server_dies(gateway: Open, serve
             works = [lambda jobs, name=name: jobs.add(job(name), 0, 9, at_once=False) for name in "cd"]
             assert [str(result.value) for result in perform(one, works)] == [UNREACHABLE] * 2
         assert monotonic_seconds() - began < 5
+        assert one.totals().pending == 2, "the metrics keep the last known counts"
     finally:
         server.start()
     one.engine._connection._not_before = 0
@@ -283,6 +285,38 @@ def test_jobs_claimed_by_an_in_doubt_commit_are_requeued(gateway: Open) -> None:
 
 def _refused() -> None:
     raise StorageError(UNREACHABLE)
+
+
+@pytest.mark.parametrize("overtaken", [False, True])
+def test_restore_under_running_gateways_resumes_the_dumped_jobs(
+    gateway: Open, server: Server, tmp_path: Path, overtaken: bool
+) -> None:
+    """Also if another gateway has raised the version above the one that this gateway knows."""
+    one, other = gateway(1), gateway(2)
+    add(one, job("a", "ann"), job("b", "ann"))
+    assert claim(one, 1) == ["a"]
+    server.run("pg_dump", "-Fc", "-f", tmp_path / "dump")
+    add(other, job("lost", "bob"))
+    for name in ["a", *claim(one)]:
+        with one.transaction():
+            assert one.end(name, ending(), 0)
+    server.run("pg_restore", "--clean", "-1", tmp_path / "dump")
+    renew(*[other] * 20 * overtaken)
+    add(one, job("c", "ann"))
+    assert sorted(claim(one)) == ["a", "b", "c"]
+    with one.transaction():
+        assert all(one.end(name, ending(), 0) for name in "abc")
+    for each in (one, other):
+        each.validate()
+        assert (each.totals().pending, each.totals().ended) == (0, 3)
+
+
+def test_wrong_counters_are_corrected_at_start(gateway: Open) -> None:
+    one = gateway(1)
+    add(one, job("a"))
+    one.engine.execute("UPDATE tallies SET number = -2")
+    assert claim(gateway(2)) == ["a"]
+    assert one.engine.execute("SELECT DISTINCT number FROM tallies").fetchall() == [(1,)]
 
 
 # --- the tables ------------------------------------------------------------------------------------------

@@ -32,6 +32,10 @@ _STATE = (
     "SELECT version, clock, extract(epoch FROM clock_timestamp())::double precision"
     " FROM javacluster, progress"
 )
+_TALLIES = (
+    "SELECT kind, name, number, size FROM tallies WHERE version > {after}"
+    " UNION ALL SELECT 'kind', name, number, 0 FROM later_kinds WHERE version > {after}"
+)
 
 
 class PostgresEngine:
@@ -50,6 +54,8 @@ class PostgresEngine:
         self._now = 0.0
         self._version = -1
         """The last writing transaction that `usage` reflects; they are numbered consecutively."""
+        self._wrote = 0
+        """This gateway's last committed transaction."""
         self._owner = 0
         """The id of this gateway's lease; 0 before the first."""
         self._in_doubt = 0
@@ -76,28 +82,33 @@ class PostgresEngine:
                 yield
                 self._commit()
             except BaseException:
-                self._reset_usage()
+                self.usage.roll_back()
                 self._connection.roll_back()
                 raise
-            finally:
-                self.usage.changed.clear()
-
-    def _reset_usage(self) -> None:
-        self.usage.clear()
-        self._version = -1
+            self.usage.changed.clear()
 
     def _begin(self) -> None:
-        """Begin, and load the tallies that other gateways changed."""
-        lease_query = f"SELECT FROM gateways WHERE owner = {self._owner}"
-        tallies_query = (
-            f"SELECT kind, name, number, size FROM tallies WHERE version > {self._version}"  # noqa: S608 (a number)
-            f" UNION ALL SELECT 'kind', name, number, 0 FROM later_kinds WHERE version > {self._version}"
+        """Begin, and load the tallies that other gateways changed.
+
+        If the database has lost commits (a restore, or a failover to a standby that lagged), this gateway's
+        lease covers jobs that it does not run any longer, and its tallies are wrong. Then it starts afresh.
+        """
+        state, lease, tallies = self._connection.begin(
+            _STATE,
+            f"SELECT FROM gateways WHERE (owner, node) = ({self._owner}, {self._node})"
+            f" AND wrote >= {self._wrote}",
+            _TALLIES.format(after=self._version),
         )
-        state, lease, tallies = self._connection.begin(_STATE, lease_query, tallies_query)
-        ((self._version, self.usage.clock, self._now),) = state
+        ((version, self.usage.clock, self._now),) = state
+        if afresh := not lease or version < self._version:
+            self._owner = 0  # so that the next transaction starts afresh if this one fails
+            self.usage.clear()
+            tallies = self.execute(_TALLIES.format(after=-1))
         for scope, name, number, size in tallies:
             self.usage.set((scope, name), (number, size))
-        if not lease:
+        self._version = version
+        if afresh:
+            self.usage.recount(self.execute)
             self._create_lease()
 
     def _commit(self) -> None:
@@ -114,7 +125,7 @@ class PostgresEngine:
         except psycopg.Error:
             if self._connection.connected or not self._is_committed(version):
                 raise
-        self._version = version
+        self._version = self._wrote = version
 
     def _write_tallies(self, version: int) -> None:
         for scope, name in sorted(self.usage.changed):
@@ -151,7 +162,6 @@ class PostgresEngine:
         except BaseException:
             self._connection.back_off()
             raise
-        self._reset_usage()
 
     def _migrate(self) -> None:
         """Create or migrate the tables; of gateways that start together, the first does it."""
@@ -192,6 +202,7 @@ class PostgresEngine:
 
     def _create_lease(self) -> None:
         """Replace this node's previous lease, which requeues its jobs."""
+        self._wrote = 0
         self.execute("DELETE FROM gateways WHERE node = ?", (self._node,))
         ((self._owner,),) = self.execute(
             "INSERT INTO gateways (node, since, until, wrote) VALUES (?, ?, ?, 0) RETURNING owner",
