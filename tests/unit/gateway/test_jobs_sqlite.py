@@ -36,6 +36,7 @@ from cluster.gateway.jobs.storage.thread import perform
 from cluster.wire.jobs import Options, Outcome, Program, Run, Source, Upload, Verdict
 
 SETTINGS = GatewaySettings(jobs_max=60, jobs_bytes=400_000, jobs_s=100)
+NO_EXPIRY = GatewaySettings(jobs_s=10**10)
 RECORDED = Path(__file__).parent / "jobs-format-1.sql"
 """A file of jobs as release 0.2.0 wrote it, as SQL: no later release may fail to read it."""
 
@@ -112,6 +113,11 @@ def test_callback_is_due_after_the_job_and_retried_unless_recorded(
         found = jobs.find("a", 0.0)
     assert found is not None
     assert found.callback_state is CallbackState.DELIVERED
+
+
+def test_id_with_a_nul_is_not_found(jobs: JobStore) -> None:
+    with jobs.transaction():
+        assert jobs.find("a\0b", 0) is None
 
 
 def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: JobStore) -> None:
@@ -417,6 +423,40 @@ def test_a_file_of_the_first_format_is_read_by_every_release(tmp_path: Path) -> 
     assert due.spec.program.options == Options(assertions=True)
     assert due.spec.progress
     jobs.validate()
+
+
+def check_release_0_2_1(jobs: JobStore) -> None:
+    """The recorded stores have a finished, a deleted, a running and a waiting job, and an upload."""
+    now = 1_700_000_001.0
+    with jobs.transaction():
+        finished = jobs.find("finished", now)
+        assert (finished.tenant, finished.note, finished.label) == ("ann", b"note", "exam")
+        assert finished.result.outcome.runs == (Run(Verdict.OK, stdout=b"hello\xff"),)
+        assert [(one.job, one.url) for one in jobs.claim_callbacks(9, now, 1).due] == [
+            ("finished", "http://localhost/done")
+        ]
+        listed = jobs.list_page(JobFilter(), START, 9, now).jobs
+        assert [one.id for one in listed] == ["waiting", "running", "finished"]
+        running, waiting = jobs.claim(9, 10**6, {})
+        assert running.spec == JobSpec(Program((Source("A.java", "class A {}"),)), progress=True, slots=2)
+        (upload,) = waiting.spec.program.uploads
+        assert jobs.file_sizes("ann", [upload.sha256], now) == {upload.sha256: 7}
+        assert jobs.read_files([upload.sha256]) == [b"\0\xffinput"]
+        assert all(jobs.end(name, ending(), now) for name in ("running", "waiting"))
+    found = add(jobs, job("x", key="ann\nk1"), job("y", key="bob\nk2"), job("new"))
+    assert [(one.id, one.deleted) for one in found] == [
+        ("finished", False),
+        ("deleted", True),
+        ("new", False),
+    ]
+    jobs.validate()
+
+
+def test_file_of_release_0_2_1_opens_whole(tmp_path: Path) -> None:
+    database = sqlite3.connect(tmp_path / "jobs")
+    database.executescript(RECORDED.with_name("jobs-0.2.1-sqlite.sql").read_text(encoding="utf-8"))
+    database.close()
+    check_release_0_2_1(JobStore(SqliteEngine(tmp_path / "jobs", NO_EXPIRY)))
 
 
 def test_unknown_fields_of_a_newer_release_are_ignored() -> None:

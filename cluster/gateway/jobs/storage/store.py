@@ -211,7 +211,7 @@ class JobStore:
 
     def find(self, job: str, now: float, *, whole: bool = False) -> JobRecord | None:
         """Return a job unless it is deleted or expired. One above `LARGE` is `whole` only on request."""
-        row = self._row("id", job)
+        row = self._row("id", job) if job.isprintable() else None  # PostgreSQL refuses NUL in text
         if row is None or row.deleted or self._is_expired(row, now):
             return None
         return self._load_record(row, whole=whole or row.size <= LARGE)
