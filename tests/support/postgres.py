@@ -1,4 +1,4 @@
-"""A PostgreSQL server of the tests' own, on a Unix socket in a directory of its own."""
+"""PostgreSQL servers and PgBouncer for tests, each on a Unix socket in its own directory."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -18,6 +19,8 @@ USER = "daemon"
 would look as if a program had left them."""
 
 SETTINGS = ("listen_addresses=", "fsync=off", "max_connections=20", "shared_buffers=16MB")
+
+PGBOUNCER = shutil.which("pgbouncer") or shutil.which("pgbouncer", path="/usr/sbin")
 
 INITDB = ("--no-sync", "--encoding=UTF8", "--locale=C")
 
@@ -79,26 +82,54 @@ class Server:
 
 
 @contextmanager
-def running() -> Iterator[Server]:
-    """A server until the end of the `with` statement."""
+def _temporary_folder() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="postgres-") as folder:
+        if os.getuid() == 0:
+            shutil.chown(folder, USER)
+        yield Path(folder)
+
+
+@contextmanager
+def running(primary: Server | None = None) -> Iterator[Server]:
+    """A server until the end of the `with` statement; a streaming standby if `primary` is given."""
     programs = binaries()
     assert programs is not None
-    folder = Path(tempfile.mkdtemp(prefix="postgres-"))
-    if os.getuid() == 0:
-        shutil.chown(folder, USER)
-    server = Server(programs, folder)
-    try:
+    with _temporary_folder() as folder:
+        create = [programs / "initdb", "-U", "jobs", "-A", "trust", *INITDB]
+        if primary is not None:
+            create = [programs / "pg_basebackup", "-d", primary.address, "-R", "-c", "fast", "--no-sync"]
         subprocess.run(
-            [str(programs / "initdb"), "-D", str(folder / "data"), "-U", "jobs", "-A", "trust", *INITDB],
-            check=True,
-            stdout=subprocess.DEVNULL,
-            **_ordinary_user(folder),
+            [*create, "-D", folder / "data"], check=True, stdout=subprocess.DEVNULL, **_ordinary_user(folder)
         )
-        server.start()
-        yield server
-    finally:
-        server.stop()
-        shutil.rmtree(folder)
+        server = Server(programs, folder)
+        try:
+            server.start()
+            yield server
+        finally:
+            server.stop()
+
+
+@contextmanager
+def pooled(server: Server) -> Iterator[str]:
+    """The address of a PgBouncer in transaction mode, whose clients share one session of `server`."""
+    assert PGBOUNCER is not None
+    with _temporary_folder() as folder:
+        (folder / "users").write_text('"jobs" ""\n')
+        (folder / "ini").write_text(
+            f"[databases]\npostgres = {server.address}\n"
+            f"[pgbouncer]\nunix_socket_dir = {folder}\nlisten_port = 5432\n"
+            "auth_type = trust\nauth_file = users\npool_mode = transaction\ndefault_pool_size = 1\n"
+        )
+        for path in folder.iterdir():
+            path.chmod(0o644)
+        with subprocess.Popen([PGBOUNCER, "-q", "ini"], **_ordinary_user(folder)) as process:
+            try:
+                while not (folder / ".s.PGSQL.5432").exists():
+                    assert process.poll() is None
+                    time.sleep(0.01)
+                yield server.address.replace(str(server.folder), str(folder))
+            finally:
+                process.kill()
 
 
 def _ordinary_user(folder: Path) -> dict[str, object]:
@@ -111,4 +142,7 @@ REQUIRED = "JAVACLUSTER_POSTGRES"
 
 needed = pytest.mark.skipif(
     binaries() is None and not os.environ.get(REQUIRED), reason="no PostgreSQL server is installed"
+)
+pooler_needed = pytest.mark.skipif(
+    PGBOUNCER is None and not os.environ.get(REQUIRED), reason="PgBouncer is not installed"
 )

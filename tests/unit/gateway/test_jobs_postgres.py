@@ -16,7 +16,7 @@ import psycopg
 import pytest
 
 from cluster.errors import ConfigError, StorageError
-from cluster.gateway.jobs.storage import postgres, postgres_schema
+from cluster.gateway.jobs.storage import postgres, postgres_connection, postgres_schema
 from cluster.gateway.jobs.storage.postgres import LEASE_S, PostgresEngine
 from cluster.gateway.jobs.storage.postgres_connection import UNREACHABLE, PostgresConnection
 from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, Ownership
@@ -24,7 +24,7 @@ from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
-from tests.support.postgres import Server, needed, running
+from tests.support.postgres import Server, needed, pooled, pooler_needed, running
 from tests.unit.gateway import test_jobs_sqlite as sqlite_tests
 from tests.unit.gateway.test_jobs_sqlite import SETTINGS, add, claim, ending, job
 
@@ -56,10 +56,10 @@ def gateway(server: Server) -> Iterator[Open]:
         admin.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
     opened: list[JobStore] = []
 
-    def open_as(node: int = 0, cluster: str = "demo") -> JobStore:
-        connection = PostgresConnection(server.address, monotonic_seconds, lambda _text: None)
-        opened.append(JobStore(PostgresEngine(connection, SETTINGS, cluster, node)))
-        return opened[-1]
+    def open_as(node: int = 0, cluster: str = "demo", address: str = "", settings=SETTINGS) -> JobStore:
+        connection = PostgresConnection(address or server.address, monotonic_seconds, lambda _text: None)
+        opened.append(store := JobStore(PostgresEngine(connection, settings, cluster, node)))
+        return store
 
     yield open_as
     for one in opened:
@@ -233,14 +233,64 @@ def test_interrupt_aborts_a_transaction_on_a_hung_server(gateway: Open) -> None:
     assert claim(one) == ["a"]
 
 
-def test_slow_transaction_blocks_others_until_the_lock_timeout(gateway: Open) -> None:
+def test_slow_transaction_blocks_others_until_the_lock_timeout(
+    gateway: Open, monkeypatch: pytest.MonkeyPatch
+) -> None:
     one, other = gateway(1), gateway(2)
     add(one, job("a"))
     add(other, job("b"))
-    other.engine._connection._live.execute("SET lock_timeout = '50ms'")
+    monkeypatch.setattr(postgres_connection, "_BEGIN", postgres_connection._BEGIN.replace("20s", "50ms"))
     with one.transaction(), pytest.raises(StorageError, match="is busy"):
         add(other, job("c"))
     assert claim(other) == ["a", "b"]
+
+
+def test_gateway_follows_the_primary_through_a_restart_and_a_failover(
+    gateway: Open, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(postgres_connection, "BACKOFF_S", 0)
+    with running() as primary, running(primary) as standby:
+        one = gateway(1, address=f"host={primary.folder},{standby.folder} dbname=postgres user=jobs")
+        add(one, job("a"))
+        primary.stop()
+        for _ in range(2):  # the second attempt finds only the standby
+            with pytest.raises(StorageError, match=UNREACHABLE):
+                add(one, job("refused"))
+        primary.start()
+        primary.run("psql", "-c", "ALTER SYSTEM SET synchronous_standby_names = '*'")
+        primary.stop()
+        primary.start()
+        add(one, job("b"))
+        standby.run("psql", "-c", "SELECT pg_promote()")
+        primary.run("psql", "-c", "ALTER SYSTEM SET default_transaction_read_only = on")
+        primary.run("psql", "-c", "SELECT pg_reload_conf()")
+        while one.engine.execute("SHOW transaction_read_only").fetchone() != ("on",):
+            pass
+        with pytest.raises(StorageError, match=UNREACHABLE):
+            add(one, job("refused"))
+        add(one, job("c"))
+        assert claim(one) == ["a", "b", "c"]
+        one.validate()
+
+
+@pooler_needed
+def test_gateways_share_a_session_behind_pgbouncer(gateway: Open, server: Server) -> None:
+    def run_jobs(node: int) -> None:
+        one = gateway(node, address=address)
+        for number in range(20):
+            add(one, job(f"{node}-{number}"), at_once=True)
+            with one.transaction():
+                assert one.end(f"{node}-{number}", ending(), 0)
+                assert one.engine.execute("SELECT current_setting('lock_timeout')").fetchone() == ("20s",)
+        one.validate()
+
+    with pooled(server) as address, ThreadPoolExecutor(2) as threads:
+        list(threads.map(run_jobs, (1, 2)))
+        with psycopg.connect(address) as other:
+            assert other.execute("SHOW lock_timeout").fetchone() == ("0",), (
+                "no setting leaks to other clients"
+            )
+            assert other.execute("SELECT count(*) FROM endings").fetchone() == (40,)
 
 
 class Cut:
@@ -320,6 +370,13 @@ def test_wrong_counters_are_corrected_at_start(gateway: Open) -> None:
 
 
 # --- the tables ------------------------------------------------------------------------------------------
+
+
+def test_database_of_release_0_2_1_opens_whole(gateway: Open, server: Server) -> None:
+    """The dump is that of a running gateway."""
+    server.run("psql", "-1", "-v", "ON_ERROR_STOP=1", "-f", Path(__file__).parent / "jobs-0.2.1-postgres.sql")
+    server.run("psql", "-c", "UPDATE calls SET due = 0")  # due by any clock
+    sqlite_tests.check_release_0_2_1(gateway(settings=sqlite_tests.NO_EXPIRY))
 
 
 def test_concurrent_starts_create_the_tables_once(gateway: Open) -> None:

@@ -15,7 +15,7 @@ from typing import Any
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
-from psycopg.errors import LockNotAvailable, QueryCanceled
+from psycopg.errors import LockNotAvailable, QueryCanceled, ReadOnlySqlTransaction
 
 from cluster.errors import ConfigError, StorageError
 
@@ -32,21 +32,22 @@ _DEFAULTS = {
     "keepalives_idle": "5",
     "keepalives_interval": "2",
     "keepalives_count": "2",
+    "target_session_attrs": "read-write",
     "tcp_user_timeout": "8000",
 }
 """Defaults for libpq's parameters."""
 
-_SESSION = """
-SET lock_timeout = '20s';
-SET idle_in_transaction_session_timeout = '10s';
-SET statement_timeout = '30s';
-SET jit = off;
-SET enable_seqscan = off;
-SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
-"""
+_BEGIN = f"""BEGIN;
+SELECT set_config('lock_timeout', '20s', true), set_config('statement_timeout', '30s', true),
+    set_config('idle_in_transaction_session_timeout', '10s', true),
+    set_config('jit', 'off', true), set_config('enable_seqscan', 'off', true),
+    CASE current_setting('synchronous_commit')
+        WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END;
+SELECT pg_advisory_xact_lock({LOCK})"""
 """A gateway that hangs in a transaction blocks the others for 10 s; commits are durable.
 
-Queries use indexes even if the planner's statistics date from a nearly empty table.
+Queries use indexes even if the planner's statistics date from a nearly empty table. The settings last for one
+transaction, and no statement is prepared, because a pooler such as PgBouncer shares the server's sessions.
 """
 
 UNREACHABLE = "the database of jobs does not answer"
@@ -100,8 +101,7 @@ class PostgresConnection:
             raise ConnectionLost(UNREACHABLE)
         with self.translate_errors():
             try:
-                self._connection = psycopg.connect(self._address, autocommit=True)
-                self._connection.execute(_SESSION)
+                self._connection = psycopg.connect(self._address, autocommit=True, prepare_threshold=None)
                 self._reported = ""
             except BaseException:
                 self.back_off()
@@ -137,6 +137,8 @@ class PostgresConnection:
             if text != self._reported:
                 self._reported = text
                 self._report(text)
+            if isinstance(error, ReadOnlySqlTransaction):  # no longer the primary: look for the new one
+                self.back_off()
             if not self.connected:
                 raise ConnectionLost(UNREACHABLE) from error
             timed_out = isinstance(error, LockNotAvailable | QueryCanceled)
@@ -149,13 +151,12 @@ class PostgresConnection:
         Later statements are pipelined, so a statement may raise an earlier one's error.
         """
         self.wrote = False
-        texts = ("BEGIN", f"SELECT pg_advisory_xact_lock({LOCK})", *queries)
-        cursor = self._live.execute("; ".join(texts))
+        cursor = self._live.execute("; ".join((_BEGIN, *queries)))
         found = []
         while cursor.nextset():
             found.append(cursor.fetchall())
         self._pipeline.enter_context(self._live.pipeline())
-        return found[1:]
+        return found[2:]
 
     def commit(self) -> None:
         """Make the transaction durable."""
