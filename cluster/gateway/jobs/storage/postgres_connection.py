@@ -47,7 +47,7 @@ SELECT pg_advisory_xact_lock({LOCK})"""
 """A gateway that hangs in a transaction blocks the others for 10 s; commits are durable.
 
 Queries use indexes even if the planner's statistics date from a nearly empty table. The settings last for one
-transaction, and no statement is prepared, because a pooler such as PgBouncer shares the server's sessions.
+transaction, because a pooler such as PgBouncer shares the server's sessions.
 """
 
 UNREACHABLE = "the database of jobs does not answer"
@@ -102,6 +102,9 @@ class PostgresConnection:
         with self.translate_errors():
             try:
                 self._connection = psycopg.connect(self._address, autocommit=True, prepare_threshold=None)
+                pid = self._connection.execute("SELECT pg_backend_pid()").fetchone()
+                if pid == (self._connection.info.backend_pid,):  # no pooler, which has pids of its own
+                    self._connection.prepare_threshold = 5
                 self._reported = ""
             except BaseException:
                 self.back_off()

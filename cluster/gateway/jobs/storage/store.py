@@ -11,9 +11,8 @@ single job is a return value; an exception rolls back the transaction. `now` is 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
-from operator import attrgetter
 from typing import NamedTuple
 
 import attrs
@@ -363,7 +362,7 @@ class JobStore:
             return False
         victims: list[_Row] = []
         latest: dict[str, tuple[float | None, int]] = {}
-        weights = (lambda _row: 1), attrgetter("size")
+        weights: list[Callable[[_Row], int]] = [lambda _row: 1, lambda row: row.size]
         for quota, more, weigh in zip(self._usage.stored, (number, size), weights, strict=True):
             if (excess := quota.held + more - quota.room - sum(map(weigh, victims))) <= 0:
                 continue
