@@ -135,7 +135,7 @@ class Jobs:
             clock,
             slots,
             deadline_s,
-            lambda hashes: store.do(lambda found: found.read_files(hashes)),
+            lambda hashes: self._writer.do(lambda database: database.read_files(hashes)),
         )
         """Runs all programs, also those of synchronous requests."""
         self._store = store

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 import pytest
 
 from twisted.internet.defer import Deferred, fail
@@ -14,7 +16,7 @@ from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.storage.retries import RETRY_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.limits import Limits
-from cluster.wire.jobs import Input, Options, Outcome, Program, Reason, Refusal, Source, UnitTests, Verdict
+from cluster.wire.jobs import Input, Options, Outcome, Program, Reason, Refusal, Source, UnitTests, Upload, Verdict
 from tests.unit.gateway.test_jobs import Scene, result
 
 
@@ -138,6 +140,24 @@ def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
         scene.end(job, Outcome(Verdict.EXPIRED))
     assert job.answered is not None
     assert len(sent(scene)) == 3
+
+
+@pytest.mark.parametrize("uploaded", [True, False])
+def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> None:
+    scene, name = Scene(), "a" * 64
+    if uploaded:
+        scene.store.do(lambda database: database.put_file("", name, b"data", 0))
+    program = Program((Source("", "class A {}"),), uploads=(Upload("stdin", name, size=4),))
+    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
+    with patch.object(scene.store, "do", lambda _work: fail(StorageError("unreachable"))):
+        scene.end(job, Outcome(Verdict.INTERNAL_ERROR, missing=(name,)))
+        scene.clock.advance(RETRY_S)
+    assert job.answered is None
+    scene.clock.advance(RETRY_S)
+    if uploaded:
+        assert scene.events[-1].program.contents == (b"data",)
+    else:
+        assert "send it again" in job.answered.result.message
 
 
 def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:

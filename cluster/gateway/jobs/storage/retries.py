@@ -1,4 +1,4 @@
-"""Retries database writes that must not be lost, above all a job's result."""
+"""Retries database work that an accepted job depends on: storing its result, reading its uploads."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from twisted.python.failure import Failure
 
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import AsyncStore
+from cluster.gateway.jobs.storage.uploads import MissingUpload
 
 RETRY_S = 5.0
 
@@ -34,6 +35,9 @@ class RetryingWriter:
         done: Deferred[T] = Deferred()
 
         def retry(failure: Failure) -> None:
+            if failure.check(MissingUpload):
+                done.errback(failure)
+                return
             self._log.error("jobs can't be stored: {why}", why=failure.getErrorMessage())
             failed()
             if not self._stopped:

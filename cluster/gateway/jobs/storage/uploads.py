@@ -29,6 +29,10 @@ _UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)
 """No pending job refers to the file."""
 
 
+class MissingUpload(StorageError):
+    """The file is not in the store, so a retry does not help."""
+
+
 def put(execute: Execute, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
     """Store a file; return whether it is new, or None if it exceeds the tenant's quota."""
     if touch(execute, tenant, [sha256], now):
@@ -66,18 +70,14 @@ def touch(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> M
 
 
 def read(execute: Execute, hashes: Sequence[str]) -> list[bytes]:
-    """Return the bytes of files, whoever has uploaded them.
-
-    Raises:
-        StorageError: one of them is not there.
-    """
+    """Return the bytes of files, whoever has uploaded them, or raise `MissingUpload`."""
     found = []
     for sha256 in hashes:
         row = execute(
             "SELECT data FROM contents JOIN files ON file = id WHERE sha256 = ? LIMIT 1", (sha256,)
         ).fetchone()
         if row is None:
-            raise StorageError(f"the uploaded file {sha256[:12]}… is not there any longer: send it again")
+            raise MissingUpload(f"the uploaded file {sha256[:12]}… is not there any longer: send it again")
         found.append(bytes(row[0]))
     return found
 
