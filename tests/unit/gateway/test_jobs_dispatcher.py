@@ -16,7 +16,18 @@ from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.storage.retries import RETRY_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.limits import Limits
-from cluster.wire.jobs import Input, Options, Outcome, Program, Reason, Refusal, Source, UnitTests, Upload, Verdict
+from cluster.wire.jobs import (
+    Input,
+    Options,
+    Outcome,
+    Program,
+    Reason,
+    Refusal,
+    Source,
+    UnitTests,
+    Upload,
+    Verdict,
+)
 from tests.unit.gateway.test_jobs import Scene, result
 
 
