@@ -93,42 +93,31 @@ def bench(
     The command starts clusters of its own. Each part compares them with plain java, or measures failures.
     """
     told: dict[str, Any] = {}
-    if JAVA in parts or not parts:
-        measured = told[JAVA] = java.measure(programs, base_port, _say)
-        page = report.as_page(measured)
+
+    def publish(name: str, page: str) -> None:
         if output:
             output.mkdir(parents=True, exist_ok=True)
-            (output / "java.md").write_text(page, encoding="utf-8")
-            (output / "java.svg").write_text(report.as_plot(measured), encoding="utf-8")
+            (output / name).write_text(page, encoding="utf-8")
         if not as_json:
             click.echo(page)
+
+    if JAVA in parts or not parts:
+        measured = told[JAVA] = java.measure(programs, base_port, _say)
+        publish("java.md", report.as_page(measured))
+        if output:
+            (output / "java.svg").write_text(report.as_plot(measured), encoding="utf-8")
     if JDKS in parts or not parts:
         compared = jdks.measure(("", *homes), programs, _say)
         told[JDKS] = attrs.asdict(compared)
-        page = jdks.as_page(compared)
-        if output:
-            output.mkdir(parents=True, exist_ok=True)
-            (output / "jdks.md").write_text(page, encoding="utf-8")
-        if not as_json:
-            click.echo(page)
+        publish("jdks.md", jdks.as_page(compared))
     if TESTS in parts or not parts:
         tested = unit_tests.measure(programs, _say)
         spread = submission.measure(base_port, _say)
         told[TESTS] = {**attrs.asdict(tested), "submission": spread}
-        page = f"{unit_tests.as_page(tested)}\n{submission.line(spread)}.\n"
-        if output:
-            output.mkdir(parents=True, exist_ok=True)
-            (output / "unit-tests.md").write_text(page, encoding="utf-8")
-        if not as_json:
-            click.echo(page)
+        publish("unit-tests.md", f"{unit_tests.as_page(tested)}\n{submission.line(spread)}.\n")
     if CALLS in parts or not parts:
         called = told[CALLS] = calls.measure(base_port, _say)
-        page = calls.as_page(called)
-        if output:
-            output.mkdir(parents=True, exist_ok=True)
-            (output / "calls.md").write_text(page, encoding="utf-8")
-        if not as_json:
-            click.echo(page)
+        publish("calls.md", calls.as_page(called))
     if SURVIVAL in parts or not parts:
         survived = told[SURVIVAL] = survival.measure(kills, programs, base_port, _say)
         if not as_json:
@@ -136,17 +125,13 @@ def bench(
     if FAILOVER in parts:
         kinds = [failover.Kind[name.upper()] for name in losses] or list(failover.Kind)
         recovered = told[FAILOVER] = failover.measure(kinds, kills, peers, base_port, _say)
-        page = failover.as_page(recovered)
-        if output:
-            page = _kept(output, recovered)
-        if not as_json:
-            click.echo(page)
+        publish("failover.md", failover.as_page(_store_failover(output, recovered) if output else recovered))
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(told)))
 
 
-def _kept(output: Path, recovered: failover.Report) -> str:
-    """Add a report to those in `output`, and return the page of all kinds of loss measured so far.
+def _store_failover(output: Path, recovered: failover.Report) -> failover.Report:
+    """Add a report to those in `output`, and return the report of all kinds of loss measured so far.
 
     Measuring all of them at once takes half an hour.
     """
@@ -155,9 +140,7 @@ def _kept(output: Path, recovered: failover.Report) -> str:
     if file.exists():
         recovered = failover.joined(msgspec.json.decode(file.read_bytes(), type=failover.Report), recovered)
     file.write_bytes(msgspec.json.format(msgspec.json.encode(recovered)) + b"\n")
-    page = failover.as_page(recovered)
-    (output / "failover.md").write_text(page, encoding="utf-8")
-    return page
+    return recovered
 
 
 @click.command(name="soak")

@@ -44,6 +44,12 @@ class Spread(msgspec.Struct, frozen=True):
 
         return cls(rank(0.5), rank(0.9), rank(0.99), rank(1.0), len(ordered))
 
+    def __str__(self) -> str:
+        """Format the statistics in whole milliseconds."""
+        return (
+            f"p50 {self.p50_ms:.0f} ms, p99 {self.p99_ms:.0f} ms, max {self.max_ms:.0f} ms (n={self.count})"
+        )
+
 
 def machine() -> str:
     """Describe this machine: number of processors, Python and JDK."""

@@ -5,11 +5,8 @@ Such a run sends what a model wrote to `/run_code`, each program with several in
 
 from __future__ import annotations
 
-import http.client
 import json
 import os
-import re
-import resource
 import secrets
 import subprocess
 import tempfile
@@ -19,14 +16,15 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 import msgspec
 
 from cluster.errors import ClusterError
-from cluster.local.cluster import Layout, LocalCluster
-from cluster.tools.bench import HTTP_ABOVE_BASE, SETTLE_S, Spread, machine
-from cluster.tools.bench.usage import cpu_seconds, load
+from cluster.local.cluster import GATEWAY
+from cluster.tools import http_client
+from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
+from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load, peak_memory_mib
 
 AT_ONCE = 1000
 INPUTS = 10
@@ -162,25 +160,17 @@ def at_once(url: str, todo: Sequence[Call], cpu_s: Callable[[], float] = lambda:
         todo: the calls.
         cpu_s: returns the processor time that the gateway's cluster has used until now.
     """
-    host = urlsplit(url)
 
     def send(call: Call) -> tuple[float, str]:
         body: dict[str, Any] = {"language": "java", "code": call.source, "stdin": call.stdin}
         if call.kind is not GOOD:
             body |= {"run_timeout": RUN_S}
         began = time.perf_counter()
-        connection = http.client.HTTPConnection(host.hostname or "", host.port, timeout=PATIENCE_S)
-        try:
-            connection.request("POST", "/run_code", json.dumps(body), {"Content-Type": "application/json"})
-            answer = connection.getresponse()
-            text = answer.read().decode()
-        except (OSError, http.client.HTTPException) as error:
-            return time.perf_counter() - began, f"{call.kind.name}: no answer: {error}"
-        finally:
-            connection.close()
+        response = http_client.post_json(f"{url}/run_code", body, PATIENCE_S)
         took = time.perf_counter() - began
-        right = answer.status == http.HTTPStatus.OK and _is_right(call, json.loads(text))
-        return took, "" if right else f"{call.kind.name}: {answer.status} {text[:1000]}"
+        right = response.status == http_client.OK and _is_right(call, json.loads(response.text))
+        status = response.status or "no answer:"
+        return took, "" if right else f"{call.kind.name}: {status} {response.text[:1000]}"
 
     return _burst(todo, len(todo), send, cpu_s)
 
@@ -205,11 +195,7 @@ def cold(todo: Sequence[Call]) -> Burst:
             )
         return time.perf_counter() - began, "" if done.stdout == call.prints else done.stderr[:1000]
 
-    def cpu_s() -> float:
-        used = resource.getrusage(resource.RUSAGE_CHILDREN)
-        return used.ru_utime + used.ru_stime
-
-    return _burst(todo, os.cpu_count() or 1, perform, cpu_s)
+    return _burst(todo, os.cpu_count() or 1, perform, children_cpu_seconds)
 
 
 def _burst(
@@ -234,31 +220,22 @@ def measure(base_port: int, say: Callable[[str], None]) -> Report:
         ClusterError: the cluster did not start, or an answer was wrong.
     """
     before = load()
-    settings = {"gateway.compat.interfaces": ["sandboxfusion"]}
-    with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-        cluster = LocalCluster(Path(directory) / "cluster")
-        try:
-            cluster.make(
-                Layout(base_port=base_port, http_port=base_port + HTTP_ABOVE_BASE, settings=settings)
-            )
-            cluster.start()
-            cluster.wait_until_serving()
-            at_once(cluster.gateway_url, list(calls(8)))
-            time.sleep(SETTLE_S)
-            at_first = _peak_mib(cluster)
-            nodes = [process.pid for process in cluster.processes() if process.pid]
-            at_once(cluster.gateway_url, list(calls(WARM_UP)))
-            bursts = {}
-            for name, todo in (
-                ("distinct", calls(AT_ONCE)),
-                ("inputs", calls(AT_ONCE, inputs=INPUTS)),
-                ("mixed", calls(AT_ONCE, KINDS)),
-            ):
-                bursts[name] = _checked(at_once(cluster.gateway_url, list(todo), lambda: cpu_seconds(nodes)))
-                say(f"{AT_ONCE} calls at once, {name}: {bursts[name].per_s:.1f} a second")
-            memory = at_first, _peak_mib(cluster)
-        finally:
-            cluster.down()
+    with temporary_cluster(base_port, {"gateway.compat.interfaces": ["sandboxfusion"]}) as cluster:
+        at_once(cluster.gateway_url, list(calls(8)))
+        time.sleep(SETTLE_S)
+        nodes = {process.id: process.pid for process in cluster.processes() if process.pid}
+        at_first = peak_memory_mib(nodes[GATEWAY])
+        at_once(cluster.gateway_url, list(calls(WARM_UP)))
+        bursts = {}
+        for name, todo in (
+            ("distinct", calls(AT_ONCE)),
+            ("inputs", calls(AT_ONCE, inputs=INPUTS)),
+            ("mixed", calls(AT_ONCE, KINDS)),
+        ):
+            burst = at_once(cluster.gateway_url, list(todo), lambda: cpu_seconds(nodes.values()))
+            bursts[name] = _checked(burst)
+            say(f"{AT_ONCE} calls at once, {name}: {burst.per_s:.1f} a second")
+        memory = at_first, peak_memory_mib(nodes[GATEWAY])
     commands = _checked(cold(list(calls(AT_ONCE // COLD_SHARE))))
     say(f"javac and java: {commands.per_s:.1f} a second")
     return Report(machine(), (before, load()), commands, memory_mib=memory, **bursts)
@@ -270,31 +247,11 @@ def _checked(burst: Burst) -> Burst:
     return burst
 
 
-def _peak_mib(cluster: LocalCluster) -> float:
-    """Return the largest memory that the gateway has had."""
-    gateway = next(process.pid for process in cluster.processes() if process.id == 0)
-    found = re.search(r"(?m)^VmHWM:\s+(\d+) kB$", Path(f"/proc/{gateway}/status").read_text())
-    return int(found[1]) / 1024 if found else 0.0
-
-
 def as_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     mixed, (at_first, at_last) = report.mixed, report.memory_mib
     endless = mixed.kinds.get("endless", 0)
-    lines = [
-        "# Calls of a training run, measured",
-        "",
-        f"A client sends {AT_ONCE} calls of [SandboxFusion's interface](../drop-in/sandboxfusion.md) at once "
-        "to a gateway with three workers. Each program sorts numbers. For comparison, `javac` and `java` "
-        "run as in SandboxFusion, one on each processor at a time.",
-        "",
-        "Command: `javacluster bench --part calls --output docs/benchmarks`",
-        "",
-        f"Machine: {report.machine}. Load {report.load[0]:.2f} before, {report.load[1]:.2f} after.",
-        "",
-        "| way | calls | calls a second | CPU ms a call | times faster |",
-        "| --- | ---: | ---: | ---: | ---: |",
-    ]
+    rows = []
     for name, burst in (
         ("`javac` and `java`, cold", report.cold),
         ("`/run_code`, each program once", report.distinct),
@@ -302,11 +259,16 @@ def as_page(report: Report) -> str:
     ):
         count, times = burst.spread.count, burst.per_s / report.cold.per_s
         cpu_ms = 1000 * burst.cpu_s / count
-        lines.append(f"| {name} | {count} | {burst.per_s:.1f} | {cpu_ms:.0f} | {times:.1f} |")
-    lines += [
-        "",
+        rows.append((name, count, f"{burst.per_s:.1f}", f"{cpu_ms:.0f}", f"{times:.1f}"))
+    return markdown.page(
+        "Calls of a training run, measured",
+        f"A client sends {AT_ONCE} calls of [SandboxFusion's interface](../drop-in/sandboxfusion.md) at once "
+        "to a gateway with three workers. Each program sorts numbers. For comparison, `javac` and `java` "
+        "run as in SandboxFusion, one on each processor at a time.",
+        "Command: `javacluster bench --part calls --output docs/benchmarks`",
+        markdown.machine_line(report.machine, report.load),
+        markdown.table(("way", "calls", "calls a second", "CPU ms a call", "times faster"), rows),
         f"All answers were right. {mixed.spread.count} other calls, {endless} of them with endless programs "
         f"that were stopped after {RUN_S:g} s, took {mixed.seconds:.0f} s. The gateway's memory grew from "
         f"{at_first:.0f} to {at_last:.0f} MiB.",
-    ]
-    return "\n".join(lines) + "\n"
+    )

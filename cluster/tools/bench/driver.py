@@ -109,7 +109,7 @@ class RunnerProcess:
         return self.read()
 
     def jvms(self) -> list[int]:
-        """Return the ids of all JVMs below the process, found in `/proc`."""
+        """Return the ids of all JVMs below the process."""
         return [process.pid for process in tree([self.pid]) if process.name == "java"]
 
     def stop(self) -> int:

@@ -27,7 +27,7 @@ from cluster.limits import MIB
 from cluster.local import namespaces
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench import HTTP_ABOVE_BASE, Spread, machine
+from cluster.tools.bench import HTTP_ABOVE_BASE, Spread, machine, markdown
 
 RECOVERY_S = 30.0
 """How long work may take to go on before that is an error."""
@@ -269,24 +269,17 @@ def joined(old: Report, new: Report) -> Report:
 
 def as_page(report: Report) -> str:
     """Format the report as a page with a table, in Markdown."""
-    lines = [
-        "# How soon work goes on after a loss",
-        "",
-        "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker",
-        "gets the job.",
-        "",
-        f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.",
-        "Command: `javacluster bench --part failover --kills 50 --output docs/benchmarks`",
-        "",
-        "| loss | times | p50 | p99 | worst | answers wrong or lost |",
-        "| --- | ---: | ---: | ---: | ---: | ---: |",
-    ]
+    rows = []
     for result in report.results:
         spread = result.assigned
-        lines.append(
-            f"| {result.kind} | {spread.count} | {spread.p50_ms:.0f} | {spread.p99_ms:.0f} "
-            f"| {spread.max_ms:.0f} | {result.wrong} |"
-        )
-    if report.left_out:
-        lines += ["", f"Left out: {report.left_out}."]
-    return "\n".join(lines) + "\n"
+        times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p99_ms, spread.max_ms))
+        rows.append((result.kind, spread.count, *times, result.wrong))
+    return markdown.page(
+        "How soon work goes on after a loss",
+        "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
+        "gets the job.",
+        f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.\n"
+        "Command: `javacluster bench --part failover --kills 50 --output docs/benchmarks`",
+        markdown.table(("loss", "times", "p50", "p99", "worst", "answers wrong or lost"), rows),
+        report.left_out and f"Left out: {report.left_out}.",
+    )

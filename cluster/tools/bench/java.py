@@ -6,7 +6,6 @@ import contextlib
 import os
 import platform
 import secrets
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -14,9 +13,9 @@ from pathlib import Path
 
 import msgspec
 
-from cluster.local.cluster import Layout, LocalCluster
-from cluster.tools.bench import HTTP_ABOVE_BASE, SETTLE_S, Spread, machine
+from cluster.tools.bench import SETTLE_S, Spread, machine
 from cluster.tools.bench.programs import WORKLOADS, Workload
+from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
 from cluster.tools.bench.usage import load
 from cluster.tools.bench.ways import Alone, Commands, Gateway, Way
 
@@ -94,9 +93,7 @@ def measure(jobs: int, base_port: int, say: Callable[[str], None]) -> JavaReport
     first: list[Cell] = []
     cells: list[Cell] = []
     memory: dict[str, float] = {}
-    with contextlib.ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="javacluster-bench-")))
-        directory.chmod(0o755)
+    with temporary_directory() as directory:
         for make in (_commands, _single_file, _alone, _gateway):
             with make(directory, base_port) as way:
                 count = max(jobs // COLD_SHARE, CLIENTS) if isinstance(way, Commands) else jobs
@@ -141,17 +138,11 @@ def _alone(directory: Path, _port: int) -> Iterator[Way]:
 
 
 @contextlib.contextmanager
-def _gateway(directory: Path, port: int) -> Iterator[Way]:
-    cluster = LocalCluster(directory / "cluster")
-    try:
-        cluster.make(Layout(base_port=port, http_port=port + HTTP_ABOVE_BASE))
-        cluster.start()
-        cluster.wait_until_serving()
+def _gateway(_directory: Path, port: int) -> Iterator[Way]:
+    with temporary_cluster(port) as cluster:
         way = Gateway(cluster)
         _settle(way)
         yield way
-    finally:
-        cluster.down()
 
 
 def _settle(way: Way) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import resource
 import secrets
 import subprocess
 import tempfile
@@ -16,10 +15,11 @@ import attrs
 from cluster.errors import Unavailable
 from cluster.java import libraries
 from cluster.java.jdk.find import Jdk, find
-from cluster.tools.bench import SETTLE_S, Spread, machine
+from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import WORKLOADS, Workload
-from cluster.tools.bench.usage import cpu_seconds, load
+from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
 from cluster.wire.jobs import Options, Program, Source, Verdict
 
 LIBRARY = "junit5"
@@ -72,8 +72,7 @@ def measure(homes: Sequence[str], count: int, say: Callable[[str], None]) -> Rep
     before = load()
     programs = [(workload, False) for workload in WORKLOADS[:2]]
     with contextlib.ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="javacluster-bench-")))
-        directory.chmod(0o755)
+        directory = stack.enter_context(temporary_directory())
         found = libraries.prepare({}, directory)
         stack.callback(found.release)
         jars = sorted((found.path / LIBRARY).glob("*.jar")) if found.path else []
@@ -119,7 +118,7 @@ def _engine(runner: RunnerProcess, workload: Workload, row: Row, count: int, wan
 
 
 def _commands(jdk: Jdk, workload: Workload, row: Row, count: int, jars: Sequence[Path]) -> None:
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    before = children_cpu_seconds()
     for _ in range(count):
         tag = secrets.token_hex(6)
         with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
@@ -133,31 +132,23 @@ def _commands(jdk: Jdk, workload: Workload, row: Row, count: int, jars: Sequence
             ):
                 subprocess.run(argv, capture_output=True, timeout=CALL_S, check=True)
             row.commands_s.append(time.perf_counter() - begin)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    row.commands_cpu_s += after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    row.commands_cpu_s += children_cpu_seconds() - before
 
 
 def as_page(report: Report) -> str:
     """Format the report as a Markdown page."""
-    lines = [
-        "# JDKs and libraries, measured",
-        "",
-        "The *engine* is a worker without a cluster. It runs different programs, one after another.",
-        "",
-        "Command: `javacluster bench --part jdks --output docs/benchmarks`, with `--jdk DIRECTORY` for each "
-        "further JDK",
-        "",
-        f"Machine: {report.machine}. Load {report.load[0]:.2f} before, {report.load[1]:.2f} after.",
-        "",
-        "| JDK | program | engine p50 ms | CPU ms | `javac`, `java` p50 ms | CPU ms | times faster |",
-        "| --- | --- | ---: | ---: | ---: | ---: | ---: |",
-    ]
+    rows = []
     for row in report.rows:
         engine, commands = Spread.of(row.engine_s), Spread.of(row.commands_s)
-        engine_cpu = 1000 * row.engine_cpu_s / engine.count
-        commands_cpu = 1000 * row.commands_cpu_s / commands.count
-        lines.append(
-            f"| {row.java} | {row.program} | {engine.p50_ms:.1f} | {engine_cpu:.0f} | "
-            f"{commands.p50_ms:.0f} | {commands_cpu:.0f} | {commands.p50_ms / engine.p50_ms:.1f} |"
-        )
-    return "\n".join(lines) + "\n"
+        ours = f"{engine.p50_ms:.1f}", f"{1000 * row.engine_cpu_s / engine.count:.0f}"
+        plain = f"{commands.p50_ms:.0f}", f"{1000 * row.commands_cpu_s / commands.count:.0f}"
+        rows.append((row.java, row.program, *ours, *plain, f"{commands.p50_ms / engine.p50_ms:.1f}"))
+    header = ("JDK", "program", "engine p50 ms", "CPU ms", "`javac`, `java` p50 ms", "CPU ms", "times faster")
+    return markdown.page(
+        "JDKs and libraries, measured",
+        "The *engine* is a worker without a cluster. It runs different programs, one after another.",
+        "Command: `javacluster bench --part jdks --output docs/benchmarks`, with `--jdk DIRECTORY` for each "
+        "further JDK",
+        markdown.machine_line(report.machine, report.load),
+        markdown.table(header, rows, text_columns=2),
+    )

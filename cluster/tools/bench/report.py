@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from types import MappingProxyType
 from xml.sax.saxutils import escape
 
+from cluster.tools.bench import markdown
 from cluster.tools.bench.java import CLIENTS, PAUSE_S, Cell, JavaReport
 
 OURS = "cluster, HTTP"
@@ -35,9 +36,8 @@ _DECADES = (1, 10, 100, 1000, 10_000)
 def as_page(report: JavaReport) -> str:
     """Format the report as a Markdown page, with the machine that was measured."""
     parts = [
-        "# The Java engine, measured",
         _MADE,
-        f"Machine: {report.machine}. Load {report.load[0]:.2f} before, {report.load[1]:.2f} after.",
+        markdown.machine_line(report.machine, report.load),
         f"Wrong answers: {sum(cell.wrong for cell in (*report.cells, *report.first))}",
         "![Median times](java.svg)",
     ]
@@ -57,9 +57,9 @@ def as_page(report: JavaReport) -> str:
         (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"possible": possible})),
         ("Processor time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
     ):
-        parts += [f"## {title}", words, "\n".join(table)]
+        parts += [f"## {title}", words, table]
     parts.append(f"An idle node takes {report.memory_mib[OURS]:.0f} MiB of memory.")
-    return "\n\n".join(parts) + "\n"
+    return markdown.page("The Java engine, measured", *parts)
 
 
 def _times(cell: Cell) -> str:
@@ -84,20 +84,15 @@ def _table(
     cells: Iterable[Cell],
     show: Callable[[Cell], str],
     more: Mapping[str, Mapping[str, str]] = MappingProxyType({}),
-) -> Iterator[str]:
-    """Yield a table with a row for each workload and a column for each way; `more` has further columns."""
+) -> str:
+    """Format a table with a row for each workload and a column for each way; `more` has further columns."""
     shown = {(cell.workload, cell.way): show(cell) for cell in cells}
     ways = list(dict.fromkeys(way for _workload, way in shown))
-    heads = ["program", *ways, *more]
-    yield f"| {' | '.join(heads)} |"
-    yield f"| --- |{' ---: |' * (len(heads) - 1)}"
-    for workload in dict.fromkeys(workload for workload, _way in shown):
-        row = [
-            workload,
-            *(shown[workload, way] for way in ways),
-            *(values[workload] for values in more.values()),
-        ]
-        yield f"| {' | '.join(row)} |"
+    rows = (
+        (workload, *(shown[workload, way] for way in ways), *(values[workload] for values in more.values()))
+        for workload in dict.fromkeys(workload for workload, _way in shown)
+    )
+    return markdown.table(("program", *ways, *more), rows)
 
 
 def as_plot(report: JavaReport) -> str:

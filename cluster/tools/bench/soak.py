@@ -14,12 +14,13 @@ from pathlib import Path
 
 import attrs
 import msgspec
+import psutil
 
 from cluster.errors import Unavailable
 from cluster.limits import MIB, Limits
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import WORKLOADS
-from cluster.tools.bench.usage import descriptors, memory_mib, tree
+from cluster.tools.bench.usage import memory_mib, tree
 from cluster.wire.jobs import Program, Source, Verdict
 
 IN_FLIGHT = 4
@@ -99,7 +100,7 @@ class Sample(msgspec.Struct, frozen=True):
     Attributes:
         threads: of all its processes.
         descriptors: of the node's own process.
-        mounts: as the node's own namespace shows them.
+        mounts: in the mount namespace that the node shares with this process.
         node_mib: memory of the node's own process.
         total_mib: memory of all its processes.
         files: below its state directory.
@@ -217,16 +218,16 @@ class _Soak:
             if told["running"] == 0 and told["rehearsed"] == 2 and told["compiler_spare"]:
                 break
             time.sleep(0.1)
-        below = tree([self._node.pid])
+        node, below = psutil.Process(self._node.pid), tree([self._node.pid])
         times, self._times = self._times, []
         return Sample(
             jobs=self._done,
             seconds=round(time.monotonic() - self._began, 1),
             threads=sum(process.threads for process in below),
-            descriptors=descriptors(self._node.pid),
+            descriptors=node.num_fds(),
             processes=len(below),
-            mounts=len(Path(f"/proc/{self._node.pid}/mounts").read_text().splitlines()),
-            node_mib=round(_own_mib(self._node.pid), 1),
+            mounts=len(psutil.disk_partitions(all=True)),
+            node_mib=round(node.memory_info().rss / MIB, 1),
             total_mib=round(memory_mib([self._node.pid]), 1),
             files=sum(1 for _ in self._directory.rglob("*")),
             p50_ms=round(statistics.median(times) * 1000, 1) if times else 0.0,
@@ -235,13 +236,6 @@ class _Soak:
     def stop(self) -> None:
         """Stop the node."""
         self._node.stop()
-
-
-def _own_mib(pid: int) -> float:
-    for line in Path(f"/proc/{pid}/status").read_text().splitlines():
-        if line.startswith("VmRSS:"):
-            return int(line.split()[1]) * 1024 / MIB
-    return 0.0
 
 
 def _grown(samples: list[Sample]) -> Iterator[str]:

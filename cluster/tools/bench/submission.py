@@ -8,7 +8,6 @@ import secrets
 import subprocess
 import tempfile
 import time
-import urllib.request
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -16,8 +15,9 @@ from pathlib import Path
 import msgspec
 
 from cluster.errors import ClusterError
-from cluster.local.cluster import Layout, LocalCluster
-from cluster.tools.bench import HTTP_ABOVE_BASE, SETTLE_S
+from cluster.tools import http_client
+from cluster.tools.bench import SETTLE_S
+from cluster.tools.bench.temporary import temporary_cluster
 
 TESTS = 50
 TRIES = 5
@@ -59,18 +59,11 @@ def measure(base_port: int, say: Callable[[str], None]) -> Submission:
         ClusterError: the cluster did not start, or an answer was wrong.
     """
     say(f"{TESTS} tests of one program, on a cluster and by plain java")
-    with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
-        cluster = LocalCluster(Path(directory) / "cluster")
-        try:
-            cluster.make(Layout(base_port=base_port, http_port=base_port + HTTP_ABOVE_BASE))
-            cluster.start()
-            cluster.wait_until_serving()
-            for _ in range(2):  # a program for each worker
-                send_tests(cluster.gateway_url, _SOURCE.replace("TAG", secrets.token_hex(8)))
-            time.sleep(SETTLE_S)
-            return measure_submission(cluster.gateway_url)
-        finally:
-            cluster.down()
+    with temporary_cluster(base_port) as cluster:
+        for _ in range(2):  # a program for each worker
+            send_tests(cluster.gateway_url, _SOURCE.replace("TAG", secrets.token_hex(8)))
+        time.sleep(SETTLE_S)
+        return measure_submission(cluster.gateway_url)
 
 
 def measure_submission(gateway: str) -> Submission:
@@ -106,14 +99,12 @@ def send_tests(gateway: str, source: str, *, judged: bool = False) -> float:
     tests = [{"stdin": _input(number)} for number in range(TESTS)]
     if judged:
         tests = [{**test, "expected": _expected(number)} for number, test in enumerate(tests)]
-    body = json.dumps({"source": source, "tests": tests}).encode()
-    request = urllib.request.Request(  # noqa: S310 (the URL is the caller's)
-        f"{gateway}/v1/run", body, {"Content-Type": "application/json"}
-    )
     began = time.perf_counter()
-    with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:  # noqa: S310 (as above)
-        told = json.load(answer)
+    response = http_client.post_json(f"{gateway}/v1/run", {"source": source, "tests": tests}, PATIENCE_S)
     seconds = time.perf_counter() - began
+    if response.status != http_client.OK:
+        raise ClusterError(f"{response.status or 'no answer'}: {response.text[:200]}")
+    told = json.loads(response.text)
     if told["verdict"] != "ok" or len(told["runs"]) != TESTS:
         raise ClusterError(f"{told['verdict']}: {told['message']}, {len(told['runs'])} runs")
     return seconds

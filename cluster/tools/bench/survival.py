@@ -11,7 +11,6 @@ import tempfile
 import time
 from collections.abc import Callable
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import msgspec
 
@@ -19,6 +18,7 @@ from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.local.cluster import GATEWAY, Layout, LocalCluster
 from cluster.local.processes import wait_until
+from cluster.tools import http_client
 from cluster.tools.bench import HTTP_ABOVE_BASE, SETTLE_S, Spread, hits, machine
 from cluster.tools.bench.usage import cpu_seconds
 
@@ -126,7 +126,7 @@ def _measure(
 
 def _hits(cluster: LocalCluster) -> tuple[hits.Hits, ...]:
     """Send the first program again and again, to both interfaces, over one connection and over a few."""
-    address = urlsplit(cluster.gateway_url)
+    address = http_client.parse_address(cluster.gateway_url)
     gateway = [process.pid for process in cluster.processes() if process.id == GATEWAY]
     source = PROGRAM.format(tag="n0")
     bodies = {
@@ -134,14 +134,7 @@ def _hits(cluster: LocalCluster) -> tuple[hits.Hits, ...]:
         "/v1/run": hits.post("/v1/run", "application/json", msgspec.json.encode({"source": source})),
     }
     return tuple(
-        hits.measure(
-            (address.hostname or "", address.port or 80),
-            connections,
-            path,
-            request,
-            b"hello n0",
-            lambda: cpu_seconds(gateway),
-        )
+        hits.measure(address, connections, path, request, b"hello n0", lambda: cpu_seconds(gateway))
         for path, request in bodies.items()
         for connections in CONNECTIONS
     )

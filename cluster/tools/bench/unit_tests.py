@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import resource
 import secrets
 import subprocess
 import tempfile
@@ -15,9 +14,10 @@ import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import find
-from cluster.tools.bench import SETTLE_S, Spread, machine
+from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
-from cluster.tools.bench.usage import cpu_seconds, load
+from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
 from cluster.wire.jobs import Options, Program, Source, UnitTests, Verdict
 
 CONSOLE = Path("/usr/share/java/junit-platform-console-standalone.jar")
@@ -81,8 +81,7 @@ def measure(count: int, say: Callable[[str], None]) -> Report:
     calm, steady, commands = Row("engine, with pauses"), Row("engine, one after another"), Row("commands")
     rehearsed = 0
     with contextlib.ExitStack() as stack:
-        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="javacluster-bench-")))
-        directory.chmod(0o755)
+        directory = stack.enter_context(temporary_directory())
         runner = RunnerProcess(directory / "engine", slots=2)
         stack.callback(runner.stop)
         if not runner.start.started:
@@ -135,7 +134,7 @@ def _commands(row: Row) -> None:
         files = {"Bank.java": _BANK, "BankTest.java": _TESTS}
         for name, text in files.items():
             (Path(directory) / name).write_text(text)
-        before, begin = resource.getrusage(resource.RUSAGE_CHILDREN), time.perf_counter()
+        before, begin = children_cpu_seconds(), time.perf_counter()
         for argv in (
             (jdk.javac, "-cp", CONSOLE, "-d", ".", *files),
             (jdk.java, "-jar", CONSOLE, "-cp", ".", "-c", "BankTest"),
@@ -144,29 +143,21 @@ def _commands(row: Row) -> None:
                 list(map(str, argv)), cwd=directory, capture_output=True, timeout=CALL_S, check=True
             )
         row.seconds.append(time.perf_counter() - begin)
-        after = resource.getrusage(resource.RUSAGE_CHILDREN)
-        row.cpu_s += after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+        row.cpu_s += children_cpu_seconds() - before
 
 
 def as_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     spreads = [Spread.of(row.seconds) for row in report.rows]
-    lines = [
-        "# Unit tests, measured",
-        "",
+    rows = []
+    for row, spread in zip(report.rows, spreads, strict=True):
+        times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p90_ms, 1000 * row.cpu_s / spread.count))
+        rows.append((row.way, *times, f"{spreads[-1].p50_ms / spread.p50_ms:.1f}"))
+    return markdown.page(
+        "Unit tests, measured",
         f"Each program has a class with {TESTS} tests of JUnit 5. The *engine* is a worker without a "
         "cluster. The *commands* are `javac` and JUnit's console launcher.",
-        "",
         "Command: `javacluster bench --part tests --output docs/benchmarks`",
-        "",
-        f"Machine: {report.machine}. Load {report.load[0]:.2f} before, {report.load[1]:.2f} after.",
-        "",
-        "| way | p50 ms | p90 ms | CPU ms | times faster |",
-        "| --- | ---: | ---: | ---: | ---: |",
-    ]
-    for row, spread in zip(report.rows, spreads, strict=True):
-        lines.append(
-            f"| {row.way} | {spread.p50_ms:.0f} | {spread.p90_ms:.0f} | "
-            f"{1000 * row.cpu_s / spread.count:.0f} | {spreads[-1].p50_ms / spread.p50_ms:.1f} |"
-        )
-    return "\n".join(lines) + "\n"
+        markdown.machine_line(report.machine, report.load),
+        markdown.table(("way", "p50 ms", "p90 ms", "CPU ms", "times faster"), rows),
+    )

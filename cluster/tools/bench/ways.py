@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
-import itertools
 import json
 import os
 import resource
@@ -13,19 +11,17 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Protocol
-from urllib.parse import urlsplit
 
 from cluster.errors import Unavailable
 from cluster.local.cluster import LocalCluster
+from cluster.tools import http_client
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import Workload
-from cluster.tools.bench.usage import cpu_seconds, memory_mib
+from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
 from cluster.wire.jobs import Input, Outcome, Program, Source
 
 PATIENCE_S = 120.0
 """How long one answer may take."""
-
-_OK = 200
 
 
 class Way(Protocol):
@@ -71,8 +67,7 @@ class Commands:
 
     def cpu_s(self) -> float:
         """See `Way`."""
-        used = resource.getrusage(resource.RUSAGE_CHILDREN)
-        return used.ru_utime + used.ru_stime
+        return children_cpu_seconds()
 
     def memory_mib(self) -> float:
         """See `Way`."""
@@ -142,30 +137,20 @@ class Gateway:
 
     def __init__(self, cluster: LocalCluster) -> None:
         self._cluster = cluster
-        address = urlsplit(cluster.gateway_url)
-        self._address = (address.hostname or "", address.port or 80)
+        self._address = http_client.parse_address(cluster.gateway_url)
         self._local = threading.local()
-        self._numbers = itertools.count()
 
     def perform(self, workload: Workload, tag: str) -> str:
         """See `Way`."""
         tests = [{"args": [str(number)]} for number in range(workload.inputs)]
-        body = json.dumps({"source": workload.source(tag), "tests": tests})
-        connection: http.client.HTTPConnection | None = getattr(self._local, "connection", None)
-        if connection is None:
-            connection = self._local.connection = http.client.HTTPConnection(
-                *self._address, timeout=PATIENCE_S
-            )
-        try:
-            connection.request("POST", "/v1/run", body, {"Content-Type": "application/json"})
-            answer = connection.getresponse()
-            text = answer.read().decode()
-        except (OSError, http.client.HTTPException) as error:
-            connection.close()
-            return f"no answer: {error}"
-        if answer.status != _OK:
-            return text
-        told = json.loads(text)
+        if not hasattr(self._local, "connection"):
+            self._local.connection = http_client.Connection(self._address, PATIENCE_S)
+        connection: http_client.Connection = self._local.connection
+        connection.send_json("/v1/run", {"source": workload.source(tag), "tests": tests})
+        response = connection.receive()
+        if response.status != http_client.OK:
+            return response.text
+        told = json.loads(response.text)
         said = [told["compilation"]["text"]]
         for run in told["runs"]:
             said += [run.get("value") or "", run["stdout"], run["stderr"]]

@@ -6,7 +6,6 @@ import os
 import sys
 import tempfile
 import time
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -19,6 +18,8 @@ from cluster.config import load
 from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
 from cluster.local import provision
 from cluster.local.processes import Port, Process, require_free, spawn, stop, wait_until
+from cluster.tools import http_client
+from cluster.tools.bench.usage import cpu_seconds
 from cluster.tools.capacity import WINDOW
 
 HOST = "127.0.0.1"
@@ -30,10 +31,6 @@ WARM_UP_S = 2.0
 """Time before counting begins, in which sockets open and the code warms up."""
 
 JOBS_AT_ONCE = 200
-
-_TICKS = os.sysconf("SC_CLK_TCK")
-_UTIME, _STIME = 11, 12
-"""Fields of `/proc/PID/stat` after the name (proc(5))."""
 
 
 class Figures(msgspec.Struct, frozen=True):
@@ -172,11 +169,11 @@ def _count(
         raise ClusterError("no job came through")
     time.sleep(WARM_UP_S)
     begin, jobs = time.monotonic(), _finished(base_port)
-    used = [_cpu_s(process) for process in started]
+    used = [cpu_seconds([process.pid]) for process in started]
     time.sleep(seconds)
     elapsed, jobs = time.monotonic() - begin, _finished(base_port) - jobs
     leader_s, workers_s, gateway_s = (
-        _cpu_s(process) - before for process, before in zip(started, used, strict=True)
+        cpu_seconds([process.pid]) - before for process, before in zip(started, used, strict=True)
     )
     if jobs <= 0:
         raise ClusterError("no job came through")
@@ -197,18 +194,8 @@ def _count(
 
 def _finished(base_port: int) -> int:
     """Return the number of jobs that ended under this leader, from its own metrics."""
-    try:
-        with urllib.request.urlopen(f"http://{HOST}:{base_port + 3}/metrics", timeout=10) as answer:
-            lines = answer.read().decode().splitlines()
-    except OSError as error:
-        raise Unavailable(f"the leader does not answer: {error}") from error
-    counts = (line for line in lines if line.startswith("javacluster_dispatch_events"))
-    return next((int(float(line.split()[-1])) for line in counts if 'event="finished"' in line), 0)
-
-
-def _cpu_s(process: Process) -> float:
-    fields = Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[_UTIME]) + int(fields[_STIME])) / _TICKS
+    address = HOST, base_port + 3
+    return int(sum(http_client.read_metric(address, "javacluster_dispatch_events_total", 'event="finished"')))
 
 
 def as_line(figures: Figures) -> str:

@@ -15,8 +15,9 @@ import msgspec
 
 from cluster.tools.bench import Spread
 from cluster.tools.drill.history import History
-from cluster.tools.drill.load import OK, TRY_LATER, Request, Try
+from cluster.tools.drill.load import TRY_LATER, Request, Try
 from cluster.tools.drill.schedule import Kind
+from cluster.tools.http_client import OK
 
 GATEWAY_TIMEOUT = 504
 
@@ -264,8 +265,7 @@ def as_lines(account: Account) -> list[str]:
         ("leader cut off, another leads", account.cut_to_leading),
     ):
         if spread is not None:
-            figures = f"p50 {spread.p50_ms:.0f} ms, p99 {spread.p99_ms:.0f} ms, max {spread.max_ms:.0f} ms"
-            lines.append(f"{title:<44}{figures} (n={spread.count})")
+            lines.append(f"{title:<44}{spread}")
     shown = account.violations[:SHOWN_MAX]
     lines.extend(f"VIOLATION: {text}" for text in shown)
     if len(account.violations) > SHOWN_MAX:

@@ -17,16 +17,8 @@ from typing import Any
 import msgspec
 
 from cluster.errors import Unavailable
-from cluster.tools.drill.load import (
-    ANSWER_S,
-    GIVE_UP_S,
-    OK,
-    TRY_LATER,
-    Try,
-    exchange,
-    pause_after,
-    program,
-)
+from cluster.tools.drill.load import ANSWER_S, GIVE_UP_S, TRY_LATER, Try, exchange, pause_after, program
+from cluster.tools.http_client import OK, Address, read_metric
 
 CLIENTS = 4
 BURST = 6
@@ -54,9 +46,6 @@ LOOKED_AT_AGAIN = 2000
 """Most jobs whose results are read once more at the end of a drill."""
 
 ACCEPTED = 202
-
-STORED = "javacluster_stored_jobs{"
-"""Begins the lines in `/metrics` that tell how many jobs a gateway keeps."""
 
 
 class SentJob(msgspec.Struct, frozen=True):
@@ -104,9 +93,7 @@ class JobLoad:
         done: every job that its client is done with.
     """
 
-    def __init__(
-        self, gateways: dict[int, tuple[str, int]], rate: float, seed: int, *, shared: bool = False
-    ) -> None:
+    def __init__(self, gateways: dict[int, Address], rate: float, seed: int, *, shared: bool = False) -> None:
         """Prepare to send.
 
         Args:
@@ -172,10 +159,9 @@ class JobLoad:
         """
         numbers = []
         for node in self._nodes[:1] if self._shared else self._nodes:
-            told, text = exchange(node, self._gateways[node], "GET", "/metrics", "", {})
-            found = [float(line.rpartition(" ")[2]) for line in text.split("\n") if line.startswith(STORED)]
+            found = read_metric(self._gateways[node], "javacluster_stored_jobs")
             if not found:
-                raise Unavailable(f"gateway {node} does not tell how many jobs it keeps: {told.said}")
+                raise Unavailable(f"gateway {node} does not tell how many jobs it keeps")
             numbers.append(int(sum(found)))
         return sum(numbers)
 

@@ -15,7 +15,8 @@ import msgspec
 from cluster.tools.bench import Spread
 from cluster.tools.drill.account import Strike, broken_promises, name_of, reason_of, spread_of
 from cluster.tools.drill.jobs import ACCEPTED, SentJob
-from cluster.tools.drill.load import OK, TRY_LATER
+from cluster.tools.drill.load import TRY_LATER
+from cluster.tools.http_client import OK
 
 
 class JobsAccount(msgspec.Struct, frozen=True):
@@ -165,6 +166,5 @@ def as_lines(account: JobsAccount) -> list[str]:
     ]
     lines.extend(f"jobs refused        {count}: {reason} ..." for reason, count in account.refusals.items())
     if (spread := account.latency) is not None:
-        figures = f"p50 {spread.p50_ms:.0f} ms, p99 {spread.p99_ms:.0f} ms, max {spread.max_ms:.0f} ms"
-        lines.append(f"{'accepted, its client has the answer':<44}{figures} (n={spread.count})")
+        lines.append(f"{'accepted, its client has the answer':<44}{spread}")
     return lines

@@ -7,12 +7,13 @@ recorded here; `account` evaluates it.
 
 from __future__ import annotations
 
-import contextlib
-import http.client
 import threading
 import time
 
 import msgspec
+
+from cluster.tools import http_client
+from cluster.tools.http_client import OK, Address
 
 ANSWER_S = 90.0
 """How long one try may take: longer than a gateway lets its clients wait (`work.deadline_s`)."""
@@ -28,7 +29,6 @@ SLOW_EVERY = 4
 SLOW_MS = (400, 1200, 2500)
 """Every fourth program sleeps for one of these times, so that faults hit jobs that run."""
 
-OK = 200
 TRY_LATER = frozenset({429, 503})
 JAVA_SOURCE = {"Content-Type": "text/x-java-source"}
 
@@ -108,7 +108,7 @@ class Load:
         done: every finished request, in the order in which they ended.
     """
 
-    def __init__(self, gateways: dict[int, tuple[str, int]], clients: int, rate: float, seed: int) -> None:
+    def __init__(self, gateways: dict[int, Address], clients: int, rate: float, seed: int) -> None:
         """Prepare to send.
 
         Args:
@@ -178,25 +178,16 @@ class Load:
 
 
 def exchange(
-    gateway: int, place: tuple[str, int], method: str, path: str, body: str, headers: dict[str, str]
+    gateway: int, place: Address, method: str, path: str, body: str, headers: dict[str, str]
 ) -> tuple[Try, str]:
     """Send one request on a connection of its own; return what became of it, and the answer's whole body."""
     begin = time.monotonic()
-    connection = http.client.HTTPConnection(*place, timeout=ANSWER_S)
-    connected = False
-    with contextlib.closing(connection):
-        try:
-            connection.connect()
-            connected = True
-            connection.request(method, path, body, headers)
-            response = connection.getresponse()
-            text = response.read().decode(errors="replace")
-        except (OSError, http.client.HTTPException) as error:
-            said = f"{type(error).__name__}: {error}"
-            return Try(gateway, begin, time.monotonic(), 0, said, connected=connected), ""
-    retry_after, job = (response.getheader(name, "") for name in ("Retry-After", "X-Job-Id"))
-    said = text.partition("\n")[0]
-    return Try(gateway, begin, time.monotonic(), response.status, said, retry_after, job), text
+    response = http_client.request(place, method, path, body, headers, ANSWER_S)
+    end, said = time.monotonic(), response.text.partition("\n")[0]
+    retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
+    return Try(
+        gateway, begin, end, response.status, said, retry_after, job, response.connected
+    ), response.text
 
 
 def pause_after(refused: Try) -> float:

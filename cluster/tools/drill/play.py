@@ -11,6 +11,7 @@ import platform
 import signal
 import time
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 import msgspec
@@ -18,7 +19,7 @@ import msgspec
 from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.limits import MIB
-from cluster.local import namespaces
+from cluster.local import namespaces, processes
 from cluster.local.cluster import READY_S, Layout, LocalCluster
 from cluster.tools.bench import HTTP_ABOVE_BASE, machine
 from cluster.tools.drill import history, jobs_account, picture
@@ -38,6 +39,7 @@ busy processes.
 
 LOOK_S = 0.25
 """Pause between two checks of the cluster: a check costs the cluster as much as a request does."""
+wait_until = partial(processes.wait_until, pause_s=LOOK_S)
 
 ELECTION_S = 15.0
 """How long a new leader may take to appear."""
@@ -395,14 +397,6 @@ class Drill:
                 for request in load.done
             ],
         )
-
-
-def wait_until(condition: Callable[[], bool], patience_s: float) -> bool:
-    """Check `condition` every `LOOK_S` until it holds or `patience_s` is over; tells whether it held."""
-    deadline = time.monotonic() + patience_s
-    while not (held := condition()) and time.monotonic() < deadline:
-        time.sleep(LOOK_S)
-    return held
 
 
 def summary(report: Report) -> list[str]:

@@ -17,12 +17,10 @@ from __future__ import annotations
 
 import contextlib
 import datetime as dt
-import http.client
 import itertools
 import json
 import re
 import time
-import urllib.request
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
@@ -35,7 +33,8 @@ from cluster.local.cluster import GATEWAY, HOST, READY_S, Layout, LocalCluster
 from cluster.local.processes import wait_until
 from cluster.tools.bench import HTTP_ABOVE_BASE, Spread
 from cluster.tools.drill import history
-from cluster.tools.drill.promises import OK, Exchange, Phase, Pressure, phase_of
+from cluster.tools.drill.promises import Exchange, Phase, Pressure, phase_of
+from cluster.tools.http_client import OK, Connection, parse_address, read_metric
 
 PEERS, SLOTS, QUEUE = 3, 2, 8
 """Two followers of one slot each work; the leader does not."""
@@ -71,26 +70,20 @@ class _Client:
         begin = time.monotonic()
         connection, number = self.send(milliseconds, tenant)
         with contextlib.closing(connection):
-            try:
-                answer = connection.getresponse()
-                text = answer.read().decode(errors="replace")
-            except (OSError, http.client.HTTPException) as error:
-                return Exchange(time.monotonic() - begin, 0, repr(error))
+            response = connection.receive()
         seconds = time.monotonic() - begin
-        said = text if answer.status != OK else _value(text)
-        status = answer.status
+        status, headers = response.status, response.headers
+        said = _value(response.text) if status == OK else response.text
         if status == OK and said != number:
             status, said = -1, f"{said!r} instead of {number!r}"
-        job = answer.headers.get("X-Job-Id", "")
-        return Exchange(seconds, status, said, answer.headers.get("Retry-After", ""), job)
+        return Exchange(seconds, status, said, headers.get("Retry-After", ""), headers.get("X-Job-Id", ""))
 
-    def send(self, milliseconds: int, tenant: str = "") -> tuple[http.client.HTTPConnection, str]:
+    def send(self, milliseconds: int, tenant: str = "") -> tuple[Connection, str]:
         """Send a request without waiting; returns its connection, and the value that is to come back."""
         number = str(next(self._numbers))
         source = _SOURCE.format(number=number, milliseconds=milliseconds)
-        body = {"source": source, "tenant": tenant}
-        connection = http.client.HTTPConnection(HOST, self._port, timeout=ANSWER_S)
-        connection.request("POST", "/v1/run", json.dumps(body), {"Content-Type": "application/json"})
+        connection = Connection((HOST, self._port), ANSWER_S)
+        connection.send_json("/v1/run", {"source": source, "tenant": tenant})
         return connection, number
 
 
@@ -228,7 +221,7 @@ class Pressing:
         return slots, places
 
     @contextlib.contextmanager
-    def _occupied(self) -> Iterator[list[http.client.HTTPConnection]]:
+    def _occupied(self) -> Iterator[list[Connection]]:
         """Keep every slot busy with a long program; yields the connections of their clients."""
         occupants = [self._client.send(LONG_MS)[0] for _ in range(SLOTS)]
         try:
@@ -250,11 +243,7 @@ class Pressing:
             raise ClusterError("a job did not arrive in time: repeat the command when the host has less load")
 
     def _gauge(self, node: int, name: str) -> float:
-        url = f"{self._cluster.http_url(node)}/metrics"
-        with urllib.request.urlopen(url, timeout=ANSWER_S) as answer:  # noqa: S310  (our own node's)
-            lines = answer.read().decode().splitlines()
-        found = (line.split()[-1] for line in lines if line.startswith(f"javacluster_{name} "))
-        return float(next(found, "0"))
+        return sum(read_metric(parse_address(self._cluster.http_url(node)), f"javacluster_{name}"))
 
 
 def _cancellations(nodes: list[Path]) -> Iterator[float]:

@@ -5,13 +5,14 @@ from __future__ import annotations
 import msgspec
 
 from cluster.tools.bench import Spread
+from cluster.tools.http_client import OK
 
 REFUSED_MS = 50.0
 FREED_MS = 100.0
 SLOWER = 1.5
 """How many times as long an accepted job may take under overload as with a full queue."""
 
-OK, UNAVAILABLE, TOO_MANY = 200, 503, 429
+UNAVAILABLE, TOO_MANY = 503, 429
 
 
 class Exchange(msgspec.Struct, frozen=True):
@@ -104,10 +105,7 @@ def as_lines(pressure: Pressure) -> list[str]:
     """Format the results as lines for people."""
 
     def spread(title: str, measured: Spread | None) -> str:
-        if measured is None:
-            return f"{title:<34}none"
-        figures = f"p50 {measured.p50_ms:.0f} ms, p99 {measured.p99_ms:.0f} ms, max {measured.max_ms:.0f} ms"
-        return f"{title:<34}{figures} (n={measured.count})"
+        return f"{title:<34}{measured or 'none'}"
 
     def rate(phase: Phase) -> str:
         return f"{phase.offered_per_s:g} requests a second, {phase.accepted_per_s:g} answered"
