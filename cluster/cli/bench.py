@@ -19,7 +19,7 @@ EXIT_GROWN = 1
 JAVA, JDKS, TESTS, CALLS, SURVIVAL, FAILOVER = "java", "jdks", "tests", "calls", "survival", "failover"
 
 
-def _say(text: str) -> None:
+def _log(text: str) -> None:
     click.echo(text, err=True)
 
 
@@ -92,7 +92,7 @@ def bench(
 
     The command starts clusters of its own. Each part compares them with plain java, or measures failures.
     """
-    told: dict[str, Any] = {}
+    results: dict[str, Any] = {}
 
     def publish(name: str, page: str) -> None:
         if output:
@@ -102,43 +102,47 @@ def bench(
             click.echo(page)
 
     if JAVA in parts or not parts:
-        measured = told[JAVA] = java.measure(programs, base_port, _say)
-        publish("java.md", report.as_page(measured))
+        measured = results[JAVA] = java.measure(programs, base_port, _log)
+        publish("java.md", report.format_page(measured))
         if output:
-            (output / "java.svg").write_text(report.as_plot(measured), encoding="utf-8")
+            (output / "java.svg").write_text(report.format_plot(measured), encoding="utf-8")
     if JDKS in parts or not parts:
-        compared = jdks.measure(("", *homes), programs, _say)
-        told[JDKS] = attrs.asdict(compared)
-        publish("jdks.md", jdks.as_page(compared))
+        compared = jdks.measure(("", *homes), programs, _log)
+        results[JDKS] = attrs.asdict(compared)
+        publish("jdks.md", jdks.format_page(compared))
     if TESTS in parts or not parts:
-        tested = unit_tests.measure(programs, _say)
-        spread = submission.measure(base_port, _say)
-        told[TESTS] = {**attrs.asdict(tested), "submission": spread}
-        publish("unit-tests.md", f"{unit_tests.as_page(tested)}\n{submission.line(spread)}.\n")
+        tested = unit_tests.measure(programs, _log)
+        spread = submission.measure(base_port, _log)
+        results[TESTS] = {**attrs.asdict(tested), "submission": spread}
+        publish("unit-tests.md", f"{unit_tests.format_page(tested)}\n{submission.format_line(spread)}.\n")
     if CALLS in parts or not parts:
-        called = told[CALLS] = calls.measure(base_port, _say)
-        publish("calls.md", calls.as_page(called))
+        called = results[CALLS] = calls.measure(base_port, _log)
+        publish("calls.md", calls.format_page(called))
     if SURVIVAL in parts or not parts:
-        survived = told[SURVIVAL] = survival.measure(kills, programs, base_port, _say)
+        survived = results[SURVIVAL] = survival.measure(kills, programs, base_port, _log)
         if not as_json:
-            click.echo("\n".join(survival.as_lines(survived)))
+            click.echo("\n".join(survival.format_lines(survived)))
     if FAILOVER in parts:
         kinds = [failover.Kind[name.upper()] for name in losses] or list(failover.Kind)
-        recovered = told[FAILOVER] = failover.measure(kinds, kills, peers, base_port, _say)
-        publish("failover.md", failover.as_page(_store_failover(output, recovered) if output else recovered))
+        recovered = results[FAILOVER] = failover.measure(kinds, kills, peers, base_port, _log)
+        publish(
+            "failover.md", failover.format_page(_store_failover(output, recovered) if output else recovered)
+        )
     if as_json:
-        click.echo(msgspec.json.format(msgspec.json.encode(told)))
+        click.echo(msgspec.json.format(msgspec.json.encode(results)))
 
 
 def _store_failover(output: Path, recovered: failover.Report) -> failover.Report:
     """Add a report to those in `output`, and return the report of all kinds of loss measured so far.
 
-    Measuring all of them at once takes half an hour.
+    Measuring all of them in one run takes half an hour.
     """
     output.mkdir(parents=True, exist_ok=True)
     file = output / "failover.json"
     if file.exists():
-        recovered = failover.joined(msgspec.json.decode(file.read_bytes(), type=failover.Report), recovered)
+        recovered = failover.merge_reports(
+            msgspec.json.decode(file.read_bytes(), type=failover.Report), recovered
+        )
     file.write_bytes(msgspec.json.format(msgspec.json.encode(recovered)) + b"\n")
     return recovered
 

@@ -14,10 +14,10 @@ import msgspec
 
 from cluster.local.cluster import PEERS_MAX
 from cluster.tools.bench import machine
-from cluster.tools.capacity.measure import as_line, measure
-from cluster.tools.drill.play import Drill, Plan, summary
-from cluster.tools.drill.pressure import Pressing
-from cluster.tools.drill.promises import as_lines
+from cluster.tools.capacity.measure import format_line, measure
+from cluster.tools.drill.pressure import OverloadTest
+from cluster.tools.drill.pressure_report import format_lines
+from cluster.tools.drill.runner import Drill, Plan, summary
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 DEFAULT = Plan()
@@ -42,7 +42,7 @@ EXIT_VIOLATION = 1
     type=click.FloatRange(0.1, 1000),
     default=DEFAULT.rate,
     show_default=True,
-    help="Requests per second whose clients wait for the answer.",
+    help="Requests per second whose clients wait for the response.",
 )
 @click.option(
     "--jobs",
@@ -88,21 +88,21 @@ def drill(
     *,
     cuts: bool,
 ) -> None:
-    """Cause faults in a cluster under load, and check each answer.
+    """Cause faults in a cluster under load, and check each response.
 
     The command starts a cluster of its own.
 
     Exits with 1 if a request or accepted job was lost, answered twice or answered wrongly, or if a job ran
     again without a fault.
     """
-    _end_in_order()
+    _exit_on_sigterm()
     store = "" if jobs_store is None else str(jobs_store)
     plan = Plan(minutes, seed, peers, gateways, clients, rate, base_port, cuts, jobs, store)
     place = output or Path(f"drill-{seed}")
     place.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="javacluster-drill-") as directory:
         made = Path(directory) / "cluster"
-        report, svg = Drill(plan, made, say=lambda text: click.echo(text, err=True)).run()
+        report, svg = Drill(plan, made, log=lambda text: click.echo(text, err=True)).run()
         if report.account.violations:
             _keep_logs(made, place / "logs")
     lines = summary(report)
@@ -116,7 +116,7 @@ def drill(
         ctx.exit(EXIT_VIOLATION)
 
 
-def _end_in_order() -> None:
+def _exit_on_sigterm() -> None:
     """Make SIGTERM end the command as Ctrl-C does, so that everything it started is stopped, too."""
     signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
 
@@ -142,18 +142,18 @@ def _keep_logs(cluster: Path, place: Path) -> None:
 @click.option("--http", is_flag=True, help="Send the jobs over HTTP, not from the gateway itself.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def capacity(workers: tuple[int, ...], seconds: float, base_port: int, *, http: bool, as_json: bool) -> None:
-    """Measure how much processor time the leader needs for a job.
+    """Measure how much CPU time the leader needs for a job.
 
     The result also has the time of the gateway. The jobs go to simulated workers that run nothing.
     """
-    _end_in_order()
+    _exit_on_sigterm()
     figures = []
     for count in workers:
         figures.append(
-            measure(count, seconds, base_port, say=lambda text: click.echo(text, err=True), http=http)
+            measure(count, seconds, base_port, log=lambda text: click.echo(text, err=True), http=http)
         )
         if not as_json:
-            click.echo(as_line(figures[-1]))
+            click.echo(format_line(figures[-1]))
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(figures)))
 
@@ -180,16 +180,16 @@ def pressure(ctx: click.Context, factor: float, seconds: float, base_port: int, 
     """Measure a cluster under overload.
 
     The command measures refusals and accepted jobs, a tenant that sends too much, and clients that
-    disconnect. Exits with 1 if the cluster broke a promise of its documentation.
+    disconnect. Exits with 1 if the cluster broke a guarantee of its documentation.
     """
-    _end_in_order()
+    _exit_on_sigterm()
     with tempfile.TemporaryDirectory(prefix="javacluster-pressure-") as directory:
-        pressing = Pressing(Path(directory) / "cluster", base_port, lambda text: click.echo(text, err=True))
-        measured = pressing.run(machine(), factor, seconds)
+        test = OverloadTest(Path(directory) / "cluster", base_port, lambda text: click.echo(text, err=True))
+        measured = test.run(machine(), factor, seconds)
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(measured)))
     else:
-        click.echo("\n".join(as_lines(measured)))
+        click.echo("\n".join(format_lines(measured)))
     if measured.broken():
         ctx.exit(EXIT_VIOLATION)
 

@@ -1,11 +1,11 @@
-"""The page about the calls of a training run, and the calls themselves."""
+"""The page about the calls of reinforcement learning, and the calls themselves."""
 
 from __future__ import annotations
 
 from collections import Counter
 
-from cluster.tools.bench import Spread
-from cluster.tools.bench.calls import KINDS, SHARES, Burst, Report, as_page, calls
+from cluster.tools.bench import Percentiles
+from cluster.tools.bench.calls import KINDS, SHARES, Burst, Report, calls, format_page
 
 
 def test_calls_are_of_all_kinds_and_each_program_has_its_inputs() -> None:
@@ -20,9 +20,9 @@ def test_calls_are_of_all_kinds_and_each_program_has_its_inputs() -> None:
 
 
 def test_the_page_compares_calls_with_the_commands() -> None:
-    spread = Spread(1.0, 1.0, 1.0, 1.0, 100)
+    spread = Percentiles(1.0, 1.0, 1.0, 1.0, 100)
     cold, warm = Burst(50.0, spread, {"right": 100}, 90.0), Burst(2.0, spread, {"right": 100}, 4.0)
-    page = as_page(Report("a machine", (0.1, 1.5), cold, warm, warm, warm, (70.0, 90.0)))
+    page = format_page(Report("a machine", (0.1, 1.5), cold, warm, warm, warm, (70.0, 90.0)))
     assert "| `javac` and `java`, cold | 100 | 2.0 | 900 | 1.0 |" in page
     assert "| `/run_code`, each program once | 100 | 50.0 | 40 | 25.0 |" in page
     assert "grew from 70 to 90 MiB" in page

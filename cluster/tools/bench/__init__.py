@@ -22,7 +22,7 @@ SETTLE_S = 20.0
 """Time from the first programs to the measurement: an engine warms up a spare compiler after ten seconds."""
 
 
-class Spread(msgspec.Struct, frozen=True):
+class Percentiles(msgspec.Struct, frozen=True):
     """Statistics of measured times, in milliseconds.
 
     Median, 90th and 99th percentile (nearest rank), maximum, and the number of samples.
@@ -35,7 +35,7 @@ class Spread(msgspec.Struct, frozen=True):
     count: int
 
     @classmethod
-    def of(cls, seconds: list[float]) -> Spread:
+    def of(cls, seconds: list[float]) -> Percentiles:
         """Compute the statistics of a list that is not empty."""
         ordered = sorted(seconds)
 
@@ -52,10 +52,10 @@ class Spread(msgspec.Struct, frozen=True):
 
 
 def machine() -> str:
-    """Describe this machine: number of processors, Python and JDK."""
+    """Describe this machine: number of CPU cores, Python and JDK."""
     try:
-        said = subprocess.run(["java", "-version"], capture_output=True, text=True, check=False).stderr
+        output = subprocess.run(["java", "-version"], capture_output=True, text=True, check=False).stderr
     except OSError as error:
         raise ClusterError("no java on the PATH: install a JDK, 17 or newer") from error
-    jdk = said.partition("\n")[0]
-    return f"{os.cpu_count()} processors, Python {platform.python_version()}, {jdk}"
+    jdk = output.partition("\n")[0]
+    return f"{os.cpu_count()} CPU cores, Python {platform.python_version()}, {jdk}"

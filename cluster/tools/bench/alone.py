@@ -2,7 +2,7 @@
 
 Input and output are JSON, one object per line. `{"op": "run", "id": ..., "program": ...}` is answered with
 the outcome; `cancel` cancels the job with that id, and `snapshot` is answered with the runner's counters. The
-end of the input stops the process. The first output line tells how the start went.
+end of the input stops the process. The first output line reports how the start went.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Request(msgspec.Struct, frozen=True):
 
 
 class Driver(LineOnlyReceiver):
-    """Passes requests to the runner, and its answers to the output."""
+    """Passes requests to the runner, and its responses to the output."""
 
     delimiter = b"\n"
     MAX_LENGTH = 1 << 26
@@ -66,15 +66,15 @@ class Driver(LineOnlyReceiver):
     def connectionMade(self) -> None:
         """Start the runner, and report how that went."""
         self._runner.start().addCallbacks(
-            lambda report: self._say(
+            lambda report: self._write(
                 started=True, level=report.level, text=report.text, version=self._runner.java_version
             ),
-            lambda failure: self._say(
+            lambda failure: self._write(
                 started=False, error=type(failure.value).__name__, text=failure.getErrorMessage()
             ),
         )
 
-    def _say(self, **fields: object) -> None:
+    def _write(self, **fields: object) -> None:
         self.sendLine(  # type: ignore[no-untyped-call]
             msgspec.json.encode(fields)
         )
@@ -85,12 +85,12 @@ class Driver(LineOnlyReceiver):
         if request.op == "run" and request.program is not None:
             began = self._reactor.seconds()
             self._runner.run(Job(request.id, 0, request.program), request.remaining_s).addCallback(
-                lambda outcome: self._say(id=request.id, outcome=outcome, took_s=self._took(began))
+                lambda outcome: self._write(id=request.id, outcome=outcome, took_s=self._took(began))
             )
         elif request.op == "cancel":
             self._runner.cancel(request.id)
         else:
-            self._say(snapshot=vars_of(self._runner.snapshot()), capacities=self._capacities)
+            self._write(snapshot=vars_of(self._runner.snapshot()), capacities=self._capacities)
 
     def _took(self, began: float) -> float:
         return self._reactor.seconds() - began

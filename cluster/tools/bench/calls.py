@@ -1,6 +1,6 @@
-"""Measures the calls of a training run: a thousand at once, beside cold `javac` and `java`.
+"""Measures the calls of reinforcement learning: a thousand concurrently, beside cold `javac` and `java`.
 
-Such a run sends what a model wrote to `/run_code`, each program with several inputs, and waits for all.
+Training sends what a model wrote to `/run_code`, each program with several inputs, and waits for all.
 """
 
 from __future__ import annotations
@@ -22,18 +22,18 @@ import msgspec
 from cluster.errors import ClusterError
 from cluster.local.cluster import GATEWAY
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
+from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load, peak_memory_mib
 
-AT_ONCE = 1000
+CONCURRENCY = 1000
 INPUTS = 10
 """Inputs of one program, each a call of its own."""
-COLD_SHARE = 20
-"""Commands are measured so many times less often: each is some twenty times slower, and as steady."""
+COLD_DIVISOR = 20
+"""Commands are measured this many times less often: each is some twenty times slower, and as steady."""
 RUN_S = 2.0
 """Limit on the time of the endless programs."""
-PATIENCE_S = 1800.0
+TIMEOUT_S = 1800.0
 WARM_UP = 200
 """Calls before the measurement: an engine becomes faster over its first few hundred programs."""
 
@@ -101,17 +101,17 @@ class Call(msgspec.Struct, frozen=True):
 
 
 class Burst(msgspec.Struct, frozen=True):
-    """Results of calls that were made at once.
+    """Results of calls that were made concurrently.
 
     Attributes:
         seconds: until the last was answered.
         kinds: how many there were of each kind.
-        cpu_s: processor time of all processes that the calls needed, but for the client's.
-        wrong: answers that were not right, as text.
+        cpu_s: CPU time of all processes that the calls needed, but for the client's.
+        wrong: responses that were not correct, as text.
     """
 
     seconds: float
-    spread: Spread
+    spread: Percentiles
     kinds: dict[str, int]
     cpu_s: float
     wrong: tuple[str, ...] = ()
@@ -126,7 +126,7 @@ class Report(msgspec.Struct, frozen=True):
     """Results of one run.
 
     Attributes:
-        cold: `javac` and `java`, as many at once as there are processors.
+        cold: `javac` and `java`, one process per CPU core.
         distinct: calls with a program of their own each.
         inputs: calls of which `INPUTS` each have the same program.
         mixed: calls of all kinds.
@@ -153,12 +153,12 @@ def calls(number: int, kinds: Sequence[Kind] = (GOOD,), inputs: int = 1) -> Iter
 
 
 def at_once(url: str, todo: Sequence[Call], cpu_s: Callable[[], float] = lambda: 0.0) -> Burst:
-    """Send all calls to a gateway at once, and wait for the answers.
+    """Send all calls to a gateway concurrently, and wait for the responses.
 
     Args:
         url: the gateway's.
         todo: the calls.
-        cpu_s: returns the processor time that the gateway's cluster has used until now.
+        cpu_s: returns the CPU time that the gateway's cluster has used until now.
     """
 
     def send(call: Call) -> tuple[float, str]:
@@ -166,18 +166,18 @@ def at_once(url: str, todo: Sequence[Call], cpu_s: Callable[[], float] = lambda:
         if call.kind is not GOOD:
             body |= {"run_timeout": RUN_S}
         began = time.perf_counter()
-        response = http_client.post_json(f"{url}/run_code", body, PATIENCE_S)
+        response = http_client.post_json(f"{url}/run_code", body, TIMEOUT_S)
         took = time.perf_counter() - began
-        right = response.status == http_client.OK and _is_right(call, json.loads(response.text))
-        status = response.status or "no answer:"
-        return took, "" if right else f"{call.kind.name}: {status} {response.text[:1000]}"
+        correct = response.status == http_client.OK and _is_correct(call, json.loads(response.text))
+        status = response.status or "no response:"
+        return took, "" if correct else f"{call.kind.name}: {status} {response.text[:1000]}"
 
     return _burst(todo, len(todo), send, cpu_s)
 
 
-def _is_right(call: Call, told: dict[str, Any]) -> bool:
-    run = told["run_result"] or {}
-    ends = (told["status"], run.get("status"), run.get("return_code"))
+def _is_correct(call: Call, document: dict[str, Any]) -> bool:
+    run = document["run_result"] or {}
+    ends = (document["status"], run.get("status"), run.get("return_code"))
     return ends == call.kind.ends and (ends[0] != "Success" or run["stdout"] == call.prints)
 
 
@@ -200,24 +200,24 @@ def cold(todo: Sequence[Call]) -> Burst:
 
 def _burst(
     todo: Sequence[Call],
-    together: int,
+    concurrency: int,
     perform: Callable[[Call], tuple[float, str]],
     cpu_s: Callable[[], float],
 ) -> Burst:
     cpu, began = cpu_s(), time.perf_counter()
-    with ThreadPoolExecutor(together) as pool:
+    with ThreadPoolExecutor(concurrency) as pool:
         done = list(pool.map(perform, todo))
     seconds, cpu = time.perf_counter() - began, cpu_s() - cpu
     kinds = Counter(call.kind.name for call in todo)
-    spread = Spread.of([took for took, _ in done])
+    spread = Percentiles.of([took for took, _ in done])
     return Burst(seconds, spread, kinds, cpu, tuple(why for _, why in done if why))
 
 
-def measure(base_port: int, say: Callable[[str], None]) -> Report:
+def measure(base_port: int, log: Callable[[str], None]) -> Report:
     """Make a cluster, measure with it, and remove it completely.
 
     Raises:
-        ClusterError: the cluster did not start, or an answer was wrong.
+        ClusterError: the cluster did not start, or a response was wrong.
     """
     before = load()
     with temporary_cluster(base_port, {"gateway.compat.interfaces": ["sandboxfusion"]}) as cluster:
@@ -228,26 +228,28 @@ def measure(base_port: int, say: Callable[[str], None]) -> Report:
         at_once(cluster.gateway_url, list(calls(WARM_UP)))
         bursts = {}
         for name, todo in (
-            ("distinct", calls(AT_ONCE)),
-            ("inputs", calls(AT_ONCE, inputs=INPUTS)),
-            ("mixed", calls(AT_ONCE, KINDS)),
+            ("distinct", calls(CONCURRENCY)),
+            ("inputs", calls(CONCURRENCY, inputs=INPUTS)),
+            ("mixed", calls(CONCURRENCY, KINDS)),
         ):
             burst = at_once(cluster.gateway_url, list(todo), lambda: cpu_seconds(nodes.values()))
             bursts[name] = _checked(burst)
-            say(f"{AT_ONCE} calls at once, {name}: {burst.per_s:.1f} a second")
+            log(f"{CONCURRENCY} calls at once, {name}: {burst.per_s:.1f} a second")
         memory = at_first, peak_memory_mib(nodes[GATEWAY])
-    commands = _checked(cold(list(calls(AT_ONCE // COLD_SHARE))))
-    say(f"javac and java: {commands.per_s:.1f} a second")
+    commands = _checked(cold(list(calls(CONCURRENCY // COLD_DIVISOR))))
+    log(f"javac and java: {commands.per_s:.1f} a second")
     return Report(machine(), (before, load()), commands, memory_mib=memory, **bursts)
 
 
 def _checked(burst: Burst) -> Burst:
     if burst.wrong:
-        raise ClusterError(f"{len(burst.wrong)} of {burst.spread.count} answers were wrong: {burst.wrong[0]}")
+        raise ClusterError(
+            f"{len(burst.wrong)} of {burst.spread.count} responses were wrong: {burst.wrong[0]}"
+        )
     return burst
 
 
-def as_page(report: Report) -> str:
+def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     mixed, (at_first, at_last) = report.mixed, report.memory_mib
     endless = mixed.kinds.get("endless", 0)
@@ -261,14 +263,14 @@ def as_page(report: Report) -> str:
         cpu_ms = 1000 * burst.cpu_s / count
         rows.append((name, count, f"{burst.per_s:.1f}", f"{cpu_ms:.0f}", f"{times:.1f}"))
     return markdown.page(
-        "Calls of a training run, measured",
-        f"A client sends {AT_ONCE} calls of [SandboxFusion's interface](../drop-in/sandboxfusion.md) at once "
+        "Reinforcement learning calls, measured",
+        f"A client sends {CONCURRENCY} calls of [SandboxFusion's API](../drop-in/sandboxfusion.md) at once "
         "to a gateway with three workers. Each program sorts numbers. For comparison, `javac` and `java` "
-        "run as in SandboxFusion, one on each processor at a time.",
+        "run as in SandboxFusion, one on each CPU core at a time.",
         "Command: `javacluster bench --part calls --output docs/benchmarks`",
         markdown.machine_line(report.machine, report.load),
-        markdown.table(("way", "calls", "calls a second", "CPU ms a call", "times faster"), rows),
-        f"All answers were right. {mixed.spread.count} other calls, {endless} of them with endless programs "
-        f"that were stopped after {RUN_S:g} s, took {mixed.seconds:.0f} s. The gateway's memory grew from "
-        f"{at_first:.0f} to {at_last:.0f} MiB.",
+        markdown.table(("method", "calls", "calls per second", "CPU ms per call", "times faster"), rows),
+        f"All responses were correct. {mixed.spread.count} other calls, {endless} of them with endless "
+        f"programs that were stopped after {RUN_S:g} s, took {mixed.seconds:.0f} s. The gateway's memory "
+        f"grew from {at_first:.0f} to {at_last:.0f} MiB.",
     )

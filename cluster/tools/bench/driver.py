@@ -16,12 +16,12 @@ from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Outcome, Program
 
 ANSWER_S = 60.0
-"""How long one answer may take."""
+"""How long one response may take."""
 START_S = 240.0
-"""How long a start may take: the first one compiles the harness and makes the archive of classes."""
+"""How long a start may take: the first one compiles the harness and makes the CDS archive."""
 
 
-class Answer(msgspec.Struct, frozen=True):
+class Reply(msgspec.Struct, frozen=True):
     """One line from the process."""
 
     id: str = ""
@@ -41,8 +41,8 @@ class RunnerProcess:
 
     Attributes:
         prefix: a command that is put before the process's own and executes it, such as one that gives it a
-            control group of its own.
-        patience: how many times longer than usual the answers may take.
+            cgroup of its own.
+        patience: how many times longer than usual the responses may take.
     """
 
     prefix: tuple[str, ...] = ()
@@ -56,7 +56,7 @@ class RunnerProcess:
             stdout=subprocess.PIPE,
         )
         self._selector = selectors.DefaultSelector()
-        self._selector.register(_there(self._process.stdout), selectors.EVENT_READ)
+        self._selector.register(_require_pipe(self._process.stdout), selectors.EVENT_READ)
         self._pending = b""
         self._jobs = 0
         self.start = self.read(START_S * self.patience)
@@ -66,7 +66,7 @@ class RunnerProcess:
         """The process's id."""
         return self._process.pid
 
-    def read(self, patience_s: float | None = ANSWER_S) -> Answer:
+    def read(self, patience_s: float | None = ANSWER_S) -> Reply:
         """Return the next line; without a deadline if `patience_s` is None.
 
         Raises:
@@ -74,17 +74,17 @@ class RunnerProcess:
         """
         while b"\n" not in self._pending:
             if not self._selector.select(patience_s):
-                raise Unavailable(f"no answer from the runner's process for {patience_s} s")
-            data = os.read(_there(self._process.stdout).fileno(), 1 << 16)
+                raise Unavailable(f"no response from the runner's process for {patience_s} s")
+            data = os.read(_require_pipe(self._process.stdout).fileno(), 1 << 16)
             if not data:
                 raise Unavailable("the runner's process died")
             self._pending += data
         line, _, self._pending = self._pending.partition(b"\n")
-        return msgspec.json.decode(line, type=Answer)
+        return msgspec.json.decode(line, type=Reply)
 
     def send(self, **request: object) -> None:
         """Send one line to the process."""
-        pipe = _there(self._process.stdin)
+        pipe = _require_pipe(self._process.stdin)
         pipe.write(msgspec.json.encode(request) + b"\n")
         pipe.flush()
 
@@ -98,12 +98,12 @@ class RunnerProcess:
     def outcome(self, program: Program, remaining_s: float = 60.0) -> Outcome:
         """Run a job to its end."""
         job = self.submit(program, remaining_s)
-        answer = self.read(ANSWER_S * self.patience)
-        if answer.id != job or answer.outcome is None:
+        reply = self.read(ANSWER_S * self.patience)
+        if reply.id != job or reply.outcome is None:
             raise RemoteProtocolError("another_answer")
-        return answer.outcome
+        return reply.outcome
 
-    def snapshot(self) -> Answer:
+    def snapshot(self) -> Reply:
         """Return the runner's counters and the capacities that it reported."""
         self.send(op="snapshot")
         return self.read()
@@ -114,14 +114,14 @@ class RunnerProcess:
 
     def stop(self) -> int:
         """Close the process's input, wait for its end, and return its exit code."""
-        _there(self._process.stdin).close()
+        _require_pipe(self._process.stdin).close()
         code = self._process.wait(ANSWER_S)
         self._selector.close()
-        _there(self._process.stdout).close()
+        _require_pipe(self._process.stdout).close()
         return code
 
 
-def _there(pipe: IO[bytes] | None) -> IO[bytes]:
+def _require_pipe(pipe: IO[bytes] | None) -> IO[bytes]:
     if pipe is None:
         raise RuntimeError("the process has no such pipe")
     return pipe

@@ -1,8 +1,8 @@
-"""Measures how soon work goes on after the loss of a node, many times, by the nodes' own logs.
+"""Measures how soon work resumes after the loss of a node, many times, by the nodes' own logs.
 
 The lost node is the leader, or a worker with a job: killed, asked to stop, or cut off without a sign, like a
 host that vanishes. Measured are the time from the fault to the first job that is assigned because of it, and
-how many answers were wrong or never came. All nodes are processes of this machine, so their logs share a
+how many responses were wrong or never came. All nodes are processes of this machine, so their logs share a
 clock.
 """
 
@@ -27,10 +27,10 @@ from cluster.limits import MIB
 from cluster.local import namespaces
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench import HTTP_ABOVE_BASE, Spread, machine, markdown
+from cluster.tools.bench import HTTP_ABOVE_BASE, Percentiles, machine, markdown
 
 RECOVERY_S = 30.0
-"""How long work may take to go on before that is an error."""
+"""How long work may take to resume before that is an error."""
 
 RETURN_S = 120.0
 """How long a node may take after a fault until it is ready again: it warms up its JVMs."""
@@ -62,7 +62,7 @@ SLEEP_MS = {Kind.KILL_WORKER: 1500, Kind.VANISH_WORKER: 5000}
 
 
 class Line(msgspec.Struct, frozen=True):
-    """A line of a node's verbose log; `at` is in seconds of UTC."""
+    """A line of a node's verbose log; `at` is in Unix time."""
 
     at: float
     node: int
@@ -75,12 +75,12 @@ class Result(msgspec.Struct, frozen=True):
     Attributes:
         assigned: time from the fault to the first job assigned by the next leader, or to another worker.
         noticed: (workers) time from when the leader notices the loss to that assignment.
-        wrong: answers that were wrong or never came.
+        wrong: responses that were wrong or never came.
     """
 
     kind: Kind
-    assigned: Spread
-    noticed: Spread | None
+    assigned: Percentiles
+    noticed: Percentiles | None
     wrong: int
 
 
@@ -94,7 +94,7 @@ class Report(msgspec.Struct, frozen=True):
 
 
 def measure(
-    kinds: Sequence[Kind], times: int, peers: int, base_port: int, say: Callable[[str], None]
+    kinds: Sequence[Kind], times: int, peers: int, base_port: int, log: Callable[[str], None]
 ) -> Report:
     """Make a cluster, cause the faults, and remove the cluster completely.
 
@@ -102,7 +102,7 @@ def measure(
         ClusterError: the cluster did not start, or a node did not come back.
     """
     lacking = namespaces.missing()
-    played = [kind for kind in kinds if not (lacking and kind in CUT)]
+    injected = [kind for kind in kinds if not (lacking and kind in CUT)]
     layout = Layout(peers, base_port, base_port + HTTP_ABOVE_BASE, dict(SETTINGS))
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(prefix="javacluster-bench-"))
@@ -111,23 +111,23 @@ def measure(
             layout = msgspec.structs.replace(layout, network=network)
         cluster = LocalCluster(Path(directory) / "cluster")
         stack.callback(cluster.down)
-        say(f"starting a cluster of one gateway and {peers} peers")
+        log(f"starting a cluster of one gateway and {peers} peers")
         cluster.make(layout)
         cluster.start()
         cluster.wait_until_serving()
-        failover = _Failover(cluster, say)
-        results = tuple(failover.measure(kind, times) for kind in played)
-    left = ", ".join(kind for kind in kinds if kind not in played)
+        failover = _Failover(cluster, log)
+        results = tuple(failover.measure(kind, times) for kind in injected)
+    left = ", ".join(kind for kind in kinds if kind not in injected)
     return Report(machine(), peers, results, f"{left}: {lacking}" if left else "")
 
 
 class _Failover:
     """Causes faults in one cluster, and measures their effects."""
 
-    def __init__(self, cluster: LocalCluster, say: Callable[[str], None]) -> None:
+    def __init__(self, cluster: LocalCluster, log: Callable[[str], None]) -> None:
         self._cluster = cluster
         self._layout = cluster.layout
-        self._say = say
+        self._log = log
         self._older: dict[int, int] = {}
         """For each node, the length of the part of its log that is older than the last fault."""
 
@@ -138,40 +138,40 @@ class _Failover:
         wrong = 0
         for number in range(times):
             tag = f"{kind.name.lower()} {number}"
-            strike = self._strike_worker if kind in WORKER else self._strike_leader
-            took, seen, right = strike(kind, tag)
+            fail = self._fail_worker if kind in WORKER else self._fail_leader
+            took, seen, correct = fail(kind, tag)
             assigned.append(took)
             noticed += seen
-            wrong += not right
-            self._say(
+            wrong += not correct
+            self._log(
                 f"{kind}, {number + 1} of {times}: the next job was assigned after {took * 1000:.0f} ms"
             )
-        return Result(kind, Spread.of(assigned), Spread.of(noticed) if noticed else None, wrong)
+        return Result(kind, Percentiles.of(assigned), Percentiles.of(noticed) if noticed else None, wrong)
 
-    def _strike_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
+    def _fail_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         view = self._cluster.wait_until_serving(RETURN_S)
         leader, epoch = view.leader, view.epoch
         assert leader is not None  # noqa: S101 - what `wait_until_serving` waits for
-        with self._struck(kind, leader) as begin, self._asked(tag, 0) as answer:
-            first = self._first(begin, lambda line: (_sending(line) or (0, 0, 0))[2] > epoch)
-            return first.at - begin, [], answer.result() == tag
+        with self._inject(kind, leader) as begin, self._submit(tag, 0) as response:
+            first = self._first(begin, lambda line: (_parse_assignment(line) or (0, 0, 0))[2] > epoch)
+            return first.at - begin, [], response.result() == tag
 
-    def _strike_worker(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
+    def _fail_worker(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         self._cluster.wait_until_serving(RETURN_S)
         asked_at = time.time()
-        with self._asked(tag, SLEEP_MS[kind]) as answer:
-            given = self._first(asked_at, lambda line: _sending(line) is not None)
-            worker = (_sending(given) or (0, 0, 0))[0]
-            with self._struck(kind, worker) as begin:
-                again = self._first(begin, lambda line: _sending(line) is not None)
+        with self._submit(tag, SLEEP_MS[kind]) as response:
+            given = self._first(asked_at, lambda line: _parse_assignment(line) is not None)
+            worker = (_parse_assignment(given) or (0, 0, 0))[0]
+            with self._inject(kind, worker) as begin:
+                again = self._first(begin, lambda line: _parse_assignment(line) is not None)
                 gone = [line for line in self._lines(begin) if _GONE.match(line.text)]
-                right = answer.result() == tag
-        return again.at - begin, [again.at - line.at for line in gone[:1]], right
+                correct = response.result() == tag
+        return again.at - begin, [again.at - line.at for line in gone[:1]], correct
 
     # --- faults ----------------------------------------------------------------------------------------
 
     @contextlib.contextmanager
-    def _struck(self, kind: Kind, node: int) -> Iterator[float]:
+    def _inject(self, kind: Kind, node: int) -> Iterator[float]:
         """Cause a fault at a node, and yield its time; afterwards the node is back."""
         network, nodes = self._layout.network, self._layout.ids()
         others = [other for other in nodes if other != node]
@@ -197,7 +197,7 @@ class _Failover:
         return any(process.pid for process in self._cluster.processes() if process.id == node)
 
     def _is_back(self, node: int) -> bool:
-        """Tell whether the node follows the same leader as the gateway; it may be the leader itself."""
+        """Return whether the node follows the same leader as the gateway; it may be the leader itself."""
         try:
             view = client.look(self._cluster.gateway_url)
             own = client.look(self._cluster.http_url(node))
@@ -206,8 +206,8 @@ class _Failover:
         return own.ready and own.leader is not None and (own.leader, own.epoch) == (view.leader, view.epoch)
 
     @contextlib.contextmanager
-    def _asked(self, tag: str, milliseconds: int) -> Iterator[Future[str]]:
-        """Send a program as a client does, and yield the future of its answer."""
+    def _submit(self, tag: str, milliseconds: int) -> Iterator[Future[str]]:
+        """Send a program as a client does, and yield the future of its response."""
         source = PROGRAM.format(milliseconds=milliseconds, tag=tag).encode()
 
         def ask() -> str:
@@ -253,13 +253,13 @@ class _Failover:
         return sorted(found, key=lambda line: line.at)
 
 
-def _sending(line: Line) -> tuple[int, int, int] | None:
+def _parse_assignment(line: Line) -> tuple[int, int, int] | None:
     """Return worker, attempt and epoch if this line says that a job was assigned."""
     found = _ASSIGNED.match(line.text)
     return (int(found[1]), int(found[2]), int(found[3])) if found else None
 
 
-def joined(old: Report, new: Report) -> Report:
+def merge_reports(old: Report, new: Report) -> Report:
     """Merge the reports of two runs; of a kind that is in both, the newer result is used."""
     fresh = {result.kind for result in new.results}
     results = (*(result for result in old.results if result.kind not in fresh), *new.results)
@@ -267,7 +267,7 @@ def joined(old: Report, new: Report) -> Report:
     return msgspec.structs.replace(new, results=tuple(sorted(results, key=lambda r: order.index(r.kind))))
 
 
-def as_page(report: Report) -> str:
+def format_page(report: Report) -> str:
     """Format the report as a page with a table, in Markdown."""
     rows = []
     for result in report.results:
@@ -275,11 +275,11 @@ def as_page(report: Report) -> str:
         times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p99_ms, spread.max_ms))
         rows.append((result.kind, spread.count, *times, result.wrong))
     return markdown.page(
-        "How soon work goes on after a loss",
+        "Failover time",
         "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
         "gets the job.",
         f"{report.machine}; one gateway and {report.peers} peers, each in a network namespace of its own.\n"
         "Command: `javacluster bench --part failover --kills 50 --output docs/benchmarks`",
-        markdown.table(("loss", "times", "p50", "p99", "worst", "answers wrong or lost"), rows),
-        report.left_out and f"Left out: {report.left_out}.",
+        markdown.table(("loss", "times", "p50", "p99", "worst", "responses wrong or lost"), rows),
+        report.left_out and f"Skipped: {report.left_out}.",
     )

@@ -13,42 +13,42 @@ from pathlib import Path
 
 import msgspec
 
-from cluster.tools.bench import SETTLE_S, Spread, machine
+from cluster.tools.bench import SETTLE_S, Percentiles, machine
+from cluster.tools.bench.backends import Alone, Backend, Commands, Gateway
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
 from cluster.tools.bench.usage import load
-from cluster.tools.bench.ways import Alone, Commands, Gateway, Way
 
 CLIENTS = 8
 PAUSE_S = 0.1
-"""Pause between an answer and the next program, for a client that sends one now and then, as people do."""
+"""Pause between a response and the next program, for a client that sends one occasionally, as people do."""
 PACES = ((1, 0.0), (CLIENTS, 0.0), (1, PAUSE_S))
-"""Number of clients, and how long each waits after an answer."""
+"""Number of clients, and how long each waits after a response."""
 FIRST = WORKLOADS[:2]
 """Workloads that a started engine gets before all others, each with as many programs as a cell has.
 
 An engine becomes faster over its first few hundred programs, and stays as fast for as long as it runs. So
 the other cells show it as it is from then on.
 """
-COLD_SHARE = 5
-"""Commands are measured so many times less often: each is some fifty times slower, and as steady."""
+COLD_DIVISOR = 5
+"""Commands are measured this many times less often: each is some fifty times slower, and as steady."""
 
 
 class Cell(msgspec.Struct, frozen=True):
-    """Measurements of one way to run programs, with one workload at one pace.
+    """Measurements of one backend, with one workload at one pace.
 
     Attributes:
-        spread: of the answers' times.
-        per_s: answers per second.
-        cpu_ms: processor milliseconds per job, of all processes that the way needs.
-        wrong: answers that were not right.
-        pause_s: how long a client waits after an answer.
+        spread: of the responses' times.
+        per_s: responses per second.
+        cpu_ms: CPU milliseconds per job, of all processes that the way needs.
+        wrong: responses that were not correct.
+        pause_s: how long a client waits after a response.
     """
 
     way: str
     workload: str
     clients: int
-    spread: Spread
+    spread: Percentiles
     per_s: float
     cpu_ms: float
     wrong: int
@@ -63,7 +63,7 @@ class JavaReport(msgspec.Struct, frozen=True):
         processors: how many it has.
         load: its load average before and after, which shows what else it did.
         cells: measurements of engines that have been running for a while.
-        memory_mib: memory of each way while it waits for programs.
+        memory_mib: memory of each backend while it waits for programs.
         first: measurements of the first programs after the start.
     """
 
@@ -75,16 +75,16 @@ class JavaReport(msgspec.Struct, frozen=True):
     first: tuple[Cell, ...]
 
 
-def measure(jobs: int, base_port: int, say: Callable[[str], None]) -> JavaReport:
-    """Measure every way with every workload, one after another and eight at once.
+def measure(jobs: int, base_port: int, log: Callable[[str], None]) -> JavaReport:
+    """Measure every backend with every workload, sequentially and eight concurrently.
 
     The engine, alone and in a cluster, is also measured with its first programs after the start, and with
-    programs that come now and then.
+    programs that come occasionally.
 
     Args:
         jobs: how many a cell has; commands get fewer.
         base_port: of the cluster that is made for the measurement.
-        say: called with a line of text for each cell.
+        log: called with a line of text for each cell.
 
     Raises:
         ClusterError: the cluster or the engine did not start.
@@ -96,14 +96,14 @@ def measure(jobs: int, base_port: int, say: Callable[[str], None]) -> JavaReport
     with temporary_directory() as directory:
         for make in (_commands, _single_file, _alone, _gateway):
             with make(directory, base_port) as way:
-                count = max(jobs // COLD_SHARE, CLIENTS) if isinstance(way, Commands) else jobs
+                count = max(jobs // COLD_DIVISOR, CLIENTS) if isinstance(way, Commands) else jobs
                 for workload in () if isinstance(way, Commands) else FIRST:
                     first.append(_cell(way, workload, 1, 0.0, count))
-                    say(f"{line(first[-1])}, the first since the start")
+                    log(f"{format_line(first[-1])}, the first since the start")
                 for workload in WORKLOADS:
                     for clients, pause_s in PACES[:2] if isinstance(way, Commands) else PACES:
                         cells.append(_cell(way, workload, clients, pause_s, count))
-                        say(line(cells[-1]))
+                        log(format_line(cells[-1]))
                 time.sleep(SETTLE_S)
                 memory[way.name] = round(way.memory_mib(), 1)
     processors = os.cpu_count() or 1
@@ -118,17 +118,17 @@ def measure(jobs: int, base_port: int, say: Callable[[str], None]) -> JavaReport
 
 
 @contextlib.contextmanager
-def _commands(_directory: Path, _port: int) -> Iterator[Way]:
+def _commands(_directory: Path, _port: int) -> Iterator[Backend]:
     yield Commands(single_file=False)
 
 
 @contextlib.contextmanager
-def _single_file(_directory: Path, _port: int) -> Iterator[Way]:
+def _single_file(_directory: Path, _port: int) -> Iterator[Backend]:
     yield Commands(single_file=True)
 
 
 @contextlib.contextmanager
-def _alone(directory: Path, _port: int) -> Iterator[Way]:
+def _alone(directory: Path, _port: int) -> Iterator[Backend]:
     way = Alone(directory / "alone")
     try:
         _settle(way)
@@ -138,21 +138,21 @@ def _alone(directory: Path, _port: int) -> Iterator[Way]:
 
 
 @contextlib.contextmanager
-def _gateway(_directory: Path, port: int) -> Iterator[Way]:
+def _gateway(_directory: Path, port: int) -> Iterator[Backend]:
     with temporary_cluster(port) as cluster:
         way = Gateway(cluster)
         _settle(way)
         yield way
 
 
-def _settle(way: Way) -> None:
+def _settle(way: Backend) -> None:
     """Run some programs, so that each worker has had one, and wait."""
     for number in range(2 * CLIENTS):
         way.perform(WORKLOADS[0], f"settle{number}")
     time.sleep(SETTLE_S)
 
 
-def _cell(way: Way, workload: Workload, clients: int, pause_s: float, count: int) -> Cell:
+def _cell(way: Backend, workload: Workload, clients: int, pause_s: float, count: int) -> Cell:
     seed = secrets.token_hex(4)
     todo = [f"{seed}x{number}" for number in range(count)]
     seconds: list[float] = []
@@ -166,12 +166,12 @@ def _cell(way: Way, workload: Workload, clients: int, pause_s: float, count: int
                     return
                 tag = todo.pop()
             begin = time.perf_counter()
-            said = way.perform(workload, tag)
+            output = way.perform(workload, tag)
             took = time.perf_counter() - begin
             with lock:
                 seconds.append(took)
-                if workload.expected(tag) not in said:
-                    wrong.append(said)
+                if workload.expected(tag) not in output:
+                    wrong.append(output)
             time.sleep(pause_s)
 
     cpu, begin = way.cpu_s(), time.perf_counter()
@@ -186,7 +186,7 @@ def _cell(way: Way, workload: Workload, clients: int, pause_s: float, count: int
         way.name,
         workload.name,
         clients,
-        Spread.of(seconds),
+        Percentiles.of(seconds),
         round(count / took, 1),
         round(cpu / count * 1000, 1),
         len(wrong),
@@ -194,9 +194,9 @@ def _cell(way: Way, workload: Workload, clients: int, pause_s: float, count: int
     )
 
 
-def line(cell: Cell) -> str:
-    """Format a cell as one line for people."""
-    alone = "now and then" if cell.pause_s else "one after another"
+def format_line(cell: Cell) -> str:
+    """Format a cell as one line."""
+    alone = "occasionally" if cell.pause_s else "one after another"
     clients = alone if cell.clients == 1 else f"{cell.clients} clients"
     wrong = f", {cell.wrong} WRONG" if cell.wrong else ""
     return (

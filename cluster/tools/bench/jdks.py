@@ -15,7 +15,7 @@ import attrs
 from cluster.errors import Unavailable
 from cluster.java import libraries
 from cluster.java.jdk.find import Jdk, find
-from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
+from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_directory
@@ -24,9 +24,9 @@ from cluster.wire.jobs import Options, Program, Source, Verdict
 
 LIBRARY = "junit5"
 ROUNDS = 4
-"""Each JDK has its turn so many times, so that other work on the machine meets all alike."""
-COLD_SHARE = 5
-"""Commands are measured so many times less often: each is some twenty times slower, and as steady."""
+"""Each JDK has its turn this many times, so that other work on the machine meets all alike."""
+COLD_DIVISOR = 5
+"""Commands are measured this many times less often: each is some twenty times slower, and as steady."""
 CALL_S = 120.0
 
 _ASSERTING = """import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,7 +39,7 @@ public class NAME {
 
 @attrs.define
 class Row:
-    """One program on one JDK: the engine's times, those of `javac` and `java`, and their processor time."""
+    """One program on one JDK: the engine's times, those of `javac` and `java`, and their CPU time."""
 
     java: str
     program: str
@@ -58,13 +58,13 @@ class Report:
     rows: tuple[Row, ...]
 
 
-def measure(homes: Sequence[str], count: int, say: Callable[[str], None]) -> Report:
+def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Report:
     """Measure every JDK in turn.
 
     Args:
         homes: directories of JDKs; an empty one stands for the JDK of `javac`.
         count: programs of each kind on each JDK.
-        say: called with a line of text for each round.
+        log: called with a line of text for each round.
 
     Raises:
         ClusterError: a JDK is not usable, or the engine does not start.
@@ -98,9 +98,9 @@ def measure(homes: Sequence[str], count: int, say: Callable[[str], None]) -> Rep
                 for workload, asserting in programs:
                     row = rows[jdk.version, workload.name]
                     _engine(runner, workload, row, count // ROUNDS, (LIBRARY,) if asserting else ())
-                    cold = max(1, count // ROUNDS // COLD_SHARE)
+                    cold = max(1, count // ROUNDS // COLD_DIVISOR)
                     _commands(jdk, workload, row, cold, jars if asserting else [])
-            say(f"round {turn + 1} of {ROUNDS}")
+            log(f"round {turn + 1} of {ROUNDS}")
     return Report(machine(), (before, load()), tuple(rows.values()))
 
 
@@ -135,11 +135,11 @@ def _commands(jdk: Jdk, workload: Workload, row: Row, count: int, jars: Sequence
     row.commands_cpu_s += children_cpu_seconds() - before
 
 
-def as_page(report: Report) -> str:
+def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     rows = []
     for row in report.rows:
-        engine, commands = Spread.of(row.engine_s), Spread.of(row.commands_s)
+        engine, commands = Percentiles.of(row.engine_s), Percentiles.of(row.commands_s)
         ours = f"{engine.p50_ms:.1f}", f"{1000 * row.engine_cpu_s / engine.count:.0f}"
         plain = f"{commands.p50_ms:.0f}", f"{1000 * row.commands_cpu_s / commands.count:.0f}"
         rows.append((row.java, row.program, *ours, *plain, f"{commands.p50_ms / engine.p50_ms:.1f}"))

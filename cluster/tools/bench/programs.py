@@ -1,4 +1,4 @@
-"""The programs that are measured; each is distinct, so that no cache answers.
+"""The programs that are measured; each is distinct, so that none is a cache hit.
 
 Each is a class `P<tag>`. Most have both entry points: `run()` for the cluster, and a `main` that prints the
 same for the plain commands.
@@ -53,7 +53,7 @@ class Workload:
     Attributes:
         compiles: whether the source compiles.
         inputs: how often the program runs after one compilation; each run's argument is its number.
-        mark: text that every right answer contains, with TAG for the tag.
+        mark: text that every correct response contains, with TAG for the tag.
     """
 
     name: str
@@ -68,7 +68,7 @@ class Workload:
         return text.replace("NAME", f"P{tag}").replace("TAG", tag)
 
     def expected(self, tag: str) -> str:
-        """Return the text that a right answer to the program with this tag contains."""
+        """Return the text that a correct response to the program with this tag contains."""
         return self.mark.replace("TAG", tag)
 
 

@@ -1,4 +1,4 @@
-"""Formats a benchmark's figures as a page with tables, and as a plot."""
+"""Formats a benchmark's statistics as a page with tables, and as a plot."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ from cluster.tools.bench.java import CLIENTS, PAUSE_S, Cell, JavaReport
 
 OURS = "cluster, HTTP"
 
-_MADE = """Times from the source to the answer. *Engine alone* is a worker without a cluster. All programs are
-different.
+_METHOD = """Times from the source to the response. *Engine alone* is a worker without a cluster. All programs
+are different.
 
 Command: `make bench` (`javacluster bench --output docs/benchmarks`)"""
 
 _ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
-`javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each answer."""
+`javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""
 _MANY = """Programs a second and, in brackets, the 99th percentile of the times in ms. *Possible* is the
-highest rate that the [processor time](processor-time.md) of the cluster's programs allows."""
-_CPU = "Milliseconds of a processor for each program, one after another."
+highest rate that the [CPU time](processor-time.md) of the cluster's programs allows."""
+_CPU = "CPU milliseconds for each program, one after another."
 
 _LEFT, _WIDTH, _BAR, _GAP, _TOP = 190, 640, 15, 26, 64
 _COLOURS = {
@@ -33,12 +33,12 @@ _COLOURS = {
 _DECADES = (1, 10, 100, 1000, 10_000)
 
 
-def as_page(report: JavaReport) -> str:
+def format_page(report: JavaReport) -> str:
     """Format the report as a Markdown page, with the machine that was measured."""
     parts = [
-        _MADE,
+        _METHOD,
         markdown.machine_line(report.machine, report.load),
-        f"Wrong answers: {sum(cell.wrong for cell in (*report.cells, *report.first))}",
+        f"Wrong responses: {sum(cell.wrong for cell in (*report.cells, *report.first))}",
         "![Median times](java.svg)",
     ]
     steady = [cell for cell in report.cells if not cell.pause_s]
@@ -55,7 +55,7 @@ def as_page(report: JavaReport) -> str:
             _table(alone, _times, {"with pauses": calm, "times faster": _faster(alone)}),
         ),
         (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"possible": possible})),
-        ("Processor time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
+        ("CPU time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
     ):
         parts += [f"## {title}", words, table]
     parts.append(f"An idle node takes {report.memory_mib[OURS]:.0f} MiB of memory.")
@@ -85,7 +85,7 @@ def _table(
     show: Callable[[Cell], str],
     more: Mapping[str, Mapping[str, str]] = MappingProxyType({}),
 ) -> str:
-    """Format a table with a row for each workload and a column for each way; `more` has further columns."""
+    """Format a table with a row for each workload and a column for each backend and key of `more`."""
     shown = {(cell.workload, cell.way): show(cell) for cell in cells}
     ways = list(dict.fromkeys(way for _workload, way in shown))
     rows = (
@@ -95,8 +95,8 @@ def _table(
     return markdown.table(("program", *ways, *more), rows)
 
 
-def as_plot(report: JavaReport) -> str:
-    """Draw the median times of programs run one after another, as bars on a logarithmic scale, in SVG."""
+def format_plot(report: JavaReport) -> str:
+    """Draw the median times of programs run sequentially, as bars on a logarithmic scale, in SVG."""
     cells = [cell for cell in report.cells if cell.clients == 1 and not cell.pause_s]
     workloads = list(dict.fromkeys(cell.workload for cell in cells))
     height = _TOP + len(workloads) * (len(_COLOURS) * _BAR + _GAP) + 30
@@ -109,7 +109,7 @@ def as_plot(report: JavaReport) -> str:
 
 
 def _bars(cells: Iterable[Cell], workloads: list[str], height: int) -> Iterator[str]:
-    yield _text(_LEFT, 20, "Median milliseconds from source to answer, one program after another", size=15)
+    yield _text(_LEFT, 20, "Median milliseconds from source to response, one program after another", size=15)
     for number, (way, colour) in enumerate(_COLOURS.items()):
         x = _LEFT + number * 150
         yield f'<rect x="{x}" y="32" width="12" height="12" fill="{colour}"/>'

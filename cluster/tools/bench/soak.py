@@ -24,11 +24,11 @@ from cluster.tools.bench.usage import memory_mib, tree
 from cluster.wire.jobs import Program, Source, Verdict
 
 IN_FLIGHT = 4
-"""Jobs sent at once: more than the node's two slots, so that it is never without work."""
+"""Jobs sent concurrently: more than the node's two slots, so that it is never without work."""
 SETTLED_S = 60.0
 """How long a node may take until all of its JVMs wait again."""
 GROWTH = 1.25
-"""The last samples may be so many times the first, which leaves room for changes of a compiler's own heap."""
+"""The last samples may be this many times the first, which allows for changes of a compiler's own heap."""
 SLACK = {
     "threads": 8,
     "descriptors": 8,
@@ -41,19 +41,19 @@ SLACK = {
 """Absolute growth that is allowed in addition to `GROWTH`."""
 
 _BODY = "public class NAME { public static void main(String[] a) throws Throwable { BODY } }"
-_MEAN = Limits(wall_s=2.0, cpu_s=0.3, output_bytes=64 * 1024)
+_TIGHT_LIMITS = Limits(wall_s=2.0, cpu_s=0.3, output_bytes=64 * 1024)
 
 
 @attrs.frozen
 class Hostile:
-    """A harmful program, and the verdicts that are right for it."""
+    """A harmful program, and the verdicts that are correct for it."""
 
     text: str
-    right: frozenset[Verdict]
+    expected: frozenset[Verdict]
 
 
-def _hostile(body: str, *right: Verdict) -> Hostile:
-    return Hostile(_BODY.replace("BODY", body), frozenset(right))
+def _hostile(body: str, *expected: Verdict) -> Hostile:
+    return Hostile(_BODY.replace("BODY", body), frozenset(expected))
 
 
 HOSTILE = (
@@ -123,7 +123,7 @@ class SoakReport(msgspec.Struct, frozen=True):
     """Results of one soak test.
 
     Attributes:
-        wrong: verdicts that were not right, as text, at most a hundred.
+        wrong: verdicts that were not correct, as text, at most a hundred.
         grown: resources that grew by more than is allowed; empty when none did.
     """
 
@@ -132,14 +132,14 @@ class SoakReport(msgspec.Struct, frozen=True):
     grown: tuple[str, ...]
 
 
-def soak(jobs: int, every: int, seed: int, say: Callable[[str], None]) -> SoakReport:
+def soak(jobs: int, every: int, seed: int, log: Callable[[str], None]) -> SoakReport:
     """Run all jobs, and measure the node in between.
 
     Args:
         jobs: how many.
         every: number of jobs after which the node is left idle and measured.
         seed: of the jobs' random order.
-        say: called with a line of text for each sample.
+        log: called with a line of text for each sample.
 
     Raises:
         ClusterError: the node did not start, or stopped answering.
@@ -149,17 +149,17 @@ def soak(jobs: int, every: int, seed: int, say: Callable[[str], None]) -> SoakRe
         run = _Soak(Path(directory), seed)
         samples, wrong = [], list[str]()
         try:
-            samples.append(run.rest())
-            say(as_line(samples[-1]))
+            samples.append(run.sample_when_idle())
+            log(format_line(samples[-1]))
             for done in range(every, jobs + 1, every):
                 wrong += run.perform(every)
-                samples.append(run.rest())
-                say(as_line(samples[-1]) + (f"  {len(wrong)} WRONG" if wrong else ""))
+                samples.append(run.sample_when_idle())
+                log(format_line(samples[-1]) + (f"  {len(wrong)} WRONG" if wrong else ""))
                 if done + every > jobs:
                     break
         finally:
             run.stop()
-    return SoakReport(tuple(samples), tuple(wrong[:100]), tuple(_grown(samples)))
+    return SoakReport(tuple(samples), tuple(wrong[:100]), tuple(_find_growth(samples)))
 
 
 class _Soak:
@@ -178,22 +178,22 @@ class _Soak:
         self._node.read()  # after its first program, the compiler gets a spare
 
     def perform(self, count: int) -> list[str]:
-        """Run so many jobs; returns the verdicts that were wrong, as text."""
+        """Run this many jobs; returns the verdicts that were wrong, as text."""
         wrong: list[str] = []
         waiting: dict[str, tuple[str, frozenset[Verdict], bool]] = {}
         for number in range(count + IN_FLIGHT):
             if number < count:
-                program, right, harmless = self._next(self._done + number)
-                waiting[self._node.submit(program)] = (program.sources[0].text[:200], right, harmless)
+                program, expected, harmless = self._next(self._done + number)
+                waiting[self._node.submit(program)] = (program.sources[0].text[:200], expected, harmless)
             if number >= IN_FLIGHT - 1 and waiting:
-                answer = self._node.read()
-                text, right, harmless = waiting.pop(answer.id)
-                outcome = answer.outcome
-                if outcome is None or outcome.verdict not in right:
-                    told = outcome.verdict if outcome else "nothing"
-                    wrong.append(f"{told} instead of {', '.join(right)}: {text}")
+                response = self._node.read()
+                text, expected, harmless = waiting.pop(response.id)
+                outcome = response.outcome
+                if outcome is None or outcome.verdict not in expected:
+                    seen = outcome.verdict if outcome else "nothing"
+                    wrong.append(f"{seen} instead of {', '.join(expected)}: {text}")
                 elif harmless:
-                    self._times.append(answer.took_s)
+                    self._times.append(response.took_s)
         self._done += count
         return wrong
 
@@ -202,20 +202,20 @@ class _Soak:
         if self._random.random() < 0.1:
             hostile = self._random.choice(HOSTILE)
             return (
-                Program((Source("", hostile.text.replace("NAME", tag)),), limits=_MEAN),
-                hostile.right,
+                Program((Source("", hostile.text.replace("NAME", tag)),), limits=_TIGHT_LIMITS),
+                hostile.expected,
                 False,
             )
         workload = self._random.choices(WORKLOADS[:4], (60, 25, 5, 10))[0]
-        right = Verdict.OK if workload.compiles else Verdict.COMPILE_ERROR
-        return Program((Source("", workload.source(tag)),)), frozenset({right}), workload.compiles
+        expected = Verdict.OK if workload.compiles else Verdict.COMPILE_ERROR
+        return Program((Source("", workload.source(tag)),)), frozenset({expected}), workload.compiles
 
-    def rest(self) -> Sample:
+    def sample_when_idle(self) -> Sample:
         """Wait until the node is idle, and measure it."""
         deadline = time.monotonic() + SETTLED_S
         while time.monotonic() < deadline:
-            told = self._node.snapshot().snapshot or {}
-            if told["running"] == 0 and told["rehearsed"] == 2 and told["compiler_spare"]:
+            seen = self._node.snapshot().snapshot or {}
+            if seen["running"] == 0 and seen["rehearsed"] == 2 and seen["compiler_spare"]:
                 break
             time.sleep(0.1)
         node, below = psutil.Process(self._node.pid), tree([self._node.pid])
@@ -238,7 +238,7 @@ class _Soak:
         self._node.stop()
 
 
-def _grown(samples: list[Sample]) -> Iterator[str]:
+def _find_growth(samples: list[Sample]) -> Iterator[str]:
     """Yield the resources that grew by more than is allowed.
 
     Compares the median of the last third of the samples with that of the third after the first sample, so
@@ -254,8 +254,8 @@ def _grown(samples: list[Sample]) -> Iterator[str]:
             yield f"{name}: {early:g} at first, {late:g} at last"
 
 
-def as_line(sample: Sample) -> str:
-    """Format a sample as one line for people."""
+def format_line(sample: Sample) -> str:
+    """Format a sample as one line."""
     return (
         f"{sample.jobs:6d} jobs {sample.seconds:7.0f} s  threads {sample.threads:4d}  "
         f"descriptors {sample.descriptors:3d}  processes {sample.processes:2d}  mounts {sample.mounts:3d}  "

@@ -20,9 +20,9 @@ from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
 
 TESTS = 50
-TRIES = 5
-"""How often each way is measured; the median counts."""
-PATIENCE_S = 300.0
+REPETITIONS = 5
+"""How often each method is measured; the median counts."""
+TIMEOUT_S = 300.0
 
 _SOURCE = """
 import java.util.*;
@@ -44,7 +44,7 @@ class Submission(msgspec.Struct, frozen=True):
     Attributes:
         cluster: one request to the gateway, compilation included.
         one_by_one: `java` for one test after another; the program is compiled already.
-        at_once: the same with as many at once as there are processors.
+        at_once: the same with one process per CPU core.
     """
 
     cluster: float
@@ -52,13 +52,13 @@ class Submission(msgspec.Struct, frozen=True):
     at_once: float
 
 
-def measure(base_port: int, say: Callable[[str], None]) -> Submission:
+def measure(base_port: int, log: Callable[[str], None]) -> Submission:
     """Make a cluster, measure with it, and remove it completely.
 
     Raises:
-        ClusterError: the cluster did not start, or an answer was wrong.
+        ClusterError: the cluster did not start, or a response was wrong.
     """
-    say(f"{TESTS} tests of one program, on a cluster and by plain java")
+    log(f"{TESTS} tests of one program, on a cluster and by plain java")
     with temporary_cluster(base_port) as cluster:
         for _ in range(2):  # a program for each worker
             send_tests(cluster.gateway_url, _SOURCE.replace("TAG", secrets.token_hex(8)))
@@ -67,13 +67,13 @@ def measure(base_port: int, say: Callable[[str], None]) -> Submission:
 
 
 def measure_submission(gateway: str) -> Submission:
-    """Measure the three ways in turn, on this machine.
+    """Measure the three methods in turn, on this machine.
 
     Args:
         gateway: the URL of a gateway whose cluster has been running for a while.
 
     Raises:
-        ClusterError: an answer was wrong.
+        ClusterError: a response was wrong.
     """
     with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
         (Path(directory) / "Squares.java").write_text(_SOURCE)
@@ -84,37 +84,37 @@ def measure_submission(gateway: str) -> Submission:
                 _plain(directory, 1),
                 _plain(directory, os.cpu_count() or 1),
             )
-            for _ in range(TRIES)
+            for _ in range(REPETITIONS)
         ]
-    ways = (sorted(way)[TRIES // 2] for way in zip(*found, strict=True))
+    ways = (sorted(way)[REPETITIONS // 2] for way in zip(*found, strict=True))
     return Submission(*(round(seconds, 3) for seconds in ways))
 
 
 def send_tests(gateway: str, source: str, *, judged: bool = False) -> float:
-    """Send a program with `TESTS` tests; return how long the answer took.
+    """Send a program with `TESTS` tests; return how long the response took.
 
     Raises:
-        ClusterError: not all of them were right.
+        ClusterError: not all of them were correct.
     """
     tests = [{"stdin": _input(number)} for number in range(TESTS)]
     if judged:
         tests = [{**test, "expected": _expected(number)} for number, test in enumerate(tests)]
     began = time.perf_counter()
-    response = http_client.post_json(f"{gateway}/v1/run", {"source": source, "tests": tests}, PATIENCE_S)
+    response = http_client.post_json(f"{gateway}/v1/run", {"source": source, "tests": tests}, TIMEOUT_S)
     seconds = time.perf_counter() - began
     if response.status != http_client.OK:
-        raise ClusterError(f"{response.status or 'no answer'}: {response.text[:200]}")
-    told = json.loads(response.text)
-    if told["verdict"] != "ok" or len(told["runs"]) != TESTS:
-        raise ClusterError(f"{told['verdict']}: {told['message']}, {len(told['runs'])} runs")
+        raise ClusterError(f"{response.status or 'no response'}: {response.text[:200]}")
+    document = json.loads(response.text)
+    if document["verdict"] != "ok" or len(document["runs"]) != TESTS:
+        raise ClusterError(f"{document['verdict']}: {document['message']}, {len(document['runs'])} runs")
     return seconds
 
 
-def line(found: Submission) -> str:
-    """Format the figures as one line for people."""
+def format_line(found: Submission) -> str:
+    """Format the statistics as one line."""
     return (
         f"A program with {TESTS} tests by input and output takes {found.cluster:.2f} s. Plain `java` takes "
-        f"{found.one_by_one:.2f} s for one test after another, {found.at_once:.2f} s on all processors"
+        f"{found.one_by_one:.2f} s for one test after another, {found.at_once:.2f} s on all CPU cores"
     )
 
 
@@ -139,13 +139,13 @@ def _plain(directory: str, at_once: int) -> float:
 
     began = time.perf_counter()
     with ThreadPoolExecutor(at_once) as pool:
-        right = all(pool.map(run, range(TESTS)))
-    if not right:
-        raise ClusterError("plain java gave a wrong answer")
+        correct = all(pool.map(run, range(TESTS)))
+    if not correct:
+        raise ClusterError("plain java gave a wrong response")
     return time.perf_counter() - began
 
 
 if __name__ == "__main__":
     import sys
 
-    print(line(measure_submission(sys.argv[1])))
+    print(format_line(measure_submission(sys.argv[1])))

@@ -14,7 +14,7 @@ import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import find
-from cluster.tools.bench import SETTLE_S, Spread, machine, markdown
+from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
@@ -22,11 +22,11 @@ from cluster.wire.jobs import Options, Program, Source, UnitTests, Verdict
 
 CONSOLE = Path("/usr/share/java/junit-platform-console-standalone.jar")
 TESTS = 10
-COLD_SHARE = 5
-"""Commands are measured so many times less often: each is some ten times slower, and as steady."""
+COLD_DIVISOR = 5
+"""Commands are measured this many times less often: each is some ten times slower, and as steady."""
 CALL_S = 120.0
-REHEARSAL_S = 10.0
-"""How long a program waits for a machine that has rehearsed unit tests: on a busy host there may be none."""
+WARM_UP_S = 10.0
+"""How long a program waits for a JVM warmed up for unit tests: on a busy host there may be none."""
 
 _BANK = """public class Bank {
     private int balance;
@@ -50,7 +50,7 @@ class BankTest {{
 
 @attrs.define
 class Row:
-    """One way to run the tests: its times, and its processor time in all."""
+    """One way to run the tests: its times, and its CPU time in all."""
 
     way: str
     seconds: list[float] = attrs.Factory(list)
@@ -59,7 +59,7 @@ class Row:
 
 @attrs.frozen
 class Report:
-    """The measurements, the machine, and how many programs found a machine that had rehearsed."""
+    """The measurements, the machine, and how many programs found a warm JVM."""
 
     machine: str
     load: tuple[float, float]
@@ -67,18 +67,18 @@ class Report:
     rows: tuple[Row, ...]
 
 
-def measure(count: int, say: Callable[[str], None]) -> Report:
-    """Measure each way; commands get fewer programs.
+def measure(count: int, log: Callable[[str], None]) -> Report:
+    """Measure each backend; commands get fewer programs.
 
     Args:
         count: programs for the engine, in each of its rows.
-        say: called with a line of text for each way.
+        log: called with a line of text for each backend.
 
     Raises:
         ClusterError: the engine does not start, or a test fails.
     """
     before = load()
-    calm, steady, commands = Row("engine, with pauses"), Row("engine, one after another"), Row("commands")
+    paced, steady, commands = Row("engine, with pauses"), Row("engine, one after another"), Row("commands")
     rehearsed = 0
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(temporary_directory())
@@ -86,28 +86,28 @@ def measure(count: int, say: Callable[[str], None]) -> Report:
         stack.callback(runner.stop)
         if not runner.start.started:
             raise Unavailable(runner.start.text)
-        for _ in range(4):  # from then on, machines for unit tests wait
+        for _ in range(4):  # from then on, the warm pool has JVMs for unit tests
             _engine(runner, Row(""))
         time.sleep(SETTLE_S)
         for _ in range(count):
-            rehearsed += _rested(runner)
-            _engine(runner, calm)
-        say(calm.way)
+            rehearsed += _wait_until_warm(runner)
+            _engine(runner, paced)
+        log(paced.way)
         for _ in range(count):
             _engine(runner, steady)
-        say(steady.way)
-    for _ in range(max(count // COLD_SHARE, 1)):
+        log(steady.way)
+    for _ in range(max(count // COLD_DIVISOR, 1)):
         _commands(commands)
-    say(commands.way)
-    return Report(machine(), (before, load()), rehearsed, (calm, steady, commands))
+    log(commands.way)
+    return Report(machine(), (before, load()), rehearsed, (paced, steady, commands))
 
 
-def _rested(runner: RunnerProcess) -> bool:
-    """Wait until all waiting machines have rehearsed; return whether they have."""
-    deadline = time.monotonic() + REHEARSAL_S
+def _wait_until_warm(runner: RunnerProcess) -> bool:
+    """Wait until all JVMs of the pool are warm; return whether they are."""
+    deadline = time.monotonic() + WARM_UP_S
     while time.monotonic() < deadline:
-        told = runner.snapshot().snapshot or {}
-        if told.get("waiting") == told.get("rehearsed") == 2:
+        counters = runner.snapshot().snapshot or {}
+        if counters.get("waiting") == counters.get("rehearsed") == 2:
             return True
         time.sleep(0.1)
     return False
@@ -146,9 +146,9 @@ def _commands(row: Row) -> None:
         row.cpu_s += children_cpu_seconds() - before
 
 
-def as_page(report: Report) -> str:
+def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
-    spreads = [Spread.of(row.seconds) for row in report.rows]
+    spreads = [Percentiles.of(row.seconds) for row in report.rows]
     rows = []
     for row, spread in zip(report.rows, spreads, strict=True):
         times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p90_ms, 1000 * row.cpu_s / spread.count))
@@ -159,5 +159,5 @@ def as_page(report: Report) -> str:
         "cluster. The *commands* are `javac` and JUnit's console launcher.",
         "Command: `javacluster bench --part tests --output docs/benchmarks`",
         markdown.machine_line(report.machine, report.load),
-        markdown.table(("way", "p50 ms", "p90 ms", "CPU ms", "times faster"), rows),
+        markdown.table(("method", "p50 ms", "p90 ms", "CPU ms", "times faster"), rows),
     )

@@ -1,7 +1,7 @@
 """HTTP clients of a measurement, in one process: `python -m cluster.tools.capacity.clients HOST PORT COUNT`.
 
-Until SIGTERM each client keeps one connection open, and sends its request again after each answer, with
-`Cache-Control: no-cache`. The clients only look for the end of an answer, so that they leave the machine to
+Until SIGTERM each client keeps one connection open, and sends its request again after each response, with
+`Cache-Control: no-cache`. The clients only look for the end of a response, so that they leave the machine to
 the gateway.
 """
 
@@ -39,7 +39,7 @@ class Client(Protocol):
         self.transport.write(REQUEST)
 
     def dataReceived(self, data: bytes) -> None:
-        """Send the request again once an answer is complete."""
+        """Send the request again once a response is complete."""
         self._received += data
         head, end, body = self._received.partition(b"\r\n\r\n")
         if not end:

@@ -1,4 +1,4 @@
-"""Measures no-op jobs through one leader: how many per second, and each role's processor time per job."""
+"""Measures no-op jobs through one leader: how many per second, and each role's CPU time per job."""
 
 from __future__ import annotations
 
@@ -30,18 +30,18 @@ STOP_S = 10.0
 WARM_UP_S = 2.0
 """Time before counting begins, in which sockets open and the code warms up."""
 
-JOBS_AT_ONCE = 200
+CONCURRENT_JOBS = 200
 
 
 class Figures(msgspec.Struct, frozen=True):
-    """Results of one run; `_us` fields are microseconds of processor time per job.
+    """Results of one run; `_us` fields are microseconds of CPU time per job.
 
     Attributes:
         per_s: jobs that ended per second, while all roles share this machine.
         http: the jobs come from clients over HTTP; else the gateway makes them itself.
-        workers_us: all stand-in workers together.
-        busy: the share of one processor that the leader used.
-        leader_alone_per_s: jobs per second that the leader could pass on with a processor of its own.
+        workers_us: all simulated workers together.
+        busy: the share of one CPU core that the leader used.
+        leader_alone_per_s: jobs per second that the leader could pass on with a CPU core of its own.
     """
 
     workers: int
@@ -58,25 +58,25 @@ class Figures(msgspec.Struct, frozen=True):
 
 
 def measure(
-    workers: int, seconds: float, base_port: int, say: Callable[[str], None], *, http: bool
+    workers: int, seconds: float, base_port: int, log: Callable[[str], None], *, http: bool
 ) -> Figures:
-    """Measure one leader and one gateway with `workers` stand-in workers, for `seconds`.
+    """Measure one leader and one gateway with `workers` simulated workers, for `seconds`.
 
     Raises:
         ClusterError: the nodes did not start.
     """
-    slots = max(1, 2 * JOBS_AT_ONCE // workers)
+    slots = max(1, 2 * CONCURRENT_JOBS // workers)
     numbers = range(base_port, base_port + workers + 4)
     require_free(Port(HOST, kind, number) for number in numbers for kind in ("udp", "tcp"))
     with tempfile.TemporaryDirectory(prefix="javacluster-capacity-") as directory:
-        say(f"{workers} stand-in workers of {slots} slots each")
+        log(f"{workers} simulated workers of {slots} slots each")
         files = make_nodes(Path(directory), workers, slots, base_port)
         started: list[Process] = []
         try:
             started.append(start_nodes(Path(directory), "leader", files[LEADER : LEADER + 1]))
             started.append(start_nodes(Path(directory), "workers", files[LEADER + 1 :]))
             wait_for_workers(base_port, workers, Path(directory))
-            started.append(start_nodes(Path(directory), "gateway", files[:1], 0 if http else JOBS_AT_ONCE))
+            started.append(start_nodes(Path(directory), "gateway", files[:1], 0 if http else CONCURRENT_JOBS))
             if http:
                 started.append(_start_clients(Path(directory), base_port))
             return _count(started[:3], workers, slots, seconds, base_port, http=http)
@@ -94,11 +94,11 @@ def _members(workers: int, base_port: int) -> list[dict[str, Any]]:
         "tcp": base_port + 2,
         "http": base_port + 3,
     }
-    crowd = [
+    group = [
         {"id": 2 + number, "role": "worker", "host": HOST, "udp": base_port + 4 + number}
         for number in range(workers)
     ]
-    return [gateway, leader, *crowd]
+    return [gateway, leader, *group]
 
 
 def make_nodes(directory: Path, workers: int, slots: int, base_port: int) -> list[Path]:
@@ -126,7 +126,7 @@ def make_nodes(directory: Path, workers: int, slots: int, base_port: int) -> lis
 def _start_clients(directory: Path, base_port: int) -> Process:
     if not wait_until(lambda: serves(base_port + 1), READY_S):
         raise ClusterError("the gateway does not serve")
-    where = (HOST, str(base_port + 1), str(JOBS_AT_ONCE))
+    where = (HOST, str(base_port + 1), str(CONCURRENT_JOBS))
     command = [sys.executable, "-m", "cluster.tools.capacity.clients", *where]
     return spawn(command, directory, directory / "clients.log")
 
@@ -140,7 +140,7 @@ def serves(port: int) -> bool:
 
 
 def start_nodes(directory: Path, name: str, files: list[Path], window: int = 0) -> Process:
-    """Start nodes in one process; a gateway keeps `window` jobs of its own under way."""
+    """Start nodes in one process; a gateway keeps `window` jobs of its own in flight."""
     command = [sys.executable, "-m", "cluster.tools.capacity.nodes", *map(str, files)]
     os.environ[WINDOW] = str(window)
     return spawn(command, directory, directory / f"{name}.log")
@@ -149,24 +149,24 @@ def start_nodes(directory: Path, name: str, files: list[Path], window: int = 0) 
 def wait_for_workers(base_port: int, workers: int, directory: Path) -> None:
     """Wait until the leader leads and knows every worker's slots."""
 
-    def there() -> bool:
+    def is_ready() -> bool:
         try:
             view = client.look(f"http://{HOST}:{base_port + 3}")
         except (Unavailable, RemoteProtocolError):
             return False
         return view.leader == LEADER and sum(node.slots > 0 for node in view.nodes) == workers
 
-    if not wait_until(there, READY_S):
-        said = (directory / "workers.log").read_text(errors="replace")[-500:]
-        raise ClusterError(f"{workers} workers were not there after {READY_S:g} s: {said}")
+    if not wait_until(is_ready, READY_S):
+        output = (directory / "workers.log").read_text(errors="replace")[-500:]
+        raise ClusterError(f"{workers} workers were not there after {READY_S:g} s: {output}")
 
 
 def _count(
     started: list[Process], workers: int, slots: int, seconds: float, base_port: int, *, http: bool
 ) -> Figures:
-    """Count jobs and processor time; `started` are the leader, the workers, the gateway."""
+    """Count jobs and CPU time; `started` are the leader, the workers, the gateway."""
     if not wait_until(lambda: _finished(base_port) > 0, READY_S):
-        raise ClusterError("no job came through")
+        raise ClusterError("no job finished")
     time.sleep(WARM_UP_S)
     begin, jobs = time.monotonic(), _finished(base_port)
     used = [cpu_seconds([process.pid]) for process in started]
@@ -176,7 +176,7 @@ def _count(
         cpu_seconds([process.pid]) - before for process, before in zip(started, used, strict=True)
     )
     if jobs <= 0:
-        raise ClusterError("no job came through")
+        raise ClusterError("no job finished")
     return Figures(
         workers=workers,
         http=http,
@@ -198,12 +198,12 @@ def _finished(base_port: int) -> int:
     return int(sum(http_client.read_metric(address, "javacluster_dispatch_events_total", 'event="finished"')))
 
 
-def as_line(figures: Figures) -> str:
-    """Format the figures as one line for people."""
+def format_line(figures: Figures) -> str:
+    """Format the statistics as one line."""
     load = f"{figures.workers:>4} workers{', over HTTP' if figures.http else ''}"
     return (
         f"{load}: {figures.per_s:.0f} jobs/s; a job costs the leader "
-        f"{figures.leader_us:.0f} us, the gateway {figures.gateway_us:.0f} us and the stand-ins "
-        f"{figures.workers_us:.0f} us; the leader used {figures.busy:.0%} of a processor: "
+        f"{figures.leader_us:.0f} us, the gateway {figures.gateway_us:.0f} us and the workers "
+        f"{figures.workers_us:.0f} us; the leader used {figures.busy:.0%} of a CPU core: "
         f"{figures.leader_alone_per_s:.0f} jobs/s with one of its own"
     )

@@ -2,8 +2,8 @@
 
 `python -m cluster.tools.capacity.nodes NODE.yml...`
 
-A worker's file starts a stand-in worker (`crowd`); any other file a complete node without its Java side. The
-leader's metrics show how many jobs were done.
+A worker's file starts a simulated worker (`simulated_workers`); any other file a complete node without its
+Java side. The leader's metrics show how many jobs were done.
 """
 
 from __future__ import annotations
@@ -25,15 +25,15 @@ def main(files: list[str]) -> None:
     """Start all nodes; if one fails to start, all are ended."""
     reactor: Any = monotonic.install()
     # Klein installs a reactor when it is imported, so ours must be there first.
-    from cluster.tools.capacity.crowd import Crowd
-    from cluster.tools.capacity.standin import StandInNode
+    from cluster.tools.capacity.simulated_node import SimulatedNode
+    from cluster.tools.capacity.simulated_workers import WorkerGroup
 
     configs = [load(Path(file)) for file in files]
     nodes = [
-        (config, StandInNode(config, reactor)) for config in configs if config.me.role is not Role.WORKER
+        (config, SimulatedNode(config, reactor)) for config in configs if config.me.role is not Role.WORKER
     ]
     workers = [config for config in configs if config.me.role is Role.WORKER]
-    crowd = Crowd(workers, reactor, float(os.environ.get(RUN_S, 0))) if workers else None
+    group = WorkerGroup(workers, reactor, float(os.environ.get(RUN_S, 0))) if workers else None
 
     def failed(failure: Failure) -> None:
         failure.printTraceback()
@@ -44,8 +44,8 @@ def main(files: list[str]) -> None:
             node.start().addErrback(failed)
             if config.me.role is Role.GATEWAY:
                 node.load(int(os.environ[WINDOW]))
-        if crowd is not None:
-            crowd.start()
+        if group is not None:
+            group.start()
 
     reactor.callWhenRunning(begin)
     reactor.run()

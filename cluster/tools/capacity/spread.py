@@ -1,6 +1,6 @@
 """Measures how the tests of one program spread over a cluster: `python -m cluster.tools.capacity.spread`.
 
-The workers are stand-ins with one slot each, at which a run takes as long as a small program's.
+The workers are simulated, with one slot each; a run takes as long as a small program's.
 """
 
 from __future__ import annotations
@@ -31,31 +31,31 @@ from cluster.tools.capacity.measure import (
 TEST_S = 0.05
 """Seconds that one test takes."""
 WORKERS = (1, 2, 5, 10, 25)
-TRIES = 5
+REPETITIONS = 5
 
 _SOURCE = "public class A {} // "
 
 
-class Spread(msgspec.Struct, frozen=True):
-    """The answer's time, the best of some, and how many times faster than one worker that is."""
+class Speedup(msgspec.Struct, frozen=True):
+    """The response's time, the best of some, and how many times faster than one worker that is."""
 
     workers: int
     seconds: float
     times: float
 
 
-def measure_spread(base_port: int, say: Callable[[str], None]) -> list[Spread]:
+def measure_spread(base_port: int, log: Callable[[str], None]) -> list[Speedup]:
     """Measure a program with `TESTS` tests on clusters of different sizes.
 
     Raises:
-        ClusterError: the nodes did not start, or a wrong answer came.
+        ClusterError: the nodes did not start, or a wrong response came.
     """
-    found: list[Spread] = []
+    found: list[Speedup] = []
     for workers in WORKERS:
         seconds = _measure(workers, base_port)
         times = (found[0].seconds if found else seconds) / seconds
-        found.append(Spread(workers, round(seconds, 3), round(times, 1)))
-        say(f"{workers:>3} workers: {TESTS} tests of {TEST_S:g} s in {seconds:.2f} s, as fast as {times:.1f}")
+        found.append(Speedup(workers, round(seconds, 3), round(times, 1)))
+        log(f"{workers:>3} workers: {TESTS} tests of {TEST_S:g} s in {seconds:.2f} s, as fast as {times:.1f}")
     return found
 
 
@@ -75,7 +75,7 @@ def _measure(workers: int, base_port: int) -> float:
             if not wait_until(lambda: serves(base_port + 1), READY_S):
                 raise ClusterError("the gateway does not serve")
             time.sleep(2)  # until it knows all workers' slots
-            return min(send_tests(url, f"{_SOURCE}{number}") for number in range(TRIES))
+            return min(send_tests(url, f"{_SOURCE}{number}") for number in range(REPETITIONS))
         finally:
             del os.environ[RUN_S]
             stop(reversed(started), STOP_S)

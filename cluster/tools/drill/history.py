@@ -22,7 +22,7 @@ _ASSIGNED = re.compile(r"job ([0-9a-f]{8}) assigned to node (\d+), attempt (\d+)
 _RUNNING = re.compile(r"running job ([0-9a-f]{8}), attempt (\d+), epoch (\d+)$")
 
 
-class Reign(msgspec.Struct, frozen=True):
+class Term(msgspec.Struct, frozen=True):
     """The time in which a node led an epoch; `end` is None where its log does not say."""
 
     node: int
@@ -32,18 +32,18 @@ class Reign(msgspec.Struct, frozen=True):
 
 
 class Start(msgspec.Struct, frozen=True):
-    """A job's start at a node, or its assignment by a leader; `sending` is its epoch and attempt (W5)."""
+    """A job's start at a node, or its assignment by a leader; `assignment` is its epoch and attempt (W5)."""
 
     job: str
     node: int
     at: float
-    sending: tuple[int, int] = (0, 0)
+    assignment: tuple[int, int] = (0, 0)
 
 
 class History(msgspec.Struct, frozen=True):
-    """The history of a drill; times are seconds of UTC since 1970."""
+    """The history of a drill; in Unix time."""
 
-    reigns: tuple[Reign, ...]
+    terms: tuple[Term, ...]
     assigned: tuple[Start, ...]
     """`node` is the leader that assigned it."""
     runs: tuple[Start, ...]
@@ -55,7 +55,7 @@ class History(msgspec.Struct, frozen=True):
         goes on.
         """
         by_job: dict[str, list[Start]] = defaultdict(list)
-        for run in sorted(self.runs, key=lambda run: run.sending):
+        for run in sorted(self.runs, key=lambda run: run.assignment):
             by_job[run.job].append(run)
         return [pair for runs in by_job.values() for pair in itertools.pairwise(runs)]
 
@@ -72,21 +72,21 @@ def read(directories: Iterable[Path]) -> History:
 
 def parse(lines: Iterable[tuple[float, int, str]]) -> History:
     """Find the leaders, assignments and runs in these lines, which are in the order of time."""
-    reigns: dict[tuple[int, int], Reign] = {}
+    terms: dict[tuple[int, int], Term] = {}
     assigned: list[Start] = []
     runs: list[Start] = []
     for at, node, text in lines:
         if found := _LEADING.match(text):
-            reigns[node, int(found[1])] = Reign(node, int(found[1]), at)
+            terms[node, int(found[1])] = Term(node, int(found[1]), at)
         elif found := _NO_LONGER.match(text):
-            reign = reigns.get((node, int(found[1])))
-            if reign is not None:
-                reigns[node, int(found[1])] = msgspec.structs.replace(reign, end=at)
+            term = terms.get((node, int(found[1])))
+            if term is not None:
+                terms[node, int(found[1])] = msgspec.structs.replace(term, end=at)
         elif found := _ASSIGNED.match(text):
             assigned.append(Start(found[1], node, at, (int(found[4]), int(found[3]))))
         elif found := _RUNNING.match(text):
             runs.append(Start(found[1], node, at, (int(found[3]), int(found[2]))))
-    return History(tuple(reigns.values()), tuple(assigned), tuple(runs))
+    return History(tuple(terms.values()), tuple(assigned), tuple(runs))
 
 
 def _entries(lines: Iterable[str]) -> Iterator[tuple[float, int, str]]:

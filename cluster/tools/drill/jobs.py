@@ -1,8 +1,8 @@
-"""Clients that send jobs to `/v1/jobs` and come back for the results, with a record of what they were told.
+"""Clients that send jobs to `/v1/jobs` and come back for the results, with a record of the responses.
 
 They send several jobs in one go, so that some wait for their turn. Most jobs have an `Idempotency-Key`: if
-the connection breaks, the client repeats the request, and some are sent twice although they were accepted.
-Jobs without a key are sent once. `jobs_account` evaluates the record.
+the connection breaks, the client retries the request, and some are sent twice although they were accepted.
+Jobs without a key are sent once. `jobs_audit` evaluates the record.
 """
 
 from __future__ import annotations
@@ -17,7 +17,15 @@ from typing import Any
 import msgspec
 
 from cluster.errors import Unavailable
-from cluster.tools.drill.load import ANSWER_S, GIVE_UP_S, TRY_LATER, Try, exchange, pause_after, program
+from cluster.tools.drill.load import (
+    REQUEST_TIMEOUT_S,
+    RETRY_TIMEOUT_S,
+    RETRYABLE,
+    Attempt,
+    backoff_after,
+    exchange,
+    program,
+)
 from cluster.tools.http_client import OK, Address, read_metric
 
 CLIENTS = 4
@@ -25,10 +33,10 @@ BURST = 6
 """Jobs that a client sends before it asks for the first result."""
 
 WITHOUT_KEY = 5
-"""Every so many jobs, one has no key."""
+"""One job in this many has no key."""
 
 SENT_TWICE = 3
-"""Every so many jobs, one that has a key is sent again after it was accepted."""
+"""One job in this many is sent again after it was accepted, if it has a key."""
 
 FIRST = 1_000_000
 """The number of the first program: those of `load.Load` have lower ones."""
@@ -36,37 +44,37 @@ FIRST = 1_000_000
 WAIT_S = 10
 """How long a client lets a gateway wait for a job's end in one request."""
 
-BACK_S = 1.0
+RECONNECT_DELAY_S = 1.0
 """Pause between a connection that broke and the next one."""
 
-OWED_S = 300.0
+RESULT_TIMEOUT_S = 300.0
 """How long after its acceptance a job may end at the latest; one that has not ended then is lost."""
 
-LOOKED_AT_AGAIN = 2000
+VERIFIED_MAX = 2000
 """Most jobs whose results are read once more at the end of a drill."""
 
 ACCEPTED = 202
 
 
 class SentJob(msgspec.Struct, frozen=True):
-    """A job, and what its client was told.
+    """A job, and the responses that its client got.
 
     Attributes:
         expected: what the program returns.
         key: the `Idempotency-Key`, or empty.
         sends: every request that sent the job; there are several only with a key.
-        looks: every request for the result, but those that were told that the job is pending.
+        polls: every request for the result, except while the job was pending.
     """
 
     number: int
     expected: str
     key: str
-    sends: tuple[Try, ...]
-    looks: tuple[Try, ...] = ()
+    sends: tuple[Attempt, ...]
+    polls: tuple[Attempt, ...] = ()
 
     @property
-    def accepted(self) -> Try | None:
-        """The first answer that said that the job is accepted."""
+    def accepted(self) -> Attempt | None:
+        """The first response that accepted the job."""
         return next((sent for sent in self.sends if sent.status == ACCEPTED), None)
 
 
@@ -100,7 +108,7 @@ class JobLoad:
             gateways: host and HTTP port of each gateway, by node.
             rate: jobs per second of all clients together, as long as the results come in time.
             seed: makes the programs of one drill unlike those of another.
-            shared: each gateway answers for all jobs, not only for those that it accepted.
+            shared: each gateway serves all jobs, not only those that it accepted.
         """
         self.done: list[SentJob] = []
         self._gateways = gateways
@@ -111,8 +119,8 @@ class JobLoad:
         self._name = secrets.token_hex(8)
         """Begins all keys: a database may still have the jobs of an earlier drill."""
         self._next = 0
-        self._owed: Counter[int] = Counter()
-        self._taken: Counter[int] = Counter()
+        self._pending: Counter[int] = Counter()
+        self._accepted_count: Counter[int] = Counter()
         """How many jobs each gateway has accepted."""
         self._lock = threading.Lock()
         self._accepted = threading.Condition(self._lock)
@@ -128,23 +136,23 @@ class JobLoad:
             thread.start()
 
     def stop(self) -> bool:
-        """Send nothing new and wait for all results; tells whether every client came to an end."""
+        """Stop sending and wait for all results; return whether every client finished."""
         self._stopping.set()
-        deadline = time.monotonic() + OWED_S + GIVE_UP_S + ANSWER_S
+        deadline = time.monotonic() + RESULT_TIMEOUT_S + RETRY_TIMEOUT_S + REQUEST_TIMEOUT_S
         for thread in self._threads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
 
-    def owed(self, gateway: int) -> int:
-        """Return how many jobs that this gateway accepted have no answer yet."""
+    def count_pending(self, gateway: int) -> int:
+        """Return how many jobs that this gateway accepted have no response yet."""
         with self._lock:
-            return self._owed[gateway]
+            return self._pending[gateway]
 
-    def wait_until_accepted(self, gateway: int, patience_s: float) -> None:
+    def wait_until_accepted(self, gateway: int, timeout_s: float) -> None:
         """Return when this gateway has just accepted a job: its client is about to send more."""
         with self._accepted:
-            number = self._taken[gateway]
-            self._accepted.wait_for(lambda: self._taken[gateway] > number, patience_s)
+            number = self._accepted_count[gateway]
+            self._accepted.wait_for(lambda: self._accepted_count[gateway] > number, timeout_s)
 
     @property
     def sent(self) -> int:
@@ -155,19 +163,19 @@ class JobLoad:
         """Return how many jobs all gateways keep: each its own, or all the same ones.
 
         Raises:
-            Unavailable: a gateway does not tell.
+            Unavailable: a gateway does not report.
         """
         numbers = []
         for node in self._nodes[:1] if self._shared else self._nodes:
             found = read_metric(self._gateways[node], "javacluster_stored_jobs")
             if not found:
-                raise Unavailable(f"gateway {node} does not tell how many jobs it keeps")
+                raise Unavailable(f"gateway {node} does not report how many jobs it keeps")
             numbers.append(int(sum(found)))
         return sum(numbers)
 
-    def look_again(self) -> None:
+    def verify_results(self) -> None:
         """Read the results once more, now that all faults are over: they must be those that clients got."""
-        step = 1 + len(self.done) // LOOKED_AT_AGAIN
+        step = 1 + len(self.done) // VERIFIED_MAX
         for at, job in list(enumerate(self.done))[::step]:
             if (accepted := job.accepted) is not None:
                 self.done[at] = self._collect(job, accepted)
@@ -180,12 +188,12 @@ class JobLoad:
                 accepted, ended = job.accepted, job
                 if accepted is not None:
                     if job.key and job.number % SENT_TWICE == 0:
-                        ended = self._send_until_accepted(job, self._elsewhere(accepted.gateway))
+                        ended = self._send_until_accepted(job, self._next_gateway(accepted.gateway))
                     ended = self._collect(ended, accepted)
                 with self._lock:
                     self.done.append(ended)
                     if accepted is not None:
-                        self._owed[accepted.gateway] -= 1
+                        self._pending[accepted.gateway] -= 1
 
     def _send(self, client: int) -> SentJob:
         with self._lock:
@@ -197,8 +205,8 @@ class JobLoad:
         job = self._send_until_accepted(SentJob(number, expected, key, ()), gateway)
         if (accepted := job.accepted) is not None:
             with self._accepted:
-                self._owed[accepted.gateway] += 1
-                self._taken[accepted.gateway] += 1
+                self._pending[accepted.gateway] += 1
+                self._accepted_count[accepted.gateway] += 1
                 self._accepted.notify_all()
         return job
 
@@ -208,59 +216,59 @@ class JobLoad:
         body = msgspec.json.encode({"source": source}).decode()
         headers = {"Content-Type": "application/json"} | ({"Idempotency-Key": job.key} if job.key else {})
         begin = time.monotonic()
-        tries: list[Try] = []
+        attempts: list[Attempt] = []
         while True:
-            tried, _text = exchange(gateway, self._gateways[gateway], "POST", "/v1/jobs", body, headers)
-            tries.append(tried)
-            if tried.status == 0 and (job.key or not tried.connected):
-                time.sleep(BACK_S)
-                gateway = self._elsewhere(gateway)
-            elif tried.status in TRY_LATER:
-                time.sleep(pause_after(tried))
+            attempt, _text = exchange(gateway, self._gateways[gateway], "POST", "/v1/jobs", body, headers)
+            attempts.append(attempt)
+            if attempt.status == 0 and (job.key or not attempt.connected):
+                time.sleep(RECONNECT_DELAY_S)
+                gateway = self._next_gateway(gateway)
+            elif attempt.status in RETRYABLE:
+                time.sleep(backoff_after(attempt))
             else:
                 break
-            if tried.end - begin > GIVE_UP_S:
+            if attempt.end - begin > RETRY_TIMEOUT_S:
                 break
-        return msgspec.structs.replace(job, sends=(*job.sends, *tries))
+        return msgspec.structs.replace(job, sends=(*job.sends, *attempts))
 
-    def _collect(self, job: SentJob, accepted: Try) -> SentJob:
-        """Ask for a job's result until there is an answer, or `OWED_S` has passed."""
-        gateway = accepted.gateway if job.number % 2 else self._elsewhere(accepted.gateway)
+    def _collect(self, job: SentJob, accepted: Attempt) -> SentJob:
+        """Ask for a job's result until there is a response, or `RESULT_TIMEOUT_S` has passed."""
+        gateway = accepted.gateway if job.number % 2 else self._next_gateway(accepted.gateway)
         begin = time.monotonic()
-        looks: list[Try] = []
+        polls: list[Attempt] = []
         while True:
             path = f"/v1/jobs/{accepted.job}?wait={WAIT_S}"
-            told, text = exchange(gateway, self._gateways[gateway], "GET", path, "", {})
-            late = told.end - begin > OWED_S
-            if told.status == OK:
-                told = _read(told, text)
-            if told.outcome or late or told.status not in {0, OK, *TRY_LATER}:
-                looks.append(told)
-                return msgspec.structs.replace(job, looks=(*job.looks, *looks))
-            if told.status != OK:
-                looks.append(told)
-                time.sleep(BACK_S if told.status == 0 else pause_after(told))
-                gateway = self._elsewhere(gateway)
+            attempt, text = exchange(gateway, self._gateways[gateway], "GET", path, "", {})
+            late = attempt.end - begin > RESULT_TIMEOUT_S
+            if attempt.status == OK:
+                attempt = _read(attempt, text)
+            if attempt.outcome or late or attempt.status not in {0, OK, *RETRYABLE}:
+                polls.append(attempt)
+                return msgspec.structs.replace(job, polls=(*job.polls, *polls))
+            if attempt.status != OK:
+                polls.append(attempt)
+                time.sleep(RECONNECT_DELAY_S if attempt.status == 0 else backoff_after(attempt))
+                gateway = self._next_gateway(gateway)
 
-    def _elsewhere(self, gateway: int) -> int:
-        """Return another gateway that answers for this one's jobs, or the same one if the others don't."""
+    def _next_gateway(self, gateway: int) -> int:
+        """Return another gateway that serves this one's jobs, or the same one if the others don't."""
         if not self._shared:
             return gateway
         return self._nodes[(self._nodes.index(gateway) + 1) % len(self._nodes)]
 
 
-def _read(told: Try, text: str) -> Try:
-    """Return the look with what a job's document says: the program's value, or whatever came in its place."""
+def _read(attempt: Attempt, text: str) -> Attempt:
+    """Return the poll with what a job's document says: the program's value, or whatever came in its place."""
     try:
         job = msgspec.json.decode(text, type=_Document)
         if job.status == "pending":
-            return msgspec.structs.replace(told, said=job.status)
+            return msgspec.structs.replace(attempt, message=job.status)
         # The document also says how old the job is, which is another number each time.
-        whole = msgspec.json.decode(text, type=dict[str, Any])
-        outcome = msgspec.json.encode([whole["status"], whole.get("result"), whole.get("problem")])
+        document = msgspec.json.decode(text, type=dict[str, Any])
+        outcome = msgspec.json.encode([document["status"], document.get("result"), document.get("problem")])
     except msgspec.DecodeError as error:
-        return msgspec.structs.replace(told, said=f"{error}: {text[:200]}", outcome="unreadable")
-    said = outcome.decode()
+        return msgspec.structs.replace(attempt, message=f"{error}: {text[:200]}", outcome="unreadable")
+    message = outcome.decode()
     if job.result is not None and job.result.verdict == "ok" and job.result.runs:
-        said = job.result.runs[0].value or said
-    return msgspec.structs.replace(told, said=said, outcome=hashlib.sha256(outcome).hexdigest())
+        message = job.result.runs[0].value or message
+    return msgspec.structs.replace(attempt, message=message, outcome=hashlib.sha256(outcome).hexdigest())

@@ -1,8 +1,8 @@
-"""A steady load of distinct programs from several clients, with a record of every try of each request.
+"""A steady load of distinct programs from several clients, with a record of every attempt of each request.
 
 A client does what the documentation tells clients to do: after 503 and 429 it waits as long as `Retry-After`
-says, and when the connection to its gateway breaks it asks another gateway. The result of each try is only
-recorded here; `account` evaluates it.
+says, and when the connection to its gateway breaks it asks another gateway. The result of each attempt is
+only recorded here; `audit` evaluates it.
 """
 
 from __future__ import annotations
@@ -15,21 +15,21 @@ import msgspec
 from cluster.tools import http_client
 from cluster.tools.http_client import OK, Address
 
-ANSWER_S = 90.0
-"""How long one try may take: longer than a gateway lets its clients wait (`work.deadline_s`)."""
+REQUEST_TIMEOUT_S = 90.0
+"""How long one attempt may take: longer than a gateway lets its clients wait (`work.deadline_s`)."""
 
-GIVE_UP_S = 60.0
-"""A request that is refused again and again is given up this long after its first try."""
+RETRY_TIMEOUT_S = 60.0
+"""A request that is refused again and again is given up this long after its first attempt."""
 
 RETRY_AFTER_MAX_S = 5.0
-ELSEWHERE_S = 0.05
-"""Pause between a connection that broke and the next try, at another gateway."""
+RECONNECT_DELAY_S = 0.05
+"""Pause between a connection that broke and the next attempt, at another gateway."""
 
 SLOW_EVERY = 4
 SLOW_MS = (400, 1200, 2500)
 """Every fourth program sleeps for one of these times, so that faults hit jobs that run."""
 
-TRY_LATER = frozenset({429, 503})
+RETRYABLE = frozenset({429, 503})
 JAVA_SOURCE = {"Content-Type": "text/x-java-source"}
 
 _PROGRAM = """public class P{number} {{
@@ -42,24 +42,24 @@ _PROGRAM = """public class P{number} {{
 """
 
 
-class Try(msgspec.Struct, frozen=True):
+class Attempt(msgspec.Struct, frozen=True):
     """One HTTP exchange.
 
     Attributes:
         begin, end: monotonic seconds.
         status: 0 when the connection broke or could not be made.
-        said: the answer's first line, or the connection's error.
+        message: the response's first line, or the connection's error.
         retry_after: text of the `Retry-After` header.
         job: text of the `X-Job-Id` header.
         connected: whether the connection was made at all.
-        outcome: hash of the whole outcome, where the answer is a job that has ended.
+        outcome: hash of the whole outcome, where the response is a job that has ended.
     """
 
     gateway: int
     begin: float
     end: float
     status: int
-    said: str = ""
+    message: str = ""
     retry_after: str = ""
     job: str = ""
     connected: bool = True
@@ -67,28 +67,28 @@ class Try(msgspec.Struct, frozen=True):
 
 
 class Request(msgspec.Struct, frozen=True):
-    """One client's request, and every try of it; the last one is final."""
+    """One client's request, and every attempt of it; the last one is final."""
 
     client: int
     number: int
     expected: str
-    tries: tuple[Try, ...]
+    attempts: tuple[Attempt, ...]
 
     @property
     def begin(self) -> float:
         """When the request was first sent."""
-        return self.tries[0].begin
+        return self.attempts[0].begin
 
     @property
     def end(self) -> float:
-        """When the last try ended."""
-        return self.tries[-1].end
+        """When the last attempt ended."""
+        return self.attempts[-1].end
 
     @property
-    def answered_rightly(self) -> bool:
+    def is_correct(self) -> bool:
         """Whether the client got what the program returns."""
-        last = self.tries[-1]
-        return last.status == OK and last.said == self.expected
+        last = self.attempts[-1]
+        return last.status == OK and last.message == self.expected
 
 
 def program(seed: int, number: int) -> tuple[str, str]:
@@ -102,7 +102,7 @@ def program(seed: int, number: int) -> tuple[str, str]:
 
 
 class Load:
-    """Clients, each a thread that sends a program, waits for its answer, and pauses until its next turn.
+    """Clients, each a thread that sends a program, waits for its response, and pauses until its next turn.
 
     Attributes:
         done: every finished request, in the order in which they ended.
@@ -113,8 +113,8 @@ class Load:
 
         Args:
             gateways: host and HTTP port of each gateway, by node.
-            clients: how many send at once.
-            rate: requests per second of all clients together, as long as answers come in time.
+            clients: how many send concurrently.
+            rate: requests per second of all clients together, as long as responses come in time.
             seed: makes the programs of one drill unlike those of another.
         """
         self.done: list[Request] = []
@@ -134,9 +134,9 @@ class Load:
             thread.start()
 
     def stop(self) -> bool:
-        """Send nothing new and wait for all pending answers; tells whether every client came to an end."""
+        """Stop sending and wait for pending responses; return whether every client finished."""
         self._stopping.set()
-        deadline = time.monotonic() + ANSWER_S + GIVE_UP_S
+        deadline = time.monotonic() + REQUEST_TIMEOUT_S + RETRY_TIMEOUT_S
         for thread in self._threads:
             thread.join(max(0.0, deadline - time.monotonic()))
         return not any(thread.is_alive() for thread in self._threads)
@@ -158,38 +158,38 @@ class Load:
                 self.done.append(request)
 
     def _request(self, client: int, number: int) -> Request:
-        """Try until there is an answer, or `GIVE_UP_S` has passed."""
+        """Retry until there is a response, or `RETRY_TIMEOUT_S` has passed."""
         source, expected = program(self._seed, number)
         at = client
-        tries: list[Try] = []
+        attempts: list[Attempt] = []
         while True:
-            gateway, place = self._gateways[at % len(self._gateways)]
-            tried, _body = exchange(gateway, place, "POST", "/compileandrun", source, JAVA_SOURCE)
-            tries.append(tried)
-            again = tried.status == 0 or tried.status in TRY_LATER
-            if not again or tried.end - tries[0].begin > GIVE_UP_S:
-                return Request(client, number, expected, tuple(tries))
-            if tried.status == 0:
+            gateway, address = self._gateways[at % len(self._gateways)]
+            attempt, _body = exchange(gateway, address, "POST", "/compileandrun", source, JAVA_SOURCE)
+            attempts.append(attempt)
+            again = attempt.status == 0 or attempt.status in RETRYABLE
+            if not again or attempt.end - attempts[0].begin > RETRY_TIMEOUT_S:
+                return Request(client, number, expected, tuple(attempts))
+            if attempt.status == 0:
                 at += 1
-                time.sleep(ELSEWHERE_S)
+                time.sleep(RECONNECT_DELAY_S)
             else:
-                at += len(tries) > 1  # not the first try: another gateway may have room
-                time.sleep(pause_after(tried))
+                at += len(attempts) > 1  # not the first attempt: another gateway may have capacity
+                time.sleep(backoff_after(attempt))
 
 
 def exchange(
-    gateway: int, place: Address, method: str, path: str, body: str, headers: dict[str, str]
-) -> tuple[Try, str]:
-    """Send one request on a connection of its own; return what became of it, and the answer's whole body."""
+    gateway: int, address: Address, method: str, path: str, body: str, headers: dict[str, str]
+) -> tuple[Attempt, str]:
+    """Send one request on a new connection; return the attempt and the response body."""
     begin = time.monotonic()
-    response = http_client.request(place, method, path, body, headers, ANSWER_S)
-    end, said = time.monotonic(), response.text.partition("\n")[0]
+    response = http_client.request(address, method, path, body, headers, REQUEST_TIMEOUT_S)
+    end, message = time.monotonic(), response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
-    return Try(
-        gateway, begin, end, response.status, said, retry_after, job, response.connected
+    return Attempt(
+        gateway, begin, end, response.status, message, retry_after, job, response.connected
     ), response.text
 
 
-def pause_after(refused: Try) -> float:
+def backoff_after(refused: Attempt) -> float:
     """Return the seconds that a client waits after a refusal."""
     return min(RETRY_AFTER_MAX_S, float(refused.retry_after) if refused.retry_after.isdigit() else 1.0)

@@ -12,7 +12,7 @@ KEPT = frozenset({"node.yml", "log", "process.json"})
 """Settings come from elsewhere; logs and the identity of the process that was killed are the drill's own."""
 
 
-def put_new_host(cluster: LocalCluster, node: int) -> None:
+def replace_host(cluster: LocalCluster, node: int) -> None:
     """Delete the files of a node that does not run, and make what a new host of that name gets."""
     for path in cluster.node_directory(node).iterdir():
         if path.name in KEPT:

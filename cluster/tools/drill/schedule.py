@@ -42,7 +42,7 @@ class Kind(enum.StrEnum):
     SPLIT = "split: leader, follower and gateway on one side"
 
 
-DECK: tuple[tuple[Kind, int], ...] = (
+WEIGHTS: tuple[tuple[Kind, int], ...] = (
     (Kind.KILL_LEADER, 4),
     (Kind.KILL_FOLLOWER, 2),
     (Kind.KILL_BOTH, 1),
@@ -94,7 +94,7 @@ CUTS = frozenset(
         Kind.SPLIT,
     }
 )
-"""Kinds that cut the network: possible only where every node has a network namespace of its own."""
+"""Kinds that partition the network: possible only where every node has a network namespace of its own."""
 
 PAUSE_S = (1.0, 6.0)
 """Shortest and longest pause between the cluster's recovery and the next fault."""
@@ -120,7 +120,7 @@ class Fault(msgspec.Struct, frozen=True):
     pick: float
 
 
-class Hit(msgspec.Struct, frozen=True):
+class Targets(msgspec.Struct, frozen=True):
     """The node that a fault hits in each role, if its kind affects that role."""
 
     leader: int
@@ -128,8 +128,8 @@ class Hit(msgspec.Struct, frozen=True):
     gateway: int
 
 
-def severed(kind: Kind, hit: Hit, nodes: Collection[int]) -> tuple[frozenset[int], frozenset[Link]]:
-    """Return the nodes that a network cut hits, and the links (from, to) that it takes away."""
+def partition(kind: Kind, targets: Targets, nodes: Collection[int]) -> tuple[frozenset[int], frozenset[Link]]:
+    """Return the nodes that a network partition hits, and the links (from, to) that it takes away."""
 
     def between(some: Collection[int], *, to: bool = True, back: bool = True) -> frozenset[Link]:
         others = [node for node in nodes if node not in some]
@@ -138,30 +138,32 @@ def severed(kind: Kind, hit: Hit, nodes: Collection[int]) -> tuple[frozenset[int
 
     match kind:
         case Kind.CUT_FOLLOWER | Kind.DEAF_FOLLOWER:
-            struck = frozenset({hit.follower})
+            affected = frozenset({targets.follower})
         case Kind.CUT_GATEWAY:
-            struck = frozenset({hit.gateway})
+            affected = frozenset({targets.gateway})
         case Kind.CUT_LINK:
-            struck = frozenset({hit.leader, hit.follower})
-            return struck, frozenset({(hit.leader, hit.follower), (hit.follower, hit.leader)})
+            affected = frozenset({targets.leader, targets.follower})
+            return affected, frozenset(
+                {(targets.leader, targets.follower), (targets.follower, targets.leader)}
+            )
         case Kind.SPLIT:
-            struck = frozenset({hit.leader, hit.follower, hit.gateway})
+            affected = frozenset({targets.leader, targets.follower, targets.gateway})
         case _:
-            struck = frozenset({hit.leader})
+            affected = frozenset({targets.leader})
     deaf = kind in {Kind.DEAF_LEADER, Kind.DEAF_FOLLOWER}
-    return struck, between(struck, to=not deaf, back=kind is not Kind.MUTE_LEADER)
+    return affected, between(affected, to=not deaf, back=kind is not Kind.MUTE_LEADER)
 
 
 def faults(seed: int, *, peers: int, gateways: int, cuts: bool, shared: bool = False) -> Iterator[Fault]:
     """Yield the endless schedule of a seed; it has only kinds that leave such a cluster able to serve.
 
-    Without `cuts` no fault cuts the network, and a gateway loses its disk only if the jobs are in a `shared`
-    database. The same seed gives another schedule then.
+    Without `cuts` no fault partitions the network, and a gateway loses its disk only if the jobs are in a
+    `shared` database. The same seed gives another schedule then.
     """
     rng = random.Random(seed)  # noqa: S311 - a schedule must be repeatable, not unguessable
     possible = [
         kind
-        for kind, times in DECK
+        for kind, times in WEIGHTS
         for _ in range(times)
         if (peers >= 5 or kind not in TWO_PEERS)
         and (gateways >= 2 or kind not in GATEWAYS)

@@ -1,4 +1,4 @@
-"""The drill's report on jobs that clients came back for."""
+"""The drill's report on asynchronous jobs."""
 
 from __future__ import annotations
 
@@ -10,32 +10,32 @@ import msgspec
 import pytest
 
 from cluster.tools.drill import jobs as sent_jobs
-from cluster.tools.drill.account import Strike
+from cluster.tools.drill.audit import Outage
 from cluster.tools.drill.jobs import JobLoad, SentJob
-from cluster.tools.drill.jobs_account import JobsAccount, judge_jobs, owners
-from cluster.tools.drill.load import Try
+from cluster.tools.drill.jobs_audit import JobsAudit, audit_jobs, owners
+from cluster.tools.drill.load import Attempt
 
-KILL = Strike(6, "SIGKILL", 10.5, 14.0)
-
-
-def accepted(job: str = "a", at: float = 10.0) -> Try:
-    return Try(6, at, at + 0.1, 202, "{}", job=job)
+KILL = Outage(6, "SIGKILL", 10.5, 14.0)
 
 
-def broken(at: float = 10.0) -> Try:
-    return Try(6, at, at + 0.6, 0, "ConnectionResetError")
+def accepted(job: str = "a", at: float = 10.0) -> Attempt:
+    return Attempt(6, at, at + 0.1, 202, "{}", job=job)
 
 
-def ended(said: str = "right", outcome: str = "o1", at: float = 15.0) -> Try:
-    return Try(6, at, at + 0.1, 200, said, outcome=outcome)
+def broken(at: float = 10.0) -> Attempt:
+    return Attempt(6, at, at + 0.6, 0, "ConnectionResetError")
 
 
-def job(sends: Sequence[Try], looks: Sequence[Try] = (), number: int = 1, key: str = "k") -> SentJob:
-    return SentJob(number, "right", key, tuple(sends), tuple(looks))
+def ended(message: str = "right", outcome: str = "o1", at: float = 15.0) -> Attempt:
+    return Attempt(6, at, at + 0.1, 200, message, outcome=outcome)
 
 
-def judged(*jobs: SentJob) -> JobsAccount:
-    return judge_jobs(jobs, [KILL])
+def job(sends: Sequence[Attempt], polls: Sequence[Attempt] = (), number: int = 1, key: str = "k") -> SentJob:
+    return SentJob(number, "right", key, tuple(sends), tuple(polls))
+
+
+def judged(*jobs: SentJob) -> JobsAudit:
+    return audit_jobs(jobs, [KILL])
 
 
 def test_a_job_that_outlives_its_gateway_is_answered() -> None:
@@ -52,46 +52,46 @@ def test_a_request_that_was_cut_off_is_not_accepted() -> None:
 
 
 @pytest.mark.parametrize(
-    ("sends", "looks", "what"),
+    ("sends", "polls", "what"),
     [
-        ([accepted()], [], "no answer"),
-        ([accepted()], [Try(6, 1, 2, 404, "no such job")], "is lost: 404"),
-        ([accepted()], [Try(6, 1, 2, 200, "pending")], "no answer"),
-        ([accepted()], [ended("another")], "a wrong answer"),
+        ([accepted()], [], "no response"),
+        ([accepted()], [Attempt(6, 1, 2, 404, "no such job")], "is lost: 404"),
+        ([accepted()], [Attempt(6, 1, 2, 200, "pending")], "no response"),
+        ([accepted()], [ended("another")], "a wrong response"),
         ([accepted()], [ended(), ended(outcome="o2")], "more than one outcome"),
-        ([accepted()], [ended(), Try(6, 90, 91, 404, "no such job")], "is lost: 404"),
+        ([accepted()], [ended(), Attempt(6, 90, 91, 404, "no such job")], "is lost: 404"),
         ([accepted(), accepted("b")], [ended()], "accepted as 2 jobs"),
-        ([accepted(), Try(6, 1, 2, 409, "another program")], [ended()], "answered with 409"),
-        ([Try(6, 1, 2, 400, "malformed")], [], "answered with 400"),
-        ([broken(20.0)], [], "gateway 6 was well"),
-        ([accepted()], [broken(20.0), ended()], "gateway 6 was well"),
-        ([Try(6, 1, 2, 503, "full"), accepted()], [ended()], "without Retry-After"),
+        ([accepted(), Attempt(6, 1, 2, 409, "another program")], [ended()], "answered with 409"),
+        ([Attempt(6, 1, 2, 400, "malformed")], [], "answered with 400"),
+        ([broken(20.0)], [], "gateway 6 was healthy"),
+        ([accepted()], [broken(20.0), ended()], "gateway 6 was healthy"),
+        ([Attempt(6, 1, 2, 503, "full"), accepted()], [ended()], "without Retry-After"),
     ],
 )
-def test_whatever_an_accepted_job_may_not_meet_is_named(
-    sends: list[Try], looks: list[Try], what: str
+def test_every_violation_of_an_accepted_job_is_reported(
+    sends: list[Attempt], polls: list[Attempt], what: str
 ) -> None:
-    (violation,) = judged(job(sends, looks), job([accepted("z")], [ended()], number=2)).violations
+    (violation,) = judged(job(sends, polls), job([accepted("z")], [ended()], number=2)).violations
     assert violation.startswith("job 1")
     assert what in violation
 
 
 def test_a_drill_in_which_no_job_is_accepted_shows_nothing() -> None:
-    refused = Try(6, 1, 2, 503, "jobs can't be stored now", "10")
+    refused = Attempt(6, 1, 2, 503, "jobs can't be stored now", "10")
     account = judged(job([refused]), job([refused], number=2))
     assert (account.refused, account.violations) == (2, ("no job was accepted",))
 
 
 def test_one_job_does_not_answer_two_requests() -> None:
     (violation,) = judged(job([accepted()], [ended()]), job([accepted()], [ended()], number=2)).violations
-    assert violation == "one job, a, was the answer to jobs 1, 2"
+    assert violation == "one job, a, was the response to jobs 1, 2"
 
 
 @pytest.mark.parametrize(("stored", "fine"), [(1, False), (2, True), (3, True), (4, False)])
 def test_gateways_keep_what_they_accepted_and_no_more(stored: int, *, fine: bool) -> None:
     """One of these jobs may have been stored before its gateway was killed."""
     jobs = [job([accepted(name)], [ended()], number=at) for at, name in enumerate("ab")]
-    account = judge_jobs([*jobs, job([broken()], key="", number=3)], [KILL], stored)
+    account = audit_jobs([*jobs, job([broken()], key="", number=3)], [KILL], stored)
     assert (account.violations == ()) is fine
 
 
@@ -114,15 +114,15 @@ class Gateways:
 
     def exchange(
         self, gateway: int, _place: object, method: str, path: str, body: str, headers: dict[str, str]
-    ) -> tuple[Try, str]:
+    ) -> tuple[Attempt, str]:
         self.asked.append((gateway, method))
         if method == "POST":
             key = headers.get("Idempotency-Key", f"none-{len(self.asked)}")
             name = self.jobs.setdefault(key, f"job-{len(self.jobs)}-{msgspec.json.decode(body)['source']}")
             if len(self.asked) % 2:
-                return Try(gateway, 0, 0, 0, "reset", connected=True), ""
-            return Try(gateway, 0, 0, 202, "", job=name), ""
-        return Try(gateway, 0, 0, 200, "{"), json.dumps(self.document(path))
+                return Attempt(gateway, 0, 0, 0, "reset", connected=True), ""
+            return Attempt(gateway, 0, 0, 202, "", job=name), ""
+        return Attempt(gateway, 0, 0, 200, "{"), json.dumps(self.document(path))
 
     def document(self, path: str) -> dict[str, Any]:
         del path
@@ -132,19 +132,19 @@ class Gateways:
 
 
 @pytest.mark.parametrize(("shared", "asked"), [(False, {0}), (True, {0, 6})])
-def test_a_client_repeats_what_has_a_key_and_comes_back(
+def test_client_retries_with_idempotency_key_and_polls(
     monkeypatch: pytest.MonkeyPatch, *, shared: bool, asked: set[int]
 ) -> None:
     gateways = Gateways()
     monkeypatch.setattr(sent_jobs, "exchange", gateways.exchange)
-    monkeypatch.setattr(sent_jobs, "BACK_S", 0.0)
+    monkeypatch.setattr(sent_jobs, "RECONNECT_DELAY_S", 0.0)
     load = JobLoad({0: ("", 0), 6: ("", 0)}, 1.0, 1, shared=shared)
     with_key = load._send_until_accepted(SentJob(1, "the value", "k", ()), 0)
     assert [sent.status for sent in with_key.sends] == [0, 202]
     assert len(gateways.jobs) == 1
     assert with_key.accepted is not None
     collected = load._collect(with_key, with_key.accepted)
-    assert [look.said for look in collected.looks] == ["the value"]
+    assert [poll.message for poll in collected.polls] == ["the value"]
     assert {gateway for gateway, _method in gateways.asked} == asked
     without = load._send_until_accepted(SentJob(2, "", "", ()), 0)
     assert [sent.status for sent in without.sends] == [0]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from cluster.local.cluster import Layout, LocalCluster
-from cluster.tools.drill.new_host import put_new_host
+from cluster.tools.drill.new_host import replace_host
 
 
 def test_nothing_is_left_of_the_lost_disk_but_the_node_may_start(tmp_path: Path) -> None:
@@ -15,7 +15,7 @@ def test_nothing_is_left_of_the_lost_disk_but_the_node_may_start(tmp_path: Path)
     before = {path.name: path.read_bytes() for path in node.iterdir() if path.is_file()}
     jobs = node / "state" / "jobs.sqlite"
     jobs.write_text("accepted jobs")
-    put_new_host(cluster, 0)
+    replace_host(cluster, 0)
     after = {path.name: path.read_bytes() for path in node.iterdir() if path.is_file()}
     assert not jobs.exists()
     assert (node / "state").is_dir()

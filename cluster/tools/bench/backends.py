@@ -1,4 +1,4 @@
-"""Ways to compile and run a program: commands that a user would type, the engine alone, and a cluster."""
+"""Backends that compile and run a program: plain JDK commands, the engine alone, and a cluster."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ from cluster.tools.bench.programs import Workload
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
 from cluster.wire.jobs import Input, Outcome, Program, Source
 
-PATIENCE_S = 120.0
-"""How long one answer may take."""
+TIMEOUT_S = 120.0
+"""How long one response may take."""
 
 
-class Way(Protocol):
-    """One way to compile and run programs."""
+class Backend(Protocol):
+    """One backend that compiles and runs programs."""
 
     name: str
 
@@ -33,7 +33,7 @@ class Way(Protocol):
         """Compile and run one program; returns all of its output. Called from several threads."""
 
     def cpu_s(self) -> float:
-        """Return the processor seconds that this way has used until now."""
+        """Return the CPU seconds that this backend has used until now."""
 
     def memory_mib(self) -> float:
         """Return the memory used while waiting for programs; for commands, the most that one ever used."""
@@ -47,30 +47,30 @@ class Commands:
         self._single = single_file
 
     def perform(self, workload: Workload, tag: str) -> str:
-        """See `Way`."""
+        """See `Backend`."""
         with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
             file = Path(directory) / f"P{tag}.java"
             file.write_text(workload.source(tag))
-            said = ""
+            output = ""
             if not self._single:
-                code, said = self._call("javac", "-d", directory, str(file))
+                code, output = self._call("javac", "-d", directory, str(file))
                 if code:
-                    return said
+                    return output
             start = [str(file)] if self._single else ["-cp", directory, f"P{tag}"]
             for number in range(workload.inputs):
-                said += self._call("java", *start, str(number))[1]
-            return said
+                output += self._call("java", *start, str(number))[1]
+            return output
 
     def _call(self, *argv: str) -> tuple[int, str]:
-        done = subprocess.run(argv, capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+        done = subprocess.run(argv, capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
         return done.returncode, done.stdout + done.stderr
 
     def cpu_s(self) -> float:
-        """See `Way`."""
+        """See `Backend`."""
         return children_cpu_seconds()
 
     def memory_mib(self) -> float:
-        """See `Way`."""
+        """See `Backend`."""
         return resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss / 1024
 
 
@@ -89,28 +89,28 @@ class Alone:
         self._reading.start()
 
     def perform(self, workload: Workload, tag: str) -> str:
-        """See `Way`."""
+        """See `Backend`."""
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
         program = Program((Source("", workload.source(tag)),), inputs=inputs)
         arrived, box = threading.Event(), list[Outcome]()
         with self._lock:
             self._waiting[self._runner.submit(program)] = (arrived, box)
-        if not arrived.wait(PATIENCE_S) or not box:
-            raise Unavailable("the engine did not answer")
-        said = [box[0].compilation.text] if box[0].compilation else []
+        if not arrived.wait(TIMEOUT_S) or not box:
+            raise Unavailable("the engine did not respond")
+        output = [box[0].compilation.text] if box[0].compilation else []
         for run in box[0].runs:
-            said += [(run.value or b"").decode(), run.stdout.decode(), run.stderr.decode()]
-        return "".join(said)
+            output += [(run.value or b"").decode(), run.stdout.decode(), run.stderr.decode()]
+        return "".join(output)
 
     def _read(self) -> None:
-        for answer in self._answers():
+        for response in self._responses():
             with self._lock:
-                arrived, box = self._waiting.pop(answer.id)
-            if answer.outcome is not None:
-                box.append(answer.outcome)
+                arrived, box = self._waiting.pop(response.id)
+            if response.outcome is not None:
+                box.append(response.outcome)
             arrived.set()
 
-    def _answers(self) -> Iterator[Any]:
+    def _responses(self) -> Iterator[Any]:
         while True:
             try:
                 yield self._runner.read(None)
@@ -118,11 +118,11 @@ class Alone:
                 return
 
     def cpu_s(self) -> float:
-        """See `Way`."""
+        """See `Backend`."""
         return cpu_seconds([self._runner.pid])
 
     def memory_mib(self) -> float:
-        """See `Way`."""
+        """See `Backend`."""
         return memory_mib([self._runner.pid])
 
     def stop(self) -> None:
@@ -141,29 +141,29 @@ class Gateway:
         self._local = threading.local()
 
     def perform(self, workload: Workload, tag: str) -> str:
-        """See `Way`."""
+        """See `Backend`."""
         tests = [{"args": [str(number)]} for number in range(workload.inputs)]
         if not hasattr(self._local, "connection"):
-            self._local.connection = http_client.Connection(self._address, PATIENCE_S)
+            self._local.connection = http_client.Connection(self._address, TIMEOUT_S)
         connection: http_client.Connection = self._local.connection
         connection.send_json("/v1/run", {"source": workload.source(tag), "tests": tests})
         response = connection.receive()
         if response.status != http_client.OK:
             return response.text
-        told = json.loads(response.text)
-        said = [told["compilation"]["text"]]
-        for run in told["runs"]:
-            said += [run.get("value") or "", run["stdout"], run["stderr"]]
-        return "".join(said)
+        document = json.loads(response.text)
+        output = [document["compilation"]["text"]]
+        for run in document["runs"]:
+            output += [run.get("value") or "", run["stdout"], run["stderr"]]
+        return "".join(output)
 
     def _roots(self) -> list[int]:
         return [process.pid for process in self._cluster.processes() if process.pid]
 
     def cpu_s(self) -> float:
-        """See `Way`."""
+        """See `Backend`."""
         return cpu_seconds(self._roots())
 
     def memory_mib(self) -> float:
-        """See `Way`; of one node on average."""
+        """See `Backend`; of one node on average."""
         roots = self._roots()
         return memory_mib(roots) / max(len(roots), 1)

@@ -1,4 +1,4 @@
-"""The timeline of a drill as SVG: leaders, absent nodes, answers per second, latency, faults (pure)."""
+"""The timeline of a drill as SVG: leaders, absent nodes, responses per second, latency, faults (pure)."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from xml.sax.saxutils import escape
 
 import msgspec
 
-from cluster.tools.drill.account import Strike
-from cluster.tools.drill.history import Reign
+from cluster.tools.drill.audit import Outage
+from cluster.tools.drill.history import Term
 from cluster.tools.drill.load import Request
 
 WIDTH = 1200
@@ -28,7 +28,7 @@ REFUSED, INK = "#dd6b20", "#243b53"
 
 
 class Mark(msgspec.Struct, frozen=True):
-    """A fault of the schedule; seconds from the drill's begin."""
+    """A fault of the schedule; seconds from the drill's start."""
 
     number: int
     label: str
@@ -37,13 +37,13 @@ class Mark(msgspec.Struct, frozen=True):
 
 
 class Timeline(msgspec.Struct, frozen=True):
-    """Everything that is drawn; all times are seconds from the drill's begin."""
+    """Everything that is drawn; all times are seconds from the drill's start."""
 
     title: str
     seconds: float
     nodes: dict[int, str]
-    reigns: Sequence[Reign]
-    strikes: Sequence[Strike]
+    terms: Sequence[Term]
+    outages: Sequence[Outage]
     marks: Sequence[Mark]
     requests: Sequence[Request]
 
@@ -69,7 +69,7 @@ def draw(line: Timeline) -> str:
         text = f"{mark.number}: {mark.label}, {mark.begin:.0f} to {mark.end:.0f} s"
         canvas.text(LEFT + column * 370, top + 14 * row, text, size=10)
     height = top + 14 * math.ceil(len(line.marks) / 3) + 10
-    return canvas.whole(height)
+    return canvas.render(height)
 
 
 def _nodes(canvas: _Canvas, line: Timeline, top: float) -> float:
@@ -78,36 +78,36 @@ def _nodes(canvas: _Canvas, line: Timeline, top: float) -> float:
     for node, name in line.nodes.items():
         canvas.text(LEFT - 6, rows[node] + 11, name, anchor="end")
         canvas.bar(0, line.seconds, rows[node], ROW - 5, ALIVE)
-    reigns = sorted(line.reigns, key=lambda reign: reign.begin)
-    for at, reign in enumerate(reigns):
-        following = reigns[at + 1].begin if at + 1 < len(reigns) else line.seconds
-        struck = [
-            strike.begin
-            for strike in line.strikes
-            if strike.node == reign.node and strike.begin > reign.begin and strike.signal.startswith("SIG")
+    terms = sorted(line.terms, key=lambda term: term.begin)
+    for at, term in enumerate(terms):
+        following = terms[at + 1].begin if at + 1 < len(terms) else line.seconds
+        affected = [
+            outage.begin
+            for outage in line.outages
+            if outage.node == term.node and outage.begin > term.begin and outage.signal.startswith("SIG")
         ]
-        end = min([following, line.seconds if reign.end is None else reign.end, *struck])
-        tip = f"node {reign.node} leads epoch {reign.epoch}"
-        canvas.bar(reign.begin, max(end, reign.begin), rows[reign.node], ROW - 5, LEADING, tip)
+        end = min([following, line.seconds if term.end is None else term.end, *affected])
+        tip = f"node {term.node} leads epoch {term.epoch}"
+        canvas.bar(term.begin, max(end, term.begin), rows[term.node], ROW - 5, LEADING, tip)
     legend = "green leads, red away, orange stopped, violet cut off"
     canvas.text(WIDTH - RIGHT, 22, legend, size=10, anchor="end")
-    for strike in line.strikes:
-        colour = STOPPED if strike.signal == "SIGSTOP" else AWAY if strike.signal.startswith("SIG") else CUT
-        tip = f"{strike.signal}, node {strike.node}"
-        canvas.bar(strike.begin, strike.end, rows[strike.node] + 3, ROW - 11, colour, tip)
+    for outage in line.outages:
+        colour = STOPPED if outage.signal == "SIGSTOP" else AWAY if outage.signal.startswith("SIG") else CUT
+        tip = f"{outage.signal}, node {outage.node}"
+        canvas.bar(outage.begin, outage.end, rows[outage.node] + 3, ROW - 11, colour, tip)
     return top + ROW * len(line.nodes)
 
 
 def _rates(canvas: _Canvas, line: Timeline, top: float) -> float:
-    """Draw the right answers and refusals in each second; returns the lower edge."""
-    right = Counter(int(request.end) for request in line.requests if request.answered_rightly)
-    refused = Counter(int(t.end) for r in line.requests for t in r.tries if t.status in {429, 503})
-    most = max([1, *(right[second] + refused[second] for second in {*right, *refused})])
+    """Draw the correct responses and refusals in each second; returns the lower edge."""
+    correct = Counter(int(request.end) for request in line.requests if request.is_correct)
+    refused = Counter(int(t.end) for r in line.requests for t in r.attempts if t.status in {429, 503})
+    most = max([1, *(correct[second] + refused[second] for second in {*correct, *refused})])
     canvas.text(LEFT - 6, top + 10, f"{most}/s", anchor="end")
     canvas.text(LEFT - 6, top + BARS, "0", anchor="end")
-    canvas.text(LEFT, top - 5, "answers a second (green right, orange refused)", size=10)
-    for second in sorted({*right, *refused}):
-        height = BARS * right[second] / most
+    canvas.text(LEFT, top - 5, "responses per second (green correct, orange refused)", size=10)
+    for second in sorted({*correct, *refused}):
+        height = BARS * correct[second] / most
         canvas.bar(second, second + 0.9, top + BARS - height, height, LEADING)
         above = BARS * refused[second] / most
         canvas.bar(second, second + 0.9, top + BARS - height - above, above, REFUSED)
@@ -123,12 +123,12 @@ def _latencies(canvas: _Canvas, line: Timeline, top: float) -> float:
         share = (math.log(min(max(seconds, LATENCY_S[0]), LATENCY_S[-1])) - low) / (high - low)
         return top + DOTS * (1 - share)
 
-    canvas.text(LEFT, top - 5, "latency of each request, from its first try", size=10)
+    canvas.text(LEFT, top - 5, "latency of each request, from its first attempt", size=10)
     for seconds in LATENCY_S:
         canvas.line(LEFT, y(seconds), WIDTH - RIGHT, y(seconds), "#bcccdc", 0.5)
         canvas.text(LEFT - 6, y(seconds) + 4, f"{seconds:g} s", anchor="end")
-    for right, colour in ((True, LEADING), (False, AWAY)):
-        shown = (request for request in line.requests if request.answered_rightly is right)
+    for correct, colour in ((True, LEADING), (False, AWAY)):
+        shown = (request for request in line.requests if request.is_correct is correct)
         canvas.dots(((request.end, y(request.end - request.begin)) for request in shown), colour)
     return top + DOTS
 
@@ -172,7 +172,7 @@ class _Canvas:
         place = f'x="{x:.1f}" y="{y:.1f}" font-size="{size}" text-anchor="{anchor}" fill="{colour}"'
         self._parts.append(f"<text {place}>{escape(text)}</text>")
 
-    def whole(self, height: float) -> str:
+    def render(self, height: float) -> str:
         size = f'width="{WIDTH}" height="{height:.0f}" viewBox="0 0 {WIDTH} {height:.0f}"'
         body = "\n".join(self._parts)
         return (

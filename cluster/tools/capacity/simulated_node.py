@@ -11,19 +11,19 @@ RETRY_S = 0.2
 """Pause after a refusal, which comes while there is no leader yet."""
 
 
-class StandInNode(Node):
+class SimulatedNode(Node):
     """A node that runs no programs; as a gateway it makes its own load."""
 
     def _make_runner(self) -> None:
         """Make no runner: a leader that has other workers runs nothing anyway (N1)."""
 
     def load(self, window: int) -> None:
-        """Keep this many no-op jobs under way."""
+        """Keep this many no-op jobs in flight."""
         for _ in range(window):
             self._reactor.callLater(0, self._ask)
 
     def _ask(self) -> None:
-        waiter, _leave = self._requests.submit(PROGRAM, False, False)
+        waiter, _disconnect = self._requests.submit(PROGRAM, False, False)
         waiter.addCallback(self._answered)
 
     def _answered(self, answered: Answered) -> None:

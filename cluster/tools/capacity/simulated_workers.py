@@ -1,13 +1,13 @@
-"""Stand-in workers, cheap enough that a hundred of them leave a small machine to the leader.
+"""Simulated workers, cheap enough that a hundred of them leave a small machine to the leader.
 
-A hundred complete nodes in one process would spend its processor time on gossip among themselves, which in a
-real cluster is spread over a hundred machines. So a stand-in has only what a leader and a gateway can see of
-a worker: a channel of its own over mutual TLS, a UDP port of its own with sealed datagrams, HELLO, and
+A hundred complete nodes in one process would spend its CPU time on gossip among themselves, which in a
+real cluster is spread over a hundred machines. So a simulated worker has only what a leader and a gateway can
+see of a worker: a channel of its own over mutual TLS, a UDP port of its own with sealed datagrams, HELLO, and
 answers to pings and assignments.
 
-The stand-ins gossip only with the nodes outside the crowd, as often as they would by chance in a real cluster
-(each such node gets `fanout` rounds per interval), and send the whole table. They need no gossip among
-themselves, as they share one table.
+The simulated workers gossip only with the nodes outside the group, as often as they would by chance in a real
+cluster (each such node gets `fanout` rounds per interval), and send the whole table. They need no gossip
+among themselves, as they share one table.
 """
 
 from __future__ import annotations
@@ -53,15 +53,15 @@ from cluster.wire.messages import (
 from cluster.wire.sealing import Opener, Sealer
 
 
-class Crowd:
-    """All stand-ins of one process, and the one gossip table that they share."""
+class WorkerGroup:
+    """All simulated workers of one process, and the one gossip table that they share."""
 
     def __init__(self, configs: list[NodeConfig], reactor: Any, run_s: float = 0.0) -> None:
-        """Make the stand-ins, at which each run takes `run_s`; no port is opened before `start`."""
+        """Make the simulated workers, at which each run takes `run_s`; no port is opened before `start`."""
         self._reactor = reactor
         self.run_s = run_s
         self._gossip = configs[0].gossip
-        self.members = [StandInWorker(config, reactor, self) for config in configs]
+        self.members = [SimulatedWorker(config, reactor, self) for config in configs]
         self._by_node = {int(member.me): member for member in self.members}
         self._outside = [NodeId(m.id) for m in configs[0].members if m.id not in self._by_node]
         self._heard: dict[NodeId, GossipEntry] = {}
@@ -78,25 +78,25 @@ class Crowd:
             member.start()
         self._round()
 
-    def heard(self, entry: GossipEntry) -> None:
+    def record(self, entry: GossipEntry) -> None:
         """Store the row that a node outside sent of itself, to pass it on to the others outside.
 
         Its metadata is not passed on.
         """
         self._heard[NodeId(entry.node)] = GossipEntry(entry.node, entry.boot, entry.heartbeat, 0)
 
-    def row(self, member: StandInWorker) -> GossipEntry:
-        """Return this stand-in's own row of the gossip table."""
+    def row(self, member: SimulatedWorker) -> GossipEntry:
+        """Return this simulated worker's own row of the gossip table."""
         return GossipEntry(member.me, member.boot, self._heartbeat, member.facts.version)
 
-    def round(self, member: StandInWorker, *, ask: bool) -> Sequence[Gossip]:
+    def round(self, member: SimulatedWorker, *, ask: bool) -> Sequence[Gossip]:
         """Return one gossip round of `member` to one node, as many datagrams as a real node would send."""
         rows = [*(self.row(other) for other in self.members if other is not member), *self._heard.values()]
         rows.sort(key=lambda row: row.node)
         whole = datagrams(self.row(member), rows, self._gossip.interval_s, ask=ask)
         return self._window.share(whole, max(1, PUSHED_MAX // self._gossip.fanout))
 
-    def reply(self, member: StandInWorker, entries: Sequence[GossipEntry]) -> Sequence[Gossip]:
+    def reply(self, member: SimulatedWorker, entries: Sequence[GossipEntry]) -> Sequence[Gossip]:
         """Return `member`'s reply to a node outside: the rows that are newer than in its `entries` (G1)."""
         others = len(self.members) - 1 + len(self._heard)
         if others <= PUSHED_ROUNDS * self._gossip.fanout:
@@ -118,16 +118,16 @@ class Crowd:
                 next(self._turns).gossip_to(node)
 
 
-class StandInWorker:
+class SimulatedWorker:
     """A worker on the network that runs nothing, and answers every job with the same outcome for each run."""
 
-    def __init__(self, config: NodeConfig, reactor: Any, crowd: Crowd) -> None:
+    def __init__(self, config: NodeConfig, reactor: Any, group: WorkerGroup) -> None:
         """Read the durable record and raise its boot; no port is opened before `start`."""
         settings = NodeSettings.of(config)
         self._reactor = reactor
         self.me = settings.me
         self._config = config
-        self._crowd = crowd
+        self._group = group
         store = RecordStore(Path(config.state_directory), reactor)
         self.boot = Boot(store.load(config.cluster, self.me, voters_hash(config.cluster, config.voters)).boot)
         store.close()
@@ -173,7 +173,7 @@ class StandInWorker:
 
     def gossip_to(self, node: NodeId, *, ask: bool = False) -> None:
         """Send one round of gossip to `node`."""
-        for part in self._crowd.round(self, ask=ask):
+        for part in self._group.round(self, ask=ask):
             self._datagrams.send(node, part)
 
     def _feed(self, event: Event) -> None:
@@ -183,7 +183,7 @@ class StandInWorker:
             case ChannelOpened(channel=channel):
                 self._channels.send(channel, self._hello())
             case FrameArrived(channel=channel, frame=frame):
-                self._ordered(channel, frame)
+                self._handle_frame(channel, frame)
             case _:
                 pass
 
@@ -193,13 +193,13 @@ class StandInWorker:
                 self._epoch = Epoch(epoch)
                 self._channels.dial(sender)
             case Gossip(entries=entries, ask=ask, reply=reply) if entries:
-                self._crowd.heard(entries[0])
+                self._group.record(entries[0])
                 if ask or any(entry.node == self.me and entry.suspected for entry in entries):
-                    self._datagrams.send(sender, Gossip((self._crowd.row(self),)))
+                    self._datagrams.send(sender, Gossip((self._group.row(self),)))
                 elif not reply:
-                    for part in self._crowd.reply(self, entries):
+                    for part in self._group.reply(self, entries):
                         self._datagrams.send(sender, part)
-            case FactsWanted() if (delta := self._crowd.facts.delta(message)) is not None:
+            case FactsWanted() if (delta := self._group.facts.delta(message)) is not None:
                 self._datagrams.send(sender, delta)
             case _:
                 pass
@@ -218,14 +218,14 @@ class StandInWorker:
     def _outcome_of(self, runs: int) -> Outcome:
         return self.outcome if runs == 1 else structs.replace(self.outcome, runs=runs * self.outcome.runs)
 
-    def _ordered(self, channel: int, frame: Frame) -> None:
+    def _handle_frame(self, channel: int, frame: Frame) -> None:
         match frame:
             case Assign(epoch=epoch, attempt=attempt, job=job):
                 finished = Finished(
                     AttemptKey(job.id, epoch, attempt), self._outcome_of(len(job.program.inputs))
                 )
-                if self._crowd.run_s:
-                    run_s = self._crowd.run_s * len(job.program.inputs)
+                if self._group.run_s:
+                    run_s = self._group.run_s * len(job.program.inputs)
                     self._reactor.callLater(run_s, self._channels.send, channel, finished)
                 else:
                     self._channels.send(channel, finished)

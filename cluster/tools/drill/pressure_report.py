@@ -1,10 +1,10 @@
-"""The results of `pressure`, and whether the documented promises held (W4, W9; pure)."""
+"""The results of `pressure`, and whether the documented guarantees held (W4, W9; pure)."""
 
 from __future__ import annotations
 
 import msgspec
 
-from cluster.tools.bench import Spread
+from cluster.tools.bench import Percentiles
 from cluster.tools.http_client import OK
 
 REFUSED_MS = 50.0
@@ -18,12 +18,12 @@ UNAVAILABLE, TOO_MANY = 503, 429
 class Exchange(msgspec.Struct, frozen=True):
     """One request: its duration and its result.
 
-    `status` is 0 for a connection that broke, and -1 for a wrong answer.
+    `status` is 0 for a connection that broke, and -1 for a wrong response.
     """
 
     seconds: float
     status: int
-    said: str = ""
+    message: str = ""
     retry_after: str = ""
     job: str = ""
 
@@ -32,15 +32,15 @@ class Phase(msgspec.Struct, frozen=True):
     """Results of many requests.
 
     Attributes:
-        offered_per_s, accepted_per_s: requests, and right answers, per second.
+        offered_per_s, accepted_per_s: requests, and correct responses, per second.
         accepted, refused: how long accepted and refused requests took.
-        wrong: answers that are neither right nor a refusal with reason and `Retry-After`, in words.
+        wrong: responses that are neither correct nor a refusal with reason and `Retry-After`, as text.
     """
 
     offered_per_s: float
     accepted_per_s: float
-    accepted: Spread | None
-    refused: Spread | None
+    accepted: Percentiles | None
+    refused: Percentiles | None
     wrong: tuple[str, ...] = ()
 
 
@@ -54,11 +54,11 @@ class Pressure(msgspec.Struct, frozen=True):
     calm_alone: Phase
     calm_in_flood: Phase
     flood: Phase
-    slot_freed: Spread
-    place_freed: Spread
+    slot_freed: Percentiles
+    place_freed: Percentiles
 
     def broken(self) -> list[str]:
-        """Return the promises that did not hold, in words."""
+        """Return the guarantees that did not hold, as text."""
         phases = (self.alone, self.full, self.overload, self.calm_alone, self.calm_in_flood, self.flood)
         found = [text for phase in phases for text in phase.wrong]
         for name, phase in (("overload", self.overload), ("flood", self.flood)):
@@ -71,7 +71,7 @@ class Pressure(msgspec.Struct, frozen=True):
         elif self.overload.accepted.p50_ms > SLOWER * self.full.accepted.p50_ms:
             found.append(f"accepted jobs took over {SLOWER:g} times as long under overload")
         if self.calm_in_flood.refused is not None:
-            found.append("the calm tenant was refused in the flood")
+            found.append("the light tenant was refused in the flood")
         for name, spread in (("slot", self.slot_freed), ("place", self.place_freed)):
             if spread.p99_ms > FREED_MS:
                 found.append(f"a {name} was free only {spread.p99_ms:g} ms after its client had left")
@@ -83,38 +83,38 @@ def phase_of(exchanges: list[Exchange], seconds: float) -> Phase:
     accepted = [exchange.seconds for exchange in exchanges if exchange.status == OK]
     refused = [exchange for exchange in exchanges if exchange.status in {UNAVAILABLE, TOO_MANY}]
     wrong = [
-        f"{exchange.status}: {exchange.said[:200]}"
+        f"{exchange.status}: {exchange.message[:200]}"
         for exchange in exchanges
         if exchange.status not in {OK, UNAVAILABLE, TOO_MANY}
     ]
     wrong += [
         f"{exchange.status} without Retry-After or a reason"
         for exchange in refused
-        if not (exchange.retry_after.isdigit() and exchange.said)
+        if not (exchange.retry_after.isdigit() and exchange.message)
     ]
     return Phase(
         round(len(exchanges) / seconds, 1),
         round(len(accepted) / seconds, 1),
-        Spread.of(accepted) if accepted else None,
-        Spread.of([exchange.seconds for exchange in refused]) if refused else None,
+        Percentiles.of(accepted) if accepted else None,
+        Percentiles.of([exchange.seconds for exchange in refused]) if refused else None,
         tuple(wrong),
     )
 
 
-def as_lines(pressure: Pressure) -> list[str]:
-    """Format the results as lines for people."""
+def format_lines(pressure: Pressure) -> list[str]:
+    """Format the results as lines."""
 
-    def spread(title: str, measured: Spread | None) -> str:
+    def spread(title: str, measured: Percentiles | None) -> str:
         return f"{title:<34}{measured or 'none'}"
 
     def rate(phase: Phase) -> str:
-        return f"{phase.offered_per_s:g} requests a second, {phase.accepted_per_s:g} answered"
+        return f"{phase.offered_per_s:g} requests per second, {phase.accepted_per_s:g} answered"
 
     lines = [
         pressure.machine,
         f"alone: {rate(pressure.alone)}",
         spread("  answered in", pressure.alone.accepted),
-        f"full, no more: {rate(pressure.full)}",
+        f"full queue: {rate(pressure.full)}",
         spread("  answered in", pressure.full.accepted),
         f"overload: {rate(pressure.overload)}",
         spread("  answered in", pressure.overload.accepted),
@@ -123,7 +123,7 @@ def as_lines(pressure: Pressure) -> list[str]:
         spread("  refused in", pressure.flood.refused),
         spread("  another tenant, without the flood", pressure.calm_alone.accepted),
         spread("  another tenant, in it", pressure.calm_in_flood.accepted),
-        spread("client left, slot given on", pressure.slot_freed),
-        spread("client left, place in queue free", pressure.place_freed),
+        spread("disconnect, slot reassigned", pressure.slot_freed),
+        spread("disconnect, place in queue free", pressure.place_freed),
     ]
     return [*lines, *(f"BROKEN: {text}" for text in pressure.broken())]

@@ -1,6 +1,6 @@
-"""The account of the jobs that clients came back for: what was accepted has one right answer (pure).
+"""The audit of the asynchronous jobs: what was accepted has one correct response (pure).
 
-Violations are accepted jobs without an answer or with a wrong one, an answer that is another one later, two
+Violations are accepted jobs without a response or with a wrong one, a response that is another one later, two
 jobs of one key, and one job for two requests. A request whose connection broke before any status is not
 accepted.
 """
@@ -12,27 +12,27 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 import msgspec
 
-from cluster.tools.bench import Spread
-from cluster.tools.drill.account import Strike, broken_promises, name_of, reason_of, spread_of
+from cluster.tools.bench import Percentiles
+from cluster.tools.drill.audit import Outage, find_violations, name_of, percentiles_of, reason_of
 from cluster.tools.drill.jobs import ACCEPTED, SentJob
-from cluster.tools.drill.load import TRY_LATER
+from cluster.tools.drill.load import RETRYABLE
 from cluster.tools.http_client import OK
 
 
-class JobsAccount(msgspec.Struct, frozen=True):
+class JobsAudit(msgspec.Struct, frozen=True):
     """Results of the jobs of a drill.
 
     Attributes:
         sent: jobs; each is accepted, refused, cut off or wrong.
         cut_off: jobs whose connections broke before any status: they were not accepted.
-        answered: accepted jobs with the right answer, each time that their clients asked.
-        lost: accepted jobs without an answer.
-        wrong: jobs with any other answer than they must have.
+        answered: accepted jobs with the correct response, each time that their clients asked.
+        lost: accepted jobs without a response.
+        wrong: jobs with an incorrect result.
         repeated: requests that sent a job again with the same key.
-        interrupted: accepted jobs that had no answer yet when their gateway had a fault.
+        interrupted: accepted jobs that had no response yet when their gateway had a fault.
         refusals: refused requests, by the reason's first words.
-        latency: times from the acceptance until the client had the answer; it asks for one after the other.
-        violations: in words.
+        latency: times from the acceptance until the client had the response; it asks for one after the other.
+        violations: as text.
     """
 
     sent: int = 0
@@ -45,11 +45,11 @@ class JobsAccount(msgspec.Struct, frozen=True):
     repeated: int = 0
     interrupted: int = 0
     refusals: dict[str, int] = {}
-    latency: Spread | None = None
+    latency: Percentiles | None = None
     violations: tuple[str, ...] = ()
 
 
-def judge_jobs(jobs: Sequence[SentJob], strikes: Sequence[Strike], stored: int | None = None) -> JobsAccount:
+def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int | None = None) -> JobsAudit:
     """Judge every job; `stored` is how many the gateways keep of them in the end."""
     ends: Counter[str] = Counter()
     violations: list[str] = []
@@ -57,26 +57,26 @@ def judge_jobs(jobs: Sequence[SentJob], strikes: Sequence[Strike], stored: int |
     interrupted = 0
     for job in jobs:
         who = f"job {job.number}"
-        violations.extend(broken_promises(who, (*job.sends, *job.looks), strikes))
+        violations.extend(find_violations(who, (*job.sends, *job.polls), outages))
         end, why = _end_of(job)
         ends[end] += 1
         if end in {"lost", "wrong"}:
             violations.append(f"{who} {why}")
-        accepted, answer = job.accepted, next((look for look in job.looks if look.outcome), None)
-        if accepted is None or answer is None:
+        accepted, result = job.accepted, next((poll for poll in job.polls if poll.outcome), None)
+        if accepted is None or result is None:
             continue
-        latency.append(answer.end - accepted.end)
+        latency.append(result.end - accepted.end)
         interrupted += any(
-            strike.node == accepted.gateway and accepted.end <= strike.begin <= answer.end
-            for strike in strikes
+            outage.node == accepted.gateway and accepted.end <= outage.begin <= result.end
+            for outage in outages
         )
     if jobs and not any(job.accepted for job in jobs):
         violations.append("no job was accepted")
     violations.extend(_doubled(jobs))
     if stored is not None:
         violations.extend(_miscounted(jobs, stored))
-    refused = [reason_of(sent) for job in jobs for sent in job.sends if sent.status in TRY_LATER]
-    return JobsAccount(
+    refused = [reason_of(sent) for job in jobs for sent in job.sends if sent.status in RETRYABLE]
+    return JobsAudit(
         sent=len(jobs),
         accepted=sum(job.accepted is not None for job in jobs),
         answered=ends["answered"],
@@ -87,7 +87,7 @@ def judge_jobs(jobs: Sequence[SentJob], strikes: Sequence[Strike], stored: int |
         repeated=sum(sent.status == ACCEPTED for job in jobs for sent in job.sends[1:]),
         interrupted=interrupted,
         refusals=dict(Counter(refused).most_common()),
-        latency=spread_of(latency),
+        latency=percentiles_of(latency),
         violations=tuple(violations),
     )
 
@@ -108,22 +108,25 @@ def _end_of(job: SentJob) -> tuple[str, str]:
     """Return how a job ended, and the reason if that is a violation."""
     last = job.sends[-1]
     if job.accepted is None:
-        if last.status in TRY_LATER:
+        if last.status in RETRYABLE:
             return "refused", ""
         if last.status == 0:
             return "cut off", ""
-        return "wrong", f"was answered with {last.status}: {last.said[:200]}"
-    if last.status not in {ACCEPTED, 0, *TRY_LATER}:
-        return "wrong", f"was accepted, and sent again it was answered with {last.status}: {last.said[:200]}"
-    for look in job.looks:
-        if look.outcome and look.said != job.expected:
-            return "wrong", f"was accepted and has a wrong answer: {look.said[:200]}"
-        if look.status not in {OK, 0, *TRY_LATER}:
-            return "lost", f"was accepted, and is lost: {look.status}, {look.said[:200]}"
-    outcomes = {look.outcome for look in job.looks if look.outcome}
-    if not outcomes or not job.looks[-1].outcome:
-        said = job.looks[-1].said if job.looks else "nobody asked"
-        return "lost", f"was accepted, and has no answer: {said[:200]}"
+        return "wrong", f"was answered with {last.status}: {last.message[:200]}"
+    if last.status not in {ACCEPTED, 0, *RETRYABLE}:
+        return (
+            "wrong",
+            f"was accepted, and sent again it was answered with {last.status}: {last.message[:200]}",
+        )
+    for poll in job.polls:
+        if poll.outcome and poll.message != job.expected:
+            return "wrong", f"was accepted and has a wrong response: {poll.message[:200]}"
+        if poll.status not in {OK, 0, *RETRYABLE}:
+            return "lost", f"was accepted, and is lost: {poll.status}, {poll.message[:200]}"
+    outcomes = {poll.outcome for poll in job.polls if poll.outcome}
+    if not outcomes or not job.polls[-1].outcome:
+        message = job.polls[-1].message if job.polls else "nobody asked"
+        return "lost", f"was accepted, and has no response: {message[:200]}"
     if len(outcomes) > 1:
         return "wrong", "was accepted and has more than one outcome"
     return "answered", ""
@@ -140,13 +143,13 @@ def _doubled(jobs: Sequence[SentJob]) -> Iterator[str]:
             numbers[name].add(job.number)
     for name, found in numbers.items():
         if len(found) > 1:
-            yield f"one job, {name}, was the answer to jobs {', '.join(map(str, sorted(found)))}"
+            yield f"one job, {name}, was the response to jobs {', '.join(map(str, sorted(found)))}"
 
 
 def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
     """Yield where the gateways keep more or fewer jobs than they accepted.
 
-    They may have one of each client that never got an answer.
+    They may have one of each client that never got a response.
     """
     least = sum(job.accepted is not None for job in jobs)
     most = least + sum(job.accepted is None and any(not s.status for s in job.sends) for job in jobs)
@@ -154,17 +157,17 @@ def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
         yield f"the gateways keep {stored} jobs, and accepted {least}"
 
 
-def as_lines(account: JobsAccount) -> list[str]:
-    """Format the account as lines for people."""
+def format_lines(account: JobsAudit) -> list[str]:
+    """Format the audit as lines."""
     lines = [
         f"jobs accepted       {account.accepted} of {account.sent}",
-        f"answered rightly    {account.answered}",
+        f"correct responses   {account.answered}",
         f"lost {account.lost}, wrong {account.wrong}, refused {account.refused}, "
         f"cut off before they were accepted {account.cut_off}",
-        f"sent again          {account.repeated}, with their keys",
-        f"gateway struck      while it had {account.interrupted} of them",
+        f"retried             {account.repeated}, with their keys",
+        f"gateway failed      while it had {account.interrupted} of them",
     ]
     lines.extend(f"jobs refused        {count}: {reason} ..." for reason, count in account.refusals.items())
     if (spread := account.latency) is not None:
-        lines.append(f"{'accepted, its client has the answer':<44}{spread}")
+        lines.append(f"{'accepted, its client has the result':<44}{spread}")
     return lines
