@@ -20,6 +20,7 @@ from cluster.errors import StorageError
 from cluster.gateway.jobs.storage.postgres_connection import PostgresConnection
 from cluster.gateway.jobs.storage.postgres_schema import FORMAT, MIGRATIONS, OLDEST
 from cluster.gateway.jobs.storage.records import Ownership
+from cluster.gateway.jobs.storage.schema import INDEXES
 from cluster.gateway.jobs.storage.usage import Usage
 from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
 
@@ -179,6 +180,10 @@ class PostgresEngine:
         for statements in MIGRATIONS[found:]:
             for statement in statements:
                 self.execute(statement)
+        for name, definition in INDEXES.items():
+            ((index,),) = self.execute("SELECT to_regclass(?)", (name,))
+            if index is None:  # IF NOT EXISTS would lock the table at each connection
+                self.execute(f"CREATE INDEX {name} ON {definition}")
         if not exists:
             self.execute("INSERT INTO javacluster VALUES (?, ?, ?, 0)", (cluster, FORMAT, OLDEST))
         elif found < FORMAT:

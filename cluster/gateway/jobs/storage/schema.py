@@ -68,7 +68,6 @@ MIGRATIONS = (
         )""",
         "CREATE INDEX named_by_hash ON named (sha256)",
     ),
-    ("CREATE INDEX jobs_by_eviction ON jobs (tenant, ended, seq) WHERE ended IS NOT NULL",),
 )
 """The statements that lead from each format to the next; the first ones make an empty file one of format 1.
 
@@ -82,6 +81,9 @@ MIGRATIONS = (
 """
 
 FORMAT = len(MIGRATIONS)
+
+INDEXES = {"jobs_by_eviction": "jobs (tenant, ended, seq) WHERE ended IS NOT NULL"}
+"""Indexes that need no new format, so that the previous release still opens the store after a rollback."""
 
 APPLICATION = 0x6A636C6A
 """SQLite's `application_id`, which identifies the file type: `jclj`."""

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.jobs.storage.schema import APPLICATION, FORMAT, MIGRATIONS
+from cluster.gateway.jobs.storage.schema import APPLICATION, FORMAT, INDEXES, MIGRATIONS
 from cluster.gateway.jobs.storage.usage import Usage
 
 FILE = "jobs.sqlite"
@@ -93,6 +93,8 @@ class SqliteEngine:
                     self.execute(statement)
                 self.execute(f"PRAGMA user_version = {number}")
                 self.execute(f"PRAGMA application_id = {APPLICATION}")
+        for name, definition in INDEXES.items():
+            self.execute(f"CREATE INDEX IF NOT EXISTS {name} ON {definition}")
 
     @contextmanager
     def transaction(self) -> Iterator[None]:
