@@ -35,6 +35,13 @@ ATTEMPTS_BELIEVED = ATTEMPTS_MAX // 2
 RUNS_MAX = 100
 """Inputs that one job's program is run with."""
 
+SEGMENTS_MAX = 32_768
+"""Segments of one run's output whose order is recorded. The records of `RUNS_MAX` runs take less than 4 MiB
+of a frame, beside 24 MiB of output: a segment below 128 bytes takes one byte."""
+
+PIECES_MAX = 1000
+"""Pieces of live output in one message."""
+
 TENANT_MAX = 64
 """Characters of a tenant's name."""
 

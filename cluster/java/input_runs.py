@@ -8,13 +8,16 @@ from typing import Any
 from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.core.jobs.worker.deadline import at_deadline
+from cluster.java.compile.classfile import MalformedClass, parse
 from cluster.java.job_run import JobRun
 from cluster.java.judging.judge import judge_of
-from cluster.java.startable import startable
-from cluster.wire.jobs import Compilation, Outcome, Run, Stream, TestCase, Verdict
+from cluster.java.startable import Startable, startable
+from cluster.wire.jobs import Compilation, Outcome, Run, Source, Stream, TestCase, Verdict
 
 _FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Verdicts after which the remaining inputs are not run."""
+_PARSE_HERE_MAX = 16 * 1024
+"""Bytes of a class file that is parsed at once; a larger one is parsed in a thread."""
 
 
 @inlineCallbacks
@@ -27,7 +30,8 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     compiled = yield startable(work)
     if isinstance(compiled, Outcome):
         return compiled
-    judge = yield judge_of(work)
+    sources = yield _named_sources(work, compiled)
+    judge = yield judge_of(work, sources)
     if isinstance(judge, Outcome):
         return judge
     compilation = judge.mark(compiled.compilation)
@@ -47,15 +51,34 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
         run = yield judge.run(compiled, kind, number, *test)
         runs.append(run)
         if progress is not None:
-            progress.runs(number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr})
-            if judge.cuts:  # nothing of this run was sent yet
-                progress.changed()
+            progress.runs(number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
         if run.verdict in _FINAL:
             break
         if judge.ends_after(run):
             wanted = len(runs)
             break
     return _outcome_of(compilation, runs, wanted, cancelled=work.cancelled)
+
+
+@inlineCallbacks
+def _named_sources(work: JobRun, compiled: Startable) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
+    """Return the program's sources; one that came without a name gets the name that the compiler chose."""
+    sources = work.program.sources
+    if sum(not source.name for source in sources) != 1:
+        return sources
+    main = compiled.classes.get(compiled.compilation.main_class.replace(".", "/"), b"")
+    name = (yield work.in_thread(_source_name, main)) if len(main) > _PARSE_HERE_MAX else _source_name(main)
+    others = (*sources, *(work.program.support.sources if work.program.support else ()))
+    if any(source.name.rpartition("/")[2] == name for source in others):  # the main class is in another file
+        return sources
+    return tuple(Source(source.name or name, source.text) for source in sources)
+
+
+def _source_name(class_file: bytes) -> str:
+    try:
+        return parse(class_file).source
+    except MalformedClass:  # the main class is in a jar
+        return ""
 
 
 def _is_over(work: JobRun) -> bool:

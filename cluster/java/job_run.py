@@ -26,6 +26,7 @@ from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.protocol import Answer
+from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
 from cluster.limits import Limits, bounded
 from cluster.wire.jobs import (
     Compilation,
@@ -133,6 +134,8 @@ class JobRun:
 
     def kind(self, limits: Limits, options: Options) -> Kind:
         """Return the kind of JVM for a program with these limits and options."""
+        if extra := extra_tmp_bytes(self.program.sources):
+            limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
         return Kind.of(self._toolchain.release, limits, options, self._workplace.caps)
 
     def cancel(self) -> None:
@@ -216,6 +219,11 @@ class JobRun:
         """Run unit tests in one JVM, whose end decides nothing here: the task's follower has the results."""
         kind = attrs.evolve(self.kind(task.limits, task.options), tested_with=task.options.libraries)
         self._workplace.pool.rehearse(kind, task.opening)
+        tests = self.program.unit_tests
+        if tests is not None and tests.sources:  # otherwise the tests are among the program's sources
+            secret = {source.name for source in tests.sources}
+            own = (source for source in self.program.sources if source.name not in secret)
+            task = attrs.evolve(task, files=add_sources(task.files, own))
         return self._run(task, kind, None, TRIES, 0)
 
     def take(self, kind: Kind, number: int | None = None, *, fresh: bool = False) -> OneShot:
@@ -235,7 +243,9 @@ class JobRun:
             raise Unstarted from error
         self._stop = one_shot.cancel
         if self.progress is not None and number is not None:
-            self.progress.runs(number, {stream: one_shot.written(stream) for stream in Stream})
+            streams = {stream: one_shot.written(stream) for stream in Stream}
+            returned_bytes = self.program.judging.returned_bytes if self.program.judging else 0
+            self.progress.runs(number, streams, one_shot.interleaving.sizes, returned_bytes)
             one_shot.on_output = self.progress.changed
         return one_shot
 

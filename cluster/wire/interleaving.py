@@ -1,11 +1,49 @@
-"""Restores the order in which a run wrote to stdout and stderr."""
+"""Records and restores the order in which a run wrote to stdout and stderr."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import cycle
 
+from cluster.limits import SEGMENTS_MAX
 from cluster.wire.jobs import Run, Stream
+
+
+class Interleaving:
+    """Records the sizes of the first `SEGMENTS_MAX` segments of a run's output.
+
+    Attributes:
+        sizes: as `Run.interleaving`. Only the last one can still grow.
+    """
+
+    def __init__(self) -> None:
+        self.sizes = [0]
+        self._full = False
+
+    def add(self, stream: Stream, size: int) -> None:
+        """Record that `size` bytes were written to a stream."""
+        if size <= 0 or self._full:
+            return
+        if (stream is Stream.STDOUT) == bool(len(self.sizes) % 2):
+            self.sizes[-1] += size
+        elif len(self.sizes) < SEGMENTS_MAX:
+            self.sizes.append(size)
+        else:
+            self._full = True
+
+    def freeze(self) -> tuple[int, ...]:
+        """Return the value of `Run.interleaving`: empty if all of stdout precedes stderr, the default."""
+        return tuple(self.sizes) if len(self.sizes) > len(Stream) else ()
+
+
+def truncate_interleaving(sizes: Iterable[int], most: int) -> tuple[int, ...]:
+    """Return the interleaving of the first `most` bytes of each stream."""
+    kept = Interleaving()
+    room = dict.fromkeys(Stream, most)
+    for stream, size in zip(cycle(Stream), sizes):
+        kept.add(stream, min(size, room[stream]))
+        room[stream] -= size
+    return kept.freeze()
 
 
 def split_output(run: Run) -> Iterator[tuple[Stream, bytes]]:

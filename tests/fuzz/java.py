@@ -9,10 +9,11 @@ from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
 from cluster.java.compile.varying import varying
+from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import AnswerBuffer, Record, RecordReader, decode_answer
 from cluster.java.vm.verdict import Evidence, judge
 from cluster.limits import Limits
-from cluster.wire.jobs import Verdict
+from cluster.wire.jobs import Stream, Verdict
 from tests.fuzz.target import Target, require
 
 NONCES = bytes(range(32))
@@ -161,6 +162,26 @@ def _seeds_runner() -> Iterator[bytes]:
     yield bytes([9, 5]) + a_record("R") + struct.pack(">cI", b"V", 2**31)
 
 
+MARKER = b"\xffmarker12345"
+
+
+def output(data: bytes) -> None:
+    """Split the pipe of stdout, read in chunks of the size that the first byte gives."""
+    step, pipe = 1 + sum(data[:1]), data[1:]
+    reader = Demultiplexer(MARKER)
+    segments = [found for at in range(0, len(pipe), step) for found in reader.feed(pipe[at : at + step])]
+    segments += reader.flush()
+    got = [(stream, byte) for stream, segment in segments for byte in segment]
+    parts = enumerate(pipe.split(MARKER))
+    wanted = [(tuple(Stream)[number % 2], byte) for number, part in parts for byte in part]
+    require(got == wanted, "each byte in its stream, in order")
+
+
+def _seeds_output() -> Iterator[bytes]:
+    for step in (0, 6, 255):
+        yield bytes([step]) + MARKER.join([b"one\xff", b"two", b"", b"three", MARKER[:5]])
+
+
 def _no_seeds() -> Iterable[bytes]:
     return ()  # classes are compiled: they are in the corpus
 
@@ -182,4 +203,5 @@ TARGETS = (
         16384,
     ),
     Target("runner", "at most one vouched outcome and exit, however it is cut", runner, _seeds_runner, 1024),
+    Target("output", "the same two streams, however the pipe is cut", output, _seeds_output, 1024),
 )

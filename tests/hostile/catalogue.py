@@ -14,7 +14,7 @@ from typing import Any
 
 import attrs
 
-from cluster.java.vm.flags import SHM_BYTES, resident_limit
+from cluster.java.vm.flags import SHM_BYTES, SOURCES_BYTES, resident_limit
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
 from tests.support.java_driver import main_class
@@ -270,7 +270,9 @@ MEMORY_ROWS = (
         'for (String d : new String[] {"/tmp", "/dev/shm"}) System.out.print(new File(d).getUsableSpace() + " ");',
         OK,
         limits={"tmp_bytes": 8 * MIB},
-        check=lambda run: run.stdout == b"%d %d " % (8 * MIB, SHM_BYTES),
+        check=lambda run: (
+            run.stdout == b"%d %d " % (8 * MIB + SOURCES_BYTES - 4096, SHM_BYTES)
+        ),  # less M.java
     ),
     _row(
         "M11",

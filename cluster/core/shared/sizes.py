@@ -8,6 +8,8 @@ from cluster.wire.jobs import DataFile, Outcome, Program, Source
 
 OVERHEAD = 512
 """Bytes charged for a value's numbers and object headers."""
+_SEGMENT_BYTES = 8
+"""Bytes of one entry of `Run.interleaving` in memory."""
 
 
 def outcome_bytes(outcome: Outcome) -> int:
@@ -17,6 +19,7 @@ def outcome_bytes(outcome: Outcome) -> int:
         total += (
             len(run.stdout) + len(run.stderr) + len(run.value or b"") + _utf8(run.message) + len(run.detail)
         )
+        total += _SEGMENT_BYTES * len(run.interleaving)
     if outcome.compilation is not None:
         total += _utf8(outcome.compilation.text)
         total += sum(_utf8(found.message) + _utf8(found.file) for found in outcome.compilation.diagnostics)

@@ -119,7 +119,7 @@ def _part(text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str
 def _judging(
     request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, highest: Limits
 ) -> Judging | None:
-    """Return how the runs are judged; None where a request asks for nothing of that kind."""
+    """Return how the runs are judged and truncated; None where neither is needed."""
     compared = is_uploaded or any(case.expected is not None for case in cases)
     checker, interactor = request.checker, request.interactor
     if checker is not UNSET and interactor is not UNSET:
@@ -134,7 +134,10 @@ def _judging(
         raise invalid("$.stop", "there is only one run: give `tests`")
     judged = compared or checker is not UNSET or interactor is not UNSET
     named = any(case.name or case.points is not None for case in cases)
-    if not judged and not named and request.stop is UNSET:
+    asked = request.limits.output_bytes
+    output_bytes = Limits().output_bytes if isinstance(asked, UnsetType) else int(asked)
+    returned = returned_share(len(cases), output_bytes)
+    if not judged and not named and not returned and request.stop is UNSET:
         return None
     mode, relative, absolute = _comparison(request.compare)
     return Judging(
@@ -145,8 +148,14 @@ def _judging(
         checker=_helper(checker, "$.checker", highest),
         interactor=_helper(interactor, "$.interactor", highest),
         stop=request.stop is not UNSET,
-        returned_bytes=min(RETURNED_BYTES, OUTPUTS_MAX // (STREAMS * len(cases))) if judged else 0,
+        returned_bytes=min(RETURNED_BYTES, returned or RETURNED_BYTES) if judged else returned,
     )
+
+
+def returned_share(runs: int, output_bytes: int) -> int:
+    """Return `Judging.returned_bytes` for runs that share `OUTPUTS_MAX`; 0 if their whole outputs fit."""
+    share = OUTPUTS_MAX // (STREAMS * runs)
+    return share if share < output_bytes else 0
 
 
 def _comparison(asked: CompareAsked | UnsetType) -> tuple[Comparison, float, float]:

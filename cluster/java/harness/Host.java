@@ -1,11 +1,15 @@
 package javacluster.internal;
 
 import java.io.FileDescriptor;
+import java.io.FilterOutputStream;
+import java.io.OutputStream;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.util.List;
 import sun.misc.Unsafe;
 import sun.reflect.ReflectionFactory;
 
@@ -19,12 +23,38 @@ import sun.reflect.ReflectionFactory;
 final class Host {
     private static final ReflectionFactory FACTORY = ReflectionFactory.getReflectionFactory();
     private static final Unsafe UNSAFE = unsafe();
+    private static final VarHandle NUMBER = field(FileDescriptor.class, "fd", int.class);
+    private static final VarHandle OTHER_STREAMS = field(FileDescriptor.class, "otherParents", List.class);
+    private static final VarHandle TARGET = field(FilterOutputStream.class, "out", OutputStream.class);
+
+    static {
+        isShared(FileDescriptor.err);  // links the call while there is memory
+    }
 
     private Host() {}
 
     /** The descriptor of a file that is open already. */
     static FileDescriptor descriptor(int number) throws ReflectiveOperationException {
         return constructor(FileDescriptor.class, int.class).newInstance(number);
+    }
+
+    /** Makes a descriptor refer to the open file of another. */
+    static void assign(FileDescriptor descriptor, FileDescriptor other) {
+        NUMBER.set(descriptor, (int) NUMBER.get(other));
+    }
+
+    /** Whether more than one stream was opened on a descriptor. */
+    static boolean isShared(FileDescriptor descriptor) {
+        return (List<?>) OTHER_STREAMS.getVolatile(descriptor) != null;
+    }
+
+    /** The stream that a filter writes to. */
+    static OutputStream target(FilterOutputStream filter) {
+        return (OutputStream) TARGET.get(filter);
+    }
+
+    static void setTarget(FilterOutputStream filter, OutputStream target) {
+        TARGET.set(filter, target);
     }
 
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */
@@ -52,6 +82,14 @@ final class Host {
     private static <T> Constructor<T> constructor(Class<T> type, Class<?>... parameters)
             throws ReflectiveOperationException {
         return (Constructor<T>) FACTORY.newConstructorForSerialization(type, type.getDeclaredConstructor(parameters));
+    }
+
+    private static VarHandle field(Class<?> owner, String name, Class<?> type) {
+        try {
+            return all(owner).findVarHandle(owner, name, type);
+        } catch (ReflectiveOperationException missing) {
+            throw new ExceptionInInitializerError(missing);
+        }
     }
 
     private static Unsafe unsafe() {

@@ -52,6 +52,8 @@ public final class Launcher {
         "javacluster.internal.Link",
         "javacluster.internal.Constants",
         "javacluster.internal.Host",
+        "javacluster.internal.Streams",
+        "javacluster.internal.Streams$Framed",
         "java.io.DataInputStream",
         "java.io.DataOutputStream",
         "java.lang.ApplicationShutdownHooks",
@@ -120,6 +122,9 @@ public final class Launcher {
             if (first || !task.jars.isEmpty()) {
                 Host.setClassPath(loader, classPath);
                 System.setProperty("java.class.path", classPath);
+            }
+            if (!task.properties.isEmpty()) {
+                SystemProperties.apply(task.properties);
             }
             if (task.assertions) {
                 loader.setDefaultAssertionStatus(true);
@@ -526,20 +531,22 @@ public final class Launcher {
             boolean assertions,
             List<String> libraries,
             List<String> jars,
+            List<String> properties,
             int valueMax,
             String mainClass,
             String[] arguments) {
         /**
-         * Reads a program and writes its files.
+         * Reads a program, writes its files, and connects its standard streams.
          *
          * @param classes takes the names of its classes; null if nobody needs them
          */
-        static Task read(InputStream control, String directory, List<String> classes) throws IOException {
+        static Task read(InputStream control, String directory, List<String> classes) throws Throwable {
             DataInputStream in = new DataInputStream(new java.io.BufferedInputStream(control, 65536));
             boolean returnsValue = in.readByte() == 'r';
             boolean assertions = in.readBoolean();
             List<String> libraries = texts(in);
             List<String> jars = texts(in);
+            List<String> properties = texts(in);
             int valueMax = in.readInt();
             String mainClass = text(in);
             String[] arguments = new String[in.readInt()];
@@ -566,7 +573,14 @@ public final class Launcher {
                     out.write(bytes(in));
                 }
             }
-            return new Task(returnsValue, assertions, libraries, jars, valueMax, mainClass, arguments);
+            byte[] marker = bytes(in);
+            if (marker.length > 0) {
+                Streams.multiplexError(marker);
+            }
+            if (in.readBoolean()) {
+                Streams.redirectInput(in, in.readInt(), directory);
+            }
+            return new Task(returnsValue, assertions, libraries, jars, properties, valueMax, mainClass, arguments);
         }
 
         String command() {

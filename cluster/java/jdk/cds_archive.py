@@ -19,6 +19,7 @@ from cluster.java.jdk.harness import LAUNCHER, LIBRARIES, classes_of
 from cluster.java.jdk.training import MAIN_CLASS, SHAPES
 from cluster.java.steps import next_part
 from cluster.java.vm.flags import archive_flags
+from cluster.java.vm.output import make_marker
 from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, encode_task
 from cluster.limits import MIB
 from cluster.wire.jobs import Options
@@ -73,6 +74,8 @@ def _make(java: Sequence[str], archive: Path, jdk: Jdk) -> bool:
             (),
             compiled,
             options=Options(libraries=(library,)),
+            marker=make_marker(),
+            stdin=b"",
         )
         train = (
             *java,

@@ -23,7 +23,9 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 from cluster.java.steps import next_part
 
-LAUNCHER = frozenset({"Constants", "Launcher", "Libraries", "Link", "Rehearsal", "UnitTests"})
+LAUNCHER = frozenset(
+    {"Constants", "Launcher", "Libraries", "Link", "Rehearsal", "Streams", "SystemProperties", "UnitTests"}
+)
 """Classes of the harness that become part of `java.base`."""
 
 MAKE_S = 300.0

@@ -19,6 +19,8 @@ INSIDE_LIBRARIES = "/run/libraries"
 """Where the libraries for programs are, in the sandbox: a directory for each."""
 INSIDE_CLASSES = "/app"
 """Where a program's classes are, in the sandbox."""
+INSIDE_INPUT = f"{INSIDE_CLASSES}/.stdin"
+"""The file to which the launcher writes a program's prepared standard input, in the sandbox."""
 INSIDE_WORK = "/tmp"  # noqa: S108  (inside)
 """A program's working directory, in the sandbox."""
 _CLASS_PATH = f"{INSIDE_CLASSES}:{INSIDE_WORK}"

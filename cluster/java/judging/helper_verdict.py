@@ -18,6 +18,7 @@ MESSAGE_MAX = 500
 _HEARD = 64 * 1024
 """Bytes of each stream in which a helper says something: more than that is no message."""
 _POINTS = re.compile(rb"points[ \t:=]+(\S+)", re.IGNORECASE)
+_LATE_POINTS = re.compile(rb"\n[ \t]*points[ \t:=]")
 _PART = re.compile(rb"\d{1,20}(\.\d{0,20})?|\.\d{1,20}")
 _FRAME = re.compile(rb"(?m)^\tat (?!java\.|javax\.|jdk\.|sun\.|java\.base/).*\((\S+\.java:\d+)\)$")
 
@@ -63,6 +64,8 @@ def judgement_of(helper: Run, role: str, *, heard: bool = True) -> Judgement:
     part = 1.0 if right else 0.0
     message = ""
     texts = (helper.stderr, helper.stdout if heard else b"")
+    if any(map(_has_late_points, texts)):
+        return failed(role, f"it printed `points` after more than {_HEARD // 1024} KiB of other text")
     for line in b"\n".join(text[:_HEARD] for text in texts).splitlines():
         told = _POINTS.fullmatch(line.strip())
         if told is None:
@@ -75,6 +78,14 @@ def judgement_of(helper: Run, role: str, *, heard: bool = True) -> Judgement:
     if right:
         return Judgement(Verdict.OK, message, part)
     return Judgement(Verdict.WRONG_ANSWER, message or f"the {role} says that the answer is wrong", part)
+
+
+def _has_late_points(text: bytes) -> bool:
+    """Return whether a `points` line ends beyond the part that is read; ignoring it would give all points."""
+    if len(text) <= _HEARD:
+        return False
+    rest = text[max(text.rfind(b"\n", 0, _HEARD), 0) :].lower()
+    return b"points" in rest and _LATE_POINTS.search(rest) is not None
 
 
 def failed(role: str, why: str) -> Judgement:

@@ -7,17 +7,21 @@ the memory is not enough for more, the kernel ends a JVM, and then both run once
 What a side has not read yet waits here. It is never more than the other side may write
 (`Limits.output_bytes`). A side learns that there is no more input when the other one has ended: whether that
 one closed its standard output does not show from outside the sandbox.
+
+The interactor's turns are not charged to the program's wall time. A turn lasts from the last output of either
+side to the interactor's next output or its end: in between it got no input, so it can't have waited for any.
 """
 
 from __future__ import annotations
 
-from collections.abc import Generator, Mapping
+from collections.abc import Callable, Generator, Mapping
 from typing import Any
 
 import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks, succeed
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.job_run import RERUNS, TRIES, JobRun, Unstarted
 from cluster.java.judging.helper_verdict import Judgement, failed, judgement_of
@@ -29,6 +33,11 @@ from cluster.wire.jobs import Run, Stream, Verdict
 
 AFTER_S = 10.0
 """Seconds that an interactor may go on after the program has ended well."""
+
+TURNS_S = 30.0
+TURNS_FACTOR = 3
+"""All turns of an interactor together may take `TURNS_FACTOR` times the program's wall time limit, and at
+least `TURNS_S` seconds."""
 
 ROLE = "interactor"
 """Name of an interactor in messages."""
@@ -42,23 +51,48 @@ class Conversation:
 
     Attributes:
         program, interactor: their JVMs.
+        turns_s: seconds that all turns of the interactor may take together.
         told: the program's run, once it has ended.
         judged: the interactor's run, once it has ended.
         program_first: whether the program ended before the interactor.
         late: whether the interactor went on for too long after the program.
+        slow: whether the interactor's turns took more than `turns_s`.
     """
 
     program: OneShot
     interactor: OneShot
+    clock: IReactorTime
+    turns_s: float
     told: Run | None = None
     judged: Run | None = None
     program_first: bool = False
     late: bool = False
+    slow: bool = False
+    _turn_began: float = 0.0
 
     def join(self) -> None:
         """Pass on what each side writes, from its beginning."""
-        _pass_on(self.program, self.interactor)
-        _pass_on(self.interactor, self.program)
+        self._begin_turn()
+        self.program.on_ready = self._begin_turn  # the program's time begins now, if its JVM had to start
+        self.program.on_wall_limit = self._check_turn
+        _pass_on(self.program, self.interactor, self._begin_turn)
+        _pass_on(self.interactor, self.program, self._end_turn)
+
+    def _begin_turn(self) -> None:
+        self._turn_began = self.clock.seconds()
+
+    def _end_turn(self) -> None:
+        if self.program.handed and self.told is None and self.judged is None:
+            self.program.uncharged_s += self.clock.seconds() - self._turn_began
+            if self.program.uncharged_s > self.turns_s:
+                self.slow = True
+                self.interactor.cancel()
+        self._begin_turn()
+
+    def _check_turn(self) -> None:
+        """Spare a program at its limit if the interactor is still working on its answer."""
+        if self.interactor.working:
+            self._end_turn()
 
     def program_ended(self, run: Run) -> Run:
         """End the interactor's input; a program that failed needs no judgement."""
@@ -71,6 +105,7 @@ class Conversation:
 
     def interactor_ended(self, run: Run) -> Run:
         """End the program's input; a program that is wrong need not go on."""
+        self._end_turn()
         self.judged = run
         self.program.end_input()
         if judgement_of(run, ROLE, heard=False).verdict is not Verdict.OK:
@@ -83,8 +118,8 @@ class Conversation:
         self.interactor.cancel()
 
 
-def _pass_on(source: OneShot, target: OneShot) -> None:
-    """Write to a JVM what another one has written and will write to its standard output."""
+def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> None:
+    """Write to a JVM what another one has written and will write to its standard output; call `passed`."""
     written, changed, sent = source.written(Stream.STDOUT), source.on_output, 0
 
     def pass_on() -> None:
@@ -92,6 +127,7 @@ def _pass_on(source: OneShot, target: OneShot) -> None:
         if len(written) > sent:
             target.feed(bytes(written[sent:]))
             sent = len(written)
+            passed()
         changed()
 
     source.on_output = pass_on
@@ -154,7 +190,8 @@ def _talk(
     The program is started second, so that the start of the other JVM does not count as its time. Its limit on
     time comes first: if both wait for each other, the program is late, not the interactor.
     """
-    wall_s = task.limits.wall_s + START_S + 2 * AFTER_S
+    turns_s = max(TURNS_S, TURNS_FACTOR * task.limits.wall_s)
+    wall_s = task.limits.wall_s + turns_s + START_S + 2 * AFTER_S
     judging = attrs.evolve(judging, limits=msgspec.structs.replace(judging.limits, wall_s=wall_s))
     judge = interactor.work.take(interactor.kind, fresh=fresh)
     judge.stays_open = True
@@ -171,7 +208,7 @@ def _talk(
         yield judged
         raise
     program.stays_open = True
-    talk = Conversation(program, judge)
+    talk = Conversation(program, judge, work.clock, turns_s)
     talk.join()
     judged.addCallback(talk.interactor_ended)
     yield program.run(task, work.remaining_s).addCallback(talk.program_ended)
@@ -210,6 +247,8 @@ def _concluded(talk: Conversation) -> tuple[Run, Judgement]:
     run, judged = talk.told, talk.judged
     if run is None or judged is None:
         raise RuntimeError("both have to end first")
+    if talk.slow:
+        return run, failed(ROLE, f"it took more than {talk.turns_s:g} s to answer the program")
     if run.verdict is not Verdict.OK and talk.program_first:
         return run, Judgement(run.verdict, _waiting(run), 0.0)
     if talk.late:

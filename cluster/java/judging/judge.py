@@ -17,7 +17,9 @@ from cluster.java.judging.helpers import ANSWER, INPUT, OUTPUT, HelperProgram, p
 from cluster.java.judging.interaction import interact
 from cluster.java.startable import Startable
 from cluster.java.vm.kinds import Kind
-from cluster.wire.jobs import Compilation, Input, Judging, Outcome, Run, TestCase, Verdict
+from cluster.java.vm.source_files import add_sources
+from cluster.wire.interleaving import truncate_interleaving
+from cluster.wire.jobs import Compilation, Input, Judging, Outcome, Run, Source, TestCase, Verdict
 
 HERE_MAX = 16 * 1024
 """Bytes of output and expected output together that are compared at once; more are compared in a thread."""
@@ -33,18 +35,15 @@ class Judge:
     Attributes:
         work: the job.
         rules: how its runs are judged.
+        sources: the program's own, for its working directory.
         checker, interactor: programs that judge them; at most one is not None.
     """
 
     work: JobRun
     rules: Judging
+    sources: tuple[Source, ...]
     checker: HelperProgram | None = None
     interactor: HelperProgram | None = None
-
-    @property
-    def cuts(self) -> bool:
-        """Whether less than the whole output is returned. Then none of it is shown before the run's end."""
-        return self.rules.returned_bytes > 0
 
     def mark(self, compilation: Compilation) -> Compilation:
         """Note whether chance or time decide what a checker or an interactor does."""
@@ -61,15 +60,15 @@ class Judge:
         self, program: Startable, kind: Kind, number: int, given: Input, case: TestCase
     ) -> Generator[Deferred[Any], Any, Run]:
         """Run the program with one test and judge it. Fails with Unstarted as `JobRun.run` does."""
-        shown = None if self.cuts else number
+        task = program.task(self.work, kind, given, self.work.program.files)
+        task = attrs.evolve(task, files=add_sources(task.files, self.sources))
         if self.interactor is None:
-            task = program.task(self.work, kind, given, self.work.program.files)
-            run = yield self.work.run(task, kind, shown)
+            run = yield self.work.run(task, kind, number)
             judgement = yield self._judged(run, given, case)
         else:
-            task = program.task(self.work, kind, Input(given.args), self.work.program.files)
+            task = attrs.evolve(task, given=Input(given.args))
             files = {INPUT: given.stdin, ANSWER: case.expected or b""}
-            run, judgement = yield interact(self.work, task, kind, shown, self.interactor, files)
+            run, judgement = yield interact(self.work, task, kind, number, self.interactor, files)
         return self._cut(_counted(run, judgement, case))
 
     @inlineCallbacks
@@ -106,6 +105,7 @@ class Judge:
             value_truncated=value != run.value,
             stdout=run.stdout[:most],
             stderr=run.stderr[:most],
+            interleaving=truncate_interleaving(run.interleaving, most),
             stdout_truncated=run.stdout_truncated or len(run.stdout) > most,
             stderr_truncated=run.stderr_truncated or len(run.stderr) > most,
         )
@@ -134,10 +134,10 @@ def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:
 
 
 @inlineCallbacks
-def judge_of(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Judge]:
+def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[Any], Any, Outcome | Judge]:
     """Compile the checker or the interactor of a job; the result is the job's outcome if that fails.
 
-    Fails with Unstarted as `JobRun.compile` does.
+    For `sources` see `Judge`. Fails with Unstarted as `JobRun.compile` does.
     """
     rules = work.program.judging or Judging(())
     helpers: dict[str, HelperProgram] = {}
@@ -147,4 +147,4 @@ def judge_of(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Judge]:
             if isinstance(prepared, Outcome):
                 return prepared
             helpers[role] = prepared
-    return Judge(work, rules, **helpers)
+    return Judge(work, rules, sources, **helpers)

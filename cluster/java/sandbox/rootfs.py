@@ -16,6 +16,7 @@ from pathlib import Path
 
 from cluster.java.jdk.artifact_cache import Artifact, building, clear_unfinished, finish, hold, states
 from cluster.java.jdk.find import Jdk
+from cluster.java.jdk.startup import INSIDE_INPUT
 
 _KIND = "root"
 _FONT_CACHES = ("/var/cache/fontconfig", "/usr/lib/fontconfig/cache")
@@ -25,7 +26,8 @@ error of the program, which some clients take for a failure."""
 
 def links(jdk: Jdk) -> dict[str, str]:
     """Return the symbolic links of a sandbox, each with what it leads to."""
-    return {"/proc/self/exe": str(jdk.java), **dict.fromkeys(_FONT_CACHES, "/dev/shm")}  # noqa: S108  (inside)
+    fonts = dict.fromkeys(_FONT_CACHES, "/dev/shm")  # noqa: S108  (inside)
+    return {"/proc/self/exe": str(jdk.java), "/dev/stdin": INSIDE_INPUT, **fonts}
 
 
 def prepare(

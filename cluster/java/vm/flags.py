@@ -45,7 +45,9 @@ _REGIONS = 24
 _REGION_MAX = 32 * MIB
 
 CLASSES_BYTES = 48 * MIB
-"""Size of the memory file system that holds a program's own classes."""
+"""Size of the memory file system that holds a program's own classes and its standard input."""
+SOURCES_BYTES = 256 * 1024
+"""Space that `/tmp` has in addition to `tmp_bytes`, for the program's own sources."""
 SHM_BYTES = MIB
 
 DESCRIPTORS = 512
@@ -123,6 +125,10 @@ regains what that work costs. On newer JDKs the serial collector would need 4 % 
 divides the heap: an object of more than two thirds of the memory limit would not fit.
 """
 
+_COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=3"
+"""The common pool of a machine with four processors. With fewer than two threads in it, `CompletableFuture`
+starts non-daemon threads instead, which keep a program alive after `main`."""
+
 _SILENT = ("-Xlog:disable", "-XX:-PrintWarnings")
 """Flags that keep the JVM's own warnings out of a program's output."""
 
@@ -192,6 +198,7 @@ def program_flags(
         f"-XX:MaxDirectMemorySize={parts.direct}",
         f"-XX:ReservedCodeCacheSize={parts.code}",
         f"-XX:ActiveProcessorCount={processors}",
+        _COMMON_POOL,
         "-Djava.io.tmpdir=/tmp",
         "-Duser.home=/tmp",
         *(("--enable-preview",) if preview else ()),
@@ -262,6 +269,7 @@ def program_allowance(
     its memory limit, so the control group's limit includes their sizes.
     """
     threads = limits.processes + JVM_THREADS
+    tmp_bytes = limits.tmp_bytes + SOURCES_BYTES
     return Allowance(
         kind="run",
         rlimits={
@@ -272,11 +280,11 @@ def program_allowance(
         },
         rlimits_without_cgroup={"data": data_limit(limits, stack_bytes), "nproc": threads},
         cgroup=Bounds(
-            resident_limit(limits, room) + limits.tmp_bytes + SHM_BYTES + CLASSES_BYTES,
+            resident_limit(limits, room) + tmp_bytes + SHM_BYTES + CLASSES_BYTES,
             threads,
             processors,
         ),
-        tmp_bytes=limits.tmp_bytes,
+        tmp_bytes=tmp_bytes,
     )
 
 

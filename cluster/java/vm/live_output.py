@@ -6,13 +6,14 @@ grow, and a number records how much of each was sent. To send everything again, 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import attrs
 
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.events import RunProgressed
+from cluster.limits import FRAME_MAX, PIECES_MAX
 from cluster.wire.jobs import Compilation, Piece, Stream
 
 PAUSE_S = 0.05
@@ -26,12 +27,34 @@ Tell = Callable[[RunProgressed], None]
 
 @attrs.define
 class _Written:
-    """One stream of one run, and how much of it was sent."""
+    """The output of one run, and how much of each stream was sent.
 
-    run: int
-    stream: Stream
-    data: bytes | bytearray
-    sent: int = 0
+    Attributes:
+        sizes: as `Run.interleaving`; it may still grow.
+        most: bytes of each stream that the client gets.
+        index: the first segment that may have unsent bytes.
+        starts: bytes of each stream in the segments before that one.
+    """
+
+    streams: Mapping[Stream, bytes | bytearray]
+    sizes: Sequence[int]
+    most: int
+    sent: dict[Stream, int] = attrs.Factory(lambda: dict.fromkeys(Stream, 0))
+    index: int = 0
+    starts: dict[Stream, int] = attrs.Factory(lambda: dict.fromkeys(Stream, 0))
+
+    def ends(self) -> Iterator[tuple[Stream, int]]:
+        """Yield the end offsets of the segments in order; one counts as sent when the next is asked for."""
+        while self.index < len(self.sizes):
+            stream = Stream.STDERR if self.index % 2 else Stream.STDOUT
+            end = self.starts[stream] + self.sizes[self.index]
+            yield stream, min(end, self.most)
+            if self.index == len(self.sizes) - 1:
+                break
+            self.starts[stream] = end
+            self.index += 1
+        for stream, data in self.streams.items():
+            yield stream, min(len(data), self.most)
 
 
 class LiveOutput:
@@ -44,7 +67,7 @@ class LiveOutput:
         self._tell = tell
         self._compilation: Compilation | None = None
         self._compiled_told = False
-        self._streams: dict[tuple[int, Stream], _Written] = {}
+        self._runs: dict[int, _Written] = {}
         self._timer: IDelayedCall | None = None
         self._ended = False
 
@@ -53,11 +76,21 @@ class LiveOutput:
         self._compilation = compilation
         self.changed()
 
-    def runs(self, run: int, streams: Mapping[Stream, bytes | bytearray]) -> None:
-        """Set the streams of run number `run`: growing buffers at its start, the final bytes at its end."""
-        for stream, data in streams.items():
-            written = self._streams.setdefault((run, stream), _Written(run, stream, data))
-            written.data = data
+    def runs(
+        self,
+        run: int,
+        streams: Mapping[Stream, bytes | bytearray],
+        interleaving: Sequence[int] = (),
+        returned_bytes: int = 0,
+    ) -> None:
+        """Set the output of run number `run`: growing buffers at its start, the final bytes at its end.
+
+        `interleaving` is as in `Run`, `returned_bytes` as in `Judging`.
+        """
+        written = _Written(streams, interleaving, returned_bytes or FRAME_MAX)
+        if run in self._runs:
+            written.sent = self._runs[run].sent
+        self._runs[run] = written
 
     def changed(self) -> None:
         """Send new output: at once if `PAUSE_S` have passed since the last message, else when they have."""
@@ -67,8 +100,7 @@ class LiveOutput:
     def again(self) -> None:
         """Send everything again from the beginning."""
         self._compiled_told = False
-        for written in self._streams.values():
-            written.sent = 0
+        self._runs = {run: _Written(old.streams, old.sizes, old.most) for run, old in self._runs.items()}
         self.changed()
 
     def end(self) -> None:
@@ -89,15 +121,24 @@ class LiveOutput:
         self._tell(RunProgressed(self._job, compilation, pieces))
 
     def _unsent(self) -> tuple[Piece, ...]:
-        """Return output that was not sent yet, one stream after the other, at most `BATCH_MAX` bytes."""
+        """Return unsent output in the order of writing, at most `BATCH_MAX` bytes in `PIECES_MAX` pieces.
+
+        A run's pieces begin with an empty one at the offset of its other stream. By that the gateway notices
+        a lost message, even if this had only output of the other stream.
+        """
         room = BATCH_MAX
-        pieces = []
-        for written in self._streams.values():
-            data = bytes(memoryview(written.data)[written.sent : written.sent + room])
-            if data:
-                pieces.append(Piece(written.run, written.stream, written.sent, data))
-                written.sent += len(data)
-                room -= len(data)
-            if not room:
-                break
+        pieces: list[Piece] = []
+        for run, written in self._runs.items():
+            sent = written.sent
+            for stream, end in written.ends():
+                start = sent[stream]
+                if data := bytes(memoryview(written.streams[stream])[start : min(end, start + room)]):
+                    if not pieces or pieces[-1].run != run:
+                        others = (other for other in Stream if other is not stream and sent[other])
+                        pieces.extend(Piece(run, other, sent[other], b"") for other in others)
+                    pieces.append(Piece(run, stream, start, data))
+                    sent[stream] += len(data)
+                    room -= len(data)
+                if not room or len(pieces) >= PIECES_MAX - 1:
+                    return tuple(pieces)
         return tuple(pieces)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from signal import SIGKILL
 from typing import Protocol
 
@@ -19,6 +19,7 @@ from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.flags import budget, data_limit, resident_limit, stack_of
+from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
@@ -30,6 +31,7 @@ from cluster.java.vm.protocol import (
 )
 from cluster.java.vm.verdict import Cause, Evidence, judge, killed_externally, memory_kind
 from cluster.limits import MIB, Limits
+from cluster.wire.interleaving import Interleaving
 from cluster.wire.jobs import DataFile, Input, Options, Run, Stream, Verdict
 
 START_S = 60.0
@@ -49,7 +51,6 @@ DYING_S = 0.5
 """Seconds that a program that ran out of memory still has to print its stack trace."""
 
 _OF_TIME = frozenset({Cause.CPU, Cause.WALL, Cause.EXPIRED})
-_DESCRIPTORS = {Stream.STDOUT: STDOUT, Stream.STDERR: STDERR}
 _MESSAGE_MAX = 4 * 4096 + 64
 _EVENT_MAX = 4 * MIB
 """Bytes of one event of unit tests: the driver cuts each text, and lists a few tests at a time."""
@@ -141,8 +142,11 @@ class OneShot:
             warm-up step.
         warmed: how many warm-up steps the JVM has performed.
         on_output: called whenever the program has written something.
-        stays_open: whether the program's standard input goes on after what its task has: `feed` and
-            `end_input` write the rest.
+        stays_open: whether the program's standard input is a pipe that goes on after what its task has:
+            `feed` and `end_input` write the rest. Otherwise it is a file.
+        interleaving: the order of the program's output so far.
+        uncharged_s: seconds that do not count as the program's wall time.
+        on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.
         complaint: output of the JVM before it had a program, such as why it did not start.
         killed_externally: the JVM was killed while its program ran: neither for a limit nor by this node, nor
             by itself, which the first process of a namespace can't do; only `halt(137)` looks the same.
@@ -159,7 +163,8 @@ class OneShot:
         self._limits = Limits()
         self._handed = False
         self._cause: Cause | None = None
-        self._streams = {STDOUT: _Stream(Cause.STDOUT), STDERR: _Stream(Cause.STDERR)}
+        self._streams = {Stream.STDOUT: _Stream(Cause.STDOUT), Stream.STDERR: _Stream(Cause.STDERR)}
+        self._demultiplexer = Demultiplexer(make_marker())
         self._outcome: Record | None = None
         self._ending: Ending | None = None
         self._exiting = False
@@ -179,6 +184,9 @@ class OneShot:
         self.on_ready: Callable[[], None] = lambda: None
         self.on_output: Callable[[], None] = lambda: None
         self.stays_open = False
+        self.interleaving = Interleaving()
+        self.uncharged_s = 0.0
+        self.on_wall_limit: Callable[[], None] = lambda: None
         self.complaint = ""
         self.killed_externally = False
         jvm.on_data = self._received
@@ -215,6 +223,11 @@ class OneShot:
         """The JVM's process id on this host; 0 until it is known."""
         return self._jvm.pid
 
+    @property
+    def working(self) -> bool:
+        """Whether the program does not wait for input, or has written output that is yet to be read."""
+        return self._jvm.working() or self._jvm.unread(STDOUT) > 0
+
     def run(self, task: Task, remaining_s: float) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
@@ -235,7 +248,7 @@ class OneShot:
 
     def written(self, stream: Stream) -> bytearray:
         """Return the buffer of the program's output; it grows up to the limit, and `on_output` is called."""
-        return self._streams[_DESCRIPTORS[stream]].data
+        return self._streams[stream].data
 
     def feed(self, data: bytes) -> None:
         """Send more standard input to a program with `stays_open`."""
@@ -261,16 +274,31 @@ class OneShot:
                 self._kill(Cause.CHANNEL if self._handed else Cause.BROKEN)
         elif self._task is None or not self._handed:
             self.complaint = (self.complaint + data.decode("utf-8", "replace"))[:_COMPLAINT_MAX]
-        else:
-            self._take_output(descriptor, data)
+        elif descriptor == STDOUT:
+            segments = self._demultiplexer.feed(data)
+            if self._demultiplexer.pending and not self._jvm.unread(STDOUT):
+                segments += self._demultiplexer.flush()
+            self._take_output(segments)
+            if self._demultiplexer.forged:
+                self._kill(Cause.CHANNEL)
+        elif descriptor == STDERR:
+            self._jvm.drain(STDOUT)  # once the launcher uses this pipe, it sends no more frames in that one
+            self._take_output([(Stream.STDERR, data)])
 
-    def _take_output(self, descriptor: int, data: bytes) -> None:
-        stream = self._streams.get(descriptor)
-        if stream is not None and self._task is not None:
-            within = stream.take(data, self._task.limits.output_bytes)
-            self.on_output()
-            if not within:
-                self._kill(stream.cause)
+    def _take_output(self, segments: Iterable[tuple[Stream, bytes]]) -> None:
+        if self._task is None:
+            return
+        exceeded = None
+        for name, data in segments:
+            stream = self._streams[name]
+            before = len(stream.data)
+            if not stream.take(data, self._task.limits.output_bytes):
+                exceeded = exceeded or stream.cause
+            if self._task.follower is None:
+                self.interleaving.add(name, len(stream.data) - before)
+        self.on_output()
+        if exceeded is not None:
+            self._kill(exceeded)
 
     def _handle_record(self, record: Record) -> None:
         if not self._handed:
@@ -286,7 +314,7 @@ class OneShot:
             self.on_ready()
             return
         if record.kind == "O":
-            self._take_output(STDOUT, record.payload)
+            self._take_output([(Stream.STDOUT, record.payload)])
             return
         # Except for events, twice at most: the reader yields only one outcome and one exit record.
         self._update_usage()
@@ -306,8 +334,8 @@ class OneShot:
         """Pass on an event of unit tests, and let the limits count anew from here on."""
         if self._task is None or self._task.follower is None or self._cause is not None or self._left:
             return
-        stdout = self._streams[STDOUT].cut()
-        self._streams[STDERR].cut()
+        stdout = self._streams[Stream.STDOUT].cut()
+        self._streams[Stream.STDERR].cut()
         try:
             goes_on = self._task.follower.heard(event, stdout, self._usage.cpu_s)
         except RemoteProtocolError:
@@ -319,7 +347,7 @@ class OneShot:
             self._began = self._clock.seconds()
             self._limits = self._task.limits
             self._timers[0].cancel()
-            self._timers[0] = self._end_in_time(self._limits)
+            self._timers[0] = self._end_in_time(self._limits.wall_s)
         else:
             self._left = True
             self._jvm.kill()
@@ -355,20 +383,34 @@ class OneShot:
                 task.files,
                 task.options,
                 task.jars,
+                marker=self._demultiplexer.marker if task.follower is None else b"",
+                stdin=None if self.stays_open else task.given.stdin,
             ),
         )
         self._jvm.close(CONTROL)
-        self._jvm.write(STDIN, task.given.stdin)
+        self._jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
         if not self.stays_open:
             self._jvm.close(STDIN)
         check = self._clock.callLater(_until_check(self._limits.cpu_s, self._free(task)), self._watch)
-        self._timers = [self._end_in_time(self._limits), check]
+        self._timers = [self._end_in_time(self._limits.wall_s), check]
 
-    def _end_in_time(self, limits: Limits) -> IDelayedCall:
-        """End the run when its limit on time, counted from now, or the job's deadline is reached."""
+    def _end_in_time(self, wall_s: float) -> IDelayedCall:
+        """End the run when it has used `wall_s` more seconds, or the job's deadline is reached."""
         remaining = self._deadline - self._clock.seconds()  # less than `run` got, if the JVM had yet to start
-        late = Cause.WALL if limits.wall_s <= remaining else Cause.EXPIRED
-        return self._clock.callLater(max(min(limits.wall_s, remaining), 0), self._kill, late)
+        if wall_s <= remaining:
+            return self._clock.callLater(wall_s, self._check_wall)
+        return self._clock.callLater(max(remaining, 0), self._kill, Cause.EXPIRED)
+
+    def _check_wall(self) -> None:
+        self.on_wall_limit()
+        left = self._limits.wall_s - self._wall()
+        if self.uncharged_s and left > 0:
+            self._timers[0] = self._end_in_time(max(left, _WATCH_MIN_S))
+        else:
+            self._kill(Cause.WALL)
+
+    def _wall(self) -> float:
+        return max(self._clock.seconds() - self._began - self.uncharged_s, 0.0)
 
     def _watch(self) -> None:
         """Check the limits on processor time and memory, as the kernel counts them."""
@@ -462,14 +504,15 @@ class OneShot:
             collecting=self._collecting,
         )
         self.killed_externally = killed_externally(evidence) and not self._left
-        out, err = self._streams[STDOUT], self._streams[STDERR]
+        out, err = self._streams[Stream.STDOUT], self._streams[Stream.STDERR]
         return msgspec.structs.replace(
             judge(evidence, limits),
             stdout=bytes(out.data),
             stderr=bytes(err.data),
+            interleaving=self.interleaving.freeze(),
             stdout_truncated=out.truncated,
             stderr_truncated=err.truncated,
-            wall_s=round(self._clock.seconds() - self._began, 6) if self._handed else 0.0,
+            wall_s=round(self._wall(), 6) if self._handed else 0.0,
             cpu_s=round(self._cpu(), 6),
             peak_memory_bytes=self._usage.peak,
         )

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import contextlib
+import fcntl
 import math
 import os
 import re
 import select
 import signal
+import termios
 import time
+from array import array
 from collections.abc import Callable
 from pathlib import Path
 
@@ -38,6 +41,8 @@ _SCHEDULED = 2
 _PAGE = os.sysconf("SC_PAGE_SIZE")
 _COLLECTORS = (b"GC Thread", b"G1 ", b"VM Thread")
 """Prefixes of the names of the JVM's garbage collection threads."""
+_READING = (b"pipe_read", b"pipe_wait")
+"""Kernel functions in which a thread waits for input from a pipe; the second one before Linux 5.6."""
 
 
 @attrs.frozen
@@ -152,6 +157,23 @@ def collector_of(pid: int) -> Collector:
     return Collector(ticks / _TICKS, working)
 
 
+def is_working(pid: int) -> bool:
+    """Return whether a process computes or sleeps, and does not wait for input from a pipe.
+
+    Where the kernel does not tell what threads wait for, only a process that computes is working.
+    """
+    known = running = False
+    with contextlib.suppress(OSError):
+        for thread in Path(f"/proc/{pid}/task").iterdir():
+            with contextlib.suppress(OSError):  # the thread has ended, or the kernel has no `wchan`
+                running |= (thread / "stat").read_bytes().rpartition(b")")[2].split()[0] == b"R"
+                function = (thread / "wchan").read_bytes()
+                if any(name in function for name in _READING):
+                    return False
+                known |= function not in {b"", b"0"}
+    return known or running
+
+
 class Jvm(ProcessProtocol):
     """The process of a JVM, confined or not.
 
@@ -235,6 +257,26 @@ class Jvm(ProcessProtocol):
         if self.alive and data:
             with contextlib.suppress(KeyError):  # Twisted raises this for a broken pipe
                 self._process.writeToChild(child_fd, data)
+
+    def unread(self, child_fd: int) -> int:
+        """Return how many bytes the process has written to a descriptor that this node has not read yet."""
+        pipe = getattr(self.transport, "pipes", {}).get(child_fd)
+        if pipe is None:
+            return 0
+        count = array("i", [0])
+        with contextlib.suppress(OSError, ValueError):  # the pipe is closed
+            fcntl.ioctl(pipe.fileno(), termios.FIONREAD, count)
+        return count[0]
+
+    def drain(self, child_fd: int) -> None:
+        """Pass all unread bytes of a descriptor to `on_data` now."""
+        if count := self.unread(child_fd):
+            pipe = getattr(self.transport, "pipes", {})[child_fd]
+            self.on_data(child_fd, os.read(pipe.fileno(), count))
+
+    def working(self) -> bool:
+        """Return whether the JVM is alive and does not wait for input; see `is_working`."""
+        return bool(self.pid) and self.alive and is_working(self.pid)
 
     def gone(self) -> bool:
         """Return whether the process has ended, even if `ended` has not fired yet."""

@@ -234,12 +234,18 @@ def encode_task(
     files: Sequence[DataFile] = (),
     options: Options = USUAL,
     jars: Sequence[str] = (),
+    *,
+    marker: bytes = b"",
+    stdin: bytes | None = None,
 ) -> bytes:
     """Encode a task for a waiting launcher.
 
     `nonces` holds both nonces, `kind` is `run` or `main`, and `files` go to the program's working directory.
-    Of the options, those count that do not depend on how the JVM was started: assertions and libraries.
-    `jars` are those of the files that are on the class path, behind everything else.
+    Of the options, those count that do not depend on how the JVM was started: assertions, libraries and
+    properties. `jars` are those of the files that are on the class path, behind everything else.
+
+    `marker` frames `System.err` in the pipe of stdout (`cluster.java.vm.output`); empty: it keeps its own
+    pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
     """
     arguments = [_text(argument) for argument in args]
     parts = [
@@ -249,6 +255,7 @@ def encode_task(
         struct.pack("?", options.assertions),
         _names(options.libraries),
         _names(jars),
+        _names([text for pair in options.properties for text in pair]),
         struct.pack(">I", min(value_max, 2**31 - 1)),
         _text(main_class),
         struct.pack(">I", len(arguments)),
@@ -259,6 +266,9 @@ def encode_task(
         parts.append(_text(name) + _packed(data))
     parts.append(struct.pack(">I", len(files)))
     parts.extend(_text(file.name) + _packed(file.data) for file in files)
+    parts += [_packed(marker), struct.pack("?", stdin is not None)]
+    if stdin is not None:
+        parts += [struct.pack(">I", len(stdin)), stdin]
     return b"".join(parts)
 
 

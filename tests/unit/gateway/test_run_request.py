@@ -287,12 +287,14 @@ def test_parameters_of_the_type_are_allowed() -> None:
     assert read(b'{"source":"class A {}"}', "Application/JSON; charset=utf-8").sources
 
 
-def test_many_tests_share_what_may_be_written() -> None:
+def test_many_tests_share_what_is_returned() -> None:
     """Every outcome must fit a frame."""
     program = read({"source": SOURCE, "tests": [{}] * TESTS_MAX})
-    assert program.limits.output_bytes * STREAMS * TESTS_MAX <= OUTPUTS_MAX < FRAME_MAX
-    too_much = {"source": SOURCE, "tests": [{}] * TESTS_MAX, "limits": {"output_bytes": CAPS.output_bytes}}
-    assert refused(too_much).path == "$.limits.output_bytes"
+    assert program.judging is not None
+    assert 0 < program.judging.returned_bytes * STREAMS * TESTS_MAX <= OUTPUTS_MAX < FRAME_MAX
+    most = read({"source": SOURCE, "tests": [{}] * 2, "limits": {"output_bytes": 8 * 2**20}})
+    assert most.judging is not None
+    assert (most.limits.output_bytes, most.judging.returned_bytes) == (8 * 2**20, 4 * 2**20)
 
 
 @given(st.binary(max_size=200))

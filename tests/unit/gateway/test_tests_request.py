@@ -61,7 +61,7 @@ def test_judged_output_is_limited_for_each_test_alone() -> None:
     assert program.judging is not None
     assert 0 < program.judging.returned_bytes * STREAMS * TESTS_MAX <= OUTPUTS_MAX
     assert read(tests=tests, limits={"output_bytes": HIGHEST.output_bytes}).limits.output_bytes == 2**23
-    assert read(tests=[{}] * TESTS_MAX).limits.output_bytes == OUTPUTS_MAX // STREAMS // TESTS_MAX
+    assert read(tests=[{}] * TESTS_MAX).limits.output_bytes == USUAL.output_bytes
 
 
 @pytest.mark.parametrize(

@@ -50,6 +50,9 @@ class FakeJvm(Jvm):
     def collector(self) -> Collector:
         return self.collects
 
+    def working(self) -> bool:
+        return False
+
     def file_bytes(self) -> int:
         return self.files
 

@@ -151,7 +151,7 @@ def test_a_large_output_is_compared_whole_and_returned_in_part(work: Judged) -> 
     which = work.next()
     work.write(which, b"12345\n" * 9999)
     work.scene.clock.advance(1.0)
-    assert [piece for message in told for piece in message.pieces] == [], "it would be more than is returned"
+    assert [piece.data for message in told for piece in message.pieces] == [b"12345\n1"]
     work.finish(b"6")
     (run,) = work.outcome.runs
     assert (run.verdict, run.stdout, run.stdout_truncated) == (Verdict.WRONG_ANSWER, b"12345\n1", True)
@@ -286,6 +286,32 @@ def test_a_program_that_computed_on_a_busy_host_did_not_wait_for_its_interactor(
     talk.finish_one(talk.program, 137)
     talk.finish_one(talk.interactor, 137)
     assert talk.outcome.message == "ran longer than 5 s"
+
+
+def test_the_turns_of_the_interactor_are_not_charged_to_the_program(talk: Talk) -> None:
+    for _ in range(4):
+        talk.scene.clock.advance(0.5)
+        talk.write(talk.program, b"?")
+        talk.scene.clock.advance(2.0)
+        talk.write(talk.interactor, b"!")
+    talk.finish_one(talk.program)
+    talk.finish_one(talk.interactor)
+    assert (talk.outcome.verdict, talk.outcome.runs[0].wall_s) == (Verdict.OK, 2.0)
+
+
+def test_an_interactor_that_never_answers_is_to_blame(talk: Talk) -> None:
+    cast(Any, talk.scene.started[talk.interactor]).working = lambda: True
+    talk.scene.clock.pump([5.0] * 7)
+    talk.finish_one(talk.interactor, 137)
+    talk.finish_one(talk.program, 137)
+    assert talk.outcome.verdict is Verdict.CHECKER_ERROR
+    assert "more than 30 s to answer" in talk.outcome.message
+
+
+@pytest.mark.parametrize("before", [64 * 1024 - 10, 100_000])
+def test_points_after_a_long_text_are_not_ignored(before: int) -> None:
+    run = Run(Verdict.OK, exit_code=0, stderr=b"x" * before + b"\nPoints 0.25\n")
+    assert judgement_of(run, "checker").verdict is Verdict.CHECKER_ERROR
 
 
 def test_an_interactor_that_does_not_end_is_ended(talk: Talk) -> None:

@@ -47,6 +47,7 @@ def test_it_has_what_is_shown_and_something_to_mount_on(host: Path, tmp_path: Pa
     at = str(host).removeprefix("/")
     assert inside == {
         "dev/null",
+        "dev/stdin",
         "run/prlimit",
         "proc/self/exe",
         "var/cache/fontconfig",

@@ -2,8 +2,8 @@
 
 These messages may be lost, repeated or late. The output given to clients is complete, in order and of one
 attempt: each stream continues byte by byte where it ended before. Nothing after a gap is given out until the
-live output is sent again or the outcome, which has everything, fills the gap. A later attempt begins anew,
-after a `Restarted`.
+live output is sent again or the outcome, which has everything, fills the gap. That holds for both streams of
+the run, so they keep their relative order. A later attempt begins anew, after a `Restarted`.
 """
 
 from __future__ import annotations
@@ -12,11 +12,15 @@ from collections.abc import Callable, Iterator
 
 import attrs
 
+from cluster.wire.interleaving import split_output
 from cluster.wire.jobs import Compilation, Outcome, Run, Stream
 from cluster.wire.messages import Progressed
 
 WROTE_MAX = 64 * 1024
 """Most bytes of one `Wrote`: the gateway turns them into JSON, and other clients wait meanwhile."""
+ORDERED_MAX = 8000
+"""Segments that an outcome adds in their order. The rest follows stream by stream: each one is an event, and
+the gateway keeps the events in memory."""
 _CHARACTER_MAX = 4
 """Bytes of the longest character in UTF-8."""
 
@@ -96,11 +100,15 @@ class OutputAssembler:
         if progress.compilation is not None and not self._compiled:
             self._compiled = True
             found.append(Compiled(progress.compilation))
+        incomplete: set[int] = set()
         for piece in progress.pieces:
-            if piece.run < self._runs and self._hold(
-                (piece.run, Stream(piece.stream)), piece.offset, piece.data
-            ):
-                found.extend(self._give((piece.run, Stream(piece.stream)), final=False))
+            if piece.run >= self._runs or piece.run in incomplete:
+                continue
+            key = (piece.run, Stream(piece.stream))
+            if self._hold(key, piece.offset, piece.data):
+                found.extend(self._give(key, len(self._held[key]), final=False))
+            if len(self._held[key]) < piece.offset + len(piece.data):
+                incomplete.add(piece.run)
         return tuple(found)
 
     def end(self, outcome: Outcome | None) -> tuple[Happening, ...]:
@@ -118,8 +126,10 @@ class OutputAssembler:
                 for stream, data in _streams(run):
                     self._held[number, stream] = data
         self._let_go()
+        if outcome is not None:
+            found.extend(self._give_in_order(outcome))
         for key in sorted(self._held):
-            found.extend(self._give(key, final=True))
+            found.extend(self._give(key, len(self._held[key]), final=True))
         return tuple(found)
 
     def text(self, wrote: Wrote) -> bytes:
@@ -152,9 +162,24 @@ class OutputAssembler:
             self._room(held - self._live)
             self._live = held
 
-    def _give(self, key: tuple[int, Stream], *, final: bool) -> Iterator[Happening]:
+    def _give_in_order(self, outcome: Outcome) -> Iterator[Happening]:
+        left = ORDERED_MAX
+        for number, run in enumerate(outcome.runs):
+            ends = dict.fromkeys(Stream, 0)
+            for stream, segment in split_output(run):
+                key = (number, stream)
+                ends[stream] += len(segment)
+                if ends[stream] > self._given.get(key, 0):
+                    yield from self._give(key, ends[stream], final=ends[stream] == len(self._held[key]))
+                    left -= 1
+                    if not left:
+                        return
+
+    def _give(self, key: tuple[int, Stream], end: int, *, final: bool) -> Iterator[Happening]:
+        """Give out a stream up to `end`; unless that is final, an incomplete character waits for its rest."""
         held, start = self._held[key], self._given.get(key, 0)
-        end = len(held) if final else start + whole_characters(bytes(memoryview(held)[start:]))
+        if not final:
+            end = start + whole_characters(bytes(memoryview(held)[start:end]))
         while start < end:
             step = end - start
             if step > WROTE_MAX:

@@ -1,6 +1,8 @@
 package javacluster.internal;
 
 import java.io.FileDescriptor;
+import java.io.FilterOutputStream;
+import java.io.OutputStream;
 import jdk.internal.access.SharedSecrets;
 import jdk.internal.loader.ClassPath;
 import jdk.internal.misc.Unsafe;
@@ -9,6 +11,9 @@ import jdk.internal.misc.Unsafe;
 final class Host {
     private static final int NESTMATE = 1;  // of the virtual machine: MethodHandleNatives.Constants
     private static final int HIDDEN = 2;
+    private static final Unsafe UNSAFE = Unsafe.getUnsafe();
+    private static final long TARGET = UNSAFE.objectFieldOffset(FilterOutputStream.class, "out");
+    private static final long OTHER_STREAMS = UNSAFE.objectFieldOffset(FileDescriptor.class, "otherParents");
 
     private Host() {}
 
@@ -17,6 +22,26 @@ final class Host {
         FileDescriptor descriptor = new FileDescriptor();
         SharedSecrets.getJavaIOFileDescriptorAccess().set(descriptor, number);
         return descriptor;
+    }
+
+    /** Makes a descriptor refer to the open file of another. */
+    static void assign(FileDescriptor descriptor, FileDescriptor other) {
+        var access = SharedSecrets.getJavaIOFileDescriptorAccess();
+        access.set(descriptor, access.get(other));
+    }
+
+    /** Whether more than one stream was opened on a descriptor. */
+    static boolean isShared(FileDescriptor descriptor) {
+        return UNSAFE.getReferenceVolatile(descriptor, OTHER_STREAMS) != null;
+    }
+
+    /** The stream that a filter writes to. */
+    static OutputStream target(FilterOutputStream filter) {
+        return (OutputStream) UNSAFE.getReference(filter, TARGET);
+    }
+
+    static void setTarget(FilterOutputStream filter, OutputStream target) {
+        UNSAFE.putReference(filter, TARGET, target);
     }
 
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */
@@ -28,6 +53,6 @@ final class Host {
     static Object made(Class<?> type, String name, byte[] bytes) throws ReflectiveOperationException {
         Class<?> hidden = SharedSecrets.getJavaLangAccess()
                 .defineClass(type.getClassLoader(), type, name, bytes, null, false, HIDDEN | NESTMATE, null);
-        return Unsafe.getUnsafe().allocateInstance(hidden);
+        return UNSAFE.allocateInstance(hidden);
     }
 }

@@ -1,0 +1,103 @@
+package javacluster.internal;
+
+import java.io.DataInputStream;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import jdk.internal.vm.annotation.Hidden;
+
+/** Connects a program's standard streams. The JVM starts with pipes, before its program is known. */
+final class Streams {
+    /** In the class directory, where {@code /dev/stdin} of the sandbox leads: see {@code startup.py}. */
+    private static final String INPUT = ".stdin";
+
+    private static final int CHUNK = 65536;
+
+    /** Keeps the descriptor from being closed by the garbage collector. */
+    private static FileInputStream input;
+
+    private Streams() {}
+
+    /** Copies the next {@code size} bytes to a file, and makes that file the standard input. */
+    static void redirectInput(DataInputStream in, int size, String directory) throws Throwable {
+        File file = new File(directory, INPUT);
+        try (FileOutputStream out = new FileOutputStream(file)) {
+            byte[] chunk = new byte[Math.min(size, CHUNK)];
+            for (int left = size; left > 0; left -= chunk.length) {
+                int count = Math.min(left, chunk.length);
+                in.readFully(chunk, 0, count);
+                out.write(chunk, 0, count);
+            }
+        }
+        file.setReadOnly();
+        input = new FileInputStream(file);
+        Host.assign(FileDescriptor.in, input.getFD());
+        if (directory.equals(System.getProperty("user.dir"))) {
+            file.delete();  // without a sandbox, the program would find it among its own files
+        }
+    }
+
+    /** Sends {@code System.err} through the pipe of standard output, so that the node sees the order of both. */
+    static void multiplexError(byte[] marker) throws Throwable {
+        FilterOutputStream buffer = (FilterOutputStream) Host.target(System.err);
+        Host.setTarget(buffer, new Framed(Host.target(buffer), marker));
+    }
+
+    /**
+     * Writes frames of marker, data and marker to standard output; {@code output.py} is the other end.
+     *
+     * <p>Standard output itself is not wrapped: it costs nothing, and the order holds for all of its writers. Nothing
+     * is allocated here, as the heap may be full.
+     */
+    private static final class Framed extends OutputStream {
+        /** The kernel does not mix a write of at most PIPE_BUF bytes with those of other threads. */
+        private final byte[] frame = new byte[4096];
+        private final byte[] single = new byte[1];
+        private final FileOutputStream carrier = new FileOutputStream(FileDescriptor.out);
+        private final OutputStream direct;
+        private final byte[] marker;
+
+        Framed(OutputStream direct, byte[] marker) {
+            this.direct = direct;
+            this.marker = marker;
+            System.arraycopy(marker, 0, frame, 0, marker.length);
+        }
+
+        @Override
+        @Hidden
+        public synchronized void write(int one) throws IOException {
+            single[0] = (byte) one;
+            write(single, 0, 1);
+        }
+
+        @Override
+        @Hidden
+        public synchronized void write(byte[] bytes, int from, int count) throws IOException {
+            // Another stream on FileDescriptor.err writes to the pipe of standard error, and must not be overtaken.
+            while (count > 0 && FileDescriptor.out.valid() && !Host.isShared(FileDescriptor.err)) {
+                int size = Math.min(count, frame.length - 2 * marker.length);
+                System.arraycopy(bytes, from, frame, marker.length, size);
+                System.arraycopy(marker, 0, frame, marker.length + size, marker.length);
+                try {
+                    carrier.write(frame, 0, size + 2 * marker.length);
+                } catch (IOException closedMeanwhile) {
+                    break;
+                }
+                from += size;
+                count -= size;
+            }
+            if (count > 0) {
+                direct.write(bytes, from, count);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            direct.close();
+        }
+    }
+}

@@ -1,0 +1,43 @@
+"""Selects the sources that lie in a program's working directory, as after `javac` in that directory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import PurePosixPath
+
+from cluster.java.vm.flags import SOURCES_BYTES
+from cluster.wire.jobs import DataFile, Source
+
+_PAGE = 4096
+_NAME_BYTES_MAX = 255
+_PATH_BYTES_MAX = 4000
+
+
+def add_sources(files: tuple[DataFile, ...], sources: Iterable[Source]) -> tuple[DataFile, ...]:
+    """Return the data files and the sources; a source is left out if its path is taken or invalid."""
+    taken = {PurePosixPath(file.name) for file in files}
+    folders = {folder for path in taken for folder in path.parents}
+    added = []
+    for source in sources:
+        path = PurePosixPath(source.name)
+        if _is_valid(path) and path not in folders and taken.isdisjoint((path, *path.parents)):
+            taken.add(path)
+            folders.update(path.parents)
+            added.append(DataFile(str(path), source.text.encode("utf-8", "replace")))
+    return (*files, *added)
+
+
+def extra_tmp_bytes(sources: Iterable[Source]) -> int:
+    """Return the space that the sources need beyond `SOURCES_BYTES`, in multiples of that.
+
+    Most programs need none, and so can share the waiting JVMs.
+    """
+    pages = sum(-(-len(source.text.encode("utf-8", "replace")) // _PAGE) for source in sources)
+    return max(pages * _PAGE - 1, 0) // SOURCES_BYTES * SOURCES_BYTES
+
+
+def _is_valid(path: PurePosixPath) -> bool:
+    name = str(path).encode("utf-8", "replace")
+    inside = bool(path.parts) and not path.is_absolute() and ".." not in path.parts
+    short = len(name) <= _PATH_BYTES_MAX and max(map(len, name.split(b"/"))) <= _NAME_BYTES_MAX
+    return inside and short and b"\0" not in name
