@@ -58,9 +58,10 @@ def test_a_program_finds_its_data_files_and_the_next_one_does_not(java: JavaDriv
     )
     inputs = (Input(args=("words.txt",)), Input())
     outcome = java.outcome(Program(base.sources, inputs=inputs, limits=base.limits, files=files))
-    told = b"raw.bin 4096\nwords.txt 8\nx\n"
+    source = b"M.java %d\n" % len(base.sources[0].text)
+    told = source + b"raw.bin 4096\nwords.txt 8\nx\n"
     assert [run.stdout for run in outcome.runs] == [told, told]
-    assert java.outcome(base).runs[0].stdout == b""
+    assert java.outcome(base).runs[0].stdout == source
 
 
 def test_several_files_and_packages_run_together(java: JavaDriver) -> None:

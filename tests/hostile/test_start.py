@@ -19,7 +19,8 @@ from cluster.java.jdk.find import find
 from cluster.java.jdk.harness import COMPILER, LAUNCHER, build, directory
 from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.vm.protocol import NONCE_BYTES, encode_task
-from cluster.wire.jobs import Verdict
+from cluster.wire.interleaving import merge_output
+from cluster.wire.jobs import Input, Verdict
 from tests.hostile.conftest import HELLO
 from tests.hostile.rest import ARTIFACTS
 from tests.support.artifacts import lend
@@ -53,6 +54,8 @@ def test_without_a_sandbox_it_runs_and_shouts(tmp_path: Path) -> None:
     assert driver.start.level == "none"
     assert "SANDBOX OFF" in driver.start.text
     assert driver.run(HELLO).value == b"hello"
+    body = 'System.err.print(System.in.available()); System.out.print("o"); System.err.print("e");'
+    assert merge_output(driver.run(main_class(body), Input(stdin=bytes(100_000)))) == b"100000oe"
     spin = driver.run(main_class("while (true) {}"), cpu_s=0.4)
     assert (spin.verdict, spin.detail) == (Verdict.TIME_LIMIT, "cpu")
     assert driver.stop() == 0
