@@ -13,7 +13,7 @@ from itertools import islice
 import attrs
 import msgspec
 
-from cluster.java_source import read_declarations, scan_tokens, strip_code
+from cluster.java_source import is_identifier, read_declarations, scan_tokens, strip_code
 from cluster.wire.jobs import DataFile, Program, Source, UnitTests
 
 _MODULE = "module-info.java"
@@ -35,6 +35,7 @@ _SETTINGS = re.compile(
 )
 """Data files, in small letters, that change what JUnit runs and how it judges."""
 _SERVICES = "meta-inf/services/"
+_FILE_NAME_MAX = 255
 
 
 @attrs.frozen
@@ -72,7 +73,22 @@ def choose(program: Program, tests: UnitTests) -> Chosen:
     kept = {source.name for source in sources} | {file.name for file in files}
     sent = [source.name for source in program.sources] + [file.name for file in program.files]
     left_out = tuple(name for name in sent if name not in kept)
-    return Chosen(sources, (*files, *tests.files), left_out, moved)
+    files = (*files, *tests.files)
+    return Chosen(sources, (*files, *_unnamed_as_file(program, tests, files)), left_out, moved)
+
+
+def _unnamed_as_file(program: Program, tests: UnitTests, files: Iterable[DataFile]) -> tuple[DataFile, ...]:
+    """Return the source that came without a name, for the working directory; not if it may hold the tests."""
+    source = next((each for each in program.sources if not each.name), None)
+    if source is None or not tests.sources:
+        return ()
+    declared = read_declarations(source.text)
+    name = f"{declared.public or next(iter(declared.types), 'Main')}.java"
+    others: Iterable[Source | DataFile] = (*files, *program.sources, *tests.sources)
+    is_taken = any(_key(other.name).partition("/")[0] == _key(name) for other in others)
+    if is_taken or not is_identifier(name.removesuffix(".java")) or len(name.encode()) > _FILE_NAME_MAX:
+        return ()
+    return (DataFile(name, source.text.encode(errors="replace")),)
 
 
 def package_of(source: Source) -> str:

@@ -30,6 +30,14 @@ def test_the_package_tells_where_a_source_belongs_not_its_folder() -> None:
     assert choose(Program((bank, other)), UnitTests((test,))).sources == (bank, other)
 
 
+def test_a_source_without_a_name_is_in_the_working_directory_unless_its_name_is_taken():
+    text = "class Money {} public class Bank {}"
+    program = Program((Source("", text),))
+    assert choose(program, UnitTests((TEST,))).files == (DataFile("Bank.java", text.encode()),)
+    assert choose(program, UnitTests((TEST, BANK))).files == ()
+    assert choose(program, UnitTests()).files == ()
+
+
 def test_a_module_does_not_count() -> None:
     program = Program((BANK, Source("src/module-info.java", "module bank {}")))
     assert choose(program, UnitTests((TEST,))).left_out == ("src/module-info.java",)
