@@ -6,6 +6,7 @@ import msgspec
 import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
+from cluster.core.effects import ShowProgress
 from cluster.core.events import RequestArrived, RunnerDescribed
 from cluster.core.jobs.gateway.cache import Cache, cache_key
 from cluster.core.jobs.gateway.requests import Requests
@@ -24,7 +25,7 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from cluster.wire.messages import Refused, Result, Submit, Withdraw
+from cluster.wire.messages import AttemptKey, Progressed, Refused, Result, Submit, Withdraw
 from tests.support.work import GATEWAY, LEADER, answers, frames, outcome, program, request
 from tests.support.world import World
 
@@ -315,6 +316,17 @@ def test_c4_equal_requests_are_run_each_where_chance_decides() -> None:
     client_requests.validate()
     later = [client_requests.request(request(number, f"job{number}", "dice"), 7.0) for number in (5, 6)]
     assert [len(frames(each, Submit)) for each in later] == [1, 1], "known to vary, they wait for no other"
+
+
+def test_c4_a_coalesced_request_sees_no_live_output_of_a_nondeterministic_run() -> None:
+    client_requests = connected()
+    for number in (1, 2):
+        client_requests.request(request(number, f"job{number}", "dice", progress=True), 0.0)
+    frame = Progressed(Epoch(1), 1, AttemptKey("job1", 1, 1), compilation=DICE.compilation)
+    steps = client_requests.receive(4, frame, 1.0)
+    client_requests.validate()
+    assert [step.requests for step in steps if isinstance(step, ShowProgress)] == [(1,)]
+    assert [submit.job.id for submit in frames(steps, Submit)] == ["job2"]
 
 
 def test_c4_a_request_whose_first_client_left_gets_the_run() -> None:

@@ -320,7 +320,7 @@ class Requests:
         if isinstance(frame, Offers):
             return self._told(frame, now)
         if isinstance(frame, Progressed):
-            return self._progressed(frame)
+            return self._progressed(frame, now)
         if isinstance(frame, Placed):
             return self._note_locations(frame)
         job = frame.job
@@ -351,7 +351,7 @@ class Requests:
             steps.extend(self._run_alone(event, pending.job.program, now, deadline))
         return tuple(steps)
 
-    def _progressed(self, frame: Progressed) -> Effects:
+    def _progressed(self, frame: Progressed, now: float) -> Effects:
         """Show live output to the requests that asked for it, unless they saw a later attempt's (W13).
 
         Output that is dropped here does no harm.
@@ -363,7 +363,14 @@ class Requests:
         if attempt < pending.shown:
             return ()
         pending.shown = attempt
-        return (ShowProgress(tuple(pending.watchers), frame),)
+        # Coalesced requests must not see the output of a run that will not be theirs (C4).
+        compiled = Outcome(Verdict.OK, compilation=frame.compilation)
+        varies = pending.key is not None and self._cache.must_run_each(pending.key, compiled)
+        others = self._separate(pending) if varies else ()
+        steps: list[Effect] = [ShowProgress(tuple(pending.watchers), frame)] if pending.watchers else []
+        for event, deadline in others:
+            steps.extend(self._run_alone(event, pending.job.program, now, deadline))
+        return tuple(steps)
 
     def _note_locations(self, frame: Placed) -> Effects:
         """Remember which worker has which job, in case this worker and the leader are lost together (W6)."""
