@@ -246,10 +246,10 @@ def _rows(grades: Sequence[Grade]) -> Iterator[tuple[str, str, str, str]]:
 
 
 def _first_failure(each: Grade) -> str:
-    """Describe the first failed test in one line; empty if none failed."""
+    """Describe the first failed test in one line, or else a compile error that no test reached."""
     failed = next((test for test in each.tests if not test.passed and test.verdict != "skipped"), None)
     if failed is None:
-        return ""
+        return next((line for line in each.compiler.splitlines() if "error:" in line), "")
     if not each.passed and each.compiler and failed.verdict == "compile_error":
         return each.compiler.partition("\n")[0]
     return f"{failed.name}: {failed.message or failed.verdict.replace('_', ' ')}".partition("\n")[0]

@@ -335,7 +335,7 @@ def junit_answer_of(result: ProgramResult, sources: Mapping[str, str]) -> JUnitA
         summary = f"{passed} of {len(tests)} tests passed."
         if len(tests) > TESTS_MAX:
             summary += f" {TESTS_MAX} of them are listed."
-        if any(test.verdict is TestVerdict.COMPILE_ERROR for test in tests):
+        if _errors(result) or any(test.verdict is TestVerdict.COMPILE_ERROR for test in tests):
             left_out = "What does not compile was left out, with the tests that need it."
             summary = _sentences(summary, left_out, *_compiler_advice(compiler))
         if any(test.verdict is TestVerdict.TIME_LIMIT for test in tests):

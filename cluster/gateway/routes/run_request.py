@@ -17,7 +17,7 @@ from cluster.gateway.routes.program_files import program_files
 from cluster.gateway.routes.responses import JSON, HttpProblem, invalid
 from cluster.gateway.routes.schema_errors import explained, not_json
 from cluster.gateway.routes.schemas import LimitsAsked, RunRequest
-from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS, Place, source_bytes, tests_of
+from cluster.gateway.routes.tests_request import Place, source_bytes, tests_of
 from cluster.limits import Limits, written
 from cluster.wire.jobs import Program, Upload
 
@@ -81,7 +81,7 @@ def _other_type(kind: str) -> str:
 def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes_max: int) -> Program:
     """The program that a request asks for.
 
-    What the client has uploaded before is not in it yet (`routes.uploads`).
+    What the client has uploaded before is not in it yet (`routes.files`).
 
     Args:
         request: the request.
@@ -94,15 +94,14 @@ def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes
             too much source.
     """
     found = program_files(request.source, request.files, highest.tmp_bytes)
-    tests = tests_of(request, highest)
+    limits = _limits(request.limits, usual, highest)
+    tests = tests_of(request, limits.output_bytes, highest)
     size = sum(len(source.text.encode()) for source in found.sources) + source_bytes(tests)
     if size > source_bytes_max:
         raise HttpProblem(
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
             f"{size} bytes of source: at most {source_bytes_max} are allowed",
         )
-    is_judged = tests.judging is not None and tests.judging.returned_bytes > 0
-    limits = _limits(request.limits, usual, highest, 1 if is_judged else len(tests.inputs))
     options = options_of(request.java, request.libraries, request.limits.stack_bytes, highest)
     limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, room_of(found.files)))
     uploads = (*tests.uploads, *(Upload(Place.FILES, sha256, name=name) for name, sha256 in found.uploaded))
@@ -120,9 +119,8 @@ def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes
     return understood(program)
 
 
-def _limits(asked: LimitsAsked, usual: Limits, highest: Limits, runs: int) -> Limits:
+def _limits(asked: LimitsAsked, usual: Limits, highest: Limits) -> Limits:
     chosen = {}
-    share = max(1, OUTPUTS_MAX // (STREAMS * runs))
     for name in Limits.__struct_fields__:
         value, cap = getattr(asked, name), getattr(highest, name)
         if value is not UNSET and value > cap:
@@ -131,11 +129,4 @@ def _limits(asked: LimitsAsked, usual: Limits, highest: Limits, runs: int) -> Li
         chosen[name] = getattr(usual, name) if value is UNSET else type(cap)(value)
     if asked.wall_s is UNSET:
         chosen["wall_s"] = default_wall_s(chosen["cpu_s"], usual, highest)
-    if asked.output_bytes is UNSET:
-        chosen["output_bytes"] = min(chosen["output_bytes"], share)
-    elif chosen["output_bytes"] > share:
-        text = (
-            f"{written(asked.output_bytes)} is too much for {runs} tests: at most {share} is allowed for each"
-        )
-        raise invalid("$.limits.output_bytes", text)
     return Limits(**chosen)

@@ -143,7 +143,7 @@ class LimitsAsked(Asked, frozen=True):
         cpu_s: processor time.
         memory_bytes: size of the Java heap.
         output_bytes: size of standard output, of standard error, and of the value of `run()`. All runs of a
-            request may return 24 MiB together, so that the default is smaller with many tests.
+            request may return 24 MiB together; longer output is truncated.
         processes: threads and processes together.
         tmp_bytes: size of the files that the program writes, and of its data files. The gateway raises it if
             the data files need more.

@@ -60,8 +60,8 @@ class Tests:
     uploads: tuple[Upload, ...] = ()
 
 
-def tests_of(request: RunRequest, highest: Limits) -> Tests:
-    """Return the tests that a request asks for.
+def tests_of(request: RunRequest, output_bytes: int, highest: Limits) -> Tests:
+    """Return the tests that a request asks for; `output_bytes` is the output limit of each.
 
     Raises:
         HttpProblem: 422 for a contradiction, a file's name or an option.
@@ -90,7 +90,9 @@ def tests_of(request: RunRequest, highest: Limits) -> Tests:
         inputs.append(Input(test.args, stdin if isinstance(stdin, bytes) else b""))
         points = None if isinstance(test.points, UnsetType) else test.points
         cases.append(TestCase(expected if isinstance(expected, bytes) else None, test.name, points))
-    judging = _judging(request, cases, any(upload.place == Place.EXPECTED for upload in uploads), highest)
+    judging = _judging(
+        request, cases, any(upload.place == Place.EXPECTED for upload in uploads), output_bytes, highest
+    )
     for place, helper in ((Place.CHECKER, request.checker), (Place.INTERACTOR, request.interactor)):
         uploads.extend(_uploads(place, helper, highest))
     return Tests(tuple(inputs), judging, uploads=tuple(uploads))
@@ -117,7 +119,7 @@ def _part(text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str
 
 
 def _judging(
-    request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, highest: Limits
+    request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, output_bytes: int, highest: Limits
 ) -> Judging | None:
     """Return how the runs are judged and truncated; None where neither is needed."""
     compared = is_uploaded or any(case.expected is not None for case in cases)
@@ -134,8 +136,6 @@ def _judging(
         raise invalid("$.stop", "there is only one run: give `tests`")
     judged = compared or checker is not UNSET or interactor is not UNSET
     named = any(case.name or case.points is not None for case in cases)
-    asked = request.limits.output_bytes
-    output_bytes = Limits().output_bytes if isinstance(asked, UnsetType) else int(asked)
     returned = returned_share(len(cases), output_bytes)
     if not judged and not named and not returned and request.stop is UNSET:
         return None
