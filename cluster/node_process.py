@@ -85,7 +85,7 @@ from cluster.wire.runtimes import Offer
 from cluster.wire.sealing import Opener, Sealer
 
 if TYPE_CHECKING:
-    from cluster.gateway.compat.callbacks import Callbacks
+    from cluster.gateway.callbacks.delivery import Callbacks
     from cluster.gateway.jobs.jobs import Jobs
     from cluster.java.runner import JavaRunner
     from cluster.java.sandbox.sandbox import SandboxReport
@@ -345,8 +345,8 @@ class Node:
         resource, origins = node_resource(dependencies), None
         if config.me.role is Role.GATEWAY:
             # A third of all imports, which the other nodes do without.
-            from cluster.gateway.parts import gateway_dependencies
-            from cluster.gateway.routes.gateway_site import gateway_resource
+            from cluster.gateway.components import gateway_dependencies
+            from cluster.gateway.site import gateway_resource
 
             gateway = gateway_dependencies(
                 *(self._requests, self._access, config, self._reactor, self._opened),

@@ -19,14 +19,14 @@ from cluster.cli.interrupt import interruptible
 from cluster.cli.options import directory_option, gateways_option, local_cluster
 from cluster.errors import EnvironmentFault, Unavailable
 from cluster.grading.assignment import Assignment, read_assignment
-from cluster.grading.cells import Dialect, dialect_of_this_machine, number, shown
 from cluster.grading.class_list import read_class_list
+from cluster.grading.csv_output import Dialect, dialect_of_this_machine, number, shown
 from cluster.grading.grades import UNCOUNTED, Grade, even
+from cluster.grading.points_check import lost_points, unpassed
 from cluster.grading.reports import points_of
 from cluster.grading.results import STATE, write_results
 from cluster.grading.store import Store
 from cluster.grading.submissions import Student, Submission, submissions_in
-from cluster.grading.worth import lost_points, unpassed
 
 EXIT_UNFINISHED = 75
 """The exit status if the cluster could not finish some of the programs; see `cluster.cli`."""

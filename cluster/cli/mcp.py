@@ -14,6 +14,7 @@ import click
 import msgspec
 
 from cluster import client
+from cluster.api.schemas import ProgramResult, Runtimes
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.systems import LINUX, system
 from cluster.client.address import LOCAL, PORT
@@ -23,7 +24,6 @@ from cluster.client.encoding import build_headers
 from cluster.client.errors import Unreachable
 from cluster.errors import EnvironmentFault, JobError, Unavailable
 from cluster.gateway.mcp import MISSING
-from cluster.gateway.routes.schemas import ProgramResult, Runtimes
 
 T = TypeVar("T")
 

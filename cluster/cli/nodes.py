@@ -13,7 +13,7 @@ from cluster.local.forks import fork
 SHARED = (
     "cluster.core.node",
     "cluster.gateway.compat.openapi",
-    "cluster.gateway.parts",
+    "cluster.gateway.components",
     "cluster.gateway.routes.openapi",
     "cluster.gateway.routes.v1",
     "cluster.gateway.server.site",

@@ -14,11 +14,7 @@ import click
 import msgspec
 
 from cluster import client
-from cluster.cli.interrupt import awaited, interruptible
-from cluster.cli.options import directory_option, gateway_option, local_cluster
-from cluster.cli.sources import files_of, read_data, read_sources, sources_of
-from cluster.errors import JobError, Unavailable
-from cluster.gateway.routes.schemas import (
+from cluster.api.schemas import (
     STDIN_MAX,
     LimitsAsked,
     OutputEvent,
@@ -26,6 +22,10 @@ from cluster.gateway.routes.schemas import (
     RestartedEvent,
     RunResult,
 )
+from cluster.cli.interrupt import awaited, interruptible
+from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.sources import files_of, read_data, read_sources, sources_of
+from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import Verdict
 
 _FILE_NAME = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)

@@ -6,8 +6,8 @@ import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePath
 
+from cluster.api.schemas import FILES_MAX, SOURCE_ENDING
 from cluster.errors import JobError
-from cluster.gateway.routes.schemas import FILES_MAX, SOURCE_ENDING
 from cluster.limits import MIB
 from cluster.text_files import NotText, text_of
 

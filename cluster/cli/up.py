@@ -18,10 +18,10 @@ from cluster.cli.step_line import StepLine
 from cluster.config import config_of, ignored_limits, load, poor_number
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError, EnvironmentFault
-from cluster.java.host_packages import found
+from cluster.java.host.libraries import install_advice
+from cluster.java.host.packages import found
 from cluster.java.jdk import harness
 from cluster.java.jdk.find import find
-from cluster.java.libraries import install_advice
 from cluster.local.cluster import GATEWAY, JAVA, PEERS, PEERS_MAX, Layout, LocalCluster
 from cluster.local.settings import TOGETHER, merged, shown
 from cluster.wire.runtimes import feature_release

@@ -9,6 +9,22 @@
 not load Twisted.
 """
 
+from cluster.api.schemas import (
+    BatchAnswer,
+    CompareAsked,
+    CompilationResult,
+    DataAsked,
+    HelperAsked,
+    JavaAsked,
+    JobDocument,
+    JobRow,
+    LimitsAsked,
+    ProgramResult,
+    RunResult,
+    TestInput,
+    UnitTestsAsked,
+    Uploaded,
+)
 from cluster.client.blocking import (
     GLANCE_S,
     Reply,
@@ -34,22 +50,6 @@ from cluster.client.encoding import (
 from cluster.client.errors import Refused, Rejected, Unfinished
 from cluster.client.retry import Retry
 from cluster.client.session import Client
-from cluster.gateway.routes.schemas import (
-    BatchAnswer,
-    CompareAsked,
-    CompilationResult,
-    DataAsked,
-    HelperAsked,
-    JavaAsked,
-    JobDocument,
-    JobRow,
-    LimitsAsked,
-    ProgramResult,
-    RunResult,
-    TestInput,
-    UnitTestsAsked,
-    Uploaded,
-)
 from cluster.wire.jobs import Diagnostic, Verdict
 
 __all__ = (

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import msgspec
 
+from cluster.api.schemas import JobDocument, OutputEvent, ProgramResult, RestartedEvent
 from cluster.client.address import hint_for, normalize_url
 from cluster.client.calls import PATIENCE_S, Call
 from cluster.client.encoding import ClusterView, build_headers, decode_json
@@ -31,7 +32,6 @@ from cluster.client.errors import (
 )
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
-from cluster.gateway.routes.schemas import JobDocument, OutputEvent, ProgramResult, RestartedEvent
 from cluster.text_files import NotText, text_of
 
 if TYPE_CHECKING:

@@ -9,6 +9,14 @@ from urllib.parse import quote, urlencode
 
 import msgspec
 
+from cluster.api.schemas import (
+    BatchAnswer,
+    DeletedJobs,
+    JobDocument,
+    JobList,
+    ProgramResult,
+    Runtimes,
+)
 from cluster.client.encoding import (
     BatchedProgram,
     ClusterView,
@@ -22,14 +30,6 @@ from cluster.client.encoding import (
 from cluster.client.errors import Unfinished
 from cluster.client.retry import Search
 from cluster.errors import JobError, Unavailable
-from cluster.gateway.routes.schemas import (
-    BatchAnswer,
-    DeletedJobs,
-    JobDocument,
-    JobList,
-    ProgramResult,
-    Runtimes,
-)
 from cluster.wire.jobs import Verdict
 
 T = TypeVar("T")

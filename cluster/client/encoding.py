@@ -12,9 +12,7 @@ from typing import Any, Literal, TypedDict, TypeVar, cast
 
 import msgspec
 
-from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
-from cluster.errors import JobError, RemoteProtocolError
-from cluster.gateway.routes.schemas import (
+from cluster.api.schemas import (
     SOURCE_ENDING,
     BatchedJob,
     CompareAsked,
@@ -26,6 +24,8 @@ from cluster.gateway.routes.schemas import (
     UnitTestsAsked,
     Uploaded,
 )
+from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
+from cluster.errors import JobError, RemoteProtocolError
 from cluster.text_files import NotText, text_of
 
 T = TypeVar("T")

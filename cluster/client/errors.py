@@ -7,8 +7,8 @@ from http import HTTPStatus
 
 import msgspec
 
+from cluster.api.schemas import Problem, ProgramResult
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
-from cluster.gateway.routes.schemas import Problem, ProgramResult
 
 UNAVAILABLE = frozenset({429, 502, 503, 504})
 RETRYABLE = frozenset({429, 503})

@@ -28,13 +28,13 @@ from twisted.web.client import (
 from twisted.web.http import PotentialDataLoss
 from twisted.web.http_headers import Headers
 
+from cluster.api.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Response, Unreachable
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
-from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
 
 if TYPE_CHECKING:
     from cluster.client.grading import Kept

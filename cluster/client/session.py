@@ -11,11 +11,11 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar, Unpack
 
+from cluster.api.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import ClusterError
-from cluster.gateway.routes.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 
 if TYPE_CHECKING:
     from cluster.client.grading import Kept

@@ -10,10 +10,9 @@ import attrs
 from cluster.config import Member
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.snapshots import NodeSnapshot
-from cluster.gateway.compat.versions import in_order
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.messages import NodeFacts
-from cluster.wire.runtimes import Offer
+from cluster.wire.runtimes import Offer, in_order
 
 
 class ShownState(enum.StrEnum):

@@ -10,7 +10,7 @@ import attrs
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.gateway.cluster_view import ClusterView
-from cluster.gateway.routes.logs import LogSource
+from cluster.gateway.logs import LogSource
 from cluster.wire.jobs import Outcome, Refusal
 
 

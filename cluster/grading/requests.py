@@ -16,8 +16,8 @@ import attrs
 import msgspec
 from msgspec import UnsetType
 
+from cluster.api.schemas import FILES_MAX, TESTS_MAX
 from cluster.errors import JobError
-from cluster.gateway.routes.schemas import FILES_MAX, TESTS_MAX
 from cluster.grading.assignment import Assignment, Case
 from cluster.grading.contents import Contents
 from cluster.grading.settings import CompareSettings, JavaSettings

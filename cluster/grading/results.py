@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
-from cluster.grading.cells import Cell, Dialect, number, table
 from cluster.grading.class_list import ClassList, feedback_column, grade_column
+from cluster.grading.csv_output import Cell, Dialect, number, table
 from cluster.grading.grades import DECIMALS, Grade
 from cluster.grading.reports import feedback, feedback_html, junit_xml
 

@@ -9,11 +9,11 @@ import msgspec
 import yaml
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api.schemas import LibraryName, Lint
 from cluster.config.faults import Fault, faults
 from cluster.config.section import Section
 from cluster.config.yaml import one_line, read_yaml, with_lines
 from cluster.errors import ConfigError
-from cluster.gateway.routes.schemas import LibraryName, Lint
 from cluster.text_files import NotText, text_of
 
 FILE = "assignment.yml"

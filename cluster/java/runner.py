@@ -16,20 +16,21 @@ from twisted.python.failure import Failure
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import HostExhausted
-from cluster.java import input_runs, libraries
 from cluster.java.compile.compiler import Compiler
 from cluster.java.compile.entry_finder import EntryFinder
-from cluster.java.host_errors import START_FAULTS, start_fault
+from cluster.java.execution import input_runs
+from cluster.java.execution.job_run import JobRun, Unstarted, Workplace
+from cluster.java.host import libraries
+from cluster.java.host.errors import START_FAULTS, start_fault
+from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk import harness
-from cluster.java.job_run import JobRun, Unstarted, Workplace
 from cluster.java.sandbox import cgroups
 from cluster.java.sandbox.sandbox import SandboxReport
-from cluster.java.self_test import RetryRule
 from cluster.java.snapshot import JavaSnapshot, snapshot_of
-from cluster.java.steps import Receive, do_in_thread, in_thread
-from cluster.java.toolchain import Toolchain, Workshop
-from cluster.java.toolchains import AGAIN_MAX_S, AGAIN_S, Toolchains
+from cluster.java.toolchains.registry import AGAIN_MAX_S, AGAIN_S, Toolchains
+from cluster.java.toolchains.self_test import RetryRule
+from cluster.java.toolchains.toolchain import Toolchain, Workshop
 from cluster.java.unit_tests import running
 from cluster.java.uploads.parts import with_uploads
 from cluster.java.uploads.store import UploadStore

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import Annotated
 
@@ -82,3 +83,17 @@ def capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[
     jdks = (java_need(feature_release(version)) for version in versions)
     libraries = (library_need(library.name) for library in offer.libraries)
     return frozenset((*features, *jdks, *libraries))
+
+
+Numbers = tuple[int, ...]
+
+
+def numbers_of(version: str) -> Numbers:
+    """Return a version such as `17.0.15` as numbers, up to the first part that is no number."""
+    found = re.match(r"[0-9]{1,9}(\.[0-9]{1,9})*", version)
+    return tuple(int(part) for part in found[0].split(".")) if found else ()
+
+
+def in_order(versions: Iterable[str]) -> list[str]:
+    """Sort versions by their numbers, the oldest first."""
+    return sorted(versions, key=lambda version: (numbers_of(version), version))

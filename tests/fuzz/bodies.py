@@ -10,16 +10,16 @@ from typing import Any
 
 import msgspec
 
+from cluster.api.schemas import FILES_MAX, MEMORY_MIN
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.parameters import NO_JSON, UNEVEN, parameters_of
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.uploads import sort_contents, unpack
-from cluster.gateway.data_files import Unusable
-from cluster.gateway.routes.responses import HttpProblem
-from cluster.gateway.routes.run_request import program_of, read_request
-from cluster.gateway.routes.schemas import FILES_MAX, MEMORY_MIN
+from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits
 from cluster.wire.codec import encode_frame
 from cluster.wire.jobs import Job, Program

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
-from cluster.java.compile.varying import varying
+from cluster.java.compile.nondeterminism import varying
 from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import AnswerBuffer, Record, RecordReader, decode_answer
 from cluster.java.vm.verdict import Evidence, judge

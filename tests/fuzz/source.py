@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.gateway.routes.lost_line_ends import hint_for
+from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.java_source import (
     has_top_level_main,
     normalize,

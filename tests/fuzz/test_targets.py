@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from cluster.gateway.auth.early_check import EarlyCheck
 from cluster.gateway.auth.tokens_and_rates import Access, Caller
-from cluster.gateway.routes import run_request as programs
+from cluster.gateway.parsing import run_request as programs
 from cluster.java.compile import classfile
 from cluster.java.vm import protocol as frames
 from cluster.limits import Limits

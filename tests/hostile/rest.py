@@ -17,7 +17,7 @@ from cluster.java.jdk.artifact_cache import UNFINISHED
 from cluster.java.jdk.find import find
 from cluster.java.jdk.harness import SHARED
 from cluster.java.sandbox.sandbox import NOBODY
-from cluster.java.toolchain import FURTHER
+from cluster.java.toolchains.toolchain import FURTHER
 from cluster.tools.bench.usage import tree
 from tests.support.java_driver import ANSWER_S, JavaDriver
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
-from cluster.java.libraries import install_advice
 from cluster.wire.jobs import Options, Outcome, Program, Source, Verdict
 from tests.support.java_driver import JavaDriver
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 import pytest
 
-from cluster.java.libraries import install_advice
+from cluster.java.host.libraries import install_advice
 from cluster.limits import MIB, SEGMENTS_MAX, Limits
 from cluster.wire.interleaving import merge_output
 from cluster.wire.jobs import (

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
-from cluster.java.libraries import install_advice
 from cluster.limits import Limits
 from cluster.wire.jobs import DataFile, Input, Options, Outcome, Program, Source, Support, UnitTests, Verdict
 from tests.support.java_driver import JavaDriver

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.java.libraries import install_advice
+from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
 from cluster.wire.jobs import Options, Outcome, Program, Source, UnitTests, Verdict
 from tests.support.java_driver import JavaDriver

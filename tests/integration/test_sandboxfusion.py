@@ -13,8 +13,8 @@ import pytest
 import sandbox_fusion
 from sandbox_fusion import CommandRunStatus, RunCodeRequest, RunCodeResponse, RunStatus
 
+from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
-from cluster.java.libraries import install_advice
 from cluster.tools.bench.calls import KINDS, at_once, calls
 from tests.integration.live import Live
 

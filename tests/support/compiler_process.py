@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from cluster.config import JavaSettings
-from cluster.java import libraries
+from cluster.java.host import libraries
 from cluster.java.jdk import find, harness
 from cluster.java.vm.flags import compiler_flags
 from cluster.java.vm.protocol import Answer, decode_answer, encode_request

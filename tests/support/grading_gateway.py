@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from cluster.gateway.routes.schemas import LimitsInfo
+from cluster.api.schemas import LimitsInfo
 
 _TEST = re.compile(r"@Test void (\w+)")
 _PACKAGE = re.compile(r"package \w+")

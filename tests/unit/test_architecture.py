@@ -45,7 +45,9 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
 def test_a_node_imports_the_parts_of_its_role_alone() -> None:
     loaded = _loaded("from cluster.net import reactor; reactor.install(); import cluster.node_process")
     assert {"cluster.core.node", "cluster.gateway.routes.app"} < loaded
-    assert loaded.isdisjoint({"treq", "cluster.gateway.parts", "cluster.gateway.routes.v1", "cluster.java"})
+    assert loaded.isdisjoint(
+        {"treq", "cluster.gateway.components", "cluster.gateway.routes.v1", "cluster.java"}
+    )
 
 
 def test_the_pure_floors_ask_for_no_time_and_no_chance() -> None:

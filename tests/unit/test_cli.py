@@ -19,10 +19,11 @@ import pytest
 import yaml
 from click.testing import CliRunner, Result
 
+from cluster.api.schemas import LimitsInfo
 from cluster.cli import LAZY_COMMANDS, main, sources
 from cluster.client import ClusterView, NodeView
-from cluster.gateway.routes.schemas import LimitsInfo
-from cluster.java import host_packages, libraries
+from cluster.java.host import libraries
+from cluster.java.host import packages as host_packages
 from cluster.java.jdk.find import find
 from cluster.local.cluster import Layout, Life, LocalCluster
 from cluster.local.processes import Process

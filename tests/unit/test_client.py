@@ -27,6 +27,18 @@ from twisted.web.client import Agent
 from twisted.web.resource import Resource
 from twisted.web.server import Request
 
+from cluster.api.schemas import (
+    CompareAsked,
+    HelperAsked,
+    JavaAsked,
+    JobAsked,
+    JobDocument,
+    ProgramResult,
+    RunRequest,
+    TestInput,
+    UnitTestsAsked,
+    Uploaded,
+)
 from cluster.client import (
     BatchedProgram,
     Client,
@@ -42,19 +54,7 @@ from cluster.client.encoding import decode_response, encode_request
 from cluster.client.errors import Rejected, Response, error_detail, parse_retry_after
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
-from cluster.gateway.routes.run_request import program_of
-from cluster.gateway.routes.schemas import (
-    CompareAsked,
-    HelperAsked,
-    JavaAsked,
-    JobAsked,
-    JobDocument,
-    ProgramResult,
-    RunRequest,
-    TestInput,
-    UnitTestsAsked,
-    Uploaded,
-)
+from cluster.gateway.parsing.run_request import program_of
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Source
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of

@@ -15,7 +15,7 @@ from cluster.gateway.compat.judge0.scripts import read_scripts
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion.translate import call_of
 from cluster.grading.java_text import expected_path
-from cluster.grading.worth import _find_tags
+from cluster.grading.points_check import _find_tags
 from cluster.java_source import find_identifiers, read_declarations, strip_code
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import Program, Source

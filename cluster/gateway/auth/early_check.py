@@ -13,7 +13,7 @@ from urllib.parse import unquote_to_bytes
 import attrs
 
 from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header, bearer
-from cluster.gateway.routes.responses import HttpProblem, Reply, problem_reply
+from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 
 IGNORED_BODY_BYTES = 1024
 """Bytes read of a body at a path that takes none: so the request gets the usual answer."""

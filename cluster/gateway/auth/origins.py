@@ -20,7 +20,7 @@ from urllib.parse import unquote_to_bytes
 from twisted.logger import Logger
 
 from cluster.gateway.auth.tokens_and_rates import Header
-from cluster.gateway.routes.responses import HttpProblem
+from cluster.gateway.problems import HttpProblem
 
 ANY = "*"
 """The entry of `gateway.cors_origins` that stands for every page."""

@@ -18,7 +18,7 @@ import attrs
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of, load
 from cluster.errors import ConfigError
-from cluster.gateway.routes.responses import HttpProblem
+from cluster.gateway.problems import HttpProblem
 
 Header = Callable[[str], str | None]
 """Gives a request's header by its name; None if the request does not have it."""

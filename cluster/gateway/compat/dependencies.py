@@ -10,34 +10,18 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.web.server import Request
 
 from cluster.config import GatewaySettings
+from cluster.gateway.auth.token_headers import authorization_of
 from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header
+from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView
-from cluster.gateway.compat.callbacks import Callbacks
 from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.jobs import Jobs
-from cluster.gateway.routes.helpers import caller_of, sender_of
+from cluster.gateway.server.requests import caller_of, sender_of
 from cluster.limits import Limits
 from cluster.wire.jobs import Program
 from cluster.wire.runtimes import feature_release
-
-OTHER_HEADERS = ("X-API-KEY", "X-Auth-Token", "X-RapidAPI-Key")
-"""Headers in which clients of Jobe, of Judge0 and of Judge0's public service send their token."""
-
-
-def authorization_of(header: Header) -> str | None:
-    """Return the request's token in the form of an `Authorization` header.
-
-    The token may be sent as a bearer token, or as clients of the other systems send theirs.
-    """
-    authorization = header("Authorization")
-    for name in OTHER_HEADERS:
-        if authorization is None and (sent := header(name)):
-            authorization = sent
-    if authorization is not None and " " not in authorization.strip():
-        authorization = f"Bearer {authorization}"
-    return authorization
 
 
 @attrs.frozen

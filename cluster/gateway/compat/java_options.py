@@ -15,10 +15,10 @@ import msgspec
 
 from twisted.logger import Logger
 
-from cluster.gateway.ignored_input import Ignored, ignored_headers
-from cluster.gateway.routes.java_request import feature_release_of
-from cluster.gateway.routes.schemas import MEMORY_MIN, PROPERTIES_MAX
-from cluster.gateway.routes.system_properties import already_holds, property_error
+from cluster.api.schemas import MEMORY_MIN, PROPERTIES_MAX
+from cluster.gateway.parsing.ignored_input import Ignored, ignored_headers
+from cluster.gateway.parsing.java_request import feature_release_of
+from cluster.gateway.parsing.system_properties import already_holds, property_error
 from cluster.limits import Limits
 from cluster.wire.jobs import LINTS, Options
 

@@ -12,9 +12,9 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
-from cluster.gateway.compat.dependencies import OTHER_HEADERS
-from cluster.gateway.compat.routes import Interface
-from cluster.gateway.routes.responses import JSON
+from cluster.gateway.auth.token_headers import OTHER_HEADERS
+from cluster.gateway.problems import JSON
+from cluster.gateway.routes.interfaces import Interface
 
 SCHEMES = {
     name: {

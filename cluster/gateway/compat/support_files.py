@@ -6,9 +6,9 @@ from collections.abc import Callable, Sequence
 
 import msgspec
 
+from cluster.api.schemas import FILES_MAX
 from cluster.gateway.compat.uploads import is_source_name, support_of
-from cluster.gateway.data_files import Unusable, data_files
-from cluster.gateway.routes.schemas import FILES_MAX
+from cluster.gateway.parsing.data_files import Unusable, data_files
 from cluster.wire.jobs import Program, Refusal
 
 

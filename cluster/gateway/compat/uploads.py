@@ -9,9 +9,9 @@ from collections.abc import Iterable
 
 import msgspec
 
+from cluster.api.schemas import FILE_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX
 from cluster.core.shared.sizes import program_bytes
-from cluster.gateway.data_files import Unusable, data_files
-from cluster.gateway.routes.schemas import FILE_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX
+from cluster.gateway.parsing.data_files import Unusable, data_files
 from cluster.limits import FRAME_MAX, MIB, Limits
 from cluster.wire.jobs import DataFile, Program, Source, Support
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from cluster.wire.runtimes import feature_release
+from cluster.wire.runtimes import Numbers, feature_release, numbers_of
 
 _SELECTOR = re.compile(
     r"(\^|~|>=|<=|>|<|=|v)?\s*([0-9]{1,9}(?:\.(?:[0-9]{1,9}|[xX*])){0,9}|[*xX])(?:[-+].*)?"
@@ -15,8 +15,6 @@ _SPACED = re.compile(r"([\^~<>=])\s+")
 _BETWEEN = re.compile(r"\s*(\S+)\s+-\s+(\S+)\s*")
 SELECTOR_MAX = 200
 """Characters of a selector with several parts."""
-
-Numbers = tuple[int, ...]
 
 
 def newest_matching(versions: Sequence[str], selector: str, usual: str = "") -> str | None:
@@ -75,17 +73,6 @@ def release_to_ask(version: str, versions: Iterable[str]) -> int:
     """
     others = {feature_release(other) for other in versions}
     return feature_release(version) if len(others) > 1 else 0
-
-
-def numbers_of(version: str) -> Numbers:
-    """Return a version such as `17.0.15` as numbers, up to the first part that is no number."""
-    found = re.match(r"[0-9]{1,9}(\.[0-9]{1,9})*", version)
-    return tuple(int(part) for part in found[0].split(".")) if found else ()
-
-
-def in_order(versions: Iterable[str]) -> list[str]:
-    """Sort versions by their numbers, the oldest first."""
-    return sorted(versions, key=lambda version: (numbers_of(version), version))
 
 
 def _meets(numbers: Numbers, sign: str, fixed: Numbers) -> bool:

@@ -29,7 +29,7 @@ from cluster.gateway.jobs.storage.records import ClaimedJob
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.submissions.submissions import Submissions
+from cluster.gateway.sharding.submitter import Submissions
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
 

@@ -30,6 +30,7 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.errors import StorageError, Unavailable
 from cluster.gateway.core_bridge import Answered, CoreBridge
 from cluster.gateway.jobs.dispatcher import Dispatcher
+from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.storage.records import (
     ClaimedJob,
     JobRecord,
@@ -43,8 +44,7 @@ from cluster.gateway.jobs.storage.records import (
 from cluster.gateway.jobs.storage.retries import RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
-from cluster.gateway.sse import LIVES, EventLog
-from cluster.gateway.submissions.submissions import Submissions
+from cluster.gateway.sharding.submitter import Submissions
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
 

@@ -16,8 +16,8 @@ from twisted.internet.defer import Deferred, succeed
 
 from cluster.core.shared.quota import Quota
 from cluster.gateway.core_bridge import Answered
+from cluster.gateway.jobs.sse import EventLog
 from cluster.gateway.jobs.storage.records import CallbackState
-from cluster.gateway.sse import EventLog
 from cluster.wire.jobs import Outcome, Program
 
 ID_DIGITS = 32

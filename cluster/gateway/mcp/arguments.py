@@ -10,9 +10,9 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api.schema_errors import explained
+from cluster.api.schemas import SOURCE_ENDING, Asked
 from cluster.errors import JobError
-from cluster.gateway.routes.schema_errors import explained
-from cluster.gateway.routes.schemas import SOURCE_ENDING, Asked
 from cluster.limits import MIB, written
 
 A = TypeVar("A", bound=Asked)

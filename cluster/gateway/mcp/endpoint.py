@@ -21,6 +21,7 @@ from twisted.internet.defer import Deferred
 from twisted.logger import Logger
 from twisted.web.server import Request
 
+from cluster.api.schemas import Problem, ProgramResult, Runtimes
 from cluster.errors import JobError, Unavailable
 from cluster.gateway.auth.early_check import Entrance
 from cluster.gateway.auth.origins import Origins
@@ -28,11 +29,12 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.mcp.asgi import Application, Bridge
-from cluster.gateway.routes.helpers import Endpoint, body_of
-from cluster.gateway.routes.responses import JSON, TEXT, HttpProblem, Reply, result_of
-from cluster.gateway.routes.run_request import program_of, read_request
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
-from cluster.gateway.routes.schemas import Problem, ProgramResult, Runtimes
+from cluster.gateway.server.requests import body_of
 from cluster.wire.jobs import Refusal
 
 PATH = "/mcp"

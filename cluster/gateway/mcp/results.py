@@ -10,8 +10,8 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta
 
-from cluster.gateway.mcp.places import TRACE_MAX, cause_of, place_in
-from cluster.gateway.routes.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
+from cluster.api.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
+from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, place_in
 from cluster.java_source import strip_code
 from cluster.limits import MIB
 from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict

@@ -19,6 +19,7 @@ from mcp_types import (
     ToolAnnotations,
 )
 
+from cluster.api.schemas import ProgramResult, Runtimes
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp.arguments import plain, read
 from cluster.gateway.mcp.results import Answer, Environment, JUnitAnswer, environment_of
@@ -32,7 +33,6 @@ from cluster.gateway.mcp.tools import (
     RunTool,
     schema_of,
 )
-from cluster.gateway.routes.schemas import ProgramResult, Runtimes
 from cluster.version import __version__
 
 _log = logging.getLogger(__name__)

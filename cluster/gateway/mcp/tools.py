@@ -8,9 +8,9 @@ from typing import Any
 import attrs
 import msgspec
 
+from cluster.api.schemas import Asked, ProgramResult
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit
 from cluster.gateway.mcp.results import Answer, JUnitAnswer, answer_of, junit_answer_of
-from cluster.gateway.routes.schemas import Asked, ProgramResult
 
 INSTRUCTIONS = (
     "Compiles and runs Java in a sandbox without network. Run what you wrote before you present it: "

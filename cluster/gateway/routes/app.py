@@ -31,11 +31,18 @@ from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
 from cluster.gateway.dependencies import NodeDependencies
-from cluster.gateway.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
+from cluster.gateway.logs import (
+    FOLLOWERS_MAX,
+    LINES_DEFAULT,
+    LINES_MAX,
+    LogStream,
+    beginning,
+)
+from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
+from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, problem_of, problem_reply
 from cluster.gateway.routes import cluster_info
 from cluster.gateway.routes.helpers import (
     Endpoint,
-    address_of,
     argument,
     begin,
     begin_stream,
@@ -43,24 +50,10 @@ from cluster.gateway.routes.helpers import (
     preferred,
     within_quota,
 )
-from cluster.gateway.routes.logs import (
-    FOLLOWERS_MAX,
-    LINES_DEFAULT,
-    LINES_MAX,
-    LogStream,
-    beginning,
-)
-from cluster.gateway.routes.responses import (
-    JSON,
-    TEXT,
-    HttpProblem,
-    Reply,
-    problem_of,
-    problem_reply,
-)
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER
+from cluster.gateway.server.requests import address_of
 
 METRICS = "text/plain; version=0.0.4; charset=utf-8"
 

@@ -17,19 +17,19 @@ import msgspec
 from twisted.internet.defer import Deferred, DeferredLock
 from twisted.web.server import Request
 
+from cluster.api.schema_errors import quoted
+from cluster.api.schemas import STDIN_MAX, FileInfo
 from cluster.core.shared.sizes import program_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens_and_rates import Access
-from cluster.gateway.data_files import room_for
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.jobs.storage.store import JobStore
-from cluster.gateway.routes.helpers import Endpoint, body_of, caller_of, sender_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, invalid
-from cluster.gateway.routes.schema_errors import quoted
-from cluster.gateway.routes.schemas import STDIN_MAX, FileInfo
-from cluster.gateway.routes.sent import Sent
-from cluster.gateway.routes.tests_request import Place
-from cluster.gateway.server.body_stream import BodyChunks
+from cluster.gateway.parsing.data_files import room_for
+from cluster.gateway.parsing.request_parser import Sent
+from cluster.gateway.parsing.tests_request import Place
+from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import FRAME_MAX, MIB, Limits
 from cluster.wire.jobs import DataFile, Helper, Program, Upload
 

@@ -13,14 +13,12 @@ from http import HTTPStatus
 from werkzeug.datastructures import MIMEAccept
 from werkzeug.http import parse_accept_header
 
-from twisted.internet.interfaces import IAddress
 from twisted.web.server import Request
 
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
-from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header, bearer
-from cluster.gateway.routes.compile_and_run import HEADERS_KEPT
-from cluster.gateway.routes.responses import HttpProblem, Reply
+from cluster.gateway.parsing.headers import HEADERS_KEPT
+from cluster.gateway.problems import HttpProblem, Reply
 
 Endpoint = Callable[..., Awaitable[Reply | None]]
 """An endpoint takes the request and, by name, the variable parts of its path.
@@ -46,16 +44,6 @@ def begin_stream(request: Request, content_type: str) -> None:
     request.setHeader("X-Accel-Buffering", "no")
 
 
-def from_address(address: IAddress | None) -> str:
-    """Return the name under which quotas count a client without a token; no tenant's name has an `@`."""
-    return f"@{getattr(address, 'host', '')}"
-
-
-def address_of(request: Request) -> str:
-    """Return the client's address as the name under which quotas count it (`core.shared.quota`)."""
-    return from_address(request.getClientAddress())
-
-
 @contextlib.contextmanager
 def within_quota(quota: Quota, holder: str, what: str) -> Iterator[None]:
     """Hold one place of a quota for the client while the body of the `with` statement runs.
@@ -70,45 +58,6 @@ def within_quota(quota: Quota, holder: str, what: str) -> Iterator[None]:
         yield
     finally:
         quota.give_back(holder)
-
-
-def caller_of(
-    request: Request, access: Access, authorization: Callable[[Header], str | None] = bearer
-) -> Caller:
-    """Return the sender of a request; its token is checked once, unless the tokens change meanwhile.
-
-    Raises:
-        HttpProblem: 401.
-    """
-    known: Caller | None = getattr(request, "caller", None)
-    if known is None or known.checked != access.generation:
-        known = access.caller(authorization(request.getHeader), address_of(request))
-        request.caller = known  # type: ignore[attr-defined]  # `BoundedRequest` has it
-    return known
-
-
-def sender_of(
-    request: Request, access: Access, authorization: Callable[[Header], str | None] = bearer
-) -> Caller:
-    """Return the sender of a program, and count the request towards its rate.
-
-    `EarlyCheck` has done both before the body was read, if there is one.
-
-    Raises:
-        HttpProblem: 401; or 429, the sender is over its rate.
-    """
-    known = getattr(request, "caller", None) is not None
-    caller = caller_of(request, access, authorization)
-    if not known:
-        access.spend(caller)
-    return caller
-
-
-def body_of(request: Request) -> bytes:
-    """Return the whole body; `server.site` has limited its size."""
-    assert request.content is not None  # noqa: S101 (for the type checker: set before any handler runs)
-    body: bytes = request.content.read()
-    return body
 
 
 def argument(request: Request, name: bytes) -> str | None:

@@ -20,28 +20,22 @@ from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.internet.interfaces import IReactorTime
 from twisted.web.server import Request
 
+from cluster.api.schemas import JobDocument, Problem
 from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import outcome_bytes
 from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
+from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
-from cluster.gateway.routes.helpers import Endpoint, begin_stream, caller_of, integer, within_quota
-from cluster.gateway.routes.many_jobs import Complete, ManyJobRoutes, request_of
-from cluster.gateway.routes.responses import (
-    JSON,
-    HttpProblem,
-    Reply,
-    job_headers,
-    json_reply,
-    large_outcome,
-    result_of,
-)
-from cluster.gateway.routes.schemas import JobDocument, Problem
-from cluster.gateway.routes.sent import Sent, SentReader
-from cluster.gateway.server.body_stream import BodyChunks, with_runs
-from cluster.gateway.sse import EVENTS, STREAMS_MAX, EventStream
+from cluster.gateway.parsing.request_parser import Sent, SentReader
+from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint, begin_stream, integer, within_quota
+from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes, request_of
+from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
+from cluster.gateway.server.body_stream import with_runs
+from cluster.gateway.server.requests import caller_of
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Verdict
 

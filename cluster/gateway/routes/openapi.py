@@ -11,13 +11,7 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.config import GatewaySettings
-from cluster.gateway.routes.cluster_info import ClusterInfo
-from cluster.gateway.routes.helpers import Endpoint
-from cluster.gateway.routes.logs import LINES_MAX
-from cluster.gateway.routes.many_jobs import CURSOR, PAGE_MAX
-from cluster.gateway.routes.responses import JSON, PROBLEM, Reply
-from cluster.gateway.routes.schemas import (
+from cluster.api.schemas import (
     BATCH_MAX,
     KEY_CHARACTERS_MAX,
     LABEL,
@@ -41,7 +35,13 @@ from cluster.gateway.routes.schemas import (
     Runtimes,
     Stats,
 )
-from cluster.gateway.routes.tests_request import NOT_FOR_UNIT_TESTS
+from cluster.config import GatewaySettings
+from cluster.gateway.logs import LINES_MAX
+from cluster.gateway.parsing.tests_request import NOT_FOR_UNIT_TESTS
+from cluster.gateway.problems import JSON, PROBLEM, Reply
+from cluster.gateway.routes.cluster_info import ClusterInfo
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.job_batches import CURSOR, PAGE_MAX
 from cluster.limits import Limits
 from cluster.version import __version__
 from cluster.wire.jobs import Comparison, Verdict

@@ -18,7 +18,7 @@ from twisted.web.iweb import IResponse
 from cluster.core.effects import Level
 from cluster.errors import Unavailable
 from cluster.gateway.cluster_view import NodeView
-from cluster.gateway.routes.responses import HttpProblem
+from cluster.gateway.problems import HttpProblem
 
 PEER_TIMEOUT_S = 5.0
 PEER_LOG_MAX = 8 * 1024 * 1024

@@ -14,22 +14,26 @@
 from __future__ import annotations
 
 import base64
-import math
 from collections.abc import Iterable, Iterator, Mapping
 from http import HTTPStatus
 from itertools import chain
 
-import attrs
 import msgspec
 from msgspec import UNSET, UnsetType
 
+from cluster.api.schemas import CompilationResult, Problem, ProgramResult, RunResult
 from cluster.core.shared.sizes import outcome_bytes
-from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.core_bridge import Answered
-from cluster.gateway.routes.schemas import CompilationResult, Problem, ProgramResult, RunResult
+from cluster.gateway.problems import (
+    JSON,
+    PROBLEM,
+    TEXT,
+    BodyChunks,
+    Reply,
+    format_retry_after,
+)
 from cluster.gateway.server.body_stream import (
     LARGE,
-    BodyChunks,
     chunks_of,
     run_result,
     text_of,
@@ -39,14 +43,9 @@ from cluster.gateway.server.body_stream import (
 from cluster.gateway.tests_result import points_of, tests_text
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 
-TEXT = "text/plain; charset=utf-8"
-JSON = "application/json"
-PROBLEM = "application/problem+json"
-
 OUTPUT_HEADING = b"Standard output:\n"
 """The line above what a program had written before it failed."""
 
-RETRY_AFTER_MAX_S = 60
 CANCELLED_RETRY_S = 1.0
 
 STATUS_OF_VERDICT: Mapping[Verdict, HTTPStatus] = {
@@ -70,75 +69,6 @@ STATUS_OF_REASON: Mapping[Reason, HTTPStatus] = {
     **dict.fromkeys(Reason, HTTPStatus.SERVICE_UNAVAILABLE),
     Reason.UNSUPPORTED: HTTPStatus.UNPROCESSABLE_ENTITY,
 }
-
-STATUS_OF_ERROR: tuple[tuple[type[ClusterError], HTTPStatus], ...] = (
-    (JobError, HTTPStatus.BAD_REQUEST),
-    (Unavailable, HTTPStatus.SERVICE_UNAVAILABLE),
-    (RemoteProtocolError, HTTPStatus.BAD_GATEWAY),
-    (ClusterError, HTTPStatus.INTERNAL_SERVER_ERROR),
-)
-"""First match wins."""
-
-
-@attrs.frozen
-class Reply:
-    """One HTTP answer; its `Content-Length` is that of `body`, unless it is sent in `chunks`."""
-
-    status: int
-    body: bytes = b""
-    content_type: str = TEXT
-    headers: Mapping[str, str] = attrs.field(factory=dict)
-    chunks: BodyChunks | None = None
-
-
-class HttpProblem(ClusterError):
-    """An error that answers a request; `detail` says what to do about it.
-
-    Attributes:
-        status: the HTTP status.
-        headers: further headers of the answer, such as `Allow`.
-        path: the place of the error in the request's JSON, or empty.
-    """
-
-    def __init__(
-        self, status: int, detail: str, headers: Mapping[str, str] | None = None, path: str = ""
-    ) -> None:
-        super().__init__(detail)
-        self.status = HTTPStatus(status)
-        self.detail = detail
-        self.headers = headers or {}
-        self.path = path
-
-
-def invalid(path: str, message: str) -> HttpProblem:
-    """Return the refusal of a JSON request for the value at a path, such as `$.limits.wall_s`."""
-    return HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"{path}: {message}", path=path)
-
-
-def problem_of(error: ClusterError) -> HttpProblem:
-    """Turn one of our errors into an answer; clients do not see the text of an unexpected error."""
-    if isinstance(error, HttpProblem):
-        return error
-    status = next(status for kind, status in STATUS_OF_ERROR if isinstance(error, kind))
-    headers = {"Retry-After": _retry_after(error.retry_after_s)} if isinstance(error, Unavailable) else {}
-    hidden = status == HTTPStatus.INTERNAL_SERVER_ERROR
-    return HttpProblem(
-        status, "internal error: this node's log shows the details" if hidden else str(error), headers
-    )
-
-
-def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
-    """Encode an error: if `plain`, as a line of text for the original's interface, else as problem JSON."""
-    if plain:
-        return Reply(problem.status, f"{problem.detail}\n".encode(), TEXT, problem.headers)
-    return Reply(problem.status, msgspec.json.encode(problem_document(problem)), PROBLEM, problem.headers)
-
-
-def problem_document(problem: HttpProblem) -> Problem:
-    """Return an error as clients read it."""
-    return Problem(
-        title=problem.status.phrase, status=problem.status, detail=problem.detail, path=problem.path
-    )
 
 
 def cache_headers(answered: Answered) -> dict[str, str]:
@@ -164,7 +94,7 @@ def job_headers(answered: Answered) -> dict[str, str]:
         if answered.cached:
             headers["Server-Timing"] += ", cache;desc=hit"
     if status_of(result) == HTTPStatus.SERVICE_UNAVAILABLE:
-        headers["Retry-After"] = _retry_after(
+        headers["Retry-After"] = format_retry_after(
             result.retry_after_s if isinstance(result, Refusal) else CANCELLED_RETRY_S
         )
     return headers
@@ -257,11 +187,6 @@ def _timing(queue_s: float, compile_s: float, run_s: float) -> str:
     """`Server-Timing`, in milliseconds."""
     phases = (("queue", queue_s), ("compile", compile_s), ("run", run_s))
     return ", ".join(f"{name};dur={seconds * 1000:.3f}" for name, seconds in phases)
-
-
-def _retry_after(seconds: float) -> str:
-    """Return whole seconds, at least one: a client that retries at once only adds to the load."""
-    return str(max(1, min(RETRY_AFTER_MAX_S, math.ceil(seconds))))
 
 
 OURS = frozenset(

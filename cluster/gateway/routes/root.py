@@ -18,7 +18,7 @@ from twisted.web.server import Request
 from zope.interface import implementer
 
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
-from cluster.gateway.routes.responses import HttpProblem, Reply
+from cluster.gateway.problems import HttpProblem, Reply
 
 COMPILE_AND_RUN = "/compileandrun"
 

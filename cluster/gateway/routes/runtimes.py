@@ -7,12 +7,11 @@ from collections.abc import Iterable, Iterator
 
 import msgspec
 
+from cluster.api.schemas import LibraryInfo, LimitsInfo, RequestLimits, Runtime, Runtimes
 from cluster.config import GatewaySettings
 from cluster.gateway.cluster_view import ClusterView
-from cluster.gateway.compat.versions import in_order
-from cluster.gateway.routes.schemas import LibraryInfo, LimitsInfo, RequestLimits, Runtime, Runtimes
 from cluster.limits import Limits
-from cluster.wire.runtimes import Offer
+from cluster.wire.runtimes import Offer, in_order
 
 
 def runtimes_of(view: ClusterView, settings: GatewaySettings, usual: Limits, highest: Limits) -> Runtimes:

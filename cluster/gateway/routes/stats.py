@@ -7,7 +7,7 @@ from collections import Counter, deque
 
 import attrs
 
-from cluster.gateway.routes.schemas import Interval, Stats
+from cluster.api.schemas import Interval, Stats
 
 INTERVAL_S = 2.0
 INTERVALS = 150

@@ -22,15 +22,16 @@ from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.core_bridge import Answered
 from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.jobs.sse import EVENTS
+from cluster.gateway.parsing.request_parser import SentReader
+from cluster.gateway.problems import JSON, Reply
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.helpers import Endpoint, preferred
 from cluster.gateway.routes.jobs import RUN, JobRoutes
-from cluster.gateway.routes.responses import JSON, Reply, json_reply
+from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.runtimes import runtimes_of
-from cluster.gateway.routes.sent import SentReader
 from cluster.gateway.routes.stats import Recent
-from cluster.gateway.sse import EVENTS
-from cluster.gateway.submissions.submissions import Submissions
+from cluster.gateway.sharding.submitter import Submissions
 from cluster.limits import Limits
 
 

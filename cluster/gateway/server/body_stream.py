@@ -18,7 +18,6 @@ import contextlib
 from collections import Counter
 from collections.abc import Iterator
 
-import attrs
 import msgspec
 from msgspec import UNSET
 
@@ -27,9 +26,10 @@ from twisted.internet.interfaces import IDelayedCall, IPushProducer, IReactorTim
 from twisted.web.server import Request
 from zope.interface import implementer
 
+from cluster.api.schemas import RunResult, UnitTestResult
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
-from cluster.gateway.routes.schemas import RunResult, UnitTestResult
+from cluster.gateway.problems import BodyChunks
 from cluster.gateway.server.time_budget import TimeBudget
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Run, UnitTest
@@ -180,21 +180,6 @@ _NO_RUNS = b'"runs":[]'
 _NO_UNIT_TESTS = b'"unit_tests":[]'
 _NO_TEXTS = b'"value":null,"stdout":"","stderr":""'
 # These strings cannot occur inside a JSON string, as the quotation marks would be escaped there.
-
-
-@attrs.frozen
-class BodyChunks:
-    """A body in chunks.
-
-    Attributes:
-        iterator: the chunks; they can be iterated over only once.
-        source: the data that the chunks are made from; it stays in memory until the last of them is made.
-        size: the bytes of that data.
-    """
-
-    iterator: Iterator[bytes]
-    source: object
-    size: int
 
 
 def chunks_of(body: bytes) -> BodyChunks:

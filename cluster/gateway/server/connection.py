@@ -39,9 +39,9 @@ from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.origins import Origins, PageHeaders
 from cluster.gateway.auth.proxies import Proxies
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
-from cluster.gateway.routes.helpers import from_address
-from cluster.gateway.routes.responses import HttpProblem, Reply, problem_reply
+from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.connection_table import ConnectionTable
+from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.tcp_acked import acknowledged
 from cluster.gateway.server.time_budget import TimeBudget
 

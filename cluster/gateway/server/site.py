@@ -24,9 +24,9 @@ from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.proxies import Proxies
 from cluster.gateway.auth.tokens_and_rates import Header
-from cluster.gateway.routes.helpers import from_address
 from cluster.gateway.server.connection import OTHER, CheckEarly, CountResponse, HttpConnection, RefuseBody
 from cluster.gateway.server.connection_table import ConnectionTable
+from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.time_budget import TimeBudget
 
 _FULL_TEXT = b"too many connections are open here; try later\n"

@@ -20,7 +20,7 @@ from twisted.logger import Logger
 
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler_process import CompilerProcess, Ticket
-from cluster.java.host_errors import fault_of, is_transient
+from cluster.java.host.errors import fault_of, is_transient
 from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import CRASHED, Answer

@@ -16,8 +16,8 @@ from twisted.internet.task import Cooperator
 
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.compile.nondeterminism import varying
 from cluster.java.compile.tests_finder import finding
-from cluster.java.compile.varying import varying
 from cluster.java.vm.protocol import Answer
 
 AT_ONCE = 16

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from cluster.java.steps import step
+from cluster.java.host.startup_steps import step
 
 State = tuple[int, int]
 """Size and modification time of a file of the host; they change when the file is replaced."""

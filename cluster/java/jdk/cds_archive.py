@@ -12,12 +12,12 @@ import zipfile
 from collections.abc import Sequence
 from pathlib import Path, PurePath
 
+from cluster.java.host.startup_steps import next_part
 from cluster.java.jdk.artifact_cache import building, clear_unfinished, why_untrusted
 from cluster.java.jdk.compilation import TRAINING
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import LAUNCHER, LIBRARIES, classes_of
 from cluster.java.jdk.training import MAIN_CLASS, SHAPES
-from cluster.java.steps import next_part
 from cluster.java.vm.flags import archive_flags
 from cluster.java.vm.output import make_marker
 from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, encode_task

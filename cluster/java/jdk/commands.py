@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Mapping, Sequence
 
 from cluster.errors import HostExhausted
-from cluster.java.host_errors import fault_of
+from cluster.java.host.errors import fault_of
 
 _PROBE_S = 20.0
 _ATTEMPTS = 3

@@ -10,7 +10,7 @@ import zipfile
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault, HostExhausted
-from cluster.java.host_errors import fault_of
+from cluster.java.host.errors import fault_of
 from cluster.java.jdk import compiler_archive
 from cluster.java.jdk.artifact_cache import (
     Artifact,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from cluster.java.host_packages import distributions, installer, this_release
+from cluster.java.host.packages import distributions, installer, this_release
 
 _NO_MUSL = (
     "JDKs for the C library musl (Alpine Linux) are not supported: "

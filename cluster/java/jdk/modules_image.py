@@ -17,11 +17,11 @@ import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path, PurePath
 
+from cluster.java.host.startup_steps import next_part
 from cluster.java.jdk.artifact_cache import Artifact, building, clear_unfinished, hold, states
 from cluster.java.jdk.compilation import HARNESS, IMAGE, INSIDE, LINKAGE, LINKED, QUICK, access
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
-from cluster.java.steps import next_part
 
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Rehearsal", "Streams", "SystemProperties", "UnitTests"}

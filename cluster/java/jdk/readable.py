@@ -15,7 +15,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
-from cluster.java.host_errors import fault_of
+from cluster.java.host.errors import fault_of
 from cluster.java.jdk.artifact_cache import (
     Artifact,
     building,

@@ -10,10 +10,10 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.java.job_run import JobRun
-from cluster.java.startable import Startable, startable
-from cluster.java.vm.kinds import Kind
+from cluster.java.execution.compiled_program import Startable, startable
+from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.one_shot import Task
+from cluster.java.vm.pool_key import Kind
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Verdict
 

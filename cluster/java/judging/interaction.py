@@ -23,11 +23,11 @@ import msgspec
 from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 from twisted.internet.interfaces import IReactorTime
 
-from cluster.java.job_run import RERUNS, TRIES, JobRun, Unstarted
+from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, Unstarted
 from cluster.java.judging.helper_verdict import Judgement, failed, judgement_of
 from cluster.java.judging.helpers import HelperProgram
-from cluster.java.vm.kinds import Kind
 from cluster.java.vm.one_shot import START_S, OneShot, Task
+from cluster.java.vm.pool_key import Kind
 from cluster.java.vm.verdict import Cause
 from cluster.wire.jobs import Run, Stream, Verdict
 

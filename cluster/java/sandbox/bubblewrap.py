@@ -10,7 +10,7 @@ from collections.abc import Sequence
 import attrs
 
 from cluster.errors import EnvironmentFault, HostExhausted
-from cluster.java.host_errors import is_transient
+from cluster.java.host.errors import is_transient
 
 _ANSWER_S = 20.0
 _OLDEST = (0, 4)

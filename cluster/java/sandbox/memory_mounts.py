@@ -6,7 +6,7 @@ JVM's own, and bubblewrap binds them. That costs 4 ms of processor time for each
 
 from __future__ import annotations
 
-from cluster.java.host_packages import found
+from cluster.java.host.packages import found
 from cluster.java.jdk.startup import INSIDE_CLASSES
 from cluster.java.vm.flags import CLASSES_BYTES, SHM_BYTES
 

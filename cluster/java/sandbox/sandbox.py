@@ -26,7 +26,7 @@ from twisted.logger import Logger
 
 from cluster.config import SandboxSettings
 from cluster.errors import EnvironmentFault
-from cluster.java.host_packages import found, how_to_install
+from cluster.java.host.packages import found, how_to_install
 from cluster.java.jdk.artifact_cache import Artifact, discard, locked
 from cluster.java.jdk.cds_archive import succeeds
 from cluster.java.jdk.find import Jdk

@@ -13,7 +13,7 @@ import tempfile
 from typing import Any
 
 from cluster.errors import EnvironmentFault
-from cluster.java.host_packages import how_to_install
+from cluster.java.host.packages import how_to_install
 
 _REFUSED = """
 ptrace process_vm_readv process_vm_writev process_madvise process_mrelease kcmp

@@ -10,8 +10,8 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.java.job_run import JobRun
-from cluster.java.support import may_vary, with_binaries
+from cluster.java.execution.job_run import JobRun
+from cluster.java.execution.support_files import may_vary, with_binaries
 from cluster.java.unit_tests.precedence import Chosen, choose, place, without_foreign_services
 from cluster.java.vm.protocol import CRASHED, FAILED, CompilerOptions, Omission, first_error
 from cluster.wire.jobs import MOVED, Compilation, DataFile, Diagnostic, Outcome, UnitTests, Verdict

@@ -11,8 +11,8 @@ import msgspec
 from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import Entry
-from cluster.java.job_run import JobRun
-from cluster.java.support import jars_of
+from cluster.java.execution.job_run import JobRun
+from cluster.java.execution.support_files import jars_of
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.results import Results
 from cluster.java.vm.flags import START_CPU_S

@@ -13,7 +13,7 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.java.job_run import JobRun
+from cluster.java.execution.job_run import JobRun
 from cluster.java.uploads.store import UploadStore
 from cluster.wire.jobs import DataFile, Input, Outcome, TestCase, Verdict
 

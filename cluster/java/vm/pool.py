@@ -20,8 +20,8 @@ from twisted.logger import Logger
 from cluster.java.jdk.harness import LAUNCHER
 from cluster.java.sandbox.sandbox import Sandbox
 from cluster.java.vm.flags import program_allowance, program_flags
-from cluster.java.vm.kinds import Demand, Kind
 from cluster.java.vm.one_shot import OneShot
+from cluster.java.vm.pool_key import Demand, Kind
 from cluster.java.vm.process import Ending, Jvm
 from cluster.limits import Limits
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import attrs
 
 from cluster.errors import Unavailable
-from cluster.java import libraries
+from cluster.java.host import libraries
 from cluster.java.jdk.find import Jdk, find
 from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess

@@ -19,8 +19,9 @@ from cluster.config import GatewaySettings, WorkSettings
 from cluster.core.effects import Answer, Level, ShowProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.gateway.auth.tokens_and_rates import open_to_all
+from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
-from cluster.gateway.compat.callbacks import Callbacks
+from cluster.gateway.components import GatewayDependencies
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.jobs.dispatcher import TENANT
@@ -29,10 +30,9 @@ from cluster.gateway.jobs.storage.records import Totals
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
-from cluster.gateway.parts import GatewayDependencies
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.routes.gateway_site import gateway_resource
 from cluster.gateway.routes.peer_logs import PeerLogs
+from cluster.gateway.site import gateway_resource
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Compilation, Outcome, Piece, Refusal, Run, Verdict

@@ -12,7 +12,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.jobe.runargs import split_runargs
 from cluster.gateway.compat.judge0.scripts import Unreadable, read_scripts
 from cluster.gateway.compat.routes import INTERFACES
-from cluster.gateway.ignored_input import ignored_headers
+from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, UnitTest, Verdict
 from tests.unit.gateway.fakes import Gateway, a_view, header
 

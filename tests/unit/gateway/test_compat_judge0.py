@@ -16,7 +16,7 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned, RequestArrived
-from cluster.gateway.compat.callbacks import SIGNATURE
+from cluster.gateway.callbacks.delivery import SIGNATURE
 from cluster.gateway.compat.judge0.parameters import UNEVEN
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Moments, document
 from cluster.gateway.compat.judge0.translate import Submission

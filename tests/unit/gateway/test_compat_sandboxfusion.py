@@ -17,9 +17,9 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.core.effects import Answer
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.auth.tokens_and_rates import Access
-from cluster.gateway.compat.sandboxfusion import kept
+from cluster.gateway.compat.sandboxfusion import detached_calls as kept
 from cluster.gateway.compat.sandboxfusion.console import console_text
-from cluster.gateway.compat.sandboxfusion.kept import KEPT_S
+from cluster.gateway.compat.sandboxfusion.detached_calls import KEPT_S
 from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
 from cluster.gateway.compat.sandboxfusion.turns import Turns
 from cluster.gateway.core_bridge import Answered

@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from cluster.gateway.compat.uploads import sort_contents
-from cluster.gateway.data_files import PAGE, Unusable, data_files, place_of, room_of
-from cluster.gateway.routes.responses import HttpProblem
-from cluster.gateway.routes.run_request import program_of, read_request
+from cluster.gateway.parsing.data_files import PAGE, Unusable, data_files, place_of, room_of
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.problems import HttpProblem
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import DataFile, Program, Source
 

@@ -13,8 +13,8 @@ from twisted.internet.task import Clock
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
+from cluster.gateway.problems import Reply
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.routes.responses import Reply
 from cluster.gateway.server.site import BoundedSite, make_site
 from tests.unit.gateway.connections import Connection
 from tests.unit.gateway.fakes import Gateway

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from cluster.gateway.routes.responses import HttpProblem
-from cluster.gateway.routes.run_request import program_of, read_request
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.problems import HttpProblem
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import Options
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.gateway.routes.lost_line_ends import COMMENT_HINT, SOURCE_MAX, TEXT_BLOCK_HINT, hint_for
+from cluster.gateway.parsing.lost_line_ends import COMMENT_HINT, SOURCE_MAX, TEXT_BLOCK_HINT, hint_for
 
 
 @pytest.mark.parametrize(

@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
+from cluster.api.schemas import ProgramResult, RunResult, Runtimes
 from cluster.errors import JobError, Unavailable
-from cluster.gateway.routes.schemas import ProgramResult, RunResult, Runtimes
 from cluster.wire.jobs import Verdict
 
 pytestmark = pytest.mark.exhaustive

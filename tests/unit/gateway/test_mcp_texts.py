@@ -8,12 +8,7 @@ import jsonschema_rs
 import msgspec
 import pytest
 
-from cluster.errors import JobError
-from cluster.gateway.mcp.arguments import RunJava, RunJUnit, plain, read
-from cluster.gateway.mcp.places import place_in
-from cluster.gateway.mcp.results import answer_of, cut, environment_of, junit_answer_of
-from cluster.gateway.mcp.tools import RUN_TOOLS, schema_of
-from cluster.gateway.routes.schemas import (
+from cluster.api.schemas import (
     CompilationResult,
     LibraryInfo,
     LimitsInfo,
@@ -25,6 +20,11 @@ from cluster.gateway.routes.schemas import (
     Runtimes,
     UnitTestResult,
 )
+from cluster.errors import JobError
+from cluster.gateway.mcp.arguments import RunJava, RunJUnit, plain, read
+from cluster.gateway.mcp.results import answer_of, cut, environment_of, junit_answer_of
+from cluster.gateway.mcp.stack_traces import place_in
+from cluster.gateway.mcp.tools import RUN_TOOLS, schema_of
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
 

@@ -11,7 +11,7 @@ import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.gateway.routes.logs import LINES_MAX
+from cluster.gateway.logs import LINES_MAX
 from tests.documentation.reference import DOCS
 from tests.unit.gateway.fakes import Gateway, a_view
 

@@ -12,9 +12,9 @@ import pytest
 from twisted.internet.defer import Deferred, fail
 
 from cluster.gateway.cluster_view import NodeView
+from cluster.gateway.logs import FOLLOWERS_MAX
 from cluster.gateway.routes import cluster_info
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.routes.logs import FOLLOWERS_MAX
 from cluster.gateway.routes.peer_logs import PEER_TIMEOUT_S
 from cluster.ids import Role, State, Status
 from tests.support.deferreds import success_result_of

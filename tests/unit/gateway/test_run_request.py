@@ -14,10 +14,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.gateway.routes.responses import HttpProblem
-from cluster.gateway.routes.run_request import program_of, read_request
-from cluster.gateway.routes.schemas import FILES_MAX, MEMORY_MIN, TESTS_MAX, RunRequest
-from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS
+from cluster.api.schemas import FILES_MAX, MEMORY_MIN, TESTS_MAX, RunRequest
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
+from cluster.gateway.problems import HttpProblem
 from cluster.limits import FRAME_MAX, HIGHEST, Limits
 from cluster.wire.jobs import Input, Program, Source
 

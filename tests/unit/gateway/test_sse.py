@@ -12,13 +12,13 @@ import pytest
 
 from twisted.internet.task import Clock
 
+from cluster.api.schemas import JobDocument
 from cluster.config import GatewaySettings
 from cluster.core.events import RequestAbandoned
+from cluster.gateway.jobs.sse import EVENTS_MAX, KEEP_ALIVE_S, LIFE_EVENTS
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.routes.jobs import JobRoutes
-from cluster.gateway.routes.schemas import JobDocument
 from cluster.gateway.server.site import BoundedSite, make_site
-from cluster.gateway.sse import EVENTS_MAX, KEEP_ALIVE_S, LIFE_EVENTS
 from cluster.wire.jobs import Compilation, Outcome, Piece, Reason, Refusal, Run, Stream, Verdict
 from tests.unit.gateway.connections import STALLING, Connection
 from tests.unit.gateway.fakes import JOB, Gateway

@@ -8,12 +8,12 @@ from typing import Any
 import jsonschema_rs
 import pytest
 
+from cluster.api.schemas import TESTS_MAX
 from cluster.config import GatewaySettings
+from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, RETURNED_BYTES, STREAMS
+from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.openapi import document
-from cluster.gateway.routes.responses import HttpProblem
-from cluster.gateway.routes.run_request import program_of, read_request
-from cluster.gateway.routes.schemas import TESTS_MAX
-from cluster.gateway.routes.tests_request import OUTPUTS_MAX, RETURNED_BYTES, STREAMS
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import (
     Comparison,

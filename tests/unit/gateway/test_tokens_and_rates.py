@@ -20,7 +20,7 @@ from cluster.errors import ConfigError
 from cluster.gateway.auth import tokens_and_rates
 from cluster.gateway.auth.tokens_and_rates import Access, Caller, access_of
 from cluster.gateway.cluster_view import NodeView
-from cluster.gateway.routes.responses import HttpProblem
+from cluster.gateway.problems import HttpProblem
 from cluster.ids import Role, Status
 from tests.unit.gateway.fakes import JAVA, JOB, Gateway, a_view, header, returned
 

@@ -11,8 +11,8 @@ from xml.etree import ElementTree
 import pytest
 
 from cluster.errors import ConfigError
-from cluster.grading.cells import Dialect, as_text, dialect_of_this_machine, table
 from cluster.grading.class_list import read_class_list
+from cluster.grading.csv_output import Dialect, as_text, dialect_of_this_machine, table
 from cluster.grading.grades import Grade, Test
 from cluster.grading.reports import feedback, feedback_html, junit_xml
 from cluster.grading.results import folder_names, write_results

@@ -19,7 +19,7 @@ from cluster.java.compile.cache import key_of
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
-from cluster.java.support import provides
+from cluster.java.execution.support_files import provides
 from cluster.java.vm.protocol import SUCCEEDED, Answer
 from cluster.wire.jobs import DataFile, Options, Source, Support
 from tests.support.plain_javac import compile_each

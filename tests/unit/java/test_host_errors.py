@@ -7,7 +7,7 @@ import errno
 import pytest
 
 from cluster.errors import EnvironmentFault, HostExhausted
-from cluster.java.host_errors import fault_of, start_fault
+from cluster.java.host.errors import fault_of, start_fault
 
 
 @pytest.mark.parametrize(

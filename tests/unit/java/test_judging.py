@@ -15,7 +15,7 @@ import pytest
 
 from cluster.core.events import RunProgressed
 from cluster.java.compile import entry_finder
-from cluster.java.job_run import TRIES
+from cluster.java.execution.job_run import TRIES
 from cluster.java.judging.helper_verdict import judgement_of
 from cluster.java.judging.interaction import AFTER_S
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT

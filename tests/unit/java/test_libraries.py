@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster.java import host_packages, libraries
-from cluster.java.libraries import Libraries, install_advice, prepare
+from cluster.java.host import libraries
+from cluster.java.host import packages as host_packages
+from cluster.java.host.libraries import Libraries, install_advice, prepare
 from cluster.limits import LIBRARIES_MAX
 
 

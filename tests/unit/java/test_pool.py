@@ -16,8 +16,8 @@ from twisted.python.failure import Failure
 from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.kinds import Kind
 from cluster.java.vm.pool import AFTER_S, CALM_S, DEAD, LOOK_S, PATIENCE_S, RunnerPool
+from cluster.java.vm.pool_key import Kind
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import WARM_ORDER
 from cluster.limits import MIB, Limits

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 
 from cluster.errors import EnvironmentFault
+from cluster.java.host.startup_steps import reporting
 from cluster.java.jdk import readable as module
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.readable import readable
-from cluster.java.steps import reporting
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only a node of root runs programs as another user")
 

@@ -22,23 +22,23 @@ from twisted.python.failure import Failure
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
-from cluster.java import libraries
 from cluster.java.compile import entry_finder
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import UNAVAILABLE, Compiler
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.execution.job_run import TRIES
+from cluster.java.host import libraries
+from cluster.java.host.startup_steps import in_thread, next_part, step
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk import harness
 from cluster.java.jdk.artifact_cache import Artifact
 from cluster.java.jdk.find import Jdk
-from cluster.java.job_run import TRIES
 from cluster.java.runner import AGAIN_MAX_S, AGAIN_S, JavaRunner
 from cluster.java.sandbox import cgroups
 from cluster.java.sandbox.cgroups import Bounds, Cgroup
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import INFO, Sandbox
 from cluster.java.snapshot import NOTHING
-from cluster.java.steps import in_thread, next_part, step
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
@@ -150,7 +150,7 @@ def test_each_step_of_a_start_is_reported_and_a_second_attempt_from_its_beginnin
     monkeypatch.setattr(harness, "build", build)
     monkeypatch.setattr(libraries, "prepare", lambda *_: libraries.Libraries())
     monkeypatch.setattr(Sandbox, "prepare", prepare)
-    monkeypatch.setattr("cluster.java.toolchain.run_self_test", self_test)
+    monkeypatch.setattr("cluster.java.toolchains.toolchain.run_self_test", self_test)
     monkeypatch.setattr(RunnerPool, "fill", lambda _pool: None)
     java = JavaRunner(
         host,

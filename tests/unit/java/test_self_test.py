@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from cluster.errors import HostExhausted
-from cluster.java.self_test import ALIKE, RetryRule, advice
+from cluster.java.toolchains.self_test import ALIKE, RetryRule, advice
 from cluster.wire.jobs import Run, Verdict
 from tests.support.bubblewrap import FORBIDDEN
 

@@ -16,7 +16,7 @@ from cluster.config import JavaSettings
 from cluster.errors import EnvironmentFault, HostExhausted
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk.find import Jdk
-from cluster.java.toolchains import AGAIN_S, Toolchains
+from cluster.java.toolchains.registry import AGAIN_S, Toolchains
 from cluster.wire.runtimes import feature_release
 
 
@@ -76,9 +76,13 @@ class Worker:
 
     def prepare(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """Prepare the further JDKs."""
-        monkeypatch.setattr("cluster.java.toolchains.in_thread", lambda _, work, *args: succeed(work(*args)))
+        monkeypatch.setattr(
+            "cluster.java.toolchains.registry.in_thread", lambda _, work, *args: succeed(work(*args))
+        )
         monkeypatch.setattr(jdk, "find_further", lambda home: Jdk(Path(home), home, ()))
-        monkeypatch.setattr("cluster.java.toolchains.Toolchain", lambda _, *of, **how: Fake(self, *of, **how))
+        monkeypatch.setattr(
+            "cluster.java.toolchains.registry.Toolchain", lambda _, *of, **how: Fake(self, *of, **how)
+        )
         self.java.prepare()
 
 

@@ -11,7 +11,7 @@ import msgspec
 import pytest
 
 from cluster.errors import RemoteProtocolError
-from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS
+from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.tests_result import as_run
 from cluster.java.unit_tests.events import Ended, Found, Listed, Over, decode
 from cluster.java.unit_tests.placing import Placed

@@ -19,8 +19,10 @@ from cluster.gateway.auth.early_check import Entrance
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
-from cluster.gateway.routes.helpers import Endpoint, body_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers
+from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.server.requests import body_of
 from cluster.text_files import json_of
 
 BASE = "/jobe/index.php/restapi"

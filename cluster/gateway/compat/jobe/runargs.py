@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 import shlex
 
-from cluster.gateway.ignored_input import Ignored
-from cluster.gateway.routes.schemas import ARG_CHARACTERS_MAX, ARGS_MAX
+from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX
+from cluster.gateway.parsing.ignored_input import Ignored
 
 TEXT_MAX = 128 * 1024
 """Characters of all arguments: Linux allows no longer command for `sh -c`."""

@@ -13,8 +13,8 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.statistics import Statistics
+from cluster.gateway.problems import JSON, TEXT, Reply
 from cluster.gateway.routes.helpers import Endpoint
-from cluster.gateway.routes.responses import JSON, TEXT, Reply
 from cluster.version import __version__
 
 UNKNOWN = {"status": 404, "error": "Not Found"}

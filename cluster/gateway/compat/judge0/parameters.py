@@ -15,7 +15,7 @@ from werkzeug.exceptions import RequestEntityTooLarge
 from werkzeug.formparser import FormDataParser
 from werkzeug.http import parse_options_header
 
-from cluster.gateway.routes.compile_and_run import FORMS
+from cluster.gateway.parsing.source_request import FORMS
 from cluster.text_files import json_of
 
 NO_JSON = "the body is neither JSON nor a form"

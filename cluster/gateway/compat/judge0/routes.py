@@ -29,12 +29,14 @@ from cluster.gateway.compat.judge0.results import Moments, NotText
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.compat.support_files import runnable
-from cluster.gateway.ignored_input import bounded_items, ignored_headers
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.routes.helpers import Endpoint, argument, body_of
-from cluster.gateway.routes.responses import JSON, TEXT, HttpProblem, Reply, cache_headers
+from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
+from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint, argument
+from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.server.requests import body_of
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal
 

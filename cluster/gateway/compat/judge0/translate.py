@@ -10,17 +10,17 @@ from typing import Any
 
 import msgspec
 
+from cluster.api.schemas import MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
 from cluster.gateway.compat.support_files import with_files
 from cluster.gateway.compat.uploads import as_text, misfit, sort_contents, support_of, unpack
-from cluster.gateway.data_files import Unusable
-from cluster.gateway.default_limits import default_wall_s
-from cluster.gateway.ignored_input import Ignored, report_unknown
-from cluster.gateway.routes.schemas import MEMORY_MIN, STDIN_MAX
-from cluster.gateway.routes.tests_request import OUTPUTS_MAX, STREAMS
+from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.parsing.default_limits import default_wall_s
+from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
+from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits, written
 from cluster.wire.jobs import Input, Options, Program, Source

@@ -16,8 +16,10 @@ from cluster.gateway.auth.early_check import Entrance
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
-from cluster.gateway.routes.helpers import Endpoint, body_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers, job_headers, status_of
+from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.responses import cache_headers, job_headers, status_of
+from cluster.gateway.server.requests import body_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
 BASE = "/api/v2"

@@ -20,14 +20,16 @@ from cluster.gateway.auth.early_check import Entrance
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.sandboxfusion import translate as fusion
-from cluster.gateway.compat.sandboxfusion.kept import KeptCalls
+from cluster.gateway.compat.sandboxfusion.detached_calls import KeptCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
 from cluster.gateway.compat.sandboxfusion.turns import Turns
 from cluster.gateway.core_bridge import Answered
-from cluster.gateway.ignored_input import ignored_headers
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
-from cluster.gateway.routes.helpers import Endpoint, body_of, integer, sender_of
-from cluster.gateway.routes.responses import JSON, HttpProblem, Reply, cache_headers
+from cluster.gateway.parsing.ignored_input import ignored_headers
+from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.routes.helpers import Endpoint, integer
+from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.server.requests import body_of, sender_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
 OUTAGE_S = 600.0

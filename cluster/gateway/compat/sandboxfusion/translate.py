@@ -8,13 +8,13 @@ from typing import Any
 
 import msgspec
 
+from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
 from cluster.gateway.compat.uploads import misfit, sort_contents
 from cluster.gateway.core_bridge import Answered
-from cluster.gateway.data_files import Unusable
-from cluster.gateway.ignored_input import Ignored, report_unknown
-from cluster.gateway.routes.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
+from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits
 from cluster.text_files import json_of

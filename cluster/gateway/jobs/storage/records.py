@@ -46,7 +46,7 @@ class StoredResult(msgspec.Struct, frozen=True):
 
     Attributes:
         cached: the outcome came from the cache, and was `age_s` seconds old.
-        last_event: id of the last event sent to its readers (`gateway.sse`).
+        last_event: id of the last event sent to its readers (`gateway.jobs.sse`).
     """
 
     outcome: Outcome

@@ -1,0 +1,278 @@
+"""Say in plain words what is wrong with a JSON request, and what to do about it.
+
+The decoder names Python's types and prints patterns; people who send programs need to know neither. All of
+this is done for refused requests only.
+"""
+
+from __future__ import annotations
+
+import re
+from difflib import get_close_matches
+
+import msgspec
+
+from cluster.api.schemas import (
+    FILE_NAME,
+    FILE_NAME_CHARACTERS_MAX,
+    CompareAsked,
+    DataAsked,
+    HelperAsked,
+    JavaAsked,
+    LimitsAsked,
+    RunRequest,
+    TestInput,
+    UnitTestsAsked,
+    Uploaded,
+)
+from cluster.limits import written
+from cluster.wire.jobs import Comparison
+
+_KINDS = {
+    "str": "text",
+    "int": "a number",
+    "float": "a number",
+    "bool": "true or false",
+    "array": "a list",
+    "object": "an object",
+    "null": "null",
+}
+"""The decoder's names of JSON's types, and ours."""
+
+_EXAMPLES = {
+    "$.files": ': {"Main.java": "public class Main …"}',
+    "$.args": ': ["one", "two"]',
+    "$.tests": ': [{"stdin": "1 2", "expected": "3"}, {"stdin": "3 4"}]',
+    "$.compare": ': {"mode": "tokens"}',
+    "$.checker": ': {"source": "public class Checker …"}',
+    "$.interactor": ': {"source": "public class Interactor …"}',
+    "$.unit_tests": ': {"files": {"BankTest.java": "…"}}',
+    "$.limits": ': {"wall_s": 2}',
+    "$.java": ': {"version": 21}',
+    "$.java.lint": ': ["all"]',
+    "$.java.properties": ': {"ONLINE_JUDGE": "true"}',
+    "$.libraries": ': ["junit5"]',
+}
+"""How fields are written that people send in another form."""
+
+_PATTERNS = {
+    "tenant": "only letters from a to z, digits, `.`, `_` and `-` are allowed",
+    "libraries": "a library's name has only letters, digits, `.`, `_` and `-`",
+    "args": "an argument can't contain the character of number 0",
+    "label": "a label has no control characters",
+    "idempotency_key": "only printable ASCII characters are allowed",
+    "sha256": "must be 64 digits and letters from a to f, as `sha256sum` prints them",
+}
+"""The schema's patterns in words, by the name of the field, wherever it is."""
+
+_WORDS = {"$.compare.mode": tuple(Comparison), "$.stop": ("first_failure",)}
+"""The values of fields that have only a few."""
+
+_FIELDS = {
+    "$": RunRequest.__struct_fields__,
+    "$.limits": LimitsAsked.__struct_fields__,
+    "$.java": JavaAsked.__struct_fields__,
+    "$.tests": TestInput.__struct_fields__,
+    "$.compare": CompareAsked.__struct_fields__,
+    "$.unit_tests": UnitTestsAsked.__struct_fields__,
+    **dict.fromkeys(("$.checker", "$.interactor"), HelperAsked.__struct_fields__),
+    **dict.fromkeys(("$.checker.java", "$.interactor.java"), JavaAsked.__struct_fields__),
+}
+
+_MEANT = {
+    **dict.fromkeys(("code", "program", "src", "sourcecode", "script", "content", "text", "java"), "source"),
+    **dict.fromkeys(("input", "standardinput"), "stdin"),
+    **dict.fromkeys(("arguments", "argv"), "args"),
+    **dict.fromkeys(("main", "class", "classname"), "main_class"),
+    **dict.fromkeys(("timeout", "time", "timelimit", "walltime"), "limits.wall_s"),
+    **dict.fromkeys(("memory", "memorylimit"), "limits.memory_bytes"),
+    **dict.fromkeys(("stack", "stacksize", "stacklimit"), "limits.stack_bytes"),
+    **dict.fromkeys(("version", "javaversion", "jdk", "jdkversion"), "java.version"),
+    **{name: f"java.{name}" for name in ("release", "preview", "lint", "parameters", "assertions")},
+    **{name: f"java.{name}" for name in ("werror", "properties")},
+    **dict.fromkeys(("library", "libs", "lib", "jars", "dependencies"), "libraries"),
+    **dict.fromkeys(("cases", "testcases"), "tests"),
+    **dict.fromkeys(("junit", "unittest", "unittests", "testfiles", "testclasses"), "unit_tests"),
+    **dict.fromkeys(("comparison", "tolerance"), "compare"),
+    **dict.fromkeys(("validator", "judge"), "checker"),
+    **dict.fromkeys(("expected", "expectedoutput", "answer"), "tests[0].expected"),
+}
+"""Names that people and other services give to our fields, in lower case without `_` and `-`."""
+
+_MEANT_IN_TESTS = {
+    **dict.fromkeys(("input", "in", "standardinput"), "stdin"),
+    **dict.fromkeys(("output", "out", "answer", "stdout", "expectedoutput", "result"), "expected"),
+    **dict.fromkeys(("arguments", "argv"), "args"),
+    **dict.fromkeys(("score", "weight", "marks", "mark"), "points"),
+    **dict.fromkeys(("title", "id", "label"), "name"),
+}
+"""The same for the fields of a test."""
+
+_ELSEWHERE = {
+    "idempotencykey": "of a single program it is the header `Idempotency-Key`",
+    "callback": "only `/v1/jobs` tells the end of a job",
+}
+"""Fields of other requests, named as above."""
+
+_MORE_TESTS = ": send the others in a request of their own"
+
+_RELATIONS = {">": "more than", ">=": "at least", "<": "less than", "<=": "at most"}
+
+_NAMED_AFTER = "a source is named after its class: letters, digits, `_`, `$` and `-`, then `.java`"
+
+_SHOWN = 80
+"""Characters of a client's own text that are repeated to it."""
+
+_EXPECTED = re.compile(
+    r"Expected `([^`]+)`(?:, got `(\w+)`|(?: of length)? ([<>]=?) ([\d.e+]+)|(.*))", re.DOTALL
+)
+_UNKNOWN = re.compile(r"Object contains unknown field `(.*)`", re.DOTALL)
+_PLACE = re.compile(r"\(byte (\d+)\)$")
+
+_LOOKED_AT = 16 * 1024
+"""Bytes of a body in which words of Java are looked for."""
+
+_JAVA = re.compile(rb"\b(?:class|interface|enum|record|import|package)\s+\w")
+_UNQUOTED = re.compile(rb"'|\{\s*[\w']")
+
+
+_NAMED = re.compile(r"\$(?:\.(checker|interactor|unit_tests))?\.files\[\.\.\.\]")
+"""The place of a file: the decoder does not say which one."""
+
+
+class _Files(msgspec.Struct):
+    """The parts of a request that have names chosen by the client."""
+
+    files: dict[str, msgspec.Raw] = {}
+    checker: msgspec.Raw = msgspec.Raw(b"{}")
+    interactor: msgspec.Raw = msgspec.Raw(b"{}")
+    unit_tests: msgspec.Raw = msgspec.Raw(b"{}")
+
+
+def explained(error: msgspec.ValidationError, body: bytes) -> tuple[str, str]:
+    """Return where a request breaks the schema, such as `$.limits.wall_s`, and what is wrong there."""
+    message, separator, place = str(error).rpartition(" - at `")
+    if not separator:
+        message, place = str(error), "$"
+    path = place.rstrip("`").rpartition("`")[2]
+    if found := _NAMED.match(path):
+        files = _files(body, found[1] or "")
+        name = next((name for name, value in files.items() if not _is_content(value)), "")
+        return (
+            f"{found[0].removesuffix('[...]')}[{quoted(name)}]",
+            'must be the file\'s text, or {"base64": "…"} for one that is no text',
+        )
+    if unknown := _UNKNOWN.fullmatch(message):
+        return path, _unknown_field(path, unknown[1])
+    if words := _WORDS.get(path):
+        return path, "must be " + " or ".join(f'"{word}"' for word in words)
+    found = _EXPECTED.fullmatch(message)
+    if found is None:
+        return path, message
+    kind, got, relation, bound, other = found.groups()
+    if got:
+        return path, _wrong_kind(path, kind, got)
+    if relation:
+        fault = _out_of_bounds(kind, " of length " in message, relation, float(bound))
+        return path, fault + (_MORE_TESTS if path == "$.tests" and relation == "<=" else "")
+    if "multiple of" in other:
+        return path, "must be a whole number"
+    return path, _PATTERNS.get(re.sub(r"\[.*?\]", "", path).rpartition(".")[2], "is not allowed")
+
+
+def _files(body: bytes, part: str) -> dict[str, msgspec.Raw]:
+    """Return the files of a request, or of one of its parts."""
+    try:
+        found = msgspec.json.decode(body, type=_Files)
+        return msgspec.json.decode(getattr(found, part), type=_Files).files if part else found.files
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+        return {}
+
+
+def _is_content(value: msgspec.Raw) -> bool:
+    try:
+        msgspec.json.decode(value, type=str | DataAsked)
+    except msgspec.ValidationError:
+        return False
+    return True
+
+
+def _wrong_kind(path: str, kind: str, got: str) -> str:
+    wanted = " or ".join(_KINDS.get(one, one) for one in kind.split(" | "))
+    if got == "str" and wanted in {"a number", "true or false"}:
+        return f"must be {wanted}, without quotation marks"
+    return f"must be {wanted}, not {_KINDS.get(got, got)}{_EXAMPLES.get(path, '')}"
+
+
+def _out_of_bounds(kind: str, length: bool, relation: str, bound: float) -> str:
+    number = written(bound)
+    if not length:
+        return f"must be {_RELATIONS[relation]} {number}"
+    if relation == ">=":
+        return "must not be empty"
+    return f"must not have more than {number} {'characters' if kind == 'str' else 'entries'}"
+
+
+def _unknown_field(path: str, name: str) -> str:
+    """Name the field that was meant, if that can be told."""
+    known = _FIELDS.get(path.partition("[")[0], ())
+    if path.endswith((".stdin", ".expected")):
+        known = Uploaded.__struct_fields__
+    plain = re.sub("[_-]", "", name.lower())
+    text = f"there is no field {quoted(name)}"
+    if path == "$" and plain in _ELSEWHERE:
+        return f"{text}: {_ELSEWHERE[plain]}"
+    others = _MEANT if path == "$" else _MEANT_IN_TESTS if path.startswith("$.tests[") else {}
+    meant = others.get(plain, "")
+    meant = meant or next(iter(get_close_matches(name.lower()[:_SHOWN], known, 1)), "")
+    return f"{text}: write `{meant}`" if meant else f"{text}, only {', '.join(known)}"
+
+
+def source_name_fault(name: str) -> str:
+    """Return what is wrong with a name that ends in `.java`, and what to do about it; empty if nothing is."""
+    last = re.split(r"[/\\]", name)[-1]
+    if "\\" in name or re.match("[A-Za-z]:", name):
+        return f'write {quoted(last)}, or folders with "/" as in "shapes/Circle.java"'
+    if name.startswith("/") or {"", ".", ".."} & set(name.split("/")):
+        return f"write {quoted(last)}, or its path from the program's own folder"
+    if len(name) > FILE_NAME_CHARACTERS_MAX:
+        return f"must not have more than {FILE_NAME_CHARACTERS_MAX} characters"
+    if re.fullmatch(FILE_NAME, last) and not re.fullmatch(FILE_NAME, name):
+        return "the name of a source's folder has only letters, digits, `_`, `$`, `-`, and dots between them"
+    if re.search(r"\s", name):
+        return "a source is named after its class, and has no spaces"
+    return "" if re.fullmatch(FILE_NAME, name) else _NAMED_AFTER
+
+
+def quoted(text: str) -> str:
+    """Return a client's own text as it is repeated to the client: in quotation marks, shortened."""
+    shown = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
+    return f'"{shown}"' if shown.isprintable() else ascii(shown)
+
+
+def not_json(body: bytes, error: Exception) -> str:
+    """Say why a body in UTF-8 is not JSON: the place, and what to do about the usual causes."""
+    start = body[:_LOOKED_AT].lstrip()
+    if not start:
+        return "the body is empty: send JSON"
+    if start[:1] not in b'{["' and _JAVA.search(start):
+        return (
+            'the body is not JSON but Java: send it as {"source": "…"}, or as it is to /compileandrun with '
+            "Content-Type: text/x-java-source"
+        )
+    if _UNQUOTED.match(start):
+        return (
+            "the body is not JSON: names and texts need double quotation marks, which some shells remove: "
+            "write the JSON into a file, and send that with curl --data-binary @FILE"
+        )
+    found = _PLACE.search(str(error))
+    if found is None:
+        return "the body is not JSON: it ends too early"
+    fault = str(error)[: found.start()].removeprefix("JSON is malformed:").strip()
+    at = int(found[1])
+    if "invalid escape" in fault:
+        at -= 2  # to the backslash
+        fault += r": in a text \ is written \\"
+    elif fault == "invalid character" and body[at : at + 1] < b" ":
+        fault += r": in a text a line end is written \n, a tab \t"
+    lines = body[:at].decode(errors="replace").split("\n")
+    return f"the body is not JSON: line {len(lines)}, column {len(lines[-1]) + 1}: {fault}"

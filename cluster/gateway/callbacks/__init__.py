@@ -1,0 +1,1 @@
+"""Callbacks (webhooks): which URLs are allowed, and signed delivery with retries."""

@@ -1,0 +1,124 @@
+"""The parts that only a gateway has, and how they are created."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import attrs
+
+from treq.client import HTTPClient
+from twisted.web.client import Agent, HTTPConnectionPool
+
+from cluster.config import GatewaySettings, NodeConfig
+from cluster.gateway.auth.tokens_and_rates import Access
+from cluster.gateway.callbacks.delivery import Callbacks, callbacks_of
+from cluster.gateway.core_bridge import CoreBridge
+from cluster.gateway.jobs.cleaner import Cleaner
+from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.jobs.leases import Leases
+from cluster.gateway.jobs.shared_jobs import SharedJobs
+from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
+from cluster.gateway.jobs.storage.sqlite import FILE, SqliteEngine
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import StoreThread
+from cluster.gateway.routes.peer_logs import PeerLogs
+from cluster.limits import Limits
+
+PEER_LOGS_CONNECT_S = 2.0
+
+
+@attrs.frozen
+class GatewayDependencies:
+    """The additional dependencies of a gateway.
+
+    Attributes:
+        requests: the bridge to the core, through which programs are sent.
+        access: decides which clients may send programs.
+        limits: the limits of a program whose request asks for none.
+        limits_max: the highest limits that a request may ask for.
+        utc: returns seconds since 1970; only for display.
+        jobs: the jobs that clients come back to.
+        callbacks: delivers the call-backs that the drop-in interfaces promise.
+    """
+
+    requests: CoreBridge
+    access: Access
+    peer_logs: PeerLogs
+    settings: GatewaySettings
+    limits: Limits
+    limits_max: Limits
+    utc: Callable[[], float]
+    callbacks: Callbacks
+    jobs: Jobs
+
+
+def stored_jobs(
+    requests: CoreBridge,
+    config: NodeConfig,
+    reactor: Any,
+    opened: list[tuple[str, Any]],
+    slots: Callable[[], int],
+    utc: Callable[[], float],
+    read_secret: Callable[[Path, str, str], bytes],
+) -> Jobs:
+    """Create the jobs that clients come back to, in a file of this gateway or in a database of several ones.
+
+    For arguments and errors see `gateway_dependencies`.
+    """
+    shared = create_shared_engine(config, reactor, read_secret)
+    database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
+    store = StoreThread(reactor, database)
+    opened.append(("job store", store.close))
+    cleaner = Cleaner(store, reactor, utc)
+    opened.append(("cleaner", cleaner.stop))
+    cleaner.start()
+    times = config.work.jobs_wait_s, config.gateway.jobs_s, config.work.deadline_s
+    if shared is None:
+        jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times)
+    else:
+        jobs = several = SharedJobs(requests, store, reactor, utc, slots, *times)
+        leases = Leases(store, shared, several, reactor)
+        opened.append(("leases", leases.stop))
+        leases.start()
+    opened.append(("jobs", jobs.stop))
+    return jobs
+
+
+def gateway_dependencies(
+    requests: CoreBridge,
+    access: Access,
+    config: NodeConfig,
+    reactor: Any,
+    opened: list[tuple[str, Any]],
+    slots: Callable[[], int],
+    utc: Callable[[], float],
+    read_secret: Callable[[Path, str, str], bytes],
+) -> GatewayDependencies:
+    """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
+
+    `slots` returns the slots of the cluster, `utc` seconds since 1970. For `read_secret` see
+    `net.disk.atomic_write`.
+
+    Raises:
+        ConfigError: the key file of the callbacks is missing, too short, or open to other users.
+        StorageError: the file of jobs can't be used.
+    """
+    pool = HTTPConnectionPool(reactor)
+    opened.append(("peer logs", pool.closeCachedConnections))
+    agent = Agent(reactor, connectTimeout=PEER_LOGS_CONNECT_S, pool=pool)
+    callbacks = callbacks_of(config.gateway.compat, reactor, read_secret)
+    jobs = stored_jobs(requests, config, reactor, opened, slots, utc, read_secret)
+    opened.append(("call-backs", callbacks.stop))
+    return GatewayDependencies(
+        requests,
+        access,
+        PeerLogs(HTTPClient(agent), reactor),
+        config.gateway,
+        config.limits,
+        config.limits_max,
+        utc,
+        callbacks,
+        jobs,
+    )

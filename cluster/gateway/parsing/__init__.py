@@ -1,0 +1,1 @@
+"""Parses and validates HTTP requests, and turns them into programs."""

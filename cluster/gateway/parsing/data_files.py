@@ -1,0 +1,86 @@
+"""The data files of a program: named as people type them, and checked before any worker gets them."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Iterable
+from pathlib import PurePosixPath
+
+from cluster.api.schema_errors import quoted
+from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
+from cluster.wire.jobs import DataFile
+
+PAGE = 4096
+"""Page size of the in-memory file system for files: each takes whole pages, and one more for its name."""
+
+_NAME_BYTES_MAX = 255
+"""Bytes of a file's or folder's own name that Linux allows."""
+
+_DATA_NAME = re.compile(DATA_NAME)
+_HERE = re.compile(r"^(\./)+")
+
+
+class Unusable(Exception):
+    """Files that can't be given to a program; the text says which file and why."""
+
+
+def data_files(named: Iterable[tuple[str, bytes]], tmp_bytes: int) -> tuple[DataFile, ...]:
+    """Return the files as they are to lie in the program's working directory, which holds `tmp_bytes`.
+
+    Raises:
+        Unusable: a name leads out of the directory or occurs twice, or the files are too large.
+    """
+    files: dict[str, bytes] = {}
+    for name, data in named:
+        place = place_of(name)
+        if place in files:
+            raise Unusable(f"the file {name} is there twice")
+        files[place] = data
+    for place in files:
+        for folder in PurePosixPath(place).parents:
+            if str(folder) in files:
+                raise Unusable(f"{folder} can't be a file and the folder of {place}")
+    found = tuple(DataFile(name, data) for name, data in sorted(files.items()))
+    if (room := room_of(found)) > tmp_bytes:
+        raise Unusable(f"the files take {room} bytes: at most {tmp_bytes} are allowed")
+    return found
+
+
+def room_of(files: Iterable[DataFile]) -> int:
+    """Return the bytes that files take in the working directory, at most."""
+    return sum(room_for(file.name, len(file.data)) for file in files)
+
+
+def room_for(name: str, size: int) -> int:
+    """Return the bytes that a file of that size takes in the working directory, at most."""
+    return (size + PAGE - 1) // PAGE * PAGE + PAGE * (1 + name.count("/"))
+
+
+def place_of(name: str) -> str:
+    r"""Return a data file's path from the working directory, for a name as people type it on any system.
+
+    Folders may be separated by `\`, and `./` may be in front. A letter with an accent becomes one character,
+    as in sources: some systems spell file names with two.
+
+    Raises:
+        Unusable: the name leads out of the directory, or Linux has no such file.
+    """
+    if len(name) > FILE_NAME_CHARACTERS_MAX or not _DATA_NAME.fullmatch(name):
+        raise Unusable(f"{quoted(name)}: {_fault(name)}")
+    place = unicodedata.normalize("NFC", _HERE.sub("", name.replace("\\", "/")))
+    if any(len(part.encode()) > _NAME_BYTES_MAX for part in place.split("/")):
+        raise Unusable(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
+    return place
+
+
+def _fault(name: str) -> str:
+    """Return what is wrong with a name, and what to do about it."""
+    last = re.split(r"[/\\]", name)[-1]
+    if len(name) > FILE_NAME_CHARACTERS_MAX:
+        return f"the name has more than {FILE_NAME_CHARACTERS_MAX} characters"
+    if not last.strip("."):
+        return "this is the name of a folder, not of a file"
+    if not _DATA_NAME.fullmatch(last):
+        return "the name of a file can't contain `:` or control characters"
+    return f"write {quoted(last)}, or its path from the program's own folder"

@@ -1,0 +1,106 @@
+"""The JDK, the libraries and the options that a JSON request asks for, as a program has them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from difflib import get_close_matches
+
+from msgspec import UNSET, UnsetType
+
+from cluster.api.schema_errors import quoted
+from cluster.api.schemas import JAVA_VERSION, JavaAsked
+from cluster.gateway.parsing.system_properties import already_holds, property_error
+from cluster.gateway.problems import invalid
+from cluster.limits import Limits, written
+from cluster.wire.jobs import LINTS, Options
+
+_VERSION = re.compile(JAVA_VERSION)
+
+
+def options_of(
+    asked: JavaAsked,
+    libraries: Iterable[str],
+    stack_bytes: float | UnsetType,
+    highest: Limits,
+    where: str = "$",
+) -> Options:
+    """Return the options that a request asks for.
+
+    Whether a worker has the JDK and the libraries is not known here.
+
+    Args:
+        asked: the JDK and the options of compiler and virtual machine.
+        libraries: the names of libraries.
+        stack_bytes: the stack of the main thread.
+        highest: the highest limits that a request may ask for.
+        where: the place of all this in the request.
+
+    Raises:
+        HttpProblem: 422 for a contradiction, an unknown warning, no version, a property that cannot be set,
+            or a stack that is too large.
+    """
+    java = _release_of(asked.version, f"{where}.java.version")
+    release = _release_of(asked.release, f"{where}.java.release")
+    if java and release > java:
+        raise invalid(f"{where}.java.release", f"release {release} is above the requested JDK {java}")
+    if asked.preview and release:
+        if java and release != java:
+            text = f"preview features need the JDK's own release: leave out `release`, or set it to {java}"
+            raise invalid(f"{where}.java.preview", text)
+        java = release
+    return Options(
+        assertions=asked.assertions,
+        java=java,
+        libraries=tuple(sorted({name.lower() for name in libraries})),
+        release=release,
+        preview=asked.preview,
+        lint=_lint(asked, f"{where}.java.lint"),
+        parameters=asked.parameters,
+        stack_bytes=_stack_bytes(stack_bytes, highest),
+        werror=asked.werror,
+        properties=_read_properties(asked, f"{where}.java.properties"),
+    )
+
+
+def feature_release_of(text: str) -> int | None:
+    """Return the feature release of a version as people write it; None if the text is no single version."""
+    found = _VERSION.fullmatch(text)
+    return int(found[1] or found[2]) if found else None
+
+
+def _release_of(version: float | str | UnsetType, where: str) -> int:
+    """Return the feature release of a version in a request, such as 21 for `"21.0.5"`; 0 if there is none."""
+    if isinstance(version, UnsetType):
+        return 0
+    release = feature_release_of(version) if isinstance(version, str) else int(version)
+    if release is None:
+        raise invalid(where, f'{quoted(str(version))} is no single version: write 21 or "21.0.5"')
+    return release
+
+
+def _lint(asked: JavaAsked, where: str) -> tuple[str, ...]:
+    for index, name in enumerate(asked.lint):
+        if name not in LINTS:
+            near = get_close_matches(name, LINTS, 1)
+            known = f"write `{near[0]}`" if near else "`javac --help-lint` lists them"
+            raise invalid(f"{where}[{index}]", f"there is no warning {quoted(name)}: {known}")
+    return tuple(dict.fromkeys(asked.lint))
+
+
+def _read_properties(asked: JavaAsked, where: str) -> tuple[tuple[str, str], ...]:
+    given = {} if isinstance(asked.properties, UnsetType) else asked.properties
+    for name, value in given.items():
+        if error := property_error(name, value):
+            raise invalid(f"{where}[{quoted(name)}]", error)
+    return tuple(sorted(pair for pair in given.items() if not already_holds(*pair)))
+
+
+def _stack_bytes(asked: float | UnsetType, highest: Limits) -> int:
+    if asked is UNSET:
+        return 0
+    if asked > highest.memory_bytes:
+        most = f"{written(highest.memory_bytes)}, as for memory"
+        text = f"{written(asked)} is more than this gateway allows ({most})"
+        raise invalid("$.limits.stack_bytes", text)
+    return int(asked)

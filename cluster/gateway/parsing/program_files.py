@@ -1,0 +1,165 @@
+"""The files of a JSON request: sorted into sources and data, and named as the compiler needs them."""
+
+from __future__ import annotations
+
+import binascii
+import re
+import unicodedata
+from collections.abc import Mapping
+from pathlib import PurePosixPath
+
+import attrs
+from msgspec import UNSET, UnsetType
+
+from cluster.api.schema_errors import quoted, source_name_fault
+from cluster.api.schemas import SOURCE_ENDING, DataAsked
+from cluster.gateway.parsing.data_files import Unusable, data_files, place_of
+from cluster.gateway.problems import invalid
+from cluster.java_source import strip_code
+from cluster.limits import MIB
+from cluster.wire.jobs import DataFile, Source
+
+Files = Mapping[str, str | DataAsked]
+
+_MODULE_INFO = "module-info.java"
+_MODULE_INFO_MAX = MIB
+"""Characters of it that are scanned: the size of the sources has not been checked yet."""
+_PROVIDES = re.compile(r"[{;]\s*+provides\s++([^\s;]++)")
+_SERVICES = "META-INF/services/"
+
+
+@attrs.frozen
+class ProgramFiles:
+    """The files of a program.
+
+    Attributes:
+        uploaded: data files that the client has sent before, with their hashes.
+    """
+
+    sources: tuple[Source, ...] = ()
+    files: tuple[DataFile, ...] = ()
+    uploaded: tuple[tuple[str, str], ...] = ()
+
+
+def program_files(
+    source: str | UnsetType, files: Files | UnsetType, tmp_bytes: int, where: str = "$"
+) -> ProgramFiles:
+    """Return the files of a program, which is `source` and the sources among `files`.
+
+    Args:
+        source: the text of a source without a name.
+        files: texts and bytes by name.
+        tmp_bytes: the most bytes that the data files may have.
+        where: the place of both in the request.
+
+    Raises:
+        HttpProblem: 422 for a name, for a content that fits no such file, for a module that needs the
+            module path, or if there is no program.
+    """
+    given = {} if isinstance(files, UnsetType) else files
+    sources = sources_of(given, where)
+    data = data_of(given, tmp_bytes, where)
+    _check_modules(sources, data, where)
+    if not isinstance(source, UnsetType):
+        sources = (Source("", source), *sources)
+    if sources:
+        return attrs.evolve(data, sources=sources)
+    if given:
+        raise invalid(f"{where}.files", 'none of these files is a source: the name of one ends in ".java"')
+    raise invalid(where, "at least one of `source` and `files` is needed")
+
+
+def _check_modules(sources: tuple[Source, ...], data: ProgramFiles, where: str) -> None:
+    """Refuse module declarations that would not work on the class path, where all programs run."""
+    modules = [source for source in sources if source.name.rpartition("/")[2] == _MODULE_INFO]
+    if len(modules) > 1:
+        raise invalid(f"{where}.files", f"named modules are not supported: remove each {_MODULE_INFO}")
+    names = {*(file.name for file in data.files), *(name for name, _sha256 in data.uploaded)}
+    listed = {re.split("[/.$]", name)[-1] for name in names if name.startswith(_SERVICES)}
+    for module in modules:
+        for service in _PROVIDES.findall(strip_code(module.text[:_MODULE_INFO_MAX])):
+            if service.rpartition(".")[2] not in listed:
+                raise invalid(
+                    f"{where}.files[{quoted(module.name)}]",
+                    "named modules are not supported, so `provides` has no effect: list the providers of "
+                    f"{quoted(service)} in a file below {_SERVICES}",
+                )
+
+
+def sources_of(given: Files, where: str) -> tuple[Source, ...]:
+    """Return the sources among some files.
+
+    Raises:
+        HttpProblem: 422, as `program_files` does.
+    """
+    texts: dict[str, str] = {}
+    for name, text in given.items():
+        if not name.endswith(SOURCE_ENDING):
+            continue
+        if fault := source_name_fault(name):
+            raise invalid(f"{where}.files", f"{quoted(name)}: {fault}")
+        if isinstance(text, DataAsked):
+            raise invalid(f"{where}.files[{quoted(name)}]", "must be the file's text: this is a source")
+        texts[name] = text
+    files = {_as_in_source(name, text): text for name, text in texts.items()}
+    if len(files) < len(texts):  # two names that differ in nothing else
+        files = texts
+    return tuple(Source(name, text) for name, text in sorted(files.items()))
+
+
+def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
+    """Return the files that are no sources.
+
+    Raises:
+        HttpProblem: 422, as `program_files` does.
+    """
+    named: list[tuple[str, bytes]] = []
+    hashes: dict[int, str] = {}
+    for name, data in given.items():
+        if name.endswith(SOURCE_ENDING):
+            continue
+        if isinstance(data, DataAsked) and not isinstance(data.sha256, UnsetType):
+            if data.base64 is not UNSET:
+                raise invalid(f"{where}.files[{quoted(name)}]", "give `base64` or `sha256`, not both")
+            hashes[len(named)] = data.sha256
+            named.append((name, b""))
+        else:
+            named.append((name, _bytes(f"{where}.files[{quoted(name)}]", data)))
+    try:
+        found = data_files(named, tmp_bytes)
+        uploaded = {place_of(named[number][0]): sha256 for number, sha256 in hashes.items()}
+    except Unusable as error:
+        raise invalid(f"{where}.files", str(error)) from error
+    files = tuple(file for file in found if file.name not in uploaded)
+    return ProgramFiles(files=files, uploaded=tuple(sorted(uploaded.items())))
+
+
+def _bytes(where: str, data: str | DataAsked) -> bytes:
+    if isinstance(data, str):
+        return data.encode()
+    if isinstance(data.base64, UnsetType):
+        raise invalid(where, 'must be the file\'s text, {"base64": "…"} or {"sha256": "…"}')
+    return from_base64(f"{where}.base64", data.base64)
+
+
+def from_base64(where: str, text: str) -> bytes:
+    """Decode base64.
+
+    Raises:
+        HttpProblem: 422, it is none.
+    """
+    try:
+        return binascii.a2b_base64(text, strict_mode=True)
+    except ValueError as error:  # binascii.Error, or the text is not ASCII
+        raise invalid(where, f"not base64: {error}") from error
+
+
+def _as_in_source(name: str, text: str) -> str:
+    """Spell the name of a source's class as its text does: `ü` as one character, or as a `u` and its dots.
+
+    Some systems, and archives made there, spell the names of files in the other way than editors spell text.
+    """
+    if name.isascii():
+        return name
+    spellings = (name, unicodedata.normalize("NFC", name), unicodedata.normalize("NFD", name))
+    return next((one for one in spellings if PurePosixPath(one).stem in text), name)

@@ -1,0 +1,128 @@
+"""A decoded request to run a program, and who sent it."""
+
+# mypy: allow-untyped-calls
+# Twisted's web requests are not annotated.
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from http import HTTPStatus
+
+import attrs
+import msgspec
+from msgspec import UNSET
+
+from twisted.web.server import Request
+
+from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunRequest
+from cluster.config import GatewaySettings
+from cluster.gateway.auth.tokens_and_rates import Access, Caller
+from cluster.gateway.parsing.headers import cache_wishes
+from cluster.gateway.parsing.run_request import decoded, json_of, program_of, read_request
+from cluster.gateway.problems import HttpProblem
+from cluster.gateway.server.requests import body_of, caller_of, sender_of
+from cluster.limits import Limits
+from cluster.wire.jobs import Program
+
+
+@attrs.frozen
+class Sent:
+    """A decoded request to run a program, and the tenant that sent it.
+
+    `has_tests` tells whether the request has `tests`, for the paths in messages about them.
+    """
+
+    program: Program
+    use_cache: bool
+    keep: bool
+    key: str
+    tenant: str
+    share: int
+    progress: bool
+    label: str = ""
+    callback: str = ""
+    has_tests: bool = False
+
+
+_JOB = msgspec.json.Decoder(JobAsked)
+_BATCHED = msgspec.json.Decoder(BatchedJob)
+
+
+@attrs.frozen
+class SentReader:
+    """Decodes requests; `limits` are for those that ask for none, `limits_max` bound what they ask for.
+
+    `refusal` returns why no call-back may go to a URL, or an empty text.
+    """
+
+    _access: Access
+    _settings: GatewaySettings
+    _limits: Limits
+    _limits_max: Limits
+    _refusal: Callable[[str], str]
+
+    def read(self, request: Request) -> Sent:
+        """Decode a request.
+
+        Raises:
+            HttpProblem: the sender may not send programs, or the request is wrong.
+        """
+        caller = sender_of(request, self._access)
+        return self._sent(
+            request, caller, read_request(body_of(request), *_kind_of(request)), _key_of(request)
+        )
+
+    def read_job(self, request: Request) -> Sent | bytes:
+        """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
+
+        Raises:
+            HttpProblem: as `read` does.
+        """
+        caller = sender_of(request, self._access)
+        body = json_of(body_of(request), *_kind_of(request))
+        if body.lstrip(b" \t\r\n")[:1] == b"[":
+            return body
+        return self._job(request, caller, decoded(body, _JOB), _key_of(request))
+
+    def read_batched(self, request: Request, body: bytes) -> Sent:
+        """Decode one program of several in a request.
+
+        Raises:
+            HttpProblem: as `read` does.
+        """
+        asked = decoded(body, _BATCHED)
+        return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
+
+    def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> Sent:
+        if asked.callback and (why := self._refusal(asked.callback)):
+            if not self._settings.compat.callback_allow:
+                why = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
+            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"$.callback: {why}", path="$.callback")
+        return attrs.evolve(self._sent(request, caller, asked, key), callback=asked.callback)
+
+    def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> Sent:
+        program = program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)
+        use_cache, keep = cache_wishes(request.getHeader("Cache-Control"))
+        tenant = caller.name
+        if tenant is None:
+            # If the gateway has tokens, all clients without one share a queue: otherwise a client could get
+            # more queues by inventing tenant names.
+            tenant = "" if len(self._access) else asked.tenant
+        return Sent(
+            *(program, use_cache, keep, key, tenant, caller.share, asked.progress, asked.label),
+            has_tests=asked.tests is not UNSET,
+        )
+
+
+def _kind_of(request: Request) -> tuple[str | None, str | None]:
+    return request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+
+
+def _key_of(request: Request) -> str:
+    key = request.getHeader("Idempotency-Key")
+    if key is not None and not (1 <= len(key) <= KEY_CHARACTERS_MAX and key.isascii() and key.isprintable()):
+        raise HttpProblem(
+            HTTPStatus.BAD_REQUEST,
+            f"Idempotency-Key must be 1 to {KEY_CHARACTERS_MAX} printable ASCII characters",
+        )
+    return key or ""

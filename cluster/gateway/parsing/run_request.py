@@ -1,0 +1,133 @@
+"""Read a JSON request: turn bytes into a `Program` within its limits, or an error that names the field."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TypeVar
+
+import msgspec
+from msgspec import UNSET
+
+from cluster.api.schema_errors import explained, not_json
+from cluster.api.schemas import LimitsAsked, RunRequest
+from cluster.core.jobs.gateway.mentions import understood
+from cluster.gateway.parsing.data_files import room_of
+from cluster.gateway.parsing.default_limits import default_wall_s
+from cluster.gateway.parsing.headers import media_type
+from cluster.gateway.parsing.java_request import options_of
+from cluster.gateway.parsing.program_files import program_files
+from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, sent_text
+from cluster.gateway.parsing.tests_request import Place, source_bytes, tests_of
+from cluster.gateway.problems import JSON, HttpProblem, invalid
+from cluster.limits import Limits, written
+from cluster.wire.jobs import Program, Upload
+
+Asked = TypeVar("Asked", bound=RunRequest)
+
+_DECODER = msgspec.json.Decoder(RunRequest)
+
+
+def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
+    """Decode a body against the schema.
+
+    Raises:
+        HttpProblem: 415 for another type; 400 if the body is not JSON; 422 if it breaks the schema.
+    """
+    return decoded(json_of(body, content_type, content_encoding), _DECODER)
+
+
+def json_of(body: bytes, content_type: str | None, content_encoding: str | None) -> bytes:
+    """Return the JSON of a body, in UTF-8.
+
+    Raises:
+        HttpProblem: 415, it is of another type.
+    """
+    kind, _charset = media_type(content_type)
+    if kind.lower() != JSON:
+        raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, _other_type(kind))
+    if content_encoding not in {None, "", "identity"}:
+        raise HttpProblem(
+            HTTPStatus.UNSUPPORTED_MEDIA_TYPE, f"Content-Encoding {content_encoding[:80]} is not supported"
+        )
+    if not body[:1].isascii():  # a byte-order mark, which the decoder does not know
+        body = sent_text(body).encode()
+    return body
+
+
+def decoded(body: bytes, decoder: msgspec.json.Decoder[Asked]) -> Asked:
+    """Decode JSON against the schema.
+
+    Raises:
+        HttpProblem: 400 if it is no JSON; 422 if it breaks the schema.
+    """
+    try:
+        return decoder.decode(body)
+    except msgspec.ValidationError as error:
+        raise invalid(*explained(error, body)) from error
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        sent_text(body)  # tells what it is, if it is not UTF-8
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, not_json(body, error)) from error
+
+
+def _other_type(kind: str) -> str:
+    """Say that this content type is not taken, and what to do about it."""
+    text = f"send Content-Type: {JSON}; got {kind[:80] or 'none'}"
+    if kind.lower() in FORMS:
+        return f"{text}: with curl add -H 'Content-Type: {JSON}'"
+    if kind.lower() == CONTENT_TYPE:
+        return f"{text}: bare source is taken at /compileandrun"
+    return text
+
+
+def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes_max: int) -> Program:
+    """The program that a request asks for.
+
+    What the client has uploaded before is not in it yet (`routes.files`).
+
+    Args:
+        request: the request.
+        usual: the limits where it asks for none.
+        highest: the highest limits that it may ask for.
+        source_bytes_max: the most bytes that all sources may have together.
+
+    Raises:
+        HttpProblem: 422 for a contradiction, a file's name, an option, or a limit that is too high; 413 for
+            too much source.
+    """
+    found = program_files(request.source, request.files, highest.tmp_bytes)
+    limits = _limits(request.limits, usual, highest)
+    tests = tests_of(request, limits.output_bytes, highest)
+    size = sum(len(source.text.encode()) for source in found.sources) + source_bytes(tests)
+    if size > source_bytes_max:
+        raise HttpProblem(
+            HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
+            f"{size} bytes of source: at most {source_bytes_max} are allowed",
+        )
+    options = options_of(request.java, request.libraries, request.limits.stack_bytes, highest)
+    limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, room_of(found.files)))
+    uploads = (*tests.uploads, *(Upload(Place.FILES, sha256, name=name) for name, sha256 in found.uploaded))
+    program = Program(
+        found.sources,
+        request.main_class,
+        tests.inputs,
+        limits,
+        found.files,
+        options,
+        tests.unit_tests,
+        tests.judging,
+        uploads,
+    )
+    return understood(program)
+
+
+def _limits(asked: LimitsAsked, usual: Limits, highest: Limits) -> Limits:
+    chosen = {}
+    for name in Limits.__struct_fields__:
+        value, cap = getattr(asked, name), getattr(highest, name)
+        if value is not UNSET and value > cap:
+            text = f"{written(value)} is more than this gateway allows ({written(cap)})"
+            raise invalid(f"$.limits.{name}", text)
+        chosen[name] = getattr(usual, name) if value is UNSET else type(cap)(value)
+    if asked.wall_s is UNSET:
+        chosen["wall_s"] = default_wall_s(chosen["cpu_s"], usual, highest)
+    return Limits(**chosen)

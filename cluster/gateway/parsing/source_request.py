@@ -1,0 +1,70 @@
+"""Read `POST /compileandrun`: turn headers and bytes into a `Program`, or refuse them with a clear reason."""
+
+from __future__ import annotations
+
+from cluster.gateway.parsing.headers import media_type
+from cluster.gateway.problems import HttpProblem
+from cluster.limits import Limits
+from cluster.text_files import NotText, text_of
+from cluster.wire.jobs import Program, Source
+
+CONTENT_TYPE = "text/x-java-source"
+
+CHARSETS = frozenset({"utf-8", "utf8", "utf-16", "utf-16le", "utf-16be"})
+"""Charsets that a client may name; the byte-order mark decides between them."""
+
+FORMS = frozenset({"application/x-www-form-urlencoded", "multipart/form-data"})
+"""Content types that `curl -d` and `curl -F` send when they are told no other."""
+
+
+_BAD_REQUEST = 400
+_TOO_LARGE = 413
+
+
+def read_source(
+    body: bytes, content_type: str | None, content_encoding: str | None, source_bytes: int, limits: Limits
+) -> Program:
+    """Turn a body of bare source into a program.
+
+    Raises:
+        HttpProblem: 413 past `source_bytes`; 400 for another type, charset or encoding, or an empty body.
+    """
+    if len(body) > source_bytes:
+        raise HttpProblem(_TOO_LARGE, f"the body is larger than {source_bytes} bytes")
+    kind, charset = media_type(content_type)
+    if kind.lower() != CONTENT_TYPE:
+        raise HttpProblem(_BAD_REQUEST, _other_type(kind))
+    if charset.lower() not in CHARSETS:
+        raise HttpProblem(_BAD_REQUEST, f'charset "{charset}" is not supported: send the source as utf-8')
+    if content_encoding not in {None, "", "identity"}:
+        raise HttpProblem(
+            _BAD_REQUEST, f'Content-Encoding "{content_encoding}" is not supported: send the source as it is'
+        )
+    text = sent_text(body)
+    if not text.strip():
+        raise HttpProblem(_BAD_REQUEST, "the body is empty: send Java source")
+    if len(text.encode()) > source_bytes:  # UTF-16 may be shorter
+        raise HttpProblem(_TOO_LARGE, f"the source is larger than {source_bytes} bytes in UTF-8")
+    return Program(sources=(Source("", text),), limits=limits)
+
+
+def sent_text(body: bytes) -> str:
+    """Decode the body of a request by its byte-order mark.
+
+    Raises:
+        HttpProblem: 400, the body is neither UTF-8 nor UTF-16 with its mark.
+    """
+    try:
+        return text_of(body)
+    except NotText as error:
+        raise HttpProblem(_BAD_REQUEST, str(error)) from error
+
+
+def _other_type(kind: str) -> str:
+    """Say that this content type is not taken, and what to do where `curl` has chosen it."""
+    text = f'Content-Type is not supported, must be "{CONTENT_TYPE}"; got "{kind or "none"}"'
+    if kind.lower() in FORMS:
+        return f"{text}: send the file with curl -H 'Content-Type: {CONTENT_TYPE}' --data-binary @File.java"
+    if kind.lower() == "application/json":
+        return f"{text}: JSON is taken at /v1/run"
+    return text

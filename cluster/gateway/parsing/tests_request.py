@@ -1,0 +1,228 @@
+"""The tests of a JSON request: by input and output, or unit tests."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+from msgspec import UNSET, UnsetType
+
+from cluster.api.schemas import (
+    STDIN_MAX,
+    CompareAsked,
+    HelperAsked,
+    RunRequest,
+    TestInput,
+    Uploaded,
+)
+from cluster.gateway.parsing.java_request import options_of
+from cluster.gateway.parsing.program_files import data_of, from_base64, program_files, sources_of
+from cluster.gateway.problems import invalid
+from cluster.limits import MIB, Limits
+from cluster.wire.jobs import (
+    Comparison,
+    Helper,
+    Input,
+    Judging,
+    TestCase,
+    UnitTests,
+    Upload,
+)
+
+OUTPUTS_MAX = 24 * MIB
+"""Bytes that all runs of a job may return together: every outcome must fit a frame (`limits.FRAME_MAX`)."""
+STREAMS = 3
+"""Outputs of a run that are limited separately: standard output, standard error and the value of `run()`."""
+
+RETURNED_BYTES = 64 * 1024
+"""Bytes that are returned of each output that is judged: people look at its beginning, if at all."""
+
+
+class Place:
+    """Where an upload belongs in a program (`wire.jobs.Upload`)."""
+
+    STDIN = "stdin"
+    EXPECTED = "expected"
+    FILES = "files"
+    UNIT_TESTS = "unit_tests"
+    """The last three are places that only the gateway knows: it puts the bytes there (`routes.uploads`)."""
+    CHECKER = "checker"
+    INTERACTOR = "interactor"
+
+
+@attrs.frozen
+class Tests:
+    """The runs of a program, how they are judged, and the parts of both that were uploaded before."""
+
+    inputs: tuple[Input, ...] = (Input(),)
+    judging: Judging | None = None
+    unit_tests: UnitTests | None = None
+    uploads: tuple[Upload, ...] = ()
+
+
+def tests_of(request: RunRequest, output_bytes: int, highest: Limits) -> Tests:
+    """Return the tests that a request asks for; `output_bytes` is the output limit of each.
+
+    Raises:
+        HttpProblem: 422 for a contradiction, a file's name or an option.
+    """
+    if request.unit_tests:
+        return _unit_tests(request, highest)
+    if isinstance(request.tests, UnsetType):
+        args = () if isinstance(request.args, UnsetType) else request.args
+        asked: Sequence[TestInput] = [
+            TestInput(args=args, stdin=request.stdin, stdin_base64=request.stdin_base64)
+        ]
+        places = ["$"]
+    elif request.args is not UNSET or request.stdin is not UNSET or request.stdin_base64 is not UNSET:
+        raise invalid("$.tests", "give each test its own args and stdin, not the request")
+    else:
+        asked, places = request.tests, [f"$.tests[{number}]" for number in range(len(request.tests))]
+    uploads: list[Upload] = []
+    inputs: list[Input] = []
+    cases: list[TestCase] = []
+    for number, (test, where) in enumerate(zip(asked, places, strict=True)):
+        stdin = _part(test.stdin, test.stdin_base64, f"{where}.stdin")
+        expected = _part(test.expected, test.expected_base64, f"{where}.expected")
+        for place, part in ((Place.STDIN, stdin), (Place.EXPECTED, expected)):
+            if isinstance(part, Uploaded):
+                uploads.append(Upload(place, part.sha256, number))
+        inputs.append(Input(test.args, stdin if isinstance(stdin, bytes) else b""))
+        points = None if isinstance(test.points, UnsetType) else test.points
+        cases.append(TestCase(expected if isinstance(expected, bytes) else None, test.name, points))
+    judging = _judging(
+        request, cases, any(upload.place == Place.EXPECTED for upload in uploads), output_bytes, highest
+    )
+    for place, helper in ((Place.CHECKER, request.checker), (Place.INTERACTOR, request.interactor)):
+        uploads.extend(_uploads(place, helper, highest))
+    return Tests(tuple(inputs), judging, uploads=tuple(uploads))
+
+
+def _part(text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str) -> bytes | Uploaded | None:
+    """Return a test's input or output; None if it is not given."""
+    if not isinstance(text, UnsetType) and encoded is not UNSET:
+        raise invalid(f"{where}_base64", "this value is given as text already: leave out one of the two")
+    if isinstance(text, Uploaded):
+        return text
+    if not isinstance(encoded, UnsetType):
+        data = from_base64(f"{where}_base64", encoded)
+    elif isinstance(text, UnsetType):
+        return None
+    else:
+        data = text.encode()
+    if len(data) > STDIN_MAX:
+        raise invalid(where, f"{len(data)} bytes: at most {STDIN_MAX} are allowed")
+    return data
+
+
+# --- judging ------------------------------------------------------------------------------------------
+
+
+def _judging(
+    request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, output_bytes: int, highest: Limits
+) -> Judging | None:
+    """Return how the runs are judged and truncated; None where neither is needed."""
+    compared = is_uploaded or any(case.expected is not None for case in cases)
+    checker, interactor = request.checker, request.interactor
+    if checker is not UNSET and interactor is not UNSET:
+        raise invalid("$.checker", "the interactor judges already: leave out one of the two")
+    if request.compare is not UNSET:
+        if checker is not UNSET or interactor is not UNSET:
+            judge = "checker" if interactor is UNSET else "interactor"
+            raise invalid("$.compare", f"the {judge} judges in its place: leave out one of the two")
+        if not compared:
+            raise invalid("$.compare", "no test has an output to compare with: give the tests `expected`")
+    if request.stop is not UNSET and request.tests is UNSET:
+        raise invalid("$.stop", "there is only one run: give `tests`")
+    judged = compared or checker is not UNSET or interactor is not UNSET
+    named = any(case.name or case.points is not None for case in cases)
+    returned = returned_share(len(cases), output_bytes)
+    if not judged and not named and not returned and request.stop is UNSET:
+        return None
+    mode, relative, absolute = _comparison(request.compare)
+    return Judging(
+        cases=tuple(cases),
+        comparison=mode,
+        relative=relative,
+        absolute=absolute,
+        checker=_helper(checker, "$.checker", highest),
+        interactor=_helper(interactor, "$.interactor", highest),
+        stop=request.stop is not UNSET,
+        returned_bytes=min(RETURNED_BYTES, returned or RETURNED_BYTES) if judged else returned,
+    )
+
+
+def returned_share(runs: int, output_bytes: int) -> int:
+    """Return `Judging.returned_bytes` for runs that share `OUTPUTS_MAX`; 0 if their whole outputs fit."""
+    share = OUTPUTS_MAX // (STREAMS * runs)
+    return share if share < output_bytes else 0
+
+
+def _comparison(asked: CompareAsked | UnsetType) -> tuple[Comparison, float, float]:
+    """Return the mode, and the relative and the absolute tolerance."""
+    if isinstance(asked, UnsetType):
+        return Comparison.LINES, 0.0, 0.0
+    given = [name for name in ("relative", "absolute") if getattr(asked, name) is not UNSET]
+    mode = asked.mode
+    if isinstance(mode, UnsetType):
+        mode = Comparison.TOKENS if given else Comparison.LINES
+    if given and mode is not Comparison.TOKENS:
+        raise invalid(f"$.compare.{given[0]}", 'a tolerance needs `"mode": "tokens"`')
+    relative, absolute = (
+        0.0 if isinstance(value, UnsetType) else value for value in (asked.relative, asked.absolute)
+    )
+    return mode, relative, absolute
+
+
+def _helper(asked: HelperAsked | UnsetType, where: str, highest: Limits) -> Helper | None:
+    if isinstance(asked, UnsetType):
+        return None
+    found = program_files(asked.source, asked.files, highest.tmp_bytes, where)
+    options = options_of(asked.java, asked.libraries, UNSET, highest, where)
+    return Helper(found.sources, found.files, asked.main_class, options)
+
+
+def _uploads(place: str, asked: HelperAsked | UnsetType, highest: Limits) -> Iterator[Upload]:
+    """Yield the uploaded data files of a checker or an interactor."""
+    if not isinstance(asked, UnsetType) and not isinstance(asked.files, UnsetType):
+        for name, sha256 in data_of(asked.files, highest.tmp_bytes, f"$.{place}").uploaded:
+            yield Upload(place, sha256, name=name)
+
+
+# --- unit tests ---------------------------------------------------------------------------------------
+
+NOT_FOR_UNIT_TESTS = (
+    *("tests", "args", "stdin", "stdin_base64"),
+    *("compare", "checker", "interactor", "stop"),
+)
+"""Fields of a request that have no meaning for unit tests."""
+
+
+def _unit_tests(request: RunRequest, highest: Limits) -> Tests:
+    for name in NOT_FOR_UNIT_TESTS:
+        if getattr(request, name) is not UNSET:
+            raise invalid(f"$.{name}", "it has no meaning for unit tests: leave it out, or send two requests")
+    if request.main_class:
+        raise invalid("$.main_class", "no class is started: name those to test in `unit_tests.classes`")
+    asked = request.unit_tests
+    if isinstance(asked, bool):
+        return Tests(unit_tests=UnitTests())
+    if isinstance(asked.files, UnsetType):
+        return Tests(unit_tests=UnitTests(classes=asked.classes))
+    where = "$.unit_tests"
+    sources = sources_of(asked.files, where)
+    if not sources:
+        text = "none of these files is a source: put the program's own data into `files` of the request"
+        raise invalid(f"{where}.files", text)
+    data = data_of(asked.files, highest.tmp_bytes, where)
+    uploads = tuple(Upload(Place.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
+    return Tests(unit_tests=UnitTests(sources, data.files, asked.classes), uploads=uploads)
+
+
+def source_bytes(tests: Tests) -> int:
+    """Return the bytes of all sources that come with the tests."""
+    sources = list(tests.unit_tests.sources) if tests.unit_tests is not None else []
+    if tests.judging is not None:
+        for helper in (tests.judging.checker, tests.judging.interactor):
+            sources.extend(helper.sources if helper is not None else ())
+    return sum(len(source.text.encode()) for source in sources)

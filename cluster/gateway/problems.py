@@ -1,0 +1,108 @@
+"""HTTP replies and errors as plain values, and the status of each error class."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping
+from http import HTTPStatus
+
+import attrs
+import msgspec
+
+from cluster.api.schemas import Problem
+from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
+
+TEXT = "text/plain; charset=utf-8"
+JSON = "application/json"
+PROBLEM = "application/problem+json"
+RETRY_AFTER_MAX_S = 60
+STATUS_OF_ERROR: tuple[tuple[type[ClusterError], HTTPStatus], ...] = (
+    (JobError, HTTPStatus.BAD_REQUEST),
+    (Unavailable, HTTPStatus.SERVICE_UNAVAILABLE),
+    (RemoteProtocolError, HTTPStatus.BAD_GATEWAY),
+    (ClusterError, HTTPStatus.INTERNAL_SERVER_ERROR),
+)
+"""First match wins."""
+
+
+@attrs.frozen
+class Reply:
+    """One HTTP answer; its `Content-Length` is that of `body`, unless it is sent in `chunks`."""
+
+    status: int
+    body: bytes = b""
+    content_type: str = TEXT
+    headers: Mapping[str, str] = attrs.field(factory=dict)
+    chunks: BodyChunks | None = None
+
+
+class HttpProblem(ClusterError):
+    """An error that answers a request; `detail` says what to do about it.
+
+    Attributes:
+        status: the HTTP status.
+        headers: further headers of the answer, such as `Allow`.
+        path: the place of the error in the request's JSON, or empty.
+    """
+
+    def __init__(
+        self, status: int, detail: str, headers: Mapping[str, str] | None = None, path: str = ""
+    ) -> None:
+        super().__init__(detail)
+        self.status = HTTPStatus(status)
+        self.detail = detail
+        self.headers = headers or {}
+        self.path = path
+
+
+def invalid(path: str, message: str) -> HttpProblem:
+    """Return the refusal of a JSON request for the value at a path, such as `$.limits.wall_s`."""
+    return HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"{path}: {message}", path=path)
+
+
+def problem_of(error: ClusterError) -> HttpProblem:
+    """Turn one of our errors into an answer; clients do not see the text of an unexpected error."""
+    if isinstance(error, HttpProblem):
+        return error
+    status = next(status for kind, status in STATUS_OF_ERROR if isinstance(error, kind))
+    headers = (
+        {"Retry-After": format_retry_after(error.retry_after_s)} if isinstance(error, Unavailable) else {}
+    )
+    hidden = status == HTTPStatus.INTERNAL_SERVER_ERROR
+    return HttpProblem(
+        status, "internal error: this node's log shows the details" if hidden else str(error), headers
+    )
+
+
+def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
+    """Encode an error: if `plain`, as a line of text for the original's interface, else as problem JSON."""
+    if plain:
+        return Reply(problem.status, f"{problem.detail}\n".encode(), TEXT, problem.headers)
+    return Reply(problem.status, msgspec.json.encode(problem_document(problem)), PROBLEM, problem.headers)
+
+
+def problem_document(problem: HttpProblem) -> Problem:
+    """Return an error as clients read it."""
+    return Problem(
+        title=problem.status.phrase, status=problem.status, detail=problem.detail, path=problem.path
+    )
+
+
+def format_retry_after(seconds: float) -> str:
+    """Return whole seconds, at least one: a client that retries at once only adds to the load."""
+    return str(max(1, min(RETRY_AFTER_MAX_S, math.ceil(seconds))))
+
+
+@attrs.frozen
+class BodyChunks:
+    """A body in chunks.
+
+    Attributes:
+        iterator: the chunks; they can be iterated over only once.
+        source: the data that the chunks are made from; it stays in memory until the last of them is made.
+        size: the bytes of that data.
+    """
+
+    iterator: Iterator[bytes]
+    source: object
+    size: int

@@ -1,0 +1,54 @@
+"""Optional APIs that a gateway mounts beside `/v1`: the drop-in APIs and MCP."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Protocol
+
+import attrs
+
+from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.routes.helpers import Endpoint
+
+
+class Interface(Protocol):
+    """One drop-in interface.
+
+    Attributes:
+        open_paths: paths that describe the service itself, and need no token.
+    """
+
+    open_paths: frozenset[str]
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        """Return the path, the method and the handler of each endpoint."""
+        ...
+
+    def entrances(self) -> Iterable[Entrance]:
+        """Return the paths at which the interface takes bodies."""
+        ...
+
+
+class WithSlashes:
+    """An interface whose paths may have a slash at the end: the other systems answer with and without one."""
+
+    def __init__(self, interface: Interface) -> None:
+        """Serve the paths of `interface`, none of which ends in a slash."""
+        self._interface = interface
+        self.open_paths = frozenset(path for one in interface.open_paths for path in _spellings(one))
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        """Return each endpoint twice: with its path, and with a slash after that."""
+        for path, method, endpoint in self._interface.endpoints():
+            for spelling in _spellings(path):
+                yield spelling, method, endpoint
+
+    def entrances(self) -> Iterable[Entrance]:
+        """Return the paths at which the interface takes bodies, in both spellings."""
+        for entrance in self._interface.entrances():
+            for spelling in _spellings(entrance.path):
+                yield attrs.evolve(entrance, path=spelling)
+
+
+def _spellings(path: str) -> tuple[str, ...]:
+    return (path,) if path.endswith("/") else (path, f"{path}/")

@@ -1,0 +1,268 @@
+"""The endpoints for many jobs at once: batches to `POST /v1/jobs`, and `GET` and `DELETE /v1/jobs`."""
+
+# mypy: allow-untyped-calls
+# Twisted's web requests are not annotated.
+
+from __future__ import annotations
+
+import base64
+import math
+import re
+import struct
+from collections.abc import Awaitable, Callable, Sequence
+from datetime import UTC, datetime
+from difflib import get_close_matches
+from http import HTTPStatus
+from typing import Annotated
+
+import msgspec
+
+from twisted.internet.interfaces import IReactorTime
+from twisted.internet.task import deferLater
+from twisted.web.server import Request
+
+from cluster.api.schema_errors import not_json
+from cluster.api.schemas import (
+    BATCH_MAX,
+    LABEL,
+    LABEL_CHARACTERS_MAX,
+    BatchAnswer,
+    DeletedJobs,
+    JobList,
+    JobRow,
+    Problem,
+    Status,
+)
+from cluster.config import GatewaySettings
+from cluster.errors import ClusterError, Unavailable
+from cluster.gateway.auth.tokens_and_rates import Access
+from cluster.gateway.core_bridge import Answered
+from cluster.gateway.jobs.batches import JobBatches
+from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
+from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
+from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, NewJob
+from cluster.gateway.parsing.request_parser import Sent
+from cluster.gateway.problems import JSON, HttpProblem, Reply, problem_document, problem_of
+from cluster.gateway.routes.helpers import argument, integer
+from cluster.gateway.routes.responses import OURS, result_of
+from cluster.gateway.server.requests import caller_of
+from cluster.wire.jobs import Verdict
+
+PAGE = 100
+PAGE_MAX = 1000
+
+STEP_S = 0.005
+"""How long programs of a batch are decoded before other requests have their turn."""
+
+CURSOR = "^[A-Za-z0-9_-]{22}$"
+"""Where a page ends, as clients get and send it: `listing.Cursor` in base64."""
+
+_CHOICE = ("label", "status", "verdict", "created_after", "created_before")
+"""The parameters that say which jobs."""
+
+_MARK = struct.Struct(">dq")
+_ENDED = frozenset(verdict.value for verdict in Verdict)
+_FAILED = frozenset(verdict.value for verdict in OURS)
+_VERDICTS = {"pending": frozenset({""}), "finished": _ENDED - _FAILED, "failed": _FAILED}
+"""The verdicts of the jobs with each status; it is empty while a job is pending."""
+
+_RAW = msgspec.json.Decoder(list[msgspec.Raw])
+_Moment = Annotated[datetime, msgspec.Meta(tz=True)]
+
+
+Complete = Callable[[Request, Sent], Awaitable[Sent]]
+"""Checks the files that a program names by their hashes (`routes.files`)."""
+
+
+class ManyJobRoutes:
+    """The endpoints."""
+
+    def __init__(
+        self,
+        jobs: Jobs,
+        read: Callable[[Request, bytes], Sent],
+        complete: Complete,
+        access: Access,
+        settings: GatewaySettings,
+        clock: IReactorTime,
+    ) -> None:
+        """`read` decodes one program of a batch, and `complete` adds its uploads."""
+        self._jobs = jobs
+        self._many = JobBatches(jobs)
+        self._read = read
+        self._complete = complete
+        self._access = access
+        self._clock = clock
+        self._open = not settings.tokens_file and not settings.allow_anonymous
+        """Whether everybody here may list all jobs: such a gateway listens on loopback alone."""
+
+    # --- batches --------------------------------------------------------------------------------------
+
+    async def send(self, request: Request, body: bytes) -> Reply:
+        """Accept the programs of a list; each has an answer of its own, in the same order."""
+        if request.getHeader("Idempotency-Key") is not None:
+            text = "Idempotency-Key: give each program of the list its own `idempotency_key`"
+            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+        programs = _programs(body)
+        answers: list[BatchAnswer | None] = []
+        new: list[NewJob] = []
+        began = self._clock.seconds()
+        for number, program in enumerate(programs):
+            if self._clock.seconds() - began > STEP_S:
+                await deferLater(self._clock, 0)
+                began = self._clock.seconds()
+            try:
+                new.append(await self._new_job(request, program, number))
+                answers.append(None)
+            except (ClusterError, Unsupported) as error:
+                answers.append(_refused(error))
+        accepted = iter(await self._many.send(new))
+        every = [answer or _answer_of(next(accepted)) for answer in answers]
+        return Reply(HTTPStatus.ACCEPTED, msgspec.json.encode(every), JSON)
+
+    async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
+        if number:  # the first was counted with the request
+            self._access.spend(caller_of(request, self._access))
+        asked = request_of(await self._complete(request, self._read(request, bytes(program))))
+        self._jobs.check(asked)
+        return self._jobs.new_job(asked)
+
+    # --- lists ----------------------------------------------------------------------------------------
+
+    async def jobs(self, request: Request) -> Reply:
+        """A page of the caller's jobs, the newest first."""
+        wanted = self._wanted(request, "limit", "after")
+        after = argument(request, b"after")
+        number = max(1, integer(request, b"limit", PAGE, PAGE_MAX))
+        page = await self._many.page(wanted, START if after is None else _mark_of(after), number)
+        told = JobList(tuple(map(_row, page.jobs)), None if page.next is None else _cursor(page.next))
+        return Reply(HTTPStatus.OK, msgspec.json.encode(told), JSON)
+
+    async def delete(self, request: Request) -> Reply:
+        """Delete all jobs of the caller that have a label."""
+        wanted = self._wanted(request)
+        if wanted.label is None:
+            raise HttpProblem(HTTPStatus.BAD_REQUEST, "label=: say which jobs are to be deleted")
+        number = await self._many.delete(wanted)
+        return Reply(HTTPStatus.OK, msgspec.json.encode(DeletedJobs(number)), JSON)
+
+    def _wanted(self, request: Request, *others: str) -> JobFilter:
+        """Return which jobs a request is about; `others` are parameters that it may have, too.
+
+        Raises:
+            HttpProblem: 401, the request has no token and the gateway is not open; 400 for a wrong parameter.
+        """
+        caller = caller_of(request, self._access)
+        self._access.read(caller)
+        if caller.name is None and not self._open:
+            raise self._access.refusal("a list of jobs needs a token: `Authorization: Bearer TOKEN`")
+        _check_names(request, *_CHOICE, *others)
+        label = argument(request, b"label")
+        if label is not None and not (
+            label and len(label) <= LABEL_CHARACTERS_MAX and re.match(LABEL, label)
+        ):
+            text = f"label=: 1 to {LABEL_CHARACTERS_MAX} characters, none of them a control character"
+            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+        return JobFilter(
+            caller.name,
+            label,
+            _moment(request, b"created_after", 0.0),
+            _moment(request, b"created_before", math.inf),
+            _verdicts(request),
+        )
+
+
+def request_of(sent: Sent) -> JobRequest:
+    """Return a decoded request as `Jobs` takes it."""
+    order = JobSpec(sent.program, sent.use_cache, sent.keep, sent.progress)
+    return JobRequest(order, sent.tenant, sent.share, sent.key, label=sent.label, callback=sent.callback)
+
+
+def _programs(body: bytes) -> Sequence[msgspec.Raw]:
+    try:
+        programs = _RAW.decode(body)
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, not_json(body, error)) from error
+    if not 1 <= len(programs) <= BATCH_MAX:
+        text = f"$: {len(programs)} programs: 1 to {BATCH_MAX} may be sent together"
+        raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$")
+    return programs
+
+
+def _answer_of(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
+    return BatchAnswer(job=result.id) if isinstance(result, JobRecord) else _refused(result)
+
+
+def _refused(error: Exception) -> BatchAnswer:
+    """Return the answer to a program that was not accepted."""
+    if isinstance(error, Unsupported):
+        told = result_of(Answered("", error.refusal))
+        assert isinstance(told, Problem)  # noqa: S101 (for the type checker: a refusal is always one)
+        return BatchAnswer(problem=told)
+    if isinstance(error, KeyConflict):
+        error = HttpProblem(HTTPStatus.CONFLICT, str(error))
+    assert isinstance(error, ClusterError)  # noqa: S101 (for the type checker: there is no other)
+    problem = problem_of(error)
+    return BatchAnswer(
+        problem=problem_document(problem), retry_after_s=int(problem.headers.get("Retry-After", 0))
+    )
+
+
+def _row(job: JobSummary) -> JobRow:
+    status: Status = "pending"
+    if job.verdict:
+        status = "failed" if job.verdict in _FAILED else "finished"
+    return JobRow(
+        job=job.id,
+        status=status,
+        verdict=Verdict(job.verdict) if job.verdict else None,
+        label=job.label,
+        tenant=job.tenant,
+        created=datetime.fromtimestamp(job.created, UTC),
+        ended=None if job.ended is None else datetime.fromtimestamp(job.ended, UTC),
+    )
+
+
+def _check_names(request: Request, *known: str) -> None:
+    """Refuse a parameter that is not known: the others may mean many more jobs."""
+    for name in request.args:
+        text = name.decode(errors="replace")
+        if text not in known:
+            near = get_close_matches(text[:40], known, 1)
+            hint = f"write `{near[0]}`" if near else f"there are {', '.join(known)}"
+            raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{text[:40]}=: there is no such parameter: {hint}")
+
+
+def _verdicts(request: Request) -> frozenset[str] | None:
+    """Return the verdicts that a request wants by `status` and `verdict`; None: all."""
+    wanted: frozenset[str] | None = None
+    for name, known in ((b"status", _VERDICTS), (b"verdict", {word: frozenset({word}) for word in _ENDED})):
+        if (text := argument(request, name)) is None:
+            continue
+        if text not in known:
+            words = ", ".join(sorted(known))
+            raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: must be one of {words}")
+        wanted = known[text] if wanted is None else wanted & known[text]
+    return wanted
+
+
+def _moment(request: Request, name: bytes, default: float) -> float:
+    if (text := argument(request, name)) is None:
+        return default
+    try:
+        return msgspec.convert(text, _Moment).timestamp()
+    except (msgspec.ValidationError, ValueError, OverflowError) as error:
+        example = "write a time and its zone, such as 2026-01-31T08:00:00Z (%2B for the `+` of another zone)"
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: {example}") from error
+
+
+def _cursor(mark: Cursor) -> str:
+    return base64.urlsafe_b64encode(_MARK.pack(*mark)).decode().rstrip("=")
+
+
+def _mark_of(cursor: str) -> Cursor:
+    if re.fullmatch(CURSOR, cursor) is None:
+        text = f"after={cursor[:40]}: take it from `next` of the page before"
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+    created, seq = _MARK.unpack(base64.urlsafe_b64decode(f"{cursor}=="))
+    return created, seq

@@ -1,0 +1,1 @@
+"""Shards a program's tests across workers, and merges the results."""

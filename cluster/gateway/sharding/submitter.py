@@ -1,0 +1,392 @@
+"""Stands between the core and those who have programs run: one with several tests uses the whole cluster.
+
+Such a program is cut into parts (`parts`), each of which is a job of its own to the core, the leader and the
+workers. To its client they are one job: one answer, one deadline, one request towards the rate. Cancelling it
+cancels all of them. In the core each part takes a place; one that finds none waits for that of another part.
+
+A program is cut only while the cluster has little else to do. Otherwise its parts would wait for each other's
+slots, and each worker would compile it for nothing.
+"""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+from collections.abc import Callable, Sequence
+
+import attrs
+import msgspec
+
+from twisted.internet.defer import CancelledError, Deferred
+from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.python.failure import Failure
+
+from cluster.core.jobs.gateway.requests import patience_s
+from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.semaphore import Room
+from cluster.gateway.sharding.progress import JoinedProgress
+from cluster.gateway.sharding.shards import (
+    cut,
+    first_failure,
+    id_of,
+    is_divisible,
+    is_whole,
+    joined,
+    part_of,
+    runs_of,
+    with_points,
+)
+from cluster.limits import MIB
+from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict, deterministic, varies
+from cluster.wire.messages import Progressed
+
+BUSY_FACTOR = 2
+"""Programs under way for each slot above which none is cut."""
+
+SLOTS_S = 1.0
+"""Seconds for which the number of the cluster's slots is taken for the same."""
+
+CUTS_KEPT = 4096
+"""Programs of which it is remembered into how many parts they were cut."""
+
+CONTENTS_BYTES = 128 * MIB
+"""Bytes of uploads that parts have with them at once; further ones wait."""
+
+AGAIN_MAX = 2
+"""How often a part is sent again because its worker lacks uploads."""
+
+AGAIN_LEAST_S = 0.1
+"""The shortest pause before a part that was refused is sent again."""
+
+_FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
+"""Reasons for which no part is sent again."""
+
+Contents = Callable[[Sequence[str]], Deferred[Sequence[bytes]]]
+"""Returns the bytes of uploads, by their hashes; fails with `StorageError`."""
+
+
+@attrs.frozen
+class _Request:
+    """The arguments of a call of `submit`, but for the program."""
+
+    use_cache: bool
+    keep: bool
+    job_id: str
+    tenant: str
+    share: int
+    watch: Callable[[Progressed], None] | None
+    queue_s: float
+    run_s: float
+    lease: int
+
+
+class Submissions:
+    """Has programs run, as `CoreBridge` does, and those with several tests in parts."""
+
+    def __init__(
+        self,
+        core: CoreBridge,
+        clock: IReactorTime,
+        slots: Callable[[], int],
+        deadline_s: float,
+        contents: Contents,
+    ) -> None:
+        """Hand jobs to `core`.
+
+        Args:
+            core: the bridge to the core.
+            clock: the node's clock.
+            slots: returns the slots of the cluster.
+            deadline_s: how long a client waits for a program (`work.deadline_s`).
+            contents: returns the bytes of uploads.
+        """
+        self.core = core
+        self.clock = clock
+        self.contents = contents
+        self.deadline_s = deadline_s
+        self.room = Room(CONTENTS_BYTES)
+        self._read_slots = slots
+        self._slots, self._slots_until = 0, 0.0
+        self._cuts: OrderedDict[int, int] = OrderedDict()
+        """How many parts programs had, by their hash.
+
+        An equal program is cut in the same way, so that its parts are found in the cache or under way (C4).
+        """
+
+    def new_job_id(self) -> str:
+        """Make a job id."""
+        return self.core.new_job_id()
+
+    @property
+    def slots(self) -> int:
+        """The slots of the cluster."""
+        now = self.clock.seconds()
+        if now >= self._slots_until:
+            self._slots, self._slots_until = max(1, self._read_slots()), now + SLOTS_S
+        return self._slots
+
+    def submit(
+        self,
+        program: Program,
+        use_cache: bool,
+        keep: bool,
+        job_id: str = "",
+        tenant: str = "",
+        share: int = 1,
+        watch: Callable[[Progressed], None] | None = None,
+        *,
+        queue_s: float = 0.0,
+        run_s: float = 0.0,
+        lease: int = 0,
+        slots: int = 0,
+    ) -> tuple[Deferred[Answered], Callable[[], None]]:
+        """Request a program's outcome; for all but the last argument see `CoreBridge.submit`.
+
+        `slots` is how many parts there are to be, at most; 0: as many as the cluster has slots. With the
+        number of an earlier call the parts have the same ids.
+        """
+        job_id = job_id or self.new_job_id()
+        request = _Request(use_cache, keep, job_id, tenant, share, watch, queue_s, run_s, lease)
+        divisible = is_divisible(program)
+        tests = self._cut(program, request, slots) if divisible else (range(len(program.inputs)),)
+        if len(tests) > 1 or program.uploads:
+            submission = _Submission(self, program, tests, request)
+            answer, abandon = submission.answer, submission.answer.cancel
+            submission.begin()
+        else:
+            answer, abandon = self.core.submit(
+                *(program, use_cache, keep, job_id, tenant, share, watch),
+                queue_s=queue_s,
+                run_s=run_s,
+                lease=lease,
+            )
+        if divisible or program.judging is not None:
+            answer.addCallback(lambda answered: self._ended(program, request, answered))
+        return answer, abandon
+
+    def _cut(self, program: Program, request: _Request, slots: int) -> tuple[range, ...]:
+        shares = request.use_cache or request.keep
+        name = hash((program, request.tenant)) if shares else 0
+        parts = self._cuts.get(name, 0) if request.use_cache else 0
+        if not parts:
+            slots = slots or self.slots
+            parts = slots if self.core.pending < BUSY_FACTOR * slots else 1
+        tests = cut(program, parts)
+        if shares:
+            self._cuts[name] = len(tests)
+            self._cuts.move_to_end(name)
+            if len(self._cuts) > CUTS_KEPT:
+                self._cuts.popitem(last=False)
+        return tests
+
+    def _ended(self, program: Program, request: _Request, answered: Answered) -> Answered:
+        """Add what only the whole tells, and forget how it was cut if its outcome is not kept (C2)."""
+        result = answered.result
+        if isinstance(result, Refusal) or not deterministic(result) or varies(result):
+            self._cuts.pop(hash((program, request.tenant)), None)
+        if isinstance(result, Refusal):
+            return answered
+        return attrs.evolve(answered, result=with_points(program, result))
+
+
+@attrs.define(eq=False)
+class _Part:
+    """A part of a submission.
+
+    Attributes:
+        tests: the numbers of its tests.
+        again: how often it was sent with other contents.
+        abandon: ends its run; None while the core does not have it.
+        retry: the next try of a part that was refused.
+        answered: its answer, once it has one.
+        dropped: nobody wants its answer any longer.
+        held: bytes of uploads that it has with it.
+    """
+
+    tests: range
+    program: Program
+    again: int = 0
+    abandon: Callable[[], None] | None = None
+    retry: IDelayedCall | None = None
+    answered: Answered | None = None
+    dropped: bool = False
+    held: int = 0
+
+
+class _Submission:
+    """One program while its parts are run.
+
+    Attributes:
+        answer: fires once, with the answer for the whole program.
+    """
+
+    def __init__(
+        self, owner: Submissions, program: Program, tests: Sequence[range], request: _Request
+    ) -> None:
+        self.answer: Deferred[Answered] = Deferred(lambda _answer: self._cancel())
+        self._owner = owner
+        self._program = program
+        self._request = request
+        self._parts = [_Part(one, part_of(program, one) if len(tests) > 1 else program) for one in tests]
+        self._began = owner.clock.seconds()
+        self._over = False
+        watch = request.watch
+        self._progress = None if watch is None else JoinedProgress(request.job_id, watch)
+
+    def begin(self) -> None:
+        """Send all parts, unless the first ones have decided the answer already."""
+        for part in self._parts:
+            if not self._over and not part.dropped:
+                self._send(part)
+
+    # --- parts --------------------------------------------------------------------------------------------
+
+    def _send(self, part: _Part) -> None:
+        part.retry = None
+        request, progress = self._request, self._progress
+        queue_s, run_s = self._times()
+        answer, part.abandon = self._owner.core.submit(
+            part.program,
+            request.use_cache,
+            request.keep,
+            id_of(request.job_id, part.tests, len(self._parts), part.again),
+            request.tenant,
+            request.share,
+            None if progress is None else lambda told: progress.take(part.tests, told),
+            queue_s=queue_s,
+            run_s=run_s,
+            lease=request.lease,
+        )
+        answer.addCallbacks(lambda answered: self._answered(part, answered), _left)
+
+    def _times(self) -> tuple[float, float]:
+        """Return how long a part that is sent now may wait and run: the whole has one deadline."""
+        request = self._request
+        spent = self._owner.clock.seconds() - self._began
+        if not spent:
+            return request.queue_s, request.run_s
+        if request.queue_s:
+            return max(AGAIN_LEAST_S, request.queue_s - spent), request.run_s
+        return 0.0, max(AGAIN_LEAST_S, patience_s(self._program, self._owner.deadline_s) - spent)
+
+    def _is_late(self) -> bool:
+        """Whether no part may be sent any longer."""
+        request = self._request
+        most = request.queue_s or patience_s(self._program, self._owner.deadline_s)
+        return self._owner.clock.seconds() - self._began >= most
+
+    def _answered(self, part: _Part, answered: Answered) -> None:
+        part.abandon = None
+        if self._over or part.dropped:
+            return
+        result = answered.result
+        if not isinstance(result, Refusal):
+            self._let_go(part)
+        if isinstance(result, Refusal):
+            self._refused(part, result)
+        elif result.missing and part.again < AGAIN_MAX:
+            self._add_contents(part, result.missing)
+        elif is_whole(result):
+            self._finish(result, answered)
+        else:
+            part.answered = answered
+            self._look(result)
+
+    def _refused(self, part: _Part, refusal: Refusal) -> None:
+        """Send a part again later, if others were taken; else the whole program is refused."""
+        taken = any(one.abandon is not None or one.answered is not None for one in self._parts)
+        if refusal.reason in _FINAL or not taken or self._is_late():
+            self._finish(refusal)
+            return
+        pause_s = max(refusal.retry_after_s, AGAIN_LEAST_S)
+        part.retry = self._owner.clock.callLater(pause_s, self._send, part)
+
+    def _add_contents(self, part: _Part, missing: Sequence[str]) -> None:
+        """Send a part again, with the uploads that its worker does not have.
+
+        Another worker may get it, which has others of them: then it is sent with all.
+        """
+        if part.again:
+            missing = tuple({one.sha256: None for one in part.program.uploads})
+        size = sum({one.sha256: one.size for one in part.program.uploads if one.sha256 in missing}.values())
+
+        def read(_taken: None) -> Deferred[Sequence[bytes]]:
+            part.held = size
+            part.abandon = lambda: None
+            return self._owner.contents(missing)
+
+        def found(contents: Sequence[bytes]) -> None:
+            if self._over or part.dropped:
+                return
+            part.program = msgspec.structs.replace(part.program, contents=tuple(contents))
+            part.again += 1
+            self._send(part)
+
+        def lost(failure: Failure) -> None:
+            if not self._over and not part.dropped:
+                self._let_go(part)
+                text = f"an uploaded file can't be read: {failure.getErrorMessage()}"
+                self._finish(Outcome(Verdict.INTERNAL_ERROR, text))
+
+        turn = self._owner.room.take(size)
+        part.abandon = turn.cancel
+        turn.addCallback(read).addCallbacks(found, lost)
+
+    def _let_go(self, part: _Part) -> None:
+        """Give back the room of a part's uploads, as the core does not have them any longer."""
+        held, part.held = part.held, 0
+        if held:
+            self._owner.room.give_back(held)
+
+    # --- the whole ----------------------------------------------------------------------------------------
+
+    def _look(self, latest: Outcome) -> None:
+        """Answer if all parts that matter have ended; else use the place of the latest."""
+        told = [(part.tests, _outcome_of(part)) for part in self._parts]
+        if self._program.judging is not None and self._program.judging.stop:
+            failed = first_failure(runs_of(self._program, told))
+            self._drop([part for part in self._parts if part.tests.start > failed])
+        if all(part.dropped or part.answered is not None for part in self._parts):
+            told = [(part.tests, None if part.dropped else _outcome_of(part)) for part in self._parts]
+            self._finish(joined(self._program, told) if len(told) > 1 else latest)
+            return
+        waiting = next((part for part in self._parts if part.retry is not None), None)
+        if waiting is not None and waiting.retry is not None:
+            waiting.retry.cancel()
+            self._send(waiting)
+
+    def _finish(self, result: Outcome | Refusal, only: Answered | None = None) -> None:
+        """Answer, and end what still runs; `only` is the answer of the part that decides alone."""
+        self._over = True
+        told = [only] if only else [part.answered for part in self._parts if part.answered is not None]
+        cached = isinstance(result, Outcome) and bool(told) and all(one.cached for one in told)
+        self._drop(self._parts)
+        age_s = max((one.age_s for one in told), default=0.0) if cached else 0.0
+        self.answer.callback(Answered(self._request.job_id, result, cached, age_s))
+
+    def _cancel(self) -> None:
+        self._over = True
+        self._drop(self._parts)
+
+    def _drop(self, parts: Sequence[_Part]) -> None:
+        """End parts whose answers nobody wants any longer (W9)."""
+        for part in parts:
+            if part.answered is not None and not self._over:
+                continue
+            part.dropped = True
+            if part.retry is not None:
+                part.retry.cancel()
+                part.retry = None
+            abandon, part.abandon = part.abandon, None
+            if abandon is not None:
+                abandon()
+            self._let_go(part)
+
+
+def _outcome_of(part: _Part) -> Outcome | None:
+    result = None if part.answered is None else part.answered.result
+    assert not isinstance(result, Refusal)  # noqa: S101 (for the type checker: `_answered` keeps none)
+    return result
+
+
+def _left(failure: Failure) -> None:
+    failure.trap(CancelledError)

@@ -1,0 +1,204 @@
+"""The endpoints of a gateway: those of every node, and those for clients."""
+
+# mypy: allow-untyped-calls
+# Twisted's web requests and resources are not annotated.
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from http import HTTPStatus
+from types import MappingProxyType
+
+from twisted.web.server import Request
+
+from cluster.core.effects import Level
+from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
+from cluster.gateway.auth.origins import Origins
+from cluster.gateway.auth.token_headers import authorization_of
+from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.compat.dependencies import CompatDependencies
+from cluster.gateway.compat.openapi import SCHEMES, compat_paths
+from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
+from cluster.gateway.components import GatewayDependencies
+from cluster.gateway.core_bridge import Answered
+from cluster.gateway.dependencies import NodeDependencies
+from cluster.gateway.parsing.headers import cache_wishes
+from cluster.gateway.parsing.lost_line_ends import hint_for
+from cluster.gateway.parsing.source_request import read_source
+from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.routes.app import NodeSite
+from cluster.gateway.routes.assets import Page
+from cluster.gateway.routes.files import FILE
+from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.openapi import Description, document
+from cluster.gateway.routes.responses import job_reply
+from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
+from cluster.gateway.routes.v1 import Api
+from cluster.gateway.server.requests import address_of, caller_of, sender_of
+from cluster.ids import Role
+from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
+
+
+class GatewaySite(NodeSite):
+    """The endpoints of every node, and those that only a gateway has, such as `POST /compileandrun`.
+
+    Attributes:
+        origins: the web pages that may call them; for `server.site.make_site`.
+    """
+
+    variables = (
+        (re.compile("^/v1/jobs/[^/<]+"), "/v1/jobs/<job>"),
+        (re.compile("^/v1/files/[^/<]+"), FILE),
+    )
+    query_parameters = MappingProxyType(
+        {
+            ("POST", COMPILE_AND_RUN): (),
+            ("POST", "/v1/run"): (),
+            ("POST", "/v1/jobs"): (),
+            ("GET", "/v1/jobs/<job>"): ("wait",),
+            ("POST", "/run_code"): ("wait",),
+        }
+    )
+
+    def __init__(self, dependencies: NodeDependencies, gateway: GatewayDependencies) -> None:
+        self._gateway = gateway
+        self._api = Api(
+            gateway.jobs.requests,
+            gateway.access,
+            gateway.settings,
+            gateway.limits,
+            gateway.limits_max,
+            dependencies.view,
+            dependencies.clock,
+            self.answered,
+            dependencies.observer.responded,
+            self.holder,
+            gateway.jobs,
+            gateway.callbacks.refusal,
+        )
+        gateway.jobs.answered = self.answered
+        gateway.callbacks.describe.append(self._api.describe)
+        self._page = Page()
+        compat = CompatDependencies(
+            gateway.requests,
+            gateway.access,
+            gateway.settings,
+            gateway.limits,
+            gateway.limits_max,
+            dependencies.view,
+            dependencies.clock,
+            gateway.jobs,
+            self.answered,
+            gateway.utc,
+            gateway.callbacks,
+        )
+        self._compat = compat_interfaces(compat)
+        gateway.callbacks.serve(gateway.jobs)
+        entrances = (one for interface in self._compat.values() for one in interface.entrances())
+        self._early_check = EarlyCheck(gateway.access, (*OUR_OWN, *entrances))
+        open_paths = (
+            path
+            for name in OPEN_TO_PAGES & self._compat.keys()
+            for path, _method, _endpoint in self._compat[name].endpoints()
+        )
+        self.origins = Origins(
+            gateway.settings.cors_origins,
+            lambda: gateway.access.needed,
+            open_paths,
+            local_only=gateway.settings.local_only,
+        )
+        super().__init__(dependencies)
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        """Return the path, method and handler of each endpoint."""
+        return (
+            *super().endpoints(),
+            *self._api.endpoints(),
+            (COMPILE_AND_RUN, "POST", self.compile_and_run),
+            *(endpoint for interface in self._compat.values() for endpoint in interface.endpoints()),
+            *Description(self._describe).endpoints(),
+            *self._page.endpoints(),
+        )
+
+    def _describe(self) -> bytes:
+        gateway = self._gateway
+        return document(
+            gateway.limits_max,
+            gateway.settings,
+            tokens_needed=gateway.access.needed,
+            more=compat_paths(self._compat),
+            more_schemes=SCHEMES if self._compat else {},
+        )
+
+    async def compile_and_run(self, request: Request) -> Reply:
+        """Compile and run bare source: the original's interface."""
+        began = self._dependencies.clock.seconds()
+        caller = sender_of(request, self._gateway.access)
+        assert request.content is not None  # noqa: S101 (for the type checker: set before any handler runs)
+        program = read_source(
+            request.content.read(),
+            request.getHeader("Content-Type"),
+            request.getHeader("Content-Encoding"),
+            self._gateway.settings.source_bytes,
+            self._gateway.limits,
+        )
+        use_cache, keep = cache_wishes(request.getHeader("Cache-Control"))
+        answer, _abandon = self._gateway.requests.submit(
+            program, use_cache, keep, tenant=caller.name or "", share=caller.share
+        )
+        answered = await answer
+        self.answered(answered, self._dependencies.clock.seconds() - began)
+        return job_reply(answered, self._hint(program, answered.result))
+
+    @staticmethod
+    def _hint(program: Program, result: Outcome | Refusal) -> str:
+        failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
+        return hint_for(program.sources[0].text) if failed else ""
+
+    def answered(self, answered: Answered, seconds: float) -> None:
+        """Count an answer, `seconds` after its request came in."""
+        result = answered.result
+        ok = isinstance(result, Outcome) and result.verdict is Verdict.OK
+        self._api.recent.add(self._dependencies.clock.seconds(), seconds, ok, answered.cached)
+        self._dependencies.observer.answered(result, answered.cached, seconds)
+
+    def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
+        """Read programs only of senders that may send them, and no faster than they may."""
+        return self._early_check.sender(path, header, address)
+
+    def takes_bodies(self, path: bytes) -> bool:
+        """Tell whether this path takes programs, or files that go with them."""
+        return self._early_check.takes_bodies(path)
+
+    def guard(self, request: Request) -> None:
+        """Refuse clients that may not send programs, or are over their rate for reading jobs and logs."""
+        access = self._gateway.access
+        access.read(caller_of(request, access))
+
+    def holder(self, request: Request) -> str:
+        """Return the tenant whose token is sent, or else the client's address."""
+        caller: Caller | None = getattr(request, "caller", None)
+        if caller is not None:
+            return caller.name or address_of(request)
+        access = self._gateway.access
+        name = access.name_of(authorization_of(request.getHeader)) if len(access) else None
+        return name or address_of(request)
+
+    async def peer_log(self, node: int, kind: Level, lines: int, authorization: str | None) -> Reply:
+        """Fetch another node's log from that node; another gateway asks for the same token."""
+        known = self._dependencies.view().node(node)
+        if known is None:
+            raise HttpProblem(HTTPStatus.NOT_FOUND, f"node={node}: there is no such node")
+        # Send no token to a node that merely claims to be a gateway: it would get the token of every client
+        # that reads its log.
+        token = authorization if known.configured and known.role is Role.GATEWAY else None
+        return Reply(HTTPStatus.OK, await self._gateway.peer_logs.tail(known, kind, lines, token))
+
+
+def gateway_resource(
+    dependencies: NodeDependencies, gateway: GatewayDependencies
+) -> RootResource[GatewaySite]:
+    """Build the resource that a gateway's HTTP port serves."""
+    site = GatewaySite(dependencies, gateway)
+    return RootResource(site, site.klein.resource())

@@ -1,0 +1,1 @@
+"""Executes one job: compilation, then a run for each input."""

@@ -1,0 +1,86 @@
+"""Compiles a program and finds the class to start."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Mapping
+from typing import Any
+
+import attrs
+import msgspec
+
+from twisted.internet.defer import Deferred, inlineCallbacks
+
+from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
+from cluster.java.execution.job_run import JobRun
+from cluster.java.execution.support_files import compiler_options, jars_of, may_vary, provides, with_binaries
+from cluster.java.vm.one_shot import Task
+from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.protocol import CRASHED, FAILED, Answer, first_error
+from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, Verdict
+
+
+@attrs.frozen
+class Startable:
+    """A compiled program."""
+
+    compilation: Compilation
+    classes: Mapping[str, bytes]
+
+    def task(self, work: JobRun, kind: Kind, given: Input, files: tuple[DataFile, ...]) -> Task:
+        """Return the program with one input and these data files, for a JVM of this kind."""
+        entry = Entry(self.compilation.main_class, self.compilation.entry)
+        files, jars = with_binaries(work.program, files), jars_of(work.program)
+        return Task(entry, self.classes, given, work.limits, files, work.options, kind.stack_room, jars=jars)
+
+
+@inlineCallbacks
+def startable(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Startable]:
+    """Compile the program of a job; the result is an outcome if it can't be started.
+
+    Fails with Unstarted as `JobRun.compile` does.
+    """
+    program = work.program
+    compiled = yield work.compile(program.sources, compiler_options(program))
+    if isinstance(compiled, Outcome):
+        return compiled
+    compilation, answer = compiled
+    if answer.status == CRASHED:
+        compilation = msgspec.structs.replace(compilation, crashed=True)
+        return Outcome(Verdict.COMPILE_ERROR, answer.crash, compilation)
+    if answer.status == FAILED:
+        return Outcome(Verdict.COMPILE_ERROR, first_error(answer), compilation)
+    files = [source.name for source in program.sources]
+    wanted, expected = program.main_class, program.options.expected_class
+    if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):
+        is_provided = yield work.in_thread(provides, program.support, expected)
+        wanted = expected if is_provided else ""
+    chosen = yield work.entry_finder.choose(answer, wanted, files, expected)
+    if isinstance(chosen, NoEntry) and _may_be_in_jar(work, wanted, answer):
+        chosen = Entry(wanted.replace("/", "."), MAIN)
+    if isinstance(chosen, NoEntry):
+        text = f"{answer.text}error: {chosen.message}\n"
+        compilation = msgspec.structs.replace(compilation, text=text)
+        return Outcome(Verdict.COMPILE_ERROR, chosen.message, compilation)
+    compilation = msgspec.structs.replace(
+        compilation,
+        main_class=chosen.main_class,
+        entry=chosen.kind,
+        varies=may_vary(program, answer) or not _is_compiled(chosen.main_class, answer),
+    )
+    return Startable(compilation, {**answer.classes, **answer.beside})
+
+
+def _is_compiled(name: str, answer: Answer) -> bool:
+    internal_name = name.replace(".", "/")
+    return internal_name in answer.classes or internal_name in answer.beside
+
+
+def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
+    """Whether the main class may be that of a jar, as a test runner's is: its JVM will tell.
+
+    A library's class has a package: a mistyped name without one is answered with the program's classes.
+    """
+    wanted = wanted.replace(".", "/")
+    if not wanted or _is_compiled(wanted, answer):
+        return False
+    return bool(jars_of(work.program) or ("/" in wanted and work.options.libraries))

@@ -1,0 +1,98 @@
+"""Runs a compiled program once for each of its inputs."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+from typing import Any
+
+from twisted.internet.defer import Deferred, inlineCallbacks
+
+from cluster.core.jobs.worker.deadline import at_deadline
+from cluster.java.compile.classfile import MalformedClass, parse
+from cluster.java.execution.compiled_program import Startable, startable
+from cluster.java.execution.job_run import JobRun
+from cluster.java.judging.judge import judge_of
+from cluster.wire.jobs import Compilation, Outcome, Run, Source, Stream, TestCase, Verdict
+
+_FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
+"""Verdicts after which the remaining inputs are not run."""
+_PARSE_HERE_MAX = 16 * 1024
+"""Bytes of a class file that is parsed at once; a larger one is parsed in a thread."""
+
+
+@inlineCallbacks
+def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+    """Compile the program of a job, run it with each input, and judge the runs.
+
+    Fails with Unstarted as `JobRun` does.
+    """
+    program, progress = work.program, work.progress
+    compiled = yield startable(work)
+    if isinstance(compiled, Outcome):
+        return compiled
+    sources = yield _named_sources(work, compiled)
+    judge = yield judge_of(work, sources)
+    if isinstance(judge, Outcome):
+        return judge
+    compilation = judge.mark(compiled.compilation)
+    if progress is not None:
+        progress.compiled(compilation)
+    kind = work.kind(work.limits, work.options)
+    cases = program.judging.cases if program.judging is not None else ()
+    runs: list[Run] = []
+    wanted = len(program.inputs)
+    for number, given in enumerate(program.inputs):
+        if _is_over(work):
+            break
+        case = cases[number] if number < len(cases) else TestCase()
+        test = yield work.complete(number, given, case)
+        if _is_over(work):  # since a thread read the test's parts
+            break
+        run = yield judge.run(compiled, kind, number, *test)
+        runs.append(run)
+        if progress is not None:
+            progress.runs(number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
+        if run.verdict in _FINAL:
+            break
+        if judge.ends_after(run):
+            wanted = len(runs)
+            break
+    return _outcome_of(compilation, runs, wanted, cancelled=work.cancelled)
+
+
+@inlineCallbacks
+def _named_sources(work: JobRun, compiled: Startable) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
+    """Return the program's sources; one that came without a name gets the name that the compiler chose."""
+    sources = work.program.sources
+    if sum(not source.name for source in sources) != 1:
+        return sources
+    main = compiled.classes.get(compiled.compilation.main_class.replace(".", "/"), b"")
+    name = (yield work.in_thread(_source_name, main)) if len(main) > _PARSE_HERE_MAX else _source_name(main)
+    others = (*sources, *(work.program.support.sources if work.program.support else ()))
+    if any(source.name.rpartition("/")[2] == name for source in others):  # the main class is in another file
+        return sources
+    return tuple(Source(source.name or name, source.text) for source in sources)
+
+
+def _source_name(class_file: bytes) -> str:
+    try:
+        return parse(class_file).source
+    except MalformedClass:  # the main class is in a jar
+        return ""
+
+
+def _is_over(work: JobRun) -> bool:
+    return work.cancelled or work.remaining_s <= 0
+
+
+def _outcome_of(compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool) -> Outcome:
+    """Return the outcome of a compiled program; `runs` are those that were begun, of so many `inputs`.
+
+    A job that did not come to all its inputs has the verdict of the reason, whatever those of its runs are.
+    """
+    telling = next((run for run in runs if run.verdict in _FINAL), None)
+    if telling is None and len(runs) < inputs:
+        telling = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
+    telling = telling or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
+    outcome = Outcome(telling.verdict, telling.message, compilation, tuple(runs))
+    return at_deadline(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome

@@ -1,0 +1,293 @@
+"""One job on one JDK: compiles its sources and runs its classes, each in a JVM of its own.
+
+What is compiled and run for a job is decided by `input_runs` and `unit_tests`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Sequence
+from typing import Any, TypeVar
+
+import attrs
+import msgspec
+
+from twisted.internet.defer import CancelledError, Deferred, fail, inlineCallbacks, succeed
+from twisted.internet.interfaces import IReactorTime
+from twisted.logger import Logger
+
+from cluster.java.compile.compiler import UNAVAILABLE
+from cluster.java.compile.entry_finder import EntryFinder
+from cluster.java.host.startup_steps import in_thread
+from cluster.java.toolchains.registry import Toolchains
+from cluster.java.toolchains.toolchain import Toolchain
+from cluster.java.vm.flags import bounded_stack
+from cluster.java.vm.live_output import LiveOutput
+from cluster.java.vm.one_shot import OneShot, Task
+from cluster.java.vm.pool import RunnerPool
+from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.protocol import Answer
+from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
+from cluster.limits import Limits, bounded
+from cluster.wire.jobs import (
+    Compilation,
+    Input,
+    Job,
+    Options,
+    Outcome,
+    Program,
+    Run,
+    Source,
+    Stream,
+    TestCase,
+    Verdict,
+)
+
+TRIES = 4
+"""How many JVMs are tried for a program if they die before they have received it."""
+RERUNS = 1
+"""How often a program is run again after its JVM was killed externally."""
+
+T = TypeVar("T")
+Complete = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
+
+
+class Unstarted(Exception):
+    """This host can't work on the job now; the next worker starts it anew, whatever was run of it here."""
+
+
+@attrs.frozen
+class Workplace:
+    """The parts of a worker that its jobs share.
+
+    Attributes:
+        caps: the highest limits that a job may ask for.
+        on_killed: called when a JVM was killed externally while its program ran.
+    """
+
+    reactor: Any
+    caps: Limits
+    toolchains: Toolchains
+    pool: RunnerPool
+    entry_finder: EntryFinder
+    on_killed: Callable[[], None]
+
+
+class JobRun:
+    """A job while it is worked on.
+
+    Args:
+        workplace: the worker's parts.
+        job: the job.
+        remaining_s: seconds until its deadline.
+        progress: takes live output; None if no client wants any (W13).
+
+    Attributes:
+        limits, options: those of the program, none above its cap.
+        program: what is to be run.
+        cancelled: its client does not want it any longer.
+        complete: returns a test, by its number, with the parts that the program names by their hash alone.
+
+    Raises:
+        Unstarted: this worker does not have the JDK now.
+    """
+
+    _log = Logger()
+
+    def __init__(
+        self, workplace: Workplace, job: Job, remaining_s: float, progress: LiveOutput | None
+    ) -> None:
+        caps = workplace.caps
+        self._workplace = workplace
+        self._job = job
+        self._helpers: list[JobRun] = []
+        self._reactor = workplace.reactor
+        self._deadline: float = self._reactor.seconds() + remaining_s
+        self.program: Program = job.program
+        self.progress = progress
+        self.limits = bounded(job.program.limits, caps)
+        asked = job.program.options
+        self.options = msgspec.structs.replace(asked, stack_bytes=bounded_stack(asked.stack_bytes, caps))
+        toolchain = workplace.toolchains.choose(asked.java)
+        if toolchain is None:
+            raise Unstarted
+        self._toolchain: Toolchain = toolchain
+        self.cancelled = False
+        self.complete: Complete = lambda _number, given, case: succeed((given, case))
+        self._stop: Callable[[], None] = lambda: None
+
+    @property
+    def remaining_s(self) -> float:
+        """Seconds until the deadline; negative once it has passed."""
+        left: float = self._deadline - self._reactor.seconds()
+        return left
+
+    @property
+    def clock(self) -> IReactorTime:
+        """The reactor's timers."""
+        clock: IReactorTime = self._reactor
+        return clock
+
+    @property
+    def entry_finder(self) -> EntryFinder:
+        """Finds the class to start among those that were compiled."""
+        return self._workplace.entry_finder
+
+    def kind(self, limits: Limits, options: Options) -> Kind:
+        """Return the kind of JVM for a program with these limits and options."""
+        if extra := extra_tmp_bytes(self.program.sources):
+            limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
+        return Kind.of(self._toolchain.release, limits, options, self._workplace.caps)
+
+    def cancel(self) -> None:
+        """Stop what is compiled or run now, and run nothing more."""
+        self.cancelled = True
+        self._stop()
+        for helper in self._helpers:
+            helper.cancel()
+
+    def helper(self, program: Program) -> JobRun:
+        """Return what compiles and runs another program of the job's client, and is cancelled with this one.
+
+        Raises:
+            Unstarted: this worker does not have the JDK of that program now.
+        """
+        job = msgspec.structs.replace(self._job, program=program)
+        helper = JobRun(self._workplace, job, self.remaining_s, None)
+        helper.cancelled = self.cancelled
+        self._helpers.append(helper)
+        return helper
+
+    def count_killed(self) -> None:
+        """Note that a JVM was killed externally while its program ran."""
+        self._workplace.on_killed()
+
+    def doubt_jdk(self) -> None:
+        """Have the JDK checked, as no JVM lives to take a program; it is not offered until it works."""
+        self._workplace.toolchains.doubt(self._toolchain, compiles=True)
+
+    @inlineCallbacks
+    def in_thread(self, work: Callable[..., T], *args: object) -> Generator[Deferred[Any], Any, T]:
+        """Call `work` in a thread; fails with Unstarted if this host has no thread or memory for it."""
+        try:
+            result: T = yield in_thread(self._reactor, work, *args)
+        except (RuntimeError, MemoryError) as error:
+            raise Unstarted from error
+        return result
+
+    @property
+    def caps(self) -> Limits:
+        """The highest limits that a program may have."""
+        return self._workplace.caps
+
+    @inlineCallbacks
+    def compile(
+        self, sources: Sequence[Source], options: Options, limit_s: float = 0.0
+    ) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Answer]]:
+        """Compile sources; the result is the compiler's answer, which may have errors, or an outcome without.
+
+        Fails with Unstarted if this worker has no compiler now.
+
+        Args:
+            sources: what to compile.
+            options: those of the compiler, and the libraries, count.
+            limit_s: 0: the program's own limit.
+        """
+        began, limit_s = self._reactor.seconds(), limit_s or self.limits.compile_s
+        waiting = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s)
+        self._stop = waiting.cancel
+        try:
+            answer = yield waiting
+        except CancelledError:
+            return Outcome(Verdict.CANCELLED, "cancelled")
+        finally:
+            self._stop = lambda: None
+        compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
+        if answer == UNAVAILABLE:
+            self._workplace.toolchains.doubt(self._toolchain, compiles=False)
+            raise Unstarted
+        if answer == "expired":
+            return Outcome(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
+        if answer == "compile":
+            run = Run(Verdict.TIME_LIMIT, "compile", f"compiling took longer than {limit_s:g} s")
+            return Outcome(run.verdict, run.message, compilation, (run,))
+        compilation = msgspec.structs.replace(
+            compilation, diagnostics=answer.diagnostics, text=answer.text or answer.crash
+        )
+        return compilation, answer
+
+    def run_tests(self, task: Task) -> Deferred[Run]:
+        """Run unit tests in one JVM, whose end decides nothing here: the task's follower has the results."""
+        kind = attrs.evolve(self.kind(task.limits, task.options), tested_with=task.options.libraries)
+        self._workplace.pool.rehearse(kind, task.opening)
+        tests = self.program.unit_tests
+        if tests is not None and tests.sources:  # otherwise the tests are among the program's sources
+            secret = {source.name for source in tests.sources}
+            own = (source for source in self.program.sources if source.name not in secret)
+            task = attrs.evolve(task, files=add_sources(task.files, own))
+        return self._run(task, kind, None, TRIES, 0)
+
+    def take(self, kind: Kind, number: int | None = None, *, fresh: bool = False) -> OneShot:
+        """Return a JVM for one run, which `cancel` ends from then on.
+
+        Args:
+            kind: of the JVM.
+            number: the number of the run whose live output this is; None: nobody is shown any.
+            fresh: see `RunnerPool.take`.
+
+        Raises:
+            Unstarted: none can be started now.
+        """
+        try:
+            one_shot = self._workplace.pool.take(kind, fresh=fresh)
+        except OSError as error:
+            raise Unstarted from error
+        self._stop = one_shot.cancel
+        if self.progress is not None and number is not None:
+            streams = {stream: one_shot.written(stream) for stream in Stream}
+            returned_bytes = self.program.judging.returned_bytes if self.program.judging else 0
+            self.progress.runs(number, streams, one_shot.interleaving.sizes, returned_bytes)
+            one_shot.on_output = self.progress.changed
+        return one_shot
+
+    def run(self, task: Task, kind: Kind, number: int | None = None) -> Deferred[Run]:
+        """Run a program once, and again in another JVM if the first died for a reason outside the program.
+
+        So no job is lost when something kills processes on this host. Running a program twice is safe: it has
+        no effect outside its JVM.
+
+        Args:
+            task: the program.
+            kind: of the JVM.
+            number: the number of the run whose live output this is; None: nobody is shown any.
+        """
+        return self._run(task, kind, number, TRIES, RERUNS)
+
+    def _run(
+        self, task: Task, kind: Kind, number: int | None, tries: int, reruns: int, *, fresh: bool = False
+    ) -> Deferred[Run]:
+        remaining = self.remaining_s
+        if remaining <= 0:
+            return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
+        try:
+            one_shot = self.take(kind, number, fresh=fresh)
+        except Unstarted:
+            return fail()
+
+        def again(run: Run) -> Run | Deferred[Run]:
+            not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.handed
+            left = tries - not_started, reruns - one_shot.killed_externally
+            if not_started and left[0] < 1:  # answering now would free the slot and attract the next job
+                self._log.error("no JVM started for a program: {why}", why=run.message)
+                self._workplace.toolchains.doubt(self._toolchain, compiles=True)
+                raise Unstarted
+            if not (not_started or one_shot.killed_externally) or left[1] < 0 or self.cancelled:
+                return run
+            if one_shot.killed_externally:
+                self._workplace.on_killed()
+            self._log.warn(
+                "the JVM did not start, or was killed from outside: {why}; running the program again",
+                why=run.message,
+            )
+            return self._run(task, kind, number, *left, fresh=fresh or one_shot.killed_externally)
+
+        return one_shot.run(task, remaining).addCallback(again)

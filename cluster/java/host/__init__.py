@@ -1,0 +1,1 @@
+"""The worker's host: its packages, libraries and transient errors."""

@@ -1,0 +1,276 @@
+"""The libraries of a host: named sets of jars that programs may use.
+
+Their jars are copied once into the artifact cache: so JVMs find the same ones until the node ends, and the
+programs' user may read them. A library that lacks a jar is left out, and the others are there.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import shutil
+import zipfile
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from pathlib import Path
+
+import attrs
+
+from cluster.java.host.packages import install_command
+from cluster.java.jdk.artifact_cache import (
+    Artifact,
+    building,
+    clear_unfinished,
+    finish,
+    hold,
+    locked,
+    states,
+)
+from cluster.limits import LIBRARIES_MAX
+from cluster.wire.runtimes import Library
+
+_KIND = "libraries"
+_JARS = Path("/usr/share/java")
+"""Where Debian and Ubuntu have the jars of their packages, each also by a name without a version."""
+_NAMES_MAX = 64
+"""Names that a library's `packages` may have."""
+_DEPTH = 3
+"""A package without classes stands for those in it only from this depth on: `org` or `com.github` would claim
+what is nobody's."""
+_VERSIONS = "META-INF/"
+_MANIFEST = "META-INF/MANIFEST.MF"
+_CLASS_PATH = re.compile(rb"^class-path:.*\n(?: .*\n)*", re.IGNORECASE | re.MULTILINE)
+_SIGNATURE = re.compile(r"META-INF/[^/]+\.SF", re.IGNORECASE)
+_UNUSUAL = re.compile(r"[^A-Za-z0-9._+-]")
+"""Characters that names of copies must not have: a colon, for one, would end an element of the class path."""
+
+
+@attrs.frozen
+class _Provided:
+    """A library that a package of the distribution provides."""
+
+    package: str
+    jars: str
+
+    def paths(self) -> tuple[Path, ...]:
+        return tuple(_JARS / f"{name}.jar" for name in self.jars.split())
+
+
+_PROVIDED = {
+    "junit4": _Provided("junit4", "junit4 hamcrest"),
+    "junit5": _Provided(
+        "junit5",
+        "junit-jupiter-api junit-jupiter-params junit-jupiter-engine junit-platform-commons "
+        "junit-platform-engine junit-platform-launcher junit-platform-console opentest4j apiguardian-api "
+        "univocity-parsers picocli",
+    ),
+    "junit-vintage": _Provided("junit5", "junit-vintage-engine"),
+    "assertj": _Provided("libassertj-core-java", "assertj-core byte-buddy"),
+}
+
+
+@attrs.frozen
+class Libraries:
+    """The libraries that a node offers.
+
+    Attributes:
+        offered: what other nodes are told of them, sorted by name.
+        missing: a sentence for each that was left out.
+        kept: the directory with a directory for each library; None where there is no library.
+    """
+
+    offered: tuple[Library, ...] = ()
+    missing: tuple[str, ...] = ()
+    kept: Artifact | None = None
+
+    @property
+    def path(self) -> Path | None:
+        """The directory in `kept`."""
+        return self.kept.path if self.kept is not None else None
+
+    def release(self) -> None:
+        """Let the copies be removed; no JVM may still use them."""
+        if self.kept is not None:
+            self.kept.release()
+
+
+def install_advice(configured: Collection[str] = ()) -> str:
+    """Return the command that installs the libraries which this host could provide and lacks.
+
+    Empty if none is lacking, or if the names of this distribution's packages are not known.
+
+    Args:
+        configured: names in `java.host.libraries`, which need no package.
+    """
+    lacking = [
+        provided.package
+        for name, provided in _PROVIDED.items()
+        if not {name, provided.package} & set(configured) and not all(map(Path.is_file, provided.paths()))
+    ]
+    return install_command(dict.fromkeys(lacking)) if lacking else ""
+
+
+def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Libraries:
+    """Find, check and copy the libraries of this host.
+
+    Blocks for a tenth of a second, or for some more at a first start.
+
+    Args:
+        configured: `java.host.libraries`; it comes before what packages provide.
+        directory: the artifact cache.
+    """
+    found: dict[str, _Found] = {}
+    missing = []
+    for name, jars in sorted(_wanted(configured).items()):
+        try:
+            found[name] = _Found.of(jars)
+        except (OSError, zipfile.BadZipFile) as error:
+            missing.append(_lacking(name, error, configured))
+    if not found:
+        return Libraries(missing=tuple(missing))
+    try:
+        kept = _keep(found, directory) or _keep(found, directory)
+    except OSError as error:
+        return Libraries(missing=(*missing, f"libraries can't be copied to {directory}: {error}"))
+    if kept is None:
+        return Libraries(missing=(*missing, "libraries were updated while they were copied"))
+    offered = [
+        Library(name, _claims(library.packages, _others(found, name)), library.digest)
+        for name, library in found.items()
+    ]
+    return Libraries(tuple(offered), tuple(missing), kept)
+
+
+def _wanted(configured: Mapping[str, Iterable[str]]) -> dict[str, tuple[Path, ...]]:
+    jars = {name: tuple(map(Path, paths)) for name, paths in configured.items()}
+    for name, provided in _PROVIDED.items():
+        if len(jars) < LIBRARIES_MAX:
+            jars.setdefault(name, provided.paths())
+    return {name: paths for name, paths in jars.items() if paths}
+
+
+def _lacking(name: str, error: Exception, configured: Collection[str]) -> str:
+    if name in configured:
+        return f"library {name} is left out: {error}; correct java.libraries.{name}"
+    how = install_command([_PROVIDED[name].package]) or f"name its jars in java.libraries.{name}"
+    return f"library {name} is not installed: {how}"
+
+
+@attrs.frozen
+class _Found:
+    """A library whose jars are all there.
+
+    Attributes:
+        jars: its files, without links.
+        packages: packages with classes in them.
+        digest: of the jars' names and contents.
+    """
+
+    jars: tuple[Path, ...]
+    packages: frozenset[str]
+    digest: str
+
+    @classmethod
+    def of(cls, jars: Iterable[Path]) -> _Found:
+        """Read the jars.
+
+        Raises:
+            OSError: one is missing or can't be read.
+            zipfile.BadZipFile: one is no jar.
+        """
+        real = tuple(jar.resolve(strict=True) for jar in jars)
+        packages: set[str] = set()
+        digest = hashlib.sha256()
+        for jar in real:
+            with jar.open("rb") as file:
+                digest.update(f"{jar.name}\n".encode() + hashlib.file_digest(file, "sha256").digest())
+                try:
+                    with zipfile.ZipFile(file) as archive:
+                        packages.update(_packages(archive.namelist()))
+                except zipfile.BadZipFile as error:
+                    raise zipfile.BadZipFile(f"{jar} is no jar ({error})") from error
+        return cls(real, frozenset(packages), digest.hexdigest()[:32])
+
+
+def _packages(names: Iterable[str]) -> Iterator[str]:
+    for name in names:
+        package, _, file = name.rpartition("/")
+        if package and file.endswith(".class") and not name.startswith(_VERSIONS):
+            yield package.replace("/", ".")
+
+
+def _others(found: Mapping[str, _Found], name: str) -> frozenset[str]:
+    return frozenset().union(*(library.packages for other, library in found.items() if other != name))
+
+
+def _claims(packages: Collection[str], others: Collection[str]) -> tuple[str, ...]:
+    """Return the shortest names that all packages begin with, none of them wider than the library is.
+
+    Such a name is a package with classes, or one from `_DEPTH` on that several begin with, and no package of
+    another library. Where a name begins with another library's, such as `org.junit.jupiter` of JUnit 5 with
+    `org.junit` of JUnit 4, the longer one decides.
+    """
+    claims = tuple(sorted(_shortest("", 0, frozenset(packages), others)))
+    return claims[:_NAMES_MAX]
+
+
+def _shortest(above: str, depth: int, packages: frozenset[str], others: Collection[str]) -> Iterator[str]:
+    """Return the names for packages that all begin with `above`, which has `depth` parts."""
+    branches: dict[str, set[str]] = {}
+    for package in packages:
+        part = package[len(above) :].partition(".")[0]
+        branches.setdefault(above + part, set()).add(package)
+    for name, below in branches.items():
+        is_wide = depth + 1 < _DEPTH or any(f"{other}.".startswith(f"{name}.") for other in others)
+        if name in below or (len(below) > 1 and not is_wide and _parts(name, below) > 1):
+            yield name
+        else:
+            yield from _shortest(f"{name}.", depth + 1, frozenset(below), others)
+
+
+def _parts(name: str, below: Iterable[str]) -> int:
+    """Return how many different parts follow the name."""
+    return len({package[len(name) + 1 :].partition(".")[0] for package in below})
+
+
+def _keep(found: Mapping[str, _Found], directory: Path) -> Artifact | None:
+    """Return the directory with the copies, made if it is not there; None if a jar changed meanwhile."""
+    made_of = states(jar for library in found.values() for jar in library.jars)
+    told = [(name, library.digest) for name, library in found.items()]
+    path = directory / f"{_KIND}-{hashlib.sha256(repr(told).encode()).hexdigest()[:16]}"
+    with locked(directory):
+        clear_unfinished(directory, _KIND)
+        if not path.exists():
+            with building(directory, _KIND) as work:
+                tree = work / path.name
+                for name, library in found.items():
+                    _copy(library.jars, tree / name)
+                finish(tree)
+                tree.rename(path)
+        return hold(path, made_of)
+
+
+def _copy(jars: Iterable[Path], directory: Path) -> None:
+    """Copy a library's jars; their names begin with their numbers, by which the JVMs know their order.
+
+    Other jars that a manifest names are left out of it, unless the jar is signed: they are no part of the
+    library, and each JVM would look for them, which takes longer than to open those that are there.
+    """
+    directory.mkdir(parents=True)
+    for number, jar in enumerate(jars, 10):
+        copy = directory / f"{number}-{_UNUSUAL.sub('_', jar.name)}"
+        with zipfile.ZipFile(jar) as archive:
+            told = archive.read(_MANIFEST) if _MANIFEST in archive.namelist() else b""
+            own = _CLASS_PATH.sub(b"", told)
+            if told == own or any(map(_SIGNATURE.fullmatch, archive.namelist())):
+                shutil.copyfile(jar, copy)
+            else:
+                _copy_with_manifest(archive, own, copy)
+        copy.chmod(0o644)
+
+
+def _copy_with_manifest(jar: zipfile.ZipFile, manifest: bytes, copy: Path) -> None:
+    with zipfile.ZipFile(copy, "w") as copied:
+        for entry in jar.infolist():
+            data = manifest if entry.filename == _MANIFEST else jar.read(entry)
+            entry.extra = b""
+            copied.writestr(entry, data)

@@ -1,0 +1,1 @@
+"""A worker's JDKs, each with its compiler and sandbox, and their start-up."""

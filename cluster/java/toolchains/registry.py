@@ -1,0 +1,203 @@
+"""The JDKs of a worker: its own, and further ones that are prepared while it already serves."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Generator
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks
+from twisted.internet.task import deferLater
+from twisted.logger import Logger
+
+from cluster.errors import HostExhausted
+from cluster.java.host.errors import START_FAULTS, start_fault
+from cluster.java.host.startup_steps import in_thread
+from cluster.java.jdk import find as jdk
+from cluster.java.jdk.artifact_cache import forget_all
+from cluster.java.toolchains.self_test import RetryRule
+from cluster.java.toolchains.toolchain import FURTHER, Toolchain, Workshop
+from cluster.java.vm.pool import RunnerPool
+
+AGAIN_S = 5.0
+AGAIN_MAX_S = 60.0
+"""Seconds between two attempts to start on a host that lacks something: `AGAIN_S`, doubled up to this."""
+
+
+class Toolchains:
+    """Prepares the JDKs of `java.homes` one by one, and keeps those that work.
+
+    A JDK is offered once it has passed the same self-test as the worker's own. The worker goes on without one
+    that fails; the log says why.
+
+    Args:
+        workshop: what all of them share.
+        own: the worker's own JDK, which works.
+        pool: the waiting JVMs.
+        on_change: called when there are more or fewer of them.
+    """
+
+    _log = Logger()
+
+    def __init__(
+        self, workshop: Workshop, own: Toolchain, pool: RunnerPool, on_change: Callable[[], None]
+    ) -> None:
+        self._workshop = workshop
+        self._own = own
+        self._pool = pool
+        self._on_change = on_change
+        self._all = [own]
+        self._offered = {own.release: own}
+        self._doubted: set[int] = set()
+        self._pauses: set[Deferred[None]] = set()
+        self._stopping = False
+
+    @property
+    def all(self) -> tuple[Toolchain, ...]:
+        """All of them, the worker's own first, also those that don't work now."""
+        return tuple(self._all)
+
+    @property
+    def versions(self) -> tuple[str, ...]:
+        """The versions of those that work, the worker's own first."""
+        return tuple(each.version for each in self._all if self._offered.get(each.release) is each)
+
+    def choose(self, java: int) -> Toolchain | None:
+        """Return the one for a program that asks for this feature release, or 0; None: it is not here now."""
+        if java:
+            return self._offered.get(java)
+        return self._offered.get(self._workshop.java.default, self._own)
+
+    @inlineCallbacks
+    def prepare(self) -> Generator[Deferred[Any], Any, None]:
+        """Prepare the further JDKs; never fails, and fires after the last."""
+        for home in self._workshop.java.homes:
+            retry_rule, wait = RetryRule(), AGAIN_S
+            while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
+                yield self._rest(wait)
+                wait = min(2 * wait, AGAIN_MAX_S)
+        if not self._stopping:
+            used = {f"{FURTHER}{toolchain.release}" for toolchain in self._all[1:]}
+            yield in_thread(self._workshop.reactor, _forget_unused, self._workshop.cache, used)
+
+    @inlineCallbacks
+    def _try_to_add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, bool]:
+        """Prepare one further JDK; return whether another attempt is useless."""
+        try:
+            yield self._add(home, retry_rule)
+        except START_FAULTS as error:
+            fault = start_fault(error)
+            if self._stopping:
+                return True
+            if isinstance(fault, HostExhausted):
+                self._log.warn("the JDK in {home} can't be used yet: {why}", home=home, why=fault)
+                return False
+            self._log.error("the JDK in {home} is not used: {why}", home=home, why=fault)
+        return True
+
+    @inlineCallbacks
+    def _add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, None]:
+        shared = self._workshop
+        kit = yield in_thread(shared.reactor, jdk.find_further, home)
+        new = Toolchain(shared, kit, further=True)
+        same = next((each for each in self._all if each.release == new.release), None)
+        if same is not None:
+            self._log.error(
+                "the JDK in {home} is not used: it is {version}, and this worker has {same} already; "
+                "remove one of the two from the settings",
+                home=home,
+                version=new.version,
+                same=same.version,
+            )
+            return
+        self._all.append(new)
+        try:
+            yield new.open()
+            if self._stopping:  # a thread may outlast the stop
+                return
+            self._pool.sandboxes[new.release] = new.sandbox
+            yield new.test(self._pool, retry_rule, stays=new.release == shared.java.default)
+        except BaseException:
+            self._all.remove(new)
+            self._pool.withdraw(new.release)
+            self._pool.sandboxes.pop(new.release, None)
+            yield new.stop()
+            new.release_files()
+            raise
+        self._offer(new)
+
+    def _offer(self, toolchain: Toolchain) -> None:
+        if self._stopping:
+            return
+        self._offered[toolchain.release] = toolchain
+        self._expect_usual()
+        self._on_change()
+
+    def _expect_usual(self) -> None:
+        self._pool.expect((self.choose(0) or self._own).usual)
+
+    def doubt(self, toolchain: Toolchain, *, compiles: bool) -> None:
+        """Check one with which a job could not be worked on, and offer it only as long as it works.
+
+        Args:
+            toolchain: the worker's own is not checked: its troubles concern all programs, and are reported.
+            compiles: whether it could compile the job. If not, it is not offered during the check either.
+        """
+        if toolchain is self._own or self._stopping:
+            return
+        if not compiles:
+            self._withdraw(toolchain)
+        if toolchain.release not in self._doubted:
+            self._doubted.add(toolchain.release)
+            self._check(toolchain).addBoth(lambda _: self._doubted.discard(toolchain.release))
+
+    @inlineCallbacks
+    def _check(self, toolchain: Toolchain) -> Generator[Deferred[Any], Any, None]:
+        wait = AGAIN_S
+        while not self._stopping:
+            try:
+                yield toolchain.check(self._pool)
+            except START_FAULTS as error:
+                if self._withdraw(toolchain):
+                    self._log.error("JDK {version}: {why}", version=toolchain.version, why=start_fault(error))
+                yield self._rest(wait)
+                wait = min(2 * wait, AGAIN_MAX_S)
+            else:
+                if toolchain.release not in self._offered:
+                    self._offer(toolchain)
+                return
+
+    def _withdraw(self, toolchain: Toolchain) -> bool:
+        """Offer it no more; return whether it was offered."""
+        if self._offered.pop(toolchain.release, None) is None:
+            return False
+        self._expect_usual()
+        self._pool.withdraw(toolchain.release)
+        self._on_change()
+        return True
+
+    @inlineCallbacks
+    def _rest(self, seconds: float) -> Generator[Deferred[Any], Any, None]:
+        pause: Deferred[None] = deferLater(self._workshop.reactor, seconds)
+        self._pauses.add(pause)
+        with suppress(CancelledError):  # by `stop`
+            yield pause
+        self._pauses.discard(pause)
+
+    @inlineCallbacks
+    def stop(self) -> Generator[Deferred[Any], Any, None]:
+        """Stop their compilers, and the preparation of others; fires when no compiler is left."""
+        self._stopping = True
+        for pause in tuple(self._pauses):
+            pause.cancel()
+        for toolchain in self.all:
+            yield toolchain.stop()
+
+
+def _forget_unused(cache: Path, used: Collection[str]) -> None:
+    """Remove the files of JDKs that are not among the worker's any more, unless another node uses them."""
+    with suppress(OSError):  # they only take room
+        for directory in cache.glob(f"{FURTHER}*"):
+            if directory.name not in used:
+                forget_all(directory)

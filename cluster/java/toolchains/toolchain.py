@@ -1,0 +1,242 @@
+"""One JDK of a worker, with what compiles and runs programs with it: sandbox, compiler, cache of classes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Generator, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any, TypeVar
+
+import attrs
+
+from twisted.internet.defer import Deferred, inlineCallbacks, succeed
+
+from cluster.config import JavaSettings, SandboxSettings
+from cluster.errors import EnvironmentFault
+from cluster.java.compile.cache import CompilationCache
+from cluster.java.compile.compiler import Compiler, CompilerSnapshot
+from cluster.java.compile.lazy_compiler import RestingCompiler
+from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
+from cluster.java.jdk import harness
+from cluster.java.jdk.artifact_cache import Artifact
+from cluster.java.jdk.find import Jdk
+from cluster.java.jdk.readable import readable
+from cluster.java.sandbox.cgroups import Subtree
+from cluster.java.sandbox.sandbox import Sandbox
+from cluster.java.snapshot import total
+from cluster.java.toolchains.self_test import FIRST_COMPILE_S, PROBE, RetryRule, run_probe, run_self_test
+from cluster.java.vm.flags import compiler_allowance, compiler_flags
+from cluster.java.vm.pool import RunnerPool
+from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.process import Jvm
+from cluster.java.vm.protocol import Answer
+from cluster.limits import Limits
+from cluster.wire.jobs import USUAL, Options, Source
+from cluster.wire.runtimes import feature_release
+
+T = TypeVar("T")
+
+FURTHER = "java-"
+"""Beginning of the names of the directories, in the artifact cache, with the files of further JDKs."""
+RESTING_ROUNDS = 4
+"""Warm-up rounds of a compiler that is started when a program already waits for it."""
+CHECK_S = 300.0
+"""Seconds allowed for the compilation of a check, with the start of a compiler."""
+
+
+@attrs.frozen
+class Workshop:
+    """The parts that the JDKs of one worker share.
+
+    Attributes:
+        directory: see `JavaRunner`.
+        cache: the directory of the artifact cache.
+        libraries: the directory with the libraries for programs; None where there are none.
+        subtree: the control group for JVMs; None where there is none.
+        usual: the limits of most programs.
+        is_stopping: whether the node stops.
+    """
+
+    reactor: Any
+    java: JavaSettings
+    sandbox: SandboxSettings
+    directory: Path
+    cache: Path
+    libraries: Path | None
+    subtree: Subtree | None
+    usual: Limits
+    is_stopping: Callable[[], bool]
+
+
+class Toolchain:
+    """Compiles with one JDK, and starts its JVMs.
+
+    Args:
+        workshop: what the worker's JDKs share.
+        kit: the JDK.
+        on_step: called with each step of the preparation.
+        further: whether this is a further JDK beside the worker's own. It has a directory of its own for its
+            files, as those of one JDK replace those of the JDK before it.
+
+    Attributes:
+        release: the JDK's feature release.
+        version: such as `17.0.15`.
+        classes: compiles, and remembers what was compiled.
+        archived: whether its waiting JVMs map their classes from a CDS archive.
+    """
+
+    def __init__(
+        self,
+        workshop: Workshop,
+        kit: Jdk,
+        on_step: Receive = lambda _name, _how_far: None,
+        *,
+        further: bool = False,
+    ) -> None:
+        self._workshop = workshop
+        self._kit = kit
+        self._on_step = on_step
+        self._further = further
+        self._copy: Artifact | None = None
+        self._sandbox: Sandbox | None = None
+        self._compiler: Compiler | None = None
+        self._resting = RestingCompiler(workshop.reactor, partial(self._new_compiler, RESTING_ROUNDS))
+        self.release = feature_release(kit.version)
+        self.version = kit.version
+        self.classes = CompilationCache(workshop.reactor, self)
+        self.archived = False
+
+    @property
+    def sandbox(self) -> Sandbox:
+        """The sandbox that starts JVMs of this JDK; there is none before `open`."""
+        if self._sandbox is None:
+            raise RuntimeError("open() comes first")
+        return self._sandbox
+
+    @property
+    def usual(self) -> Kind:
+        """The kind of JVM for programs that ask for nothing but this JDK."""
+        return Kind.of(self.release, self._workshop.usual, USUAL, self._workshop.usual)
+
+    @inlineCallbacks
+    def open(self) -> Generator[Deferred[Any], Any, None]:
+        """Build the harness and make the sandbox. Fails with one of `START_FAULTS`."""
+        shared, kit = self._workshop, self._kit
+        directory = shared.cache
+        if self._further:
+            own = directory / f"{FURTHER}{self.release}"
+            directory = yield in_thread(shared.reactor, harness.directory, own)
+        if shared.sandbox.mode == "bubblewrap":
+            kit, self._copy = yield self._do_step("finding the JDK", readable, kit, directory)
+        jar = yield self._do_step("checking the harness", harness.build, kit, directory)
+        self._sandbox = yield in_thread(
+            shared.reactor,
+            Sandbox,
+            shared.reactor,
+            shared.sandbox,
+            kit,
+            jar,
+            shared.directory,
+            shared.subtree,
+            shared.libraries,
+        )
+
+    @inlineCallbacks
+    def test(
+        self,
+        pool: RunnerPool,
+        retry_rule: RetryRule,
+        *,
+        stays: bool = True,
+        set_up: Callable[[Compiler], None] = lambda _compiler: None,
+    ) -> Generator[Deferred[Any], Any, None]:
+        """Compile and run a first program; see `run_self_test`.
+
+        Args:
+            pool: starts the program's JVM.
+            retry_rule: tells which failures may pass.
+            stays: whether the compiler goes on afterwards; else one is started when a program needs it.
+            set_up: called with the new compiler before it is started.
+        """
+        rounds = self._workshop.java.compiler_warmup_rounds
+        compiler = self._new_compiler(rounds if stays else min(RESTING_ROUNDS, rounds))
+        set_up(compiler)
+        compiler.in_use = False
+        self._compiler = compiler
+        yield run_self_test(
+            pool,
+            compiler,
+            self.usual,
+            self._workshop.usual,
+            self._prepare,
+            retry_rule,
+            namespaces=self.sandbox.confined,
+        )
+        compiler.in_use = True
+        if not stays:
+            self._compiler = None
+            yield compiler.stop()
+
+    @inlineCallbacks
+    def check(self, pool: RunnerPool) -> Generator[Deferred[Any], Any, None]:
+        """Compile and run another program, like a job. Fails with EnvironmentFault if that does not work."""
+        answer = yield self.compile((PROBE,), USUAL, FIRST_COMPILE_S, CHECK_S)
+        if not isinstance(answer, Answer) or not answer.classes:
+            raise EnvironmentFault("its compiler does not work")
+        limits, namespaces = self._workshop.usual, self.sandbox.confined
+        yield run_probe(pool, self.usual, limits, answer, RetryRule(), namespaces=namespaces)
+
+    def _do_step(self, name: str, work: Callable[..., T], *args: object) -> Deferred[T]:
+        shared = self._workshop
+        return do_in_thread(shared.reactor, self._on_step, shared.is_stopping, name, work, *args)
+
+    @inlineCallbacks
+    def _prepare(self) -> Generator[Deferred[Any], Any, None]:
+        """Make or find the files that JVMs start from."""
+        step = "checking the files that programs start from"
+        self.archived = yield self._do_step(step, self.sandbox.prepare)
+        self._on_step("running a first program", "")
+
+    def _new_compiler(self, rounds: int) -> Compiler:
+        return Compiler(
+            self._workshop.reactor,
+            self._spawn_compiler,
+            confined=self.sandbox.confined,
+            recycle_after=self._workshop.java.compiler_recycle_after,
+            warmup_rounds=rounds,
+        )
+
+    def _spawn_compiler(self, jvm: Jvm) -> None:
+        memory_bytes = self._workshop.java.compiler_memory_bytes
+        java = (*compiler_flags(memory_bytes), harness.COMPILER)
+        jvm.confinement = self.sandbox.spawn(jvm, java, compiler_allowance(memory_bytes), for_program=False)
+
+    def compile(
+        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+    ) -> Deferred[Answer | str]:
+        """Compile without looking into `classes`; see `Compiler.compile`."""
+        return (self._compiler or self._resting).compile(sources, options, limit_s, remaining_s)
+
+    def snapshot(self) -> CompilerSnapshot:
+        """Figures of its compilers."""
+        current = (self._compiler.snapshot(),) if self._compiler else ()
+        return total((self._resting.snapshot(), *current))
+
+    @inlineCallbacks
+    def stop(self) -> Generator[Deferred[Any], Any, None]:
+        """Stop the compilers; fires when none of their processes is left."""
+        if self._compiler is not None:
+            yield self._compiler.stop()
+        yield self._resting.rest()
+
+    def settled(self) -> Deferred[Any]:
+        """Return a Deferred that fires once nothing is left of the dead JVMs of all JDKs."""
+        return self._sandbox.settled() if self._sandbox is not None else succeed(None)
+
+    def release_files(self) -> None:
+        """Let the files be removed that its JVMs start from; none of these may be left."""
+        if self._sandbox is not None:
+            self._sandbox.release()
+        if self._copy is not None:
+            self._copy.release()
+        self._sandbox = self._copy = None

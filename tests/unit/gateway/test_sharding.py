@@ -1,0 +1,428 @@
+"""A program with several tests is run in parts, and answered as one job (W1, W8, W9, C4)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import count
+
+import msgspec
+import pytest
+
+from twisted.internet.defer import CancelledError, Deferred, fail, succeed
+from twisted.internet.task import Clock
+
+from cluster.core.effects import Answer, ShowProgress
+from cluster.core.events import Event, RequestAbandoned, RequestArrived
+from cluster.errors import StorageError
+from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.sharding.shards import PART_BYTES_MAX, cut, id_of, part_of
+from cluster.gateway.sharding.submitter import BUSY_FACTOR, Submissions
+from cluster.wire.jobs import (
+    Compilation,
+    Input,
+    Judging,
+    Outcome,
+    Piece,
+    Program,
+    Reason,
+    Refusal,
+    Run,
+    Source,
+    Stream,
+    TestCase,
+    Upload,
+    Verdict,
+)
+from cluster.wire.messages import AttemptKey, Progressed
+from tests.support.deferreds import failure_result_of, success_result_of
+
+JOB = "0123456789abcdef0123456789abcdef"
+COMPILED = Compilation(seconds=0.1, main_class="A", entry="main")
+
+
+def program(tests: int = 7, *, stop: bool = False, points: float | None = 1.0) -> Program:
+    """A program whose test number N has N as its input."""
+    cases = tuple(TestCase(b"", f"t{number}", points) for number in range(tests))
+    inputs = tuple(Input((), b"%d" % number) for number in range(tests))
+    return Program((Source("", "class A {}"),), inputs=inputs, judging=Judging(cases, stop=stop))
+
+
+def run_of(given: Input, wrong: frozenset[bytes] = frozenset()) -> Run:
+    """A run that writes its input."""
+    right = given.stdin not in wrong
+    verdict = Verdict.OK if right else Verdict.WRONG_ANSWER
+    message = "" if right else f"{given.stdin.decode()} is wrong"
+    return Run(verdict, message=message, stdout=given.stdin, points=float(right), points_max=1.0)
+
+
+class Scene:
+    """Submissions on a core that only notes what it is asked for."""
+
+    def __init__(self, slots: int = 3) -> None:
+        self.events: list[Event] = []
+        ids = count(1)
+        self.clock = Clock()
+        self.core = CoreBridge(self.events.append, lambda: f"{next(ids):032x}")
+        self.files: dict[str, bytes] = {}
+        self.submissions = Submissions(self.core, self.clock, lambda: slots, 60.0, self._contents)
+
+    def _contents(self, hashes: Sequence[str]) -> Deferred[Sequence[bytes]]:
+        try:
+            return succeed([self.files[one] for one in hashes])
+        except KeyError:
+            return fail(StorageError("gone"))
+
+    def submit(self, what: Program, job: str = JOB) -> Deferred[Answered]:
+        return self.submissions.submit(what, True, True, job, "ann", 2)[0]
+
+    @property
+    def parts(self) -> list[RequestArrived]:
+        """The jobs that the core was given and that nobody has abandoned."""
+        gone = {event.request for event in self.events if isinstance(event, RequestAbandoned)}
+        return [e for e in self.events if isinstance(e, RequestArrived) and e.request not in gone]
+
+    def end(self, part: RequestArrived, *wrong: int, cached: bool = False) -> None:
+        """Run a part; the tests with these numbers are wrong."""
+        runs = []
+        for given in part.program.inputs:
+            runs.append(run_of(given, frozenset(b"%d" % number for number in wrong)))
+            judging = part.program.judging
+            if runs[-1].verdict is not Verdict.OK and judging is not None and judging.stop:
+                break
+        telling = next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
+        self.answer(part, Outcome(telling.verdict, telling.message, COMPILED, tuple(runs), 1), cached)
+
+    def answer(self, part: RequestArrived, result: Outcome | Refusal, cached: bool = False) -> None:
+        self.core.answered(Answer(part.request, part.job_id, result, cached, 2.0 * cached))
+
+
+def outcome_of(answer: Deferred[Answered]) -> Outcome:
+    result = success_result_of(answer).result
+    assert isinstance(result, Outcome)
+    return result
+
+
+def test_tests_are_shared_out_among_all_slots_and_come_back_in_order() -> None:
+    scene = Scene(slots=3)
+    answer = scene.submit(program(7))
+    assert [[one.stdin for one in part.program.inputs] for part in scene.parts] == [
+        [b"0", b"3", b"6"],
+        [b"1", b"4"],
+        [b"2", b"5"],
+    ]
+    assert {(part.tenant, part.share) for part in scene.parts} == {("ann", 2)}
+    for part in reversed(scene.parts):
+        assert not answer.called
+        scene.end(part, 4, 5)
+    outcome = outcome_of(answer)
+    assert [run.stdout for run in outcome.runs] == [b"%d" % number for number in range(7)]
+    assert (outcome.verdict, outcome.message) == (Verdict.WRONG_ANSWER, "4 is wrong")
+    assert (outcome.points_max, outcome.compilation) == (7, COMPILED)
+
+
+@pytest.mark.parametrize("tests", range(1, 20))
+@pytest.mark.parametrize("stop", [True, False])
+def test_every_test_is_in_one_part(tests: int, stop: bool) -> None:
+    whole = program(tests, stop=stop)
+    for parts in range(1, 25):
+        found = cut(whole, parts)
+        assert sorted(number for part in found for number in part) == list(range(tests))
+        assert len(found) == min(parts, tests)
+        for part in found:
+            some = part_of(whole, part)
+            assert some.judging is not None
+            assert [case.name for case in some.judging.cases] == [f"t{number}" for number in part]
+
+
+@pytest.mark.parametrize("what", [program(1), Program((Source("", "x"),), inputs=(Input(), Input()))])
+def test_one_test_and_equal_runs_are_one_job(what: Program) -> None:
+    scene = Scene()
+    answer = scene.submit(what)
+    (part,) = scene.parts
+    assert (part.job_id, part.program) == (JOB, what)
+    scene.end(part)
+    assert success_result_of(answer).job == JOB
+
+
+def test_on_one_slot_nothing_is_cut() -> None:
+    scene = Scene(slots=1)
+    scene.submit(program())
+    assert [part.job_id for part in scene.parts] == [JOB]
+
+
+def test_a_busy_cluster_compiles_each_program_once() -> None:
+    scene = Scene(slots=2)
+    for number in range(BUSY_FACTOR * 2):
+        scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}")
+    before = len(scene.parts)
+    scene.submit(program())
+    assert len(scene.parts) == before + 1
+
+
+def test_the_parts_have_the_same_ids_after_a_restart() -> None:
+    ids = []
+    for slots in (4, 1):  # a gateway that has just started knows no workers yet
+        scene = Scene(slots)
+        scene.submissions.submit(program(), True, True, JOB, slots=4)
+        ids.append([part.job_id for part in scene.parts])
+    assert ids[0] == ids[1]
+    assert len(set(ids[0])) == 4
+    assert all(one != JOB and one[:24] == JOB[:24] for one in ids[0])
+
+
+def test_no_two_parts_have_the_same_id() -> None:
+    found = [
+        id_of(JOB, range(first, 100, parts), parts, again)
+        for again in (0, 1)
+        for parts in range(1, 101)
+        for first in range(parts)
+    ]
+    assert len(set(found)) == len(found)
+
+
+def test_who_cancels_the_whole_cancels_all_parts() -> None:
+    scene = Scene()
+    answer = scene.submit(program())
+    scene.end(scene.parts[0])
+    answer.cancel()
+    assert len(scene.parts) == 1
+    assert scene.core.pending == 0
+    failure_result_of(answer).trap(CancelledError)
+
+
+def test_nothing_behind_the_first_failure_is_run() -> None:
+    scene = Scene(slots=3)
+    answer = scene.submit(program(9, stop=True))
+    first, second, third = scene.parts
+    assert [one.stdin for one in second.program.inputs] == [b"3", b"4", b"5"]
+    scene.end(second, 4)
+    assert third not in scene.parts
+    assert not answer.called, "an earlier test may be wrong"
+    scene.end(first)
+    outcome = outcome_of(answer)
+    assert [run.stdout for run in outcome.runs] == [b"0", b"1", b"2", b"3", b"4"]
+    assert (outcome.verdict, outcome.points_max) == (Verdict.WRONG_ANSWER, 9)
+
+
+def test_an_earlier_failure_counts_whichever_is_told_first() -> None:
+    scene = Scene(slots=3)
+    answer = scene.submit(program(9, stop=True))
+    first, second, third = scene.parts
+    scene.end(third, 6)
+    scene.end(second)
+    scene.end(first, 0)
+    assert [run.stdout for run in outcome_of(answer).runs] == [b"0"]
+
+
+def test_a_program_that_does_not_compile_is_told_once() -> None:
+    scene = Scene()
+    answer = scene.submit(program())
+    scene.answer(scene.parts[1], Outcome(Verdict.COMPILE_ERROR, "';' expected", COMPILED))
+    outcome = outcome_of(answer)
+    assert (outcome.verdict, outcome.runs, outcome.points_max) == (Verdict.COMPILE_ERROR, (), 7)
+    assert scene.core.pending == 0
+
+
+def test_a_refusal_costs_only_the_part() -> None:
+    scene = Scene(slots=2)
+    answer = scene.submit(program())
+    first, second = scene.parts
+    scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
+    scene.clock.advance(4.9)
+    assert len(scene.parts) == 2
+    scene.clock.advance(0.2)
+    again = scene.parts[-1]
+    assert (again.job_id, again.program) == (first.job_id, first.program)
+    assert again.run_s == pytest.approx(60 - 5.1), "the whole has one deadline"
+    scene.end(second)
+    scene.end(again)
+    assert outcome_of(answer).verdict is Verdict.OK
+
+
+def test_a_part_that_found_no_place_gets_that_of_the_next_one_that_ends() -> None:
+    scene = Scene(slots=2)
+    scene.submit(program())
+    first, second = scene.parts
+    scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
+    scene.end(second)
+    assert scene.parts[-1].job_id == first.job_id
+
+
+def test_where_nothing_is_accepted_the_whole_is_refused() -> None:
+    scene = Scene()
+    answer = scene.submit(program())
+    refusal = Refusal(Reason.NO_WORKER, "none")
+    for part in scene.parts:
+        scene.answer(part, refusal)
+    assert success_result_of(answer) == Answered(JOB, refusal)
+    scene.clock.advance(100)
+    assert len(scene.parts) == 3
+
+
+def test_a_part_is_not_sent_again_past_the_deadline() -> None:
+    scene = Scene(slots=2)
+    answer = scene.submit(program())
+    scene.clock.advance(61)
+    scene.answer(scene.parts[0], Refusal(Reason.OVERLOADED, "full"))
+    assert isinstance(success_result_of(answer).result, Refusal)
+
+
+def test_a_lost_part_keeps_the_runs_of_the_others_in_their_places() -> None:
+    scene = Scene(slots=2)
+    answer = scene.submit(program(5))
+    first, second = scene.parts
+    scene.end(first)
+    scene.answer(second, Outcome(Verdict.WORKER_LOST, "three workers died"))
+    outcome = outcome_of(answer)
+    assert outcome.verdict is Verdict.WORKER_LOST
+    lost = Verdict.WORKER_LOST
+    assert [run.verdict for run in outcome.runs] == [Verdict.OK, lost, Verdict.OK, lost, Verdict.OK]
+    assert (outcome.runs[1].name, outcome.runs[1].points, outcome.runs[1].points_max) == ("t1", None, 1)
+
+
+def test_at_the_deadline_the_answer_says_how_many_runs_there_were() -> None:
+    scene = Scene(slots=2)
+    answer = scene.submit(program(5))
+    first, second = scene.parts
+    scene.end(first)
+    scene.answer(second, Outcome(Verdict.EXPIRED, "late", COMPILED, (run_of(second.program.inputs[0]),)))
+    outcome = outcome_of(answer)
+    assert (outcome.verdict, outcome.message) == (
+        Verdict.EXPIRED,
+        "stopped at the job's deadline after 4 of 5 runs",
+    )
+
+
+# --- the cache (C1 to C4) ---------------------------------------------------------------------------------
+
+
+def test_an_equal_program_is_cut_in_the_same_way_so_that_its_parts_are_found() -> None:
+    scene = Scene(slots=3)
+    scene.submit(program())
+    ours = list(scene.parts)
+    for number in range(10):  # the cluster is busy meanwhile
+        scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}")
+    scene.submit(program(), "f" * 32)
+    assert [part.program for part in scene.parts[-3:]] == [part.program for part in ours]
+
+
+def test_an_answer_is_cached_if_all_its_parts_are() -> None:
+    scene = Scene(slots=2)
+    answers = [scene.submit(program(), f"{number:032x}") for number in range(2)]
+    for number, part in enumerate(scene.parts):
+        scene.end(part, cached=number != 1)
+    told = [success_result_of(one) for one in answers]
+    assert [(one.cached, one.age_s) for one in told] == [(False, 0), (True, 2)]
+
+
+def test_a_program_whose_outcome_is_not_kept_is_cut_anew() -> None:
+    scene = Scene(slots=3)
+    others = [
+        scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}") for number in range(6)
+    ]
+    first = scene.submit(program())
+    part = scene.parts[-1]
+    assert len(part.program.inputs) == 7
+    compilation = msgspec.structs.replace(COMPILED, varies=True)
+    runs = tuple(map(run_of, part.program.inputs))
+    scene.answer(part, Outcome(Verdict.OK, "", compilation, runs))
+    assert first.called
+    for other in others:
+        other.cancel()
+        failure_result_of(other).trap(CancelledError)
+    scene.submit(program())
+    assert len(scene.parts[-1].program.inputs) < 7
+
+
+# --- live output (W13) ------------------------------------------------------------------------------------
+
+
+def test_live_output_has_the_numbers_of_the_whole() -> None:
+    scene = Scene(slots=2)
+    told: list[Progressed] = []
+    scene.submissions.submit(program(5), True, True, JOB, watch=told.append)
+    for part, attempt in zip((*scene.parts, scene.parts[1]), (3, 1, 2), strict=True):
+        progress = Progressed(
+            9, 4, AttemptKey(part.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
+        )
+        scene.core.show(ShowProgress((part.request,), progress))
+    assert [(one.key, one.pieces[0].run) for one in told] == [
+        (AttemptKey(JOB, 9, 1), 2),
+        (AttemptKey(JOB, 9, 1), 3),
+        (AttemptKey(JOB, 9, 2), 3),  # a part began anew, and so did the whole
+    ]
+
+
+# --- uploads ----------------------------------------------------------------------------------------------
+
+
+def with_uploads(size: int = 10, tests: int = 4) -> Program:
+    uploads = [Upload("stdin", f"{number}" * 64, number, size=size) for number in range(tests)]
+    uploads.append(Upload("files", "f" * 64, name="data", size=size))
+    return msgspec.structs.replace(program(tests), uploads=tuple(uploads))
+
+
+def test_each_part_names_its_own_uploads() -> None:
+    scene = Scene(slots=2)
+    scene.submit(with_uploads())
+    named = [[(one.sha256[0], one.number) for one in part.program.uploads] for part in scene.parts]
+    assert named == [[("0", 0), ("2", 1), ("f", 0)], [("1", 0), ("3", 1), ("f", 0)]]
+
+
+@pytest.mark.parametrize("slots", [1, 2])
+def test_a_worker_gets_the_uploads_that_it_lacks(slots: int) -> None:
+    scene = Scene(slots)
+    scene.files = {"0" * 64: b"zero", "f" * 64: b"data"}
+    answer = scene.submit(with_uploads())
+    first, *others = scene.parts
+    missing = ("0" * 64, "f" * 64)
+    scene.answer(first, Outcome(Verdict.INTERNAL_ERROR, "uploads are missing", missing=missing))
+    again = scene.parts[-1]
+    assert again.program == msgspec.structs.replace(first.program, contents=(b"zero", b"data"))
+    assert again.job_id not in {first.job_id, *(other.job_id for other in others)}
+    for part in (*others, again):
+        scene.end(part)
+    assert len(outcome_of(answer).runs) == 4
+
+
+def test_another_worker_that_lacks_others_gets_all() -> None:
+    scene = Scene(slots=1)
+    names = [f"{number}" * 64 for number in range(2)]
+    scene.files = {name: name[:1].encode() for name in (*names, "f" * 64)}
+    answer = scene.submit(with_uploads(tests=2))
+    for missing in (names[:1], names[1:], names[1:]):
+        lacking = Outcome(Verdict.INTERNAL_ERROR, "lacking", missing=tuple(missing))
+        scene.answer(scene.parts[-1], lacking)
+    assert [part.program.contents for part in scene.parts] == [(), (b"0",), (b"0", b"1", b"f")]
+    assert len({part.job_id for part in scene.parts}) == 3
+    assert outcome_of(answer).message == "lacking", "no worker lacks what it was sent"
+
+
+def test_an_upload_that_is_gone_ends_the_whole() -> None:
+    scene = Scene()
+    answer = scene.submit(with_uploads())
+    scene.answer(scene.parts[0], Outcome(Verdict.INTERNAL_ERROR, "", missing=("0" * 64,)))
+    assert outcome_of(answer).message == "an uploaded file can't be read: gone"
+    assert scene.core.pending == 0
+
+
+def test_no_part_has_more_uploads_than_fit_a_frame() -> None:
+    scene = Scene(slots=1)
+    scene.submit(with_uploads(size=PART_BYTES_MAX // 3))
+    assert [len(part.program.inputs) for part in scene.parts] == [2, 2]
+
+
+def test_uploads_wait_until_there_is_room_for_them_in_memory(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cluster.gateway.sharding.submitter.CONTENTS_BYTES", 25)
+    scene = Scene(slots=4)
+    scene.files = {f"{number}" * 64: b"%d" % number for number in range(4)}
+    answer = scene.submit(with_uploads(size=10))
+    parts = list(scene.parts)
+    for number, part in enumerate(parts):
+        scene.answer(part, Outcome(Verdict.INTERNAL_ERROR, "", missing=(f"{number}" * 64,)))
+    assert [part.program.contents for part in scene.parts[4:]] == [(b"0",), (b"1",)]
+    scene.end(scene.parts[4])
+    assert [part.program.contents for part in scene.parts[4:]] == [(b"0",), (b"1",), (b"2",)]
+    answer.cancel()
+    failure_result_of(answer).trap(CancelledError)
+    assert (scene.core.pending, scene.submissions.room._free) == (0, 25)

@@ -1,0 +1,125 @@
+"""JVMs wait in proportion to what programs asked for of late, and one of the usual kind always does."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from random import Random
+
+import attrs
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from cluster.java.vm.pool_key import Demand, Kind
+from cluster.limits import MIB, Limits
+from cluster.wire.jobs import Options
+
+USUAL = Kind.of(17, Limits(), Options(), Limits())
+NEWER = attrs.evolve(USUAL, java=21)
+SMALL = attrs.evolve(USUAL, memory_bytes=64 * MIB)
+DEEP = attrs.evolve(USUAL, stack_bytes=64 * MIB)
+KINDS = (USUAL, NEWER, SMALL, DEEP)
+SIZES = st.integers(1, 16)
+ASKED = st.lists(st.sampled_from(KINDS), max_size=50)
+
+
+class Waiting:
+    """JVMs that start and end as soon as the demand says so."""
+
+    def __init__(self, size: int) -> None:
+        self.size = size
+        self.demand = Demand(size, USUAL)
+        self.waiting = Counter[Kind]()
+        self.started = self.warm = 0
+        self.settle()
+
+    def settle(self) -> None:
+        """Make all changes; these come to an end."""
+        for _ in range(4 * self.size + 4):
+            change = self.demand.next_change(self.waiting)
+            if change is None:
+                return
+            if change.end is not None:
+                assert self.waiting[change.end] > 0
+                assert change.end != change.start
+                self.waiting[change.end] -= 1
+            self.waiting[change.start] += 1
+            self.started += 1
+            assert self.waiting.total() <= self.size
+        raise AssertionError("JVMs are exchanged for ever")
+
+    def run(self, kinds: Iterable[Kind]) -> None:
+        """Let a program of each kind take its JVM."""
+        for kind in kinds:
+            self.demand.ask(kind)
+            if self.waiting[kind]:
+                self.waiting[kind] -= 1
+                self.warm += 1
+            self.settle()
+
+
+@given(SIZES, ASKED)
+def test_as_many_wait_as_may_and_one_is_always_of_the_usual_kind(size: int, asked: Sequence[Kind]) -> None:
+    scene = Waiting(size)
+    for kind in asked:
+        scene.run([kind])
+        assert scene.waiting.total() == size
+        assert scene.waiting[USUAL] > 0 or size == 1
+
+
+@given(st.integers(2, 16), st.sampled_from(KINDS[1:]), st.integers(0, 3))
+def test_three_odd_programs_do_not_replace_them_all(size: int, odd: Kind, before: int) -> None:
+    scene = Waiting(size)
+    scene.run([USUAL] * before)
+    scene.run([odd] * 3)
+    assert scene.waiting[USUAL] > size / 2
+
+
+@settings(max_examples=20)
+@given(SIZES, ASKED, st.sampled_from(KINDS))
+def test_what_nobody_asks_for_any_more_goes(size: int, asked: Sequence[Kind], last: Kind) -> None:
+    scene = Waiting(size)
+    scene.run(asked)
+    scene.run([last] * 10 * (size + 2))
+    assert set(+scene.waiting) <= {USUAL, last}
+    assert scene.waiting[last] >= max(size - 1, 1)
+
+
+@settings(max_examples=20)
+@given(st.integers(0, 2**32))
+def test_most_programs_of_a_mix_find_their_jvm(seed: int) -> None:
+    """Two thirds of the programs are usual, the others need a newer JDK, in any order."""
+    scene = Waiting(8)
+    scene.run(Random(seed).choices((USUAL, NEWER), (2, 1), k=300))
+    assert scene.warm > 280
+    assert scene.started < 330, "few are started in vain"
+
+
+@settings(max_examples=20)
+@given(SIZES, st.integers(20, 60))
+def test_kinds_that_never_come_again_are_not_started(size: int, number: int) -> None:
+    """Each program asks for another amount of memory, so no JVM can be ready for the next."""
+    scene = Waiting(size)
+    scene.run(attrs.evolve(USUAL, memory_bytes=(64 + each) * MIB) for each in range(number))
+    assert scene.waiting == Counter({USUAL: size})
+    assert scene.started == size
+
+
+def test_another_usual_kind_takes_the_place_of_the_first() -> None:
+    """The cluster's default JDK may be ready later than the worker's own."""
+    scene = Waiting(4)
+    scene.demand.usual = NEWER
+    scene.demand.usual = NEWER
+    scene.settle()
+    assert +scene.waiting == Counter({NEWER: 4})
+
+
+def test_a_forgotten_kind_waits_when_it_is_asked_for_again() -> None:
+    scene = Waiting(2)
+    scene.run([SMALL] * 10)
+    scene.demand.forget(SMALL)
+    scene.waiting[SMALL] = 0
+    scene.settle()
+    assert +scene.waiting == Counter({USUAL: 2})
+    scene.run([SMALL] * 10)
+    assert scene.waiting[SMALL] == 1
