@@ -22,7 +22,7 @@ from cluster.client.encoding import build_headers, new_key
 from cluster.client.errors import RETRYABLE, Refused, Rejected
 from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
-from cluster.grading.answers import Accepted, Answer, Job, Ran, Trouble, shortened
+from cluster.grading.answers import Accepted, Answer, Job, Problem, RunSummary, shortened
 from cluster.grading.assignment import Assignment, read_assignment
 from cluster.grading.contents import contents_of
 from cluster.grading.grades import NOBODYS, PASSED, Grade, grade_of, ungraded
@@ -267,13 +267,13 @@ class Grading:
             if error.status not in _PROGRAM_ERRORS:
                 raise
             if len(bodies) == 1:
-                return [Accepted(problem=Trouble(error.detail, error.status))]
+                return [Accepted(problem=Problem(error.detail, error.status))]
             answers = []
             for body in bodies:
                 answers = [*answers, *(yield from self._post([body]))]
         return answers
 
-    def _handle_rejection(self, program: _Program, problem: Trouble) -> Steps:
+    def _handle_rejection(self, program: _Program, problem: Problem) -> Steps:
         """Retry a program with another key or with its uploads; give up where that does not help.
 
         Raises:
@@ -323,11 +323,11 @@ class Grading:
         except Rejected as error:
             if error.status != HTTPStatus.NOT_FOUND:
                 raise
-            yield from self._handle_failure(program, Trouble("the gateway does not know this job any more"))
+            yield from self._handle_failure(program, Problem("the gateway does not know this job any more"))
             return
         result = job.result
         if result is not None and result.unfinished:
-            yield from self._handle_failure(program, Trouble(result.unfinished))
+            yield from self._handle_failure(program, Problem(result.unfinished))
         elif result is not None:
             yield from self._handle_result(program, shortened(result))
         elif job.problem is not None:
@@ -335,7 +335,7 @@ class Grading:
         else:
             self._in_flight.append(program)
 
-    def _handle_failure(self, program: _Program, problem: Trouble) -> Steps:
+    def _handle_failure(self, program: _Program, problem: Problem) -> Steps:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
         program.tries += 1
         if program.tries < ATTEMPTS_MAX:
@@ -369,7 +369,7 @@ def _send_with_retry(call: Call[T]) -> Generator[Step, Any, T]:
     raise AssertionError("the last attempt returns or raises")
 
 
-def _cached(task: Task, kept: Kept, fresh: Mapping[int, Ran]) -> Answer | list[int]:
+def _cached(task: Task, kept: Kept, fresh: Mapping[int, RunSummary]) -> Answer | list[int]:
     """Return the result of a task if all of it is known, else the numbers of the tests that must be run.
 
     Args:
@@ -411,9 +411,9 @@ def _store_result(task: Task, wanted: Sequence[int], answer: Answer, kept: Kept)
     return _fill_runs(task, answer, runs | fresh)
 
 
-def _fill_runs(task: Task, answer: Answer, runs: Mapping[int, Ran]) -> Answer:
+def _fill_runs(task: Task, answer: Answer, runs: Mapping[int, RunSummary]) -> Answer:
     """Return a result with a run for each test; one that was not run says why."""
-    why = Ran(
+    why = RunSummary(
         "not_run" if answer.verdict in PASSED or (runs and answer.verdict not in NOBODYS) else answer.verdict
     )
     return msgspec.structs.replace(

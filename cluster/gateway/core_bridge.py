@@ -21,7 +21,7 @@ from cluster.wire.messages import Progressed
 
 
 @attrs.frozen
-class Answered:
+class JobResponse:
     """The answer that a waiter gets.
 
     Attributes:
@@ -48,7 +48,7 @@ class CoreBridge:
         self.new_job_id = new_job_id
         """Makes a job id: 128 random bits in hexadecimal (W1)."""
         self._numbers = itertools.count(1)
-        self._waiters: dict[int, Deferred[Answered]] = {}
+        self._waiters: dict[int, Deferred[JobResponse]] = {}
         self._watchers: dict[int, Callable[[Progressed], None]] = {}
         self.late = 0
         """Number of answers that came when nobody waited for them any longer (W8)."""
@@ -71,7 +71,7 @@ class CoreBridge:
         queue_s: float = 0.0,
         run_s: float = 0.0,
         lease: int = 0,
-    ) -> tuple[Deferred[Answered], Callable[[], None]]:
+    ) -> tuple[Deferred[JobResponse], Callable[[], None]]:
         """Request a program's outcome; call the second value, or cancel the Deferred, to abandon it (W9).
 
         Args:
@@ -87,7 +87,7 @@ class CoreBridge:
             lease: see `RequestArrived`.
         """
         number = next(self._numbers)
-        waiter: Deferred[Answered] = Deferred(lambda _waiter: self._abandon(number))
+        waiter: Deferred[JobResponse] = Deferred(lambda _waiter: self._abandon(number))
         self._waiters[number] = waiter
         if watch is not None:
             self._watchers[number] = watch
@@ -121,7 +121,7 @@ class CoreBridge:
         if waiter is None:
             self.late += 1
             return
-        waiter.callback(Answered(effect.job, effect.result, effect.cached, effect.age_s))
+        waiter.callback(JobResponse(effect.job, effect.result, effect.cached, effect.age_s))
 
     def show(self, effect: ShowProgress) -> None:
         """Perform a `ShowProgress`."""

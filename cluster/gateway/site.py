@@ -21,9 +21,9 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.openapi import SCHEMES, compat_paths
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
 from cluster.gateway.components import GatewayDependencies
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.dependencies import NodeDependencies
-from cluster.gateway.parsing.headers import cache_wishes
+from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.gateway.parsing.source_request import read_source
 from cluster.gateway.problems import HttpProblem, Reply
@@ -143,7 +143,7 @@ class GatewaySite(NodeSite):
             self._gateway.settings.source_bytes,
             self._gateway.limits,
         )
-        use_cache, keep = cache_wishes(request.getHeader("Cache-Control"))
+        use_cache, keep = parse_cache_control(request.getHeader("Cache-Control"))
         answer, _abandon = self._gateway.requests.submit(
             program, use_cache, keep, tenant=caller.name or "", share=caller.share
         )
@@ -156,7 +156,7 @@ class GatewaySite(NodeSite):
         failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
         return hint_for(program.sources[0].text) if failed else ""
 
-    def answered(self, answered: Answered, seconds: float) -> None:
+    def answered(self, answered: JobResponse, seconds: float) -> None:
         """Count an answer, `seconds` after its request came in."""
         result = answered.result
         ok = isinstance(result, Outcome) and result.verdict is Verdict.OK

@@ -10,7 +10,7 @@ KEPT = 4000
 """Characters of a program's output that are kept."""
 
 
-class Said(msgspec.Struct, frozen=True, omit_defaults=True):
+class Diagnostic(msgspec.Struct, frozen=True, omit_defaults=True):
     """One message about the sources."""
 
     code: str = ""
@@ -21,7 +21,7 @@ class Compiled(msgspec.Struct, frozen=True, omit_defaults=True):
     """The compiler's messages."""
 
     text: str = ""
-    diagnostics: tuple[Said, ...] = ()
+    diagnostics: tuple[Diagnostic, ...] = ()
 
     @property
     def notes(self) -> tuple[str, ...]:
@@ -29,7 +29,7 @@ class Compiled(msgspec.Struct, frozen=True, omit_defaults=True):
         return tuple(said.message for said in self.diagnostics if said.code == MOVED)
 
 
-class Ran(msgspec.Struct, frozen=True, omit_defaults=True):
+class RunSummary(msgspec.Struct, frozen=True, omit_defaults=True):
     """One run of a program, with what a test by input and output made of it."""
 
     verdict: str
@@ -75,7 +75,7 @@ class Answer(msgspec.Struct, frozen=True, omit_defaults=True):
     verdict: str
     message: str = ""
     compilation: Compiled | None = None
-    runs: tuple[Ran, ...] = ()
+    runs: tuple[RunSummary, ...] = ()
     unit_tests: tuple[Unit, ...] = ()
     left_out: tuple[str, ...] = ()
 
@@ -89,7 +89,7 @@ class Answer(msgspec.Struct, frozen=True, omit_defaults=True):
         return "" if ran or self.verdict in {"ok", "compile_error"} else self.message or self.verdict
 
 
-class Trouble(msgspec.Struct, frozen=True, omit_defaults=True):
+class Problem(msgspec.Struct, frozen=True, omit_defaults=True):
     """Why a job has no result, or only a part of one.
 
     Attributes:
@@ -108,14 +108,14 @@ class Job(msgspec.Struct, frozen=True):
     job: str
     status: str
     result: Answer | None = None
-    problem: Trouble | None = None
+    problem: Problem | None = None
 
 
 class Accepted(msgspec.Struct, frozen=True):
     """The answer to one program of a batch: the job's id, or why there is none."""
 
     job: str = ""
-    problem: Trouble | None = None
+    problem: Problem | None = None
     retry_after_s: float = 0.0
 
 

@@ -65,7 +65,7 @@ class Case:
 
 
 @attrs.frozen
-class Given:
+class ProvidedFiles:
     """Java sources and data files of the teacher's."""
 
     sources: Mapping[str, str] = attrs.Factory(dict)
@@ -87,9 +87,9 @@ class Assignment:
     settings: Settings
     cases: tuple[Case, ...]
     tests: Mapping[str, str]
-    given: Given
-    checker: Given | None = None
-    interactor: Given | None = None
+    given: ProvidedFiles
+    checker: ProvidedFiles | None = None
+    interactor: ProvidedFiles | None = None
     solution: tuple[Entry, ...] = ()
 
 
@@ -144,7 +144,7 @@ class _Reader:
             settings,
             cases,
             tests,
-            Given(given, self._data()),
+            ProvidedFiles(given, self._data()),
             checker,
             interactor,
             solution,
@@ -154,7 +154,7 @@ class _Reader:
         (line,) = with_lines([f"$.{key}: {text}"], text_of(self._text))
         return ConfigError(f"{self._folder.name}/{self._file}: {line.removeprefix('$.')}")
 
-    def _helper(self, key: str) -> Given | None:
+    def _helper(self, key: str) -> ProvidedFiles | None:
         """Take the files of the checker or the interactor out of the others."""
         name = str(getattr(self._settings, key)).replace("\\", "/").strip("/").removeprefix("./")
         if not name:
@@ -167,7 +167,7 @@ class _Reader:
             )
         taken = {file: self._files.pop(file) for file in files}
         read = {file: self._source(entry) for file, entry in taken.items() if file.endswith(ENDING)}
-        return Given(
+        return ProvidedFiles(
             {expected_path(told, file): text for file, (text, told) in read.items()},
             {
                 file.removeprefix(f"{name}/"): entry.read()

@@ -8,7 +8,7 @@ from fnmatch import fnmatchcase
 import attrs
 from msgspec import UnsetType
 
-from cluster.grading.answers import Answer, Compiled, Ran
+from cluster.grading.answers import Answer, Compiled, RunSummary
 from cluster.grading.assignment import Assignment
 from cluster.grading.settings import Points, Settings
 from cluster.grading.submissions import Submission
@@ -189,7 +189,7 @@ def _units(answer: Answer, settings: Settings) -> Iterator[Test]:
         )
 
 
-def _cases(assignment: Assignment, runs: Sequence[Ran]) -> Iterator[Test]:
+def _cases(assignment: Assignment, runs: Sequence[RunSummary]) -> Iterator[Test]:
     for case, run in zip(assignment.cases, runs, strict=True):
         worth = _worth((case.name,), assignment.settings, 1.0 if case.points is None else case.points)
         yield Test(
@@ -199,7 +199,7 @@ def _cases(assignment: Assignment, runs: Sequence[Ran]) -> Iterator[Test]:
         )
 
 
-def _share(run: Ran) -> float | None:
+def _share(run: RunSummary) -> float | None:
     if run.verdict in NOBODYS:
         return None
     if run.points is not None and run.points_max:

@@ -19,7 +19,7 @@ from cluster.errors import HostExhausted
 from cluster.java.compile.compiler import Compiler
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.execution import input_runs
-from cluster.java.execution.job_run import JobRun, Unstarted, Workplace
+from cluster.java.execution.job_run import JobContext, JobRun, WorkerUnavailable
 from cluster.java.host import libraries
 from cluster.java.host.errors import START_FAULTS, start_fault
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
@@ -30,7 +30,7 @@ from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.snapshot import JavaSnapshot, snapshot_of
 from cluster.java.toolchains.registry import AGAIN_MAX_S, AGAIN_S, Toolchains
 from cluster.java.toolchains.self_test import RetryRule
-from cluster.java.toolchains.toolchain import Toolchain, Workshop
+from cluster.java.toolchains.toolchain import Toolchain, ToolchainContext
 from cluster.java.unit_tests import running
 from cluster.java.uploads.parts import with_uploads
 from cluster.java.uploads.store import UploadStore
@@ -158,7 +158,7 @@ class JavaRunner:
         self._libraries = found
         for missing in found.missing:
             self._log.warn("{missing}", missing=missing)
-        workshop = Workshop(
+        workshop = ToolchainContext(
             self._reactor,
             msgspec.structs.replace(self._java, homes=further),
             self._settings,
@@ -237,7 +237,7 @@ class JavaRunner:
         """
         try:
             work = self._begin(job, remaining_s)
-        except Unstarted:
+        except WorkerUnavailable:
             return succeed(None)
         self._works[job.id] = work
         pool = _started(self._pool)
@@ -246,7 +246,7 @@ class JavaRunner:
         done: Deferred[Any] = with_uploads(work, self._uploads, perform)
 
         def broken(failure: Failure) -> Outcome | None:
-            if failure.check(Unstarted):
+            if failure.check(WorkerUnavailable):
                 return None
             self._log.failure("internal error while a job ran", failure)
             return Outcome(
@@ -277,7 +277,7 @@ class JavaRunner:
 
     def _begin(self, job: Job, remaining_s: float) -> JobRun:
         """Return the job's run; raise Unstarted if this worker does not have its JDK now."""
-        workplace = Workplace(
+        workplace = JobContext(
             self._reactor,
             self._caps,
             _started(self._toolchains),

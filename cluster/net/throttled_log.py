@@ -17,7 +17,7 @@ KEYS_MAX = 1000
 
 
 @attrs.define
-class _Spell:
+class _ThrottleWindow:
     until: float
     left_out: int = 0
 
@@ -29,7 +29,7 @@ class LimitedLog:
         """Write to `logger`, by the reactor's clock."""
         self._reactor = reactor
         self._logger = logger
-        self._spells: dict[str, _Spell] = {}
+        self._spells: dict[str, _ThrottleWindow] = {}
 
     def warning(self, key: str, text: str, **fields: Any) -> None:
         """Log a warning, unless one of the same key was logged within the last `EVERY_S` seconds."""
@@ -43,5 +43,5 @@ class LimitedLog:
         if spell is not None and spell.left_out:
             text += " ({left_out} more since the last such line)"
             fields["left_out"] = spell.left_out
-        self._spells[key] = _Spell(now + EVERY_S)
+        self._spells[key] = _ThrottleWindow(now + EVERY_S)
         self._logger.warn(text, **fields)  # Twisted's logger has no `warning`

@@ -90,7 +90,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     expected_class: str = ""
 
 
-USUAL = Options()
+DEFAULT_OPTIONS = Options()
 """The options of a program that asks for none."""
 
 

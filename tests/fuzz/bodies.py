@@ -17,7 +17,7 @@ from cluster.gateway.compat.judge0.parameters import NO_JSON, UNEVEN, parameters
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.uploads import sort_contents, unpack
-from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits
@@ -119,14 +119,14 @@ def archive(data: bytes) -> None:
     """The ZIP archive of additional files that a submission may contain."""
     try:
         found = unpack(data, SOURCE_MAX)
-    except Unusable as error:
+    except InvalidFiles as error:
         str(error).encode()
         return
     require(sum(len(content) for _, content in found) <= SOURCE_MAX, "no more than was allowed")
     require(len(found) <= FILES_MAX, "nor more files")
     try:
         contents = sort_contents(found, HIGHEST)
-    except Unusable:
+    except InvalidFiles:
         return
     for name in (*(file.name for file in contents.files), *(one.name for one in contents.sources)):
         require(not name.startswith("/") and ".." not in name.split("/"), "each stays below")

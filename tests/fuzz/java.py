@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
-from cluster.java.compile.nondeterminism import varying
+from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import AnswerBuffer, Record, RecordReader, decode_answer
 from cluster.java.vm.verdict import Evidence, judge
@@ -23,7 +23,9 @@ PAYLOAD_MAX = 200
 
 def class_file(data: bytes) -> None:
     """Parse a class file and choose the entry point of a program that consists of it."""
-    require(sum(1 for _step in varying([data])) <= 1 + len(data), "the scan for nondeterminism ends")
+    require(
+        sum(1 for _step in detect_nondeterminism([data])) <= 1 + len(data), "the scan for nondeterminism ends"
+    )
     try:
         found = parse(data)
     except MalformedClass:

@@ -1,4 +1,4 @@
-"""Ten thousand jobs sent in one go to two slots: `pytest -s -m by_hand tests/integration/test_job_batches.py`.
+"""Ten thousand jobs sent in one go to two slots: `pytest -s -m by_hand tests/integration/test_many_jobs.py`.
 
 The workers are stand-ins that run nothing (`javacluster capacity`); gateway and leader are whole.
 """

@@ -24,7 +24,7 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.leader.workers import Worker, Workers
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.membership.failure_detector import FailureDetector
-from cluster.core.membership.gossip_table import Rise, Row, Table
+from cluster.core.membership.gossip_table import HeartbeatUpdate, Row, Table
 from cluster.core.node import NodeCore
 from cluster.core.quorum import Electorate, quorum_of
 from cluster.core.shared.fair_queue import FairQueue
@@ -474,7 +474,7 @@ _real_merge = Table.merge
 
 def _first_sight_is_alive(
     self: Table, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
-) -> Rise | None:
+) -> HeartbeatUpdate | None:
     rise = _real_merge(self, node, key, now, detector)
     if rise is not None:
         self._revive(rise.row)
@@ -487,7 +487,7 @@ def _tombstone_forgotten(self: Table, row: Row) -> None:
 
 def _verdict_copied(
     self: Table, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
-) -> Rise | None:
+) -> HeartbeatUpdate | None:
     """Every row about a node counts as a sign of life, whether its heartbeat has risen or not."""
     rise = _real_merge(self, node, key, now, detector)
     row = self.rows.get(node)

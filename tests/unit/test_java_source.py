@@ -9,7 +9,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from cluster.core.jobs.gateway.mentions import Mentions, count_tests, may_need_libraries, runners, understood
+from cluster.core.jobs.gateway.library_detector import (
+    LibraryDetector,
+    count_tests,
+    detect_unit_tests,
+    may_need_libraries,
+    runners,
+)
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.judge0.scripts import read_scripts
 from cluster.gateway.compat.piston import translate as piston
@@ -84,7 +90,9 @@ DECOYS = (
 DECOY = st.lists(st.sampled_from(DECOYS), max_size=4).map(" ".join)
 COMMENT = st.builds(str.format, st.sampled_from(["/* {} */", "/**\n{}\n*/", "// {}\n", "// {}\r"]), DECOY)
 LITERAL = DECOY.map(json.dumps) | DECOY.map(lambda text: f'"""\n{json.dumps(text)[1:]} """')
-LIBRARIES = Mentions([Library("h2", packages=("org.h2",)), Library("gson", packages=("com.google.gson",))])
+LIBRARIES = LibraryDetector(
+    [Library("h2", packages=("org.h2",)), Library("gson", packages=("com.google.gson",))]
+)
 
 
 def decisions(text):
@@ -95,7 +103,7 @@ def decisions(text):
     run_spec = json.dumps({"run_spec": {"language_id": "java", "sourcecode": text}}).encode()
     execute = json.dumps({"language": "java", "version": "*", "files": [{"content": text}]}).encode()
     return (
-        understood(program).unit_tests,
+        detect_unit_tests(program).unit_tests,
         count_tests(program),
         runners(program.sources),
         expected_path(read_declarations(text), "my file.java"),

@@ -50,7 +50,7 @@ FOREIGN_MAX = 256
 
 
 @attrs.frozen
-class Heard:
+class LastVote:
     """The newest notification of one voter, and until when it counts."""
 
     boot: Boot
@@ -98,7 +98,7 @@ class Election:
         self.vote = me
         self.ballots = 0
         self.dropped = 0
-        self._heard: dict[NodeId, Heard] = {}
+        self._heard: dict[NodeId, LastVote] = {}
         self._tally: dict[NodeId, NodeId] = {}
         self._said: tuple[NodeId, bool, bool] | None = None
         self._period = settings.resend_s
@@ -142,7 +142,7 @@ class Election:
             self.dropped += 1
             return ()
         until = now + HORIZON_PERIODS * min(note.resend_s, self._settings.resend_max_s * (1 + JITTER))
-        self._heard[sender] = Heard(boot, sequence, until, note)
+        self._heard[sender] = LastVote(boot, sequence, until, note)
         if not self.looking:
             return ()
         self._hurry(now)

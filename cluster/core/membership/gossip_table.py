@@ -68,7 +68,7 @@ class Row:
 
 
 @attrs.frozen
-class Rise:
+class HeartbeatUpdate:
     """A row got a sign of life.
 
     Attributes:
@@ -83,7 +83,7 @@ class Rise:
     spread: bool = True
 
 
-STILL_ALIVE = Rise(Row(NodeId(-1), 0.0), Status.ALIVE, lived=True, spread=False)
+STILL_ALIVE = HeartbeatUpdate(Row(NodeId(-1), 0.0), Status.ALIVE, lived=True, spread=False)
 """The result of `touch` for a node that was alive and still is: by far the most frequent case, with nothing
 to report."""
 
@@ -111,7 +111,7 @@ class Table:
     def __iter__(self) -> Iterator[Row]:
         return iter(self.rows.values())
 
-    def merge(self, node: NodeId, key: Key, now: float, detector: FailureDetector) -> Rise | None:
+    def merge(self, node: NodeId, key: Key, now: float, detector: FailureDetector) -> HeartbeatUpdate | None:
         """Merge second-hand news of a node: keep the higher `key` (G2). None if there is nothing new.
 
         The first sight of a node, or the first rise after its failure, does not make it ALIVE yet.
@@ -136,7 +136,7 @@ class Table:
         row.signs += 1
         if was in (Status.ALIVE, Status.SUSPECT) or row.signs >= SIGNS_OF_LIFE:
             self._revive(row)
-        return Rise(row, was, lived)
+        return HeartbeatUpdate(row, was, lived)
 
     def knows(self, node: NodeId, boot: int, heartbeat: int) -> bool:
         """Whether the node has a row at least as new as this: the case for most rows of most gossip."""
@@ -158,7 +158,7 @@ class Table:
                 found[row.node] = row
         return [found[node] for node in sorted(found)]
 
-    def touch(self, node: NodeId, boot: Boot, now: float) -> Rise | None:
+    def touch(self, node: NodeId, boot: Boot, now: float) -> HeartbeatUpdate | None:
         """Mark a node as ALIVE that itself sent something in this incarnation, whatever others say (G2).
 
         None if the incarnation is an older one, impossible or not above the tombstone, or the table is full.
@@ -185,7 +185,7 @@ class Table:
             row.boot, row.heartbeat = boot, 0
         row.since = now
         self._revive(row)
-        return Rise(row, was, lived, spread)
+        return HeartbeatUpdate(row, was, lived, spread)
 
     def met(self, boot: Boot) -> None:
         """Note an incarnation heard directly: it limits which later ones are believed at second hand."""

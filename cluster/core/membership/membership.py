@@ -18,7 +18,14 @@ from cluster.config import GossipSettings
 from cluster.core.effects import FetchFacts, Level, Log, MemberFailed, MemberRecovered, Send, Steps
 from cluster.core.membership.failure_detector import FailureDetector
 from cluster.core.membership.gossip_round import PeerCycle, RowWindow, datagrams
-from cluster.core.membership.gossip_table import BOOT_MAX, HEARTBEAT_MAX, STILL_ALIVE, Rise, Row, Table
+from cluster.core.membership.gossip_table import (
+    BOOT_MAX,
+    HEARTBEAT_MAX,
+    STILL_ALIVE,
+    HeartbeatUpdate,
+    Row,
+    Table,
+)
 from cluster.core.membership.node_metadata import Known, MetadataStore
 from cluster.core.membership.snapshot import MembershipSnapshot, MemberView
 from cluster.ids import Boot, NodeId, Status
@@ -306,7 +313,7 @@ class Membership:
             self._replies_left -= 1
             yield Send(sender, datagrams(self._own_entry(), rows, self._interval, reply=True)[0])
 
-    def _report(self, rise: Rise, source: NodeId, now: float) -> Steps:
+    def _report(self, rise: HeartbeatUpdate, source: NodeId, now: float) -> Steps:
         row = rise.row
         steps: list[Any] = []
         if rise.spread:

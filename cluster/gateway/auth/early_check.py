@@ -20,7 +20,7 @@ IGNORED_BODY_BYTES = 1024
 
 
 @attrs.frozen
-class Entrance:
+class GuardedRoute:
     """A path to which programs, or files for them, are sent.
 
     Attributes:
@@ -35,9 +35,9 @@ class Entrance:
 
 
 OUR_OWN = (
-    Entrance("/compileandrun", bearer, lambda problem: problem_reply(problem, plain=True)),
+    GuardedRoute("/compileandrun", bearer, lambda problem: problem_reply(problem, plain=True)),
     *(
-        Entrance(path, bearer, lambda problem: problem_reply(problem, plain=False))
+        GuardedRoute(path, bearer, lambda problem: problem_reply(problem, plain=False))
         for path in ("/v1/run", "/v1/jobs", "/v1/files/")
     ),
 )
@@ -46,7 +46,7 @@ OUR_OWN = (
 class EarlyCheck:
     """Checks headers before bodies are read."""
 
-    def __init__(self, access: Access, entrances: Iterable[Entrance]) -> None:
+    def __init__(self, access: Access, entrances: Iterable[GuardedRoute]) -> None:
         """Check requests to `entrances` against the tokens and rates of `access`."""
         self._access = access
         every = tuple(entrances)
@@ -75,7 +75,7 @@ class EarlyCheck:
         """Whether more than `IGNORED_BODY_BYTES` are to be read at this path, given as it was sent."""
         return self._entrance(path) is not None
 
-    def _entrance(self, sent: bytes) -> Entrance | None:
+    def _entrance(self, sent: bytes) -> GuardedRoute | None:
         if (found := self._paths.get(sent)) is not None:  # nearly all requests spell it like this
             return found
         path = unquote_to_bytes(sent.partition(b"?")[0])

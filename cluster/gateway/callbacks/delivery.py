@@ -57,7 +57,7 @@ SIGNATURE = "X-Javacluster-Signature"
 """`sha256=` and, in hexadecimal, the HMAC-SHA-256 of the body under `gateway.compat.callback_key_file`."""
 
 KEY_BYTES_MIN = 16
-AT_ONCE = 16
+CONCURRENCY_MAX = 16
 PAUSE_S = 1.0
 """Before the second try; four times as long before each further one, which is a day for ten tries."""
 PAUSE_FACTOR = 4
@@ -149,7 +149,7 @@ class Callbacks:
 
     def wake(self) -> None:
         """Send what is due, as far as there is room."""
-        room = AT_ONCE - len(self._running)
+        room = CONCURRENCY_MAX - len(self._running)
         self._look_again = self._looking
         if self._jobs is None or self._looking or room <= 0:
             return
@@ -318,7 +318,7 @@ class _Endpoints:
     def endpointForURI(self, uri: URI) -> IStreamClientEndpoint:
         """Return an endpoint that checks the address before it connects."""
         host = uri.host.decode("ascii")
-        endpoint = _Looking(self._reactor, self._policy, host, uri.port)
+        endpoint = _ResolvingEndpoint(self._reactor, self._policy, host, uri.port)
         if uri.scheme == b"https":
             return wrapClientTLS(optionsForClientTLS(host), endpoint)
         return endpoint
@@ -326,7 +326,7 @@ class _Endpoints:
 
 @implementer(IStreamClientEndpoint)
 @attrs.frozen
-class _Looking:
+class _ResolvingEndpoint:
     """Resolves a name and connects to the first of its addresses that is admitted."""
 
     _reactor: Any

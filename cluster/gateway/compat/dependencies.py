@@ -16,7 +16,7 @@ from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.compat.support_files import runnable
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.server.requests import caller_of, sender_of
 from cluster.limits import Limits
@@ -45,7 +45,7 @@ class CompatDependencies:
     view: Callable[[], ClusterView]
     clock: IReactorTime
     jobs: Jobs
-    answered: Callable[[Answered, float], None]
+    answered: Callable[[JobResponse, float], None]
     utc: Callable[[], float]
     callbacks: Callbacks
     ignored: IgnoredOptions = attrs.field(factory=IgnoredOptions)
@@ -76,7 +76,7 @@ class CompatDependencies:
         """
         return sender_of(request, self.access, self.authorization)
 
-    async def run(self, program: Program, caller: Caller) -> Answered:
+    async def run(self, program: Program, caller: Caller) -> JobResponse:
         """Run a program and wait for its answer; if the client disconnects, the program is cancelled."""
         began = self.clock.seconds()
         cache = self.settings.compat.cache

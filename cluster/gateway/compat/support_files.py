@@ -8,7 +8,7 @@ import msgspec
 
 from cluster.api.schemas import FILES_MAX
 from cluster.gateway.compat.uploads import is_source_name, support_of
-from cluster.gateway.parsing.data_files import Unusable, data_files
+from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.wire.jobs import Program, Refusal
 
 
@@ -19,7 +19,7 @@ def with_files(program: Program, named: Sequence[tuple[str, bytes]]) -> Program:
         Unusable: a name leads out of that directory or occurs twice, or there are too many files or bytes.
     """
     if len(named) > FILES_MAX:
-        raise Unusable(f"{len(named)} files: at most {FILES_MAX} are allowed")
+        raise InvalidFiles(f"{len(named)} files: at most {FILES_MAX} are allowed")
     files = data_files(named, program.limits.tmp_bytes)
     if (support := support_of(files)) is not None:  # its binaries lie there anyway
         files = tuple(file for file in files if file not in support.binaries)

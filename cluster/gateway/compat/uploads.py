@@ -11,7 +11,7 @@ import msgspec
 
 from cluster.api.schemas import FILE_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX
 from cluster.core.shared.sizes import program_bytes
-from cluster.gateway.parsing.data_files import Unusable, data_files
+from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.limits import FRAME_MAX, MIB, Limits
 from cluster.wire.jobs import DataFile, Program, Source, Support
 
@@ -49,13 +49,13 @@ def sort_contents(named: Iterable[tuple[str, bytes]], limits: Limits) -> Content
     others: list[tuple[str, bytes]] = []
     for name, data in named:
         if name in sources:
-            raise Unusable(f"the file {name} is there twice")
+            raise InvalidFiles(f"the file {name} is there twice")
         if is_source_name(name):
             sources[name] = as_text(name, data)
         else:
             others.append((name, data))
     if len(sources) + len(others) > FILES_MAX:
-        raise Unusable(f"{len(sources) + len(others)} files: at most {FILES_MAX} are allowed")
+        raise InvalidFiles(f"{len(sources) + len(others)} files: at most {FILES_MAX} are allowed")
     return Contents(
         tuple(Source(name, text) for name, text in sorted(sources.items())),
         data_files(others, limits.tmp_bytes),
@@ -76,7 +76,7 @@ def support_of(files: Iterable[DataFile]) -> Support | None:
     return support if support.sources or support.binaries else None
 
 
-def misfit(program: Program, source_bytes: int) -> str:
+def size_error(program: Program, source_bytes: int) -> str:
     """Why a program is too large; empty when it is not."""
     beside = program.support.sources if program.support is not None else ()
     if (size := sum(len(source.text.encode()) for source in (*program.sources, *beside))) > source_bytes:
@@ -95,7 +95,7 @@ def as_text(name: str, data: bytes) -> str:
     try:
         return data.decode()
     except UnicodeDecodeError as error:
-        raise Unusable(f"the file {name or 'source'} is not UTF-8 at byte {error.start}") from error
+        raise InvalidFiles(f"the file {name or 'source'} is not UTF-8 at byte {error.start}") from error
 
 
 def unpack(archive: bytes, most_bytes: int) -> list[tuple[str, bytes]]:
@@ -109,10 +109,10 @@ def unpack(archive: bytes, most_bytes: int) -> list[tuple[str, bytes]]:
         with zipfile.ZipFile(listing) as opened:
             listing.whole = True
             return _inflated(opened, most_bytes)
-    except Unusable:
+    except InvalidFiles:
         raise
     except Exception as error:  # zipfile lets any exception through that a broken archive causes
-        raise Unusable(f"the archive can't be read: {error}") from error
+        raise InvalidFiles(f"the archive can't be read: {error}") from error
 
 
 class _Listing(io.BytesIO):
@@ -135,7 +135,7 @@ class _Listing(io.BytesIO):
         if not self.whole and size is not None and size >= 0:
             self._entries += data.count(_LISTED)
             if self._entries > _LISTED_MAX:
-                raise Unusable(f"the archive lists more than {_LISTED_MAX} files and folders")
+                raise InvalidFiles(f"the archive lists more than {_LISTED_MAX} files and folders")
         return data
 
 
@@ -146,14 +146,14 @@ def _inflated(opened: zipfile.ZipFile, most_bytes: int) -> list[tuple[str, bytes
         if entry.is_dir():
             continue
         if len(found) == FILES_MAX:
-            raise Unusable(f"the archive holds more than {FILES_MAX} files")
+            raise InvalidFiles(f"the archive holds more than {FILES_MAX} files")
         # Other methods inflate all that they have read, whatever size was asked for: a zip bomb in 300 bytes.
         if entry.compress_type not in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
-            raise Unusable(f"the archive's {entry.filename[:80]!r} is neither stored nor deflated")
+            raise InvalidFiles(f"the archive's {entry.filename[:80]!r} is neither stored nor deflated")
         with opened.open(entry) as file:
             data = file.read(left + 1)
         if len(data) > left:
-            raise Unusable(f"the archive holds more than {most_bytes} bytes")
+            raise InvalidFiles(f"the archive holds more than {most_bytes} bytes")
         left -= len(data)
         found.append((entry.filename, data))
     return found

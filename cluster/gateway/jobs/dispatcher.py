@@ -22,14 +22,14 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
-from cluster.core.jobs.gateway.mentions import count_tests
+from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.storage.records import ClaimedJob
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.sharding.submitter import Submissions
+from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
 
@@ -113,7 +113,7 @@ class Dispatcher:
 
     def __init__(
         self,
-        requests: Submissions,
+        requests: ShardingSubmitter,
         store: AsyncStore,
         writer: RetryingWriter,
         clock: IReactorTime,
@@ -121,7 +121,7 @@ class Dispatcher:
         slots: Callable[[], int],
         wait_s: float,
         job_of: Callable[[ClaimedJob], StoredJob],
-        finish: Callable[[StoredJob, Answered, Callable[[], None]], None],
+        finish: Callable[[StoredJob, JobResponse, Callable[[], None]], None],
     ) -> None:
         """Take jobs from `store` and send them by `requests`.
 
@@ -251,7 +251,7 @@ class Dispatcher:
         if spec is None:
             self._log.error("the program of job {job} is damaged on disk", job=job.id)
             text = "the stored program is damaged: send it again"
-            self._end(sent, Answered(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
+            self._end(sent, JobResponse(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
             return
         answer, job.abandon = self._requests.submit(
             spec.program,
@@ -280,7 +280,7 @@ class Dispatcher:
 
     # --- and back -----------------------------------------------------------------------------------------
 
-    def _answered(self, sent: _Sent, answered: Answered) -> None:
+    def _answered(self, sent: _Sent, answered: JobResponse) -> None:
         job, result = sent.job, answered.result
         if isinstance(result, Refusal):
             self._refused(sent, result)
@@ -305,7 +305,7 @@ class Dispatcher:
         if refusal.reason in _CLUSTER_WIDE:
             self._pause(pause_s)
         elif self._utc() - sent.job.created > self._wait_s:
-            self._end(sent, Answered(sent.job.id, Outcome(Verdict.EXPIRED, refusal.message)))
+            self._end(sent, JobResponse(sent.job.id, Outcome(Verdict.EXPIRED, refusal.message)))
             return
         else:
             backoff = self._backoffs.get(sent.needs)
@@ -323,7 +323,7 @@ class Dispatcher:
         done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._forget(sent))
 
-    def _end(self, sent: _Sent, answered: Answered) -> None:
+    def _end(self, sent: _Sent, answered: JobResponse) -> None:
         self._attempts.pop(sent.job.id, None)
         self._release(sent)
         self._finish(sent.job, answered, lambda: self._forget(sent))

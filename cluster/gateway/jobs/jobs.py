@@ -28,7 +28,7 @@ from cluster.core.jobs.gateway.output_assembler import OutputAssembler
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import program_bytes
 from cluster.errors import StorageError, Unavailable
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.jobs.dispatcher import Dispatcher
 from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.storage.records import (
@@ -44,7 +44,7 @@ from cluster.gateway.jobs.storage.records import (
 from cluster.gateway.jobs.storage.retries import RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
-from cluster.gateway.sharding.submitter import Submissions
+from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
 
@@ -130,7 +130,7 @@ class Jobs:
             jobs_s: how long ended jobs are kept.
             deadline_s: how long a client waits for a program (`work.deadline_s`).
         """
-        self.requests = self._requests = Submissions(
+        self.requests = self._requests = ShardingSubmitter(
             requests,
             clock,
             slots,
@@ -163,7 +163,7 @@ class Jobs:
         """Called with each stored job that has ended, also if it was accepted before a restart."""
         self.unsupported: Callable[[Program], Refusal | None] = lambda _program: None
         """Returns why no worker could run a program, or None."""
-        self.answered: Callable[[Answered, float], None] = lambda _answered, _seconds: None
+        self.answered: Callable[[JobResponse, float], None] = lambda _answered, _seconds: None
         """Called with each job's response and the seconds since it was sent."""
 
     def start(self) -> None:
@@ -306,7 +306,7 @@ class Jobs:
         self._active.pop(job.id, None)
         job.abandon()
         if job.answered is None:
-            answered = Answered(job.id, Outcome(Verdict.CANCELLED, "cancelled by its client"))
+            answered = JobResponse(job.id, Outcome(Verdict.CANCELLED, "cancelled by its client"))
             job.end(answered, now)
             self.answered(answered, self.age_s(job))
 
@@ -362,7 +362,7 @@ class Jobs:
         )
         answer.addCallbacks(lambda answered: self._answered(job, answered), _ignore_cancel)
 
-    def _answered(self, job: StoredJob, answered: Answered) -> None:
+    def _answered(self, job: StoredJob, answered: JobResponse) -> None:
         result = answered.result
         if not job.stored:
             job.end(answered, self._utc())
@@ -375,7 +375,7 @@ class Jobs:
                 self._dispatcher.record_slot_time(result)
             self._finish(job, answered, lambda: None)
 
-    def _refused(self, job: StoredJob, answered: Answered, *, forgotten: bool) -> None:
+    def _refused(self, job: StoredJob, answered: JobResponse, *, forgotten: bool) -> None:
         """Return a refusal, unless the job was accepted meanwhile to be run later: then it waits."""
         if not forgotten:
             self._dispatcher.wake()
@@ -403,7 +403,7 @@ class Jobs:
         job.lease = record.lease or job.lease
         if record.result is not None and record.ended is not None:
             stored = record.result
-            job.end(Answered(job.id, stored.outcome, stored.cached, stored.age_s), record.ended)
+            job.end(JobResponse(job.id, stored.outcome, stored.cached, stored.age_s), record.ended)
         return job
 
     def _load_whole(self, record: JobRecord) -> Deferred[StoredJob]:
@@ -443,7 +443,7 @@ class Jobs:
             most = int(spec.program.limits.output_bytes)
             job.log.output = OutputAssembler(len(spec.program.inputs), most, job.output_quota)
 
-    def _finish(self, job: StoredJob, answered: Answered, then: Callable[[], None]) -> None:
+    def _finish(self, job: StoredJob, answered: JobResponse, then: Callable[[], None]) -> None:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
         outcome, now = answered.result, self._utc()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.records import JobRecord, Ownership
 from cluster.gateway.jobs.storage.thread import AsyncStore
@@ -70,7 +70,7 @@ class SharedJobs(Jobs):
             elif job.accepted:
                 self._deleted(job, self._utc())
             else:
-                self._refused(job, Answered(job.id, REFUSED), forgotten=True)
+                self._refused(job, JobResponse(job.id, REFUSED), forgotten=True)
 
         now = self._utc()
         return self._store.do(lambda database: database.find(job.id, now, whole=True)).addCallback(loaded)

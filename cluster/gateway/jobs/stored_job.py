@@ -15,7 +15,7 @@ import msgspec
 from twisted.internet.defer import Deferred, succeed
 
 from cluster.core.shared.quota import Quota
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.sse import EventLog
 from cluster.gateway.jobs.storage.records import CallbackState
 from cluster.wire.jobs import Outcome, Program
@@ -70,7 +70,7 @@ class StoredJob:
     lease: int = 0
     output_quota: LiveOutputQuota | None = None
     abandon: Callable[[], None] = lambda: None
-    answered: Answered | None = None
+    answered: JobResponse | None = None
     ended: float | None = None
     waiters: list[Deferred[None]] = attrs.field(factory=list)
     label: str = ""
@@ -84,7 +84,7 @@ class StoredJob:
         self.waiters.append(waiter)
         return waiter
 
-    def end(self, answered: Answered, at: float) -> None:
+    def end(self, answered: JobResponse, at: float) -> None:
         """Set the response and notify the waiters; only the first one counts."""
         if self.answered is not None:
             return

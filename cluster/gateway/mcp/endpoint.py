@@ -23,10 +23,10 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import Problem, ProgramResult, Runtimes
 from cluster.errors import JobError, Unavailable
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.compat.dependencies import CompatDependencies
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.mcp.asgi import Application, Bridge
 from cluster.gateway.parsing.run_request import program_of, read_request
@@ -72,9 +72,9 @@ class Mcp:
         """Return the path, the method and the handler of each endpoint."""
         return ((PATH, "POST", self.message),)
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies."""
-        return (Entrance(PATH, self._dependencies.authorization, refused),)
+        return (GuardedRoute(PATH, self._dependencies.authorization, refused),)
 
     async def message(self, request: Request) -> Reply:
         """Answer a message of the Model Context Protocol."""
@@ -135,19 +135,19 @@ class Mcp:
         except HttpProblem as problem:
             raise JobError(problem.detail) from problem
 
-        def submit() -> Deferred[Answered]:
+        def submit() -> Deferred[JobResponse]:
             began = known.clock.seconds()
             answer, _abandon = known.jobs.requests.submit(
                 program, True, True, tenant=caller.name or "", share=caller.share
             )
 
-            def count(answered: Answered) -> Answered:
+            def count(answered: JobResponse) -> JobResponse:
                 known.answered(answered, known.clock.seconds() - began)
                 return answered
 
             return answer.addCallback(count)
 
-        answered: Answered = await self._bridge.in_reactor(submit)
+        answered: JobResponse = await self._bridge.in_reactor(submit)
         result = result_of(answered)
         if isinstance(result, Problem):
             if isinstance(answered.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:

@@ -21,7 +21,7 @@ _DATA_NAME = re.compile(DATA_NAME)
 _HERE = re.compile(r"^(\./)+")
 
 
-class Unusable(Exception):
+class InvalidFiles(Exception):
     """Files that can't be given to a program; the text says which file and why."""
 
 
@@ -35,15 +35,15 @@ def data_files(named: Iterable[tuple[str, bytes]], tmp_bytes: int) -> tuple[Data
     for name, data in named:
         place = place_of(name)
         if place in files:
-            raise Unusable(f"the file {name} is there twice")
+            raise InvalidFiles(f"the file {name} is there twice")
         files[place] = data
     for place in files:
         for folder in PurePosixPath(place).parents:
             if str(folder) in files:
-                raise Unusable(f"{folder} can't be a file and the folder of {place}")
+                raise InvalidFiles(f"{folder} can't be a file and the folder of {place}")
     found = tuple(DataFile(name, data) for name, data in sorted(files.items()))
     if (room := room_of(found)) > tmp_bytes:
-        raise Unusable(f"the files take {room} bytes: at most {tmp_bytes} are allowed")
+        raise InvalidFiles(f"the files take {room} bytes: at most {tmp_bytes} are allowed")
     return found
 
 
@@ -67,10 +67,10 @@ def place_of(name: str) -> str:
         Unusable: the name leads out of the directory, or Linux has no such file.
     """
     if len(name) > FILE_NAME_CHARACTERS_MAX or not _DATA_NAME.fullmatch(name):
-        raise Unusable(f"{quoted(name)}: {_fault(name)}")
+        raise InvalidFiles(f"{quoted(name)}: {_fault(name)}")
     place = unicodedata.normalize("NFC", _HERE.sub("", name.replace("\\", "/")))
     if any(len(part.encode()) > _NAME_BYTES_MAX for part in place.split("/")):
-        raise Unusable(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
+        raise InvalidFiles(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
     return place
 
 

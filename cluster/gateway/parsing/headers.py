@@ -19,7 +19,7 @@ def media_type(content_type: str | None) -> tuple[str, str]:
 
 
 @lru_cache(maxsize=HEADERS_KEPT)
-def cache_wishes(cache_control: str | None) -> tuple[bool, bool]:
+def parse_cache_control(cache_control: str | None) -> tuple[bool, bool]:
     """Return whether a cached answer will do, and whether the new answer may be cached (C3)."""
     wishes = parse_cache_control_header((cache_control or "").lower(), cls=RequestCacheControl)
     none_older = wishes.max_age is not None and wishes.max_age <= 0

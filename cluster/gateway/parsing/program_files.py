@@ -13,7 +13,7 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.schema_errors import quoted, source_name_fault
 from cluster.api.schemas import SOURCE_ENDING, DataAsked
-from cluster.gateway.parsing.data_files import Unusable, data_files, place_of
+from cluster.gateway.parsing.data_files import InvalidFiles, data_files, place_of
 from cluster.gateway.problems import invalid
 from cluster.java_source import strip_code
 from cluster.limits import MIB
@@ -128,7 +128,7 @@ def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
     try:
         found = data_files(named, tmp_bytes)
         uploaded = {place_of(named[number][0]): sha256 for number, sha256 in hashes.items()}
-    except Unusable as error:
+    except InvalidFiles as error:
         raise invalid(f"{where}.files", str(error)) from error
     files = tuple(file for file in found if file.name not in uploaded)
     return ProgramFiles(files=files, uploaded=tuple(sorted(uploaded.items())))

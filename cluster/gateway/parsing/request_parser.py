@@ -17,7 +17,7 @@ from twisted.web.server import Request
 from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunRequest
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens_and_rates import Access, Caller
-from cluster.gateway.parsing.headers import cache_wishes
+from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.run_request import decoded, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
@@ -26,7 +26,7 @@ from cluster.wire.jobs import Program
 
 
 @attrs.frozen
-class Sent:
+class ParsedRequest:
     """A decoded request to run a program, and the tenant that sent it.
 
     `has_tests` tells whether the request has `tests`, for the paths in messages about them.
@@ -49,7 +49,7 @@ _BATCHED = msgspec.json.Decoder(BatchedJob)
 
 
 @attrs.frozen
-class SentReader:
+class RequestParser:
     """Decodes requests; `limits` are for those that ask for none, `limits_max` bound what they ask for.
 
     `refusal` returns why no call-back may go to a URL, or an empty text.
@@ -61,7 +61,7 @@ class SentReader:
     _limits_max: Limits
     _refusal: Callable[[str], str]
 
-    def read(self, request: Request) -> Sent:
+    def read(self, request: Request) -> ParsedRequest:
         """Decode a request.
 
         Raises:
@@ -72,7 +72,7 @@ class SentReader:
             request, caller, read_request(body_of(request), *_kind_of(request)), _key_of(request)
         )
 
-    def read_job(self, request: Request) -> Sent | bytes:
+    def read_job(self, request: Request) -> ParsedRequest | bytes:
         """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
 
         Raises:
@@ -84,7 +84,7 @@ class SentReader:
             return body
         return self._job(request, caller, decoded(body, _JOB), _key_of(request))
 
-    def read_batched(self, request: Request, body: bytes) -> Sent:
+    def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request.
 
         Raises:
@@ -93,22 +93,22 @@ class SentReader:
         asked = decoded(body, _BATCHED)
         return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
 
-    def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> Sent:
+    def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> ParsedRequest:
         if asked.callback and (why := self._refusal(asked.callback)):
             if not self._settings.compat.callback_allow:
                 why = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
             raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"$.callback: {why}", path="$.callback")
         return attrs.evolve(self._sent(request, caller, asked, key), callback=asked.callback)
 
-    def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> Sent:
+    def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> ParsedRequest:
         program = program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)
-        use_cache, keep = cache_wishes(request.getHeader("Cache-Control"))
+        use_cache, keep = parse_cache_control(request.getHeader("Cache-Control"))
         tenant = caller.name
         if tenant is None:
             # If the gateway has tokens, all clients without one share a queue: otherwise a client could get
             # more queues by inventing tenant names.
             tenant = "" if len(self._access) else asked.tenant
-        return Sent(
+        return ParsedRequest(
             *(program, use_cache, keep, key, tenant, caller.share, asked.progress, asked.label),
             has_tests=asked.tests is not UNSET,
         )

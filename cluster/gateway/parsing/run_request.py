@@ -10,7 +10,7 @@ from msgspec import UNSET
 
 from cluster.api.schema_errors import explained, not_json
 from cluster.api.schemas import LimitsAsked, RunRequest
-from cluster.core.jobs.gateway.mentions import understood
+from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.gateway.parsing.data_files import room_of
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
@@ -117,7 +117,7 @@ def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes
         tests.judging,
         uploads,
     )
-    return understood(program)
+    return detect_unit_tests(program)
 
 
 def _limits(asked: LimitsAsked, usual: Limits, highest: Limits) -> Limits:

@@ -25,7 +25,7 @@ from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.parsing.data_files import room_for
-from cluster.gateway.parsing.request_parser import Sent
+from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import Place
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
 from cluster.gateway.routes.helpers import Endpoint
@@ -113,7 +113,7 @@ class FileRoutes:
 
     # --- programs -----------------------------------------------------------------------------------------
 
-    async def complete(self, request: Request, sent: Sent) -> Sent:
+    async def complete(self, request: Request, sent: ParsedRequest) -> ParsedRequest:
         """Check the files that a program names, and add what only this gateway knows of them.
 
         Raises:

@@ -7,7 +7,7 @@ from typing import Protocol
 
 import attrs
 
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.routes.helpers import Endpoint
 
 
@@ -24,7 +24,7 @@ class Interface(Protocol):
         """Return the path, the method and the handler of each endpoint."""
         ...
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies."""
         ...
 
@@ -43,7 +43,7 @@ class WithSlashes:
             for spelling in _spellings(path):
                 yield spelling, method, endpoint
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies, in both spellings."""
         for entrance in self._interface.entrances():
             for spelling in _spellings(entrance.path):

@@ -36,12 +36,12 @@ from cluster.api.schemas import (
 from cluster.config import GatewaySettings
 from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.tokens_and_rates import Access
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
 from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, NewJob
-from cluster.gateway.parsing.request_parser import Sent
+from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import JSON, HttpProblem, Reply, problem_document, problem_of
 from cluster.gateway.routes.helpers import argument, integer
 from cluster.gateway.routes.responses import OURS, result_of
@@ -70,7 +70,7 @@ _RAW = msgspec.json.Decoder(list[msgspec.Raw])
 _Moment = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
-Complete = Callable[[Request, Sent], Awaitable[Sent]]
+Complete = Callable[[Request, ParsedRequest], Awaitable[ParsedRequest]]
 """Checks the files that a program names by their hashes (`routes.files`)."""
 
 
@@ -80,7 +80,7 @@ class ManyJobRoutes:
     def __init__(
         self,
         jobs: Jobs,
-        read: Callable[[Request, bytes], Sent],
+        read: Callable[[Request, bytes], ParsedRequest],
         complete: Complete,
         access: Access,
         settings: GatewaySettings,
@@ -172,7 +172,7 @@ class ManyJobRoutes:
         )
 
 
-def request_of(sent: Sent) -> JobRequest:
+def request_of(sent: ParsedRequest) -> JobRequest:
     """Return a decoded request as `Jobs` takes it."""
     order = JobSpec(sent.program, sent.use_cache, sent.keep, sent.progress)
     return JobRequest(order, sent.tenant, sent.share, sent.key, label=sent.label, callback=sent.callback)
@@ -196,7 +196,7 @@ def _answer_of(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
 def _refused(error: Exception) -> BatchAnswer:
     """Return the answer to a program that was not accepted."""
     if isinstance(error, Unsupported):
-        told = result_of(Answered("", error.refusal))
+        told = result_of(JobResponse("", error.refusal))
         assert isinstance(told, Problem)  # noqa: S101 (for the type checker: a refusal is always one)
         return BatchAnswer(problem=told)
     if isinstance(error, KeyConflict):

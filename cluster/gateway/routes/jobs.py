@@ -25,11 +25,11 @@ from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import outcome_bytes
 from cluster.gateway.auth.tokens_and_rates import Access
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
-from cluster.gateway.parsing.request_parser import Sent, SentReader
+from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply
 from cluster.gateway.routes.helpers import Endpoint, begin_stream, integer, within_quota
 from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes, request_of
@@ -58,7 +58,7 @@ class JobRoutes:
     def __init__(
         self,
         jobs: Jobs,
-        reader: SentReader,
+        reader: RequestParser,
         complete: Complete,
         access: Access,
         settings: GatewaySettings,
@@ -90,7 +90,7 @@ class JobRoutes:
             (_EVENTS, "GET", self.job_events),
         )
 
-    async def run(self, request: Request, sent: Sent) -> Reply:
+    async def run(self, request: Request, sent: ParsedRequest) -> Reply:
         """Run a program whose client gave an `Idempotency-Key`, or answer with the job that has it."""
         job = await self._open(self._jobs.run, sent)
         with self._waiting(request):  # any number of requests may wait for one job
@@ -100,11 +100,11 @@ class JobRoutes:
                 await ended
             except DeferredTimeout:
                 text = f"the job with this key is still in the queue: GET /v1/jobs/{job.id} later"
-                return json_reply(Answered(job.id, Outcome(Verdict.EXPIRED, text)))
+                return json_reply(JobResponse(job.id, Outcome(Verdict.EXPIRED, text)))
         assert job.answered is not None  # noqa: S101 (for the type checker: it was waited for)
         return json_reply(job.answered)
 
-    async def run_streaming(self, request: Request, sent: Sent) -> Reply | None:
+    async def run_streaming(self, request: Request, sent: ParsedRequest) -> Reply | None:
         """Stream the events of the request's job; without a key the job is forgotten at the end."""
         job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(request_of(sent))
         try:
@@ -125,7 +125,7 @@ class JobRoutes:
         try:
             job = await self._open(self._jobs.send, sent)
         except Unsupported as error:
-            return json_reply(Answered("", error.refusal))
+            return json_reply(JobResponse("", error.refusal))
         return self._job_reply(job, HTTPStatus.ACCEPTED)
 
     async def job(self, request: Request, job: str) -> Reply:
@@ -182,7 +182,7 @@ class JobRoutes:
     # --- helpers -------------------------------------------------------------------------------------
 
     @staticmethod
-    async def _open(send: Callable[[JobRequest], Awaitable[StoredJob]], sent: Sent) -> StoredJob:
+    async def _open(send: Callable[[JobRequest], Awaitable[StoredJob]], sent: ParsedRequest) -> StoredJob:
         try:
             return await send(request_of(sent))
         except KeyConflict as conflict:

@@ -23,7 +23,7 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.schemas import CompilationResult, Problem, ProgramResult, RunResult
 from cluster.core.shared.sizes import outcome_bytes
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.problems import (
     JSON,
     PROBLEM,
@@ -71,14 +71,14 @@ STATUS_OF_REASON: Mapping[Reason, HTTPStatus] = {
 }
 
 
-def cache_headers(answered: Answered) -> dict[str, str]:
+def cache_headers(answered: JobResponse) -> dict[str, str]:
     """Return the headers that say whether a result, with its times, is from the cache."""
     if not answered.cached:
         return {"Cached-Response": "false"}
     return {"Cached-Response": "true", "Age": str(max(0, int(answered.age_s)))}
 
 
-def job_headers(answered: Answered) -> dict[str, str]:
+def job_headers(answered: JobResponse) -> dict[str, str]:
     """Return the headers of every answer that concerns a job."""
     result = answered.result
     headers = cache_headers(answered)
@@ -107,7 +107,7 @@ def status_of(result: Outcome | Refusal) -> HTTPStatus:
     return STATUS_OF_VERDICT[result.verdict]
 
 
-def job_reply(answered: Answered, hint: str = "") -> Reply:
+def job_reply(answered: JobResponse, hint: str = "") -> Reply:
     """The answer of `POST /compileandrun`; `hint` is its last line."""
     headers, result = job_headers(answered), answered.result
     status = status_of(result)
@@ -197,7 +197,7 @@ OURS = frozenset(
 """Verdicts that the program did not cause: they are answered as problems, all others as results."""
 
 
-def large_outcome(answered: Answered | None) -> Outcome | None:
+def large_outcome(answered: JobResponse | None) -> Outcome | None:
     """Return the outcome if it is so large that it is sent in chunks, else None."""
     result = None if answered is None else answered.result
     if not isinstance(result, Outcome) or outcome_bytes(result) <= LARGE:
@@ -207,7 +207,7 @@ def large_outcome(answered: Answered | None) -> Outcome | None:
     return result
 
 
-def result_of(answered: Answered, *, runs: bool = True) -> ProgramResult | Problem:
+def result_of(answered: JobResponse, *, runs: bool = True) -> ProgramResult | Problem:
     """Return the program's result; or, if it was the cluster that failed, the problem.
 
     Without `runs` the result has an empty list of them: large ones are sent in chunks.
@@ -222,7 +222,7 @@ def result_of(answered: Answered, *, runs: bool = True) -> ProgramResult | Probl
     return _program_result(answered, result, runs=runs)
 
 
-def _program_result(answered: Answered, result: Outcome, *, runs: bool) -> ProgramResult:
+def _program_result(answered: JobResponse, result: Outcome, *, runs: bool) -> ProgramResult:
     compilation = result.compilation
     points, points_max = points_of(result)
     return ProgramResult(
@@ -253,7 +253,7 @@ def _program_result(answered: Answered, result: Outcome, *, runs: bool) -> Progr
     )
 
 
-def json_reply(answered: Answered) -> Reply:
+def json_reply(answered: JobResponse) -> Reply:
     """The answer of `POST /v1/run`: 200 whatever the verdict of the program."""
     large = large_outcome(answered)
     result = result_of(answered, runs=large is None)

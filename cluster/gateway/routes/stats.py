@@ -28,7 +28,7 @@ class _Interval:
     classes: Counter[int] = attrs.field(factory=Counter)
 
 
-class Recent:
+class RollingStats:
     """Counts answers by the interval in which they went out."""
 
     def __init__(self) -> None:

@@ -20,18 +20,18 @@ from twisted.web.server import Request
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.cluster_view import ClusterView
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.sse import EVENTS
-from cluster.gateway.parsing.request_parser import SentReader
+from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import JSON, Reply
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.helpers import Endpoint, preferred
 from cluster.gateway.routes.jobs import RUN, JobRoutes
 from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.runtimes import runtimes_of
-from cluster.gateway.routes.stats import Recent
-from cluster.gateway.sharding.submitter import Submissions
+from cluster.gateway.routes.stats import RollingStats
+from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import Limits
 
 
@@ -40,14 +40,14 @@ class Api:
 
     def __init__(
         self,
-        requests: Submissions,
+        requests: ShardingSubmitter,
         access: Access,
         settings: GatewaySettings,
         limits: Limits,
         limits_max: Limits,
         view: Callable[[], ClusterView],
         clock: IReactorTime,
-        answered: Callable[[Answered, float], None],
+        answered: Callable[[JobResponse, float], None],
         responded: Callable[[str, int], None],
         holder: Callable[[Request], str],
         jobs: Jobs,
@@ -67,13 +67,13 @@ class Api:
         self._view = view
         self._clock = clock
         self._answered = answered
-        self._reader = SentReader(access, settings, limits, limits_max, callback_refusal)
+        self._reader = RequestParser(access, settings, limits, limits_max, callback_refusal)
         self._files = FileRoutes(jobs, access, limits_max, settings.request_bytes)
         self._job_routes = JobRoutes(
             jobs, self._reader, self._files.complete, access, settings, clock, responded, holder
         )
         self.describe = self._job_routes.describe
-        self.recent = Recent()
+        self.recent = RollingStats()
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, method and handler of each endpoint."""

@@ -21,7 +21,7 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.core.jobs.gateway.requests import patience_s
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.semaphore import Room
 from cluster.gateway.sharding.progress import JoinedProgress
 from cluster.gateway.sharding.shards import (
@@ -79,7 +79,7 @@ class _Request:
     lease: int
 
 
-class Submissions:
+class ShardingSubmitter:
     """Has programs run, as `CoreBridge` does, and those with several tests in parts."""
 
     def __init__(
@@ -138,7 +138,7 @@ class Submissions:
         run_s: float = 0.0,
         lease: int = 0,
         slots: int = 0,
-    ) -> tuple[Deferred[Answered], Callable[[], None]]:
+    ) -> tuple[Deferred[JobResponse], Callable[[], None]]:
         """Request a program's outcome; for all but the last argument see `CoreBridge.submit`.
 
         `slots` is how many parts there are to be, at most; 0: as many as the cluster has slots. With the
@@ -178,7 +178,7 @@ class Submissions:
                 self._cuts.popitem(last=False)
         return tests
 
-    def _ended(self, program: Program, request: _Request, answered: Answered) -> Answered:
+    def _ended(self, program: Program, request: _Request, answered: JobResponse) -> JobResponse:
         """Add what only the whole tells, and forget how it was cut if its outcome is not kept (C2)."""
         result = answered.result
         if isinstance(result, Refusal) or not deterministic(result) or varies(result):
@@ -207,7 +207,7 @@ class _Part:
     again: int = 0
     abandon: Callable[[], None] | None = None
     retry: IDelayedCall | None = None
-    answered: Answered | None = None
+    answered: JobResponse | None = None
     dropped: bool = False
     held: int = 0
 
@@ -220,9 +220,9 @@ class _Submission:
     """
 
     def __init__(
-        self, owner: Submissions, program: Program, tests: Sequence[range], request: _Request
+        self, owner: ShardingSubmitter, program: Program, tests: Sequence[range], request: _Request
     ) -> None:
-        self.answer: Deferred[Answered] = Deferred(lambda _answer: self._cancel())
+        self.answer: Deferred[JobResponse] = Deferred(lambda _answer: self._cancel())
         self._owner = owner
         self._program = program
         self._request = request
@@ -274,7 +274,7 @@ class _Submission:
         most = request.queue_s or patience_s(self._program, self._owner.deadline_s)
         return self._owner.clock.seconds() - self._began >= most
 
-    def _answered(self, part: _Part, answered: Answered) -> None:
+    def _answered(self, part: _Part, answered: JobResponse) -> None:
         part.abandon = None
         if self._over or part.dropped:
             return
@@ -354,14 +354,14 @@ class _Submission:
             waiting.retry.cancel()
             self._send(waiting)
 
-    def _finish(self, result: Outcome | Refusal, only: Answered | None = None) -> None:
+    def _finish(self, result: Outcome | Refusal, only: JobResponse | None = None) -> None:
         """Answer, and end what still runs; `only` is the answer of the part that decides alone."""
         self._over = True
         told = [only] if only else [part.answered for part in self._parts if part.answered is not None]
         cached = isinstance(result, Outcome) and bool(told) and all(one.cached for one in told)
         self._drop(self._parts)
         age_s = max((one.age_s for one in told), default=0.0) if cached else 0.0
-        self.answer.callback(Answered(self._request.job_id, result, cached, age_s))
+        self.answer.callback(JobResponse(self._request.job_id, result, cached, age_s))
 
     def _cancel(self) -> None:
         self._over = True

@@ -16,7 +16,7 @@ from twisted.python.failure import Failure
 
 from cluster.java.vm.protocol import CRASHED, Answer
 from cluster.limits import MIB
-from cluster.wire.jobs import USUAL, Options, Source
+from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 
 CACHE_BYTES = 32 * MIB
 """Maximum size of the cached classes and messages; the least recently used entries are evicted first."""
@@ -158,7 +158,7 @@ class CompilationCache:
             self._size -= self._cache.popitem(last=False)[1][1]
 
 
-def key_of(sources: Sequence[Source], options: Options = USUAL) -> bytes:
+def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> bytes:
     """Return a digest of names, texts and options; those of the JVM alone don't count.
 
     Neither the JDK of one version nor the jars of a library change while a node runs.

@@ -14,7 +14,7 @@ from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
 from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import Answer, AnswerBuffer, decode_answer, encode_request
-from cluster.wire.jobs import USUAL, Options, Source
+from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 
 START_S = 120.0
 """Time limit from the process's start to its first warm-up answer, and from each of these to the next."""
@@ -93,7 +93,7 @@ class CompilerProcess:
             self.on_ready()
             return
         self._timer.reset(START_S)
-        self._ask((PROGRAMS[self._warmups_done % len(PROGRAMS)],), USUAL)
+        self._ask((PROGRAMS[self._warmups_done % len(PROGRAMS)],), DEFAULT_OPTIONS)
         self._warmups_done += 1
         self.on_warming(self._warmups_done, self._warmups)
 

@@ -16,7 +16,7 @@ from twisted.internet.task import Cooperator
 
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
-from cluster.java.compile.nondeterminism import varying
+from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.compile.tests_finder import finding
 from cluster.java.vm.protocol import Answer
 
@@ -78,7 +78,9 @@ class EntryFinder:
 
         def all_steps() -> Generator[None, None, None]:
             if answer.varies is None:
-                answer.varies = yield from varying((*answer.classes.values(), *answer.beside.values()))
+                answer.varies = yield from detect_nondeterminism(
+                    (*answer.classes.values(), *answer.beside.values())
+                )
             results.append((yield from work))
 
         steps = all_steps()

@@ -21,7 +21,7 @@ REST_AFTER_S = 3600.0
 """Seconds without a compilation after which the compiler is stopped."""
 
 
-class RestingCompiler:
+class LazyCompiler:
     """Passes requests on to a compiler that runs only while it is used.
 
     Args:

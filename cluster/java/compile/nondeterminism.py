@@ -29,13 +29,13 @@ _CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
 """Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
 
-def varying(classes: Iterable[bytes]) -> Generator[None, None, bool]:
+def detect_nondeterminism(classes: Iterable[bytes]) -> Generator[None, None, bool]:
     """Return whether the program may be nondeterministic, working in steps of about a millisecond."""
     return (yield from find_unlisted(classes)) is not None
 
 
 def find_unlisted(classes: Iterable[bytes]) -> Generator[None, None, bytes | None]:
-    """Return a reference that is not known to be deterministic, or None; works in steps like `varying`."""
+    """Return a reference that is not known to be deterministic, or None; yields between steps."""
     scan, checks = _Scan(), count(1)
     for data in classes:
         try:

@@ -14,19 +14,19 @@ from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import compiler_options, jars_of, may_vary, provides, with_binaries
 from cluster.java.vm.one_shot import Task
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, Answer, first_error
 from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, Verdict
 
 
 @attrs.frozen
-class Startable:
+class CompiledProgram:
     """A compiled program."""
 
     compilation: Compilation
     classes: Mapping[str, bytes]
 
-    def task(self, work: JobRun, kind: Kind, given: Input, files: tuple[DataFile, ...]) -> Task:
+    def task(self, work: JobRun, kind: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
         """Return the program with one input and these data files, for a JVM of this kind."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
         files, jars = with_binaries(work.program, files), jars_of(work.program)
@@ -34,7 +34,7 @@ class Startable:
 
 
 @inlineCallbacks
-def startable(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Startable]:
+def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | CompiledProgram]:
     """Compile the program of a job; the result is an outcome if it can't be started.
 
     Fails with Unstarted as `JobRun.compile` does.
@@ -67,7 +67,7 @@ def startable(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Startable
         entry=chosen.kind,
         varies=may_vary(program, answer) or not _is_compiled(chosen.main_class, answer),
     )
-    return Startable(compilation, {**answer.classes, **answer.beside})
+    return CompiledProgram(compilation, {**answer.classes, **answer.beside})
 
 
 def _is_compiled(name: str, answer: Answer) -> bool:

@@ -9,7 +9,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.core.jobs.worker.deadline import at_deadline
 from cluster.java.compile.classfile import MalformedClass, parse
-from cluster.java.execution.compiled_program import Startable, startable
+from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
 from cluster.java.judging.judge import judge_of
 from cluster.wire.jobs import Compilation, Outcome, Run, Source, Stream, TestCase, Verdict
@@ -27,7 +27,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     Fails with Unstarted as `JobRun` does.
     """
     program, progress = work.program, work.progress
-    compiled = yield startable(work)
+    compiled = yield compile_program(work)
     if isinstance(compiled, Outcome):
         return compiled
     sources = yield _named_sources(work, compiled)
@@ -61,7 +61,9 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
 
 
 @inlineCallbacks
-def _named_sources(work: JobRun, compiled: Startable) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
+def _named_sources(
+    work: JobRun, compiled: CompiledProgram
+) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
     """Return the program's sources; one that came without a name gets the name that the compiler chose."""
     sources = work.program.sources
     if sum(not source.name for source in sources) != 1:

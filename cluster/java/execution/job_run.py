@@ -24,7 +24,7 @@ from cluster.java.vm.flags import bounded_stack
 from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
 from cluster.java.vm.pool import RunnerPool
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import Answer
 from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
 from cluster.limits import Limits, bounded
@@ -51,12 +51,12 @@ T = TypeVar("T")
 Complete = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
 
 
-class Unstarted(Exception):
+class WorkerUnavailable(Exception):
     """This host can't work on the job now; the next worker starts it anew, whatever was run of it here."""
 
 
 @attrs.frozen
-class Workplace:
+class JobContext:
     """The parts of a worker that its jobs share.
 
     Attributes:
@@ -94,7 +94,7 @@ class JobRun:
     _log = Logger()
 
     def __init__(
-        self, workplace: Workplace, job: Job, remaining_s: float, progress: LiveOutput | None
+        self, workplace: JobContext, job: Job, remaining_s: float, progress: LiveOutput | None
     ) -> None:
         caps = workplace.caps
         self._workplace = workplace
@@ -109,7 +109,7 @@ class JobRun:
         self.options = msgspec.structs.replace(asked, stack_bytes=bounded_stack(asked.stack_bytes, caps))
         toolchain = workplace.toolchains.choose(asked.java)
         if toolchain is None:
-            raise Unstarted
+            raise WorkerUnavailable
         self._toolchain: Toolchain = toolchain
         self.cancelled = False
         self.complete: Complete = lambda _number, given, case: succeed((given, case))
@@ -132,11 +132,11 @@ class JobRun:
         """Finds the class to start among those that were compiled."""
         return self._workplace.entry_finder
 
-    def kind(self, limits: Limits, options: Options) -> Kind:
+    def kind(self, limits: Limits, options: Options) -> PoolKey:
         """Return the kind of JVM for a program with these limits and options."""
         if extra := extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
-        return Kind.of(self._toolchain.release, limits, options, self._workplace.caps)
+        return PoolKey.of(self._toolchain.release, limits, options, self._workplace.caps)
 
     def cancel(self) -> None:
         """Stop what is compiled or run now, and run nothing more."""
@@ -171,7 +171,7 @@ class JobRun:
         try:
             result: T = yield in_thread(self._reactor, work, *args)
         except (RuntimeError, MemoryError) as error:
-            raise Unstarted from error
+            raise WorkerUnavailable from error
         return result
 
     @property
@@ -204,7 +204,7 @@ class JobRun:
         compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
         if answer == UNAVAILABLE:
             self._workplace.toolchains.doubt(self._toolchain, compiles=False)
-            raise Unstarted
+            raise WorkerUnavailable
         if answer == "expired":
             return Outcome(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
         if answer == "compile":
@@ -226,7 +226,7 @@ class JobRun:
             task = attrs.evolve(task, files=add_sources(task.files, own))
         return self._run(task, kind, None, TRIES, 0)
 
-    def take(self, kind: Kind, number: int | None = None, *, fresh: bool = False) -> OneShot:
+    def take(self, kind: PoolKey, number: int | None = None, *, fresh: bool = False) -> OneShot:
         """Return a JVM for one run, which `cancel` ends from then on.
 
         Args:
@@ -240,7 +240,7 @@ class JobRun:
         try:
             one_shot = self._workplace.pool.take(kind, fresh=fresh)
         except OSError as error:
-            raise Unstarted from error
+            raise WorkerUnavailable from error
         self._stop = one_shot.cancel
         if self.progress is not None and number is not None:
             streams = {stream: one_shot.written(stream) for stream in Stream}
@@ -249,7 +249,7 @@ class JobRun:
             one_shot.on_output = self.progress.changed
         return one_shot
 
-    def run(self, task: Task, kind: Kind, number: int | None = None) -> Deferred[Run]:
+    def run(self, task: Task, kind: PoolKey, number: int | None = None) -> Deferred[Run]:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
 
         So no job is lost when something kills processes on this host. Running a program twice is safe: it has
@@ -263,14 +263,14 @@ class JobRun:
         return self._run(task, kind, number, TRIES, RERUNS)
 
     def _run(
-        self, task: Task, kind: Kind, number: int | None, tries: int, reruns: int, *, fresh: bool = False
+        self, task: Task, kind: PoolKey, number: int | None, tries: int, reruns: int, *, fresh: bool = False
     ) -> Deferred[Run]:
         remaining = self.remaining_s
         if remaining <= 0:
             return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
         try:
             one_shot = self.take(kind, number, fresh=fresh)
-        except Unstarted:
+        except WorkerUnavailable:
             return fail()
 
         def again(run: Run) -> Run | Deferred[Run]:
@@ -279,7 +279,7 @@ class JobRun:
             if not_started and left[0] < 1:  # answering now would free the slot and attract the next job
                 self._log.error("no JVM started for a program: {why}", why=run.message)
                 self._workplace.toolchains.doubt(self._toolchain, compiles=True)
-                raise Unstarted
+                raise WorkerUnavailable
             if not (not_started or one_shot.killed_externally) or left[1] < 0 or self.cancelled:
                 return run
             if one_shot.killed_externally:

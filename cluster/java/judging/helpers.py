@@ -10,10 +10,10 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.java.execution.compiled_program import Startable, startable
+from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.one_shot import Task
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Verdict
 
@@ -34,8 +34,8 @@ class HelperProgram:
 
     role: str
     work: JobRun
-    kind: Kind
-    program: Startable
+    kind: PoolKey
+    program: CompiledProgram
 
     def task(self, files: Mapping[str, bytes]) -> Task:
         """Return the helper with these files, whose names are its arguments."""
@@ -70,8 +70,8 @@ def prepare(
         helper.sources, helper.main_class, limits=limits, files=helper.files, options=helper.options
     )
     own = work.helper(program)
-    compiled: Outcome | Startable = yield startable(own)
-    if isinstance(compiled, Startable):
+    compiled: Outcome | CompiledProgram = yield compile_program(own)
+    if isinstance(compiled, CompiledProgram):
         return HelperProgram(role, own, own.kind(own.limits, own.options), compiled)
     if compiled.verdict in _OF_THE_JOB:
         return compiled

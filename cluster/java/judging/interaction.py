@@ -23,11 +23,11 @@ import msgspec
 from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 from twisted.internet.interfaces import IReactorTime
 
-from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, Unstarted
+from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, WorkerUnavailable
 from cluster.java.judging.helper_verdict import Judgement, failed, judgement_of
 from cluster.java.judging.helpers import HelperProgram
 from cluster.java.vm.one_shot import START_S, OneShot, Task
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.verdict import Cause
 from cluster.wire.jobs import Run, Stream, Verdict
 
@@ -46,7 +46,7 @@ _WAITED = 0.1
 
 
 @attrs.define
-class Conversation:
+class InteractiveRun:
     """A program and its interactor, both running.
 
     Attributes:
@@ -138,7 +138,7 @@ def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> No
 def interact(
     work: JobRun,
     task: Task,
-    kind: Kind,
+    kind: PoolKey,
     number: int | None,
     interactor: HelperProgram,
     files: Mapping[str, bytes],
@@ -171,20 +171,20 @@ def interact(
             return _concluded(talk)
         work.count_killed()
     work.doubt_jdk()
-    raise Unstarted
+    raise WorkerUnavailable
 
 
 @inlineCallbacks
 def _talk(
     work: JobRun,
     task: Task,
-    kind: Kind,
+    kind: PoolKey,
     number: int | None,
     judging: Task,
     interactor: HelperProgram,
     *,
     fresh: bool,
-) -> Generator[Deferred[Any], Any, Conversation | None]:
+) -> Generator[Deferred[Any], Any, InteractiveRun | None]:
     """Run both to their ends; None if the interactor's JVM did not start.
 
     The program is started second, so that the start of the other JVM does not count as its time. Its limit on
@@ -203,12 +203,12 @@ def _talk(
         return None
     try:
         program = work.take(kind, number, fresh=fresh)
-    except Unstarted:
+    except WorkerUnavailable:
         judge.cancel()
         yield judged
         raise
     program.stays_open = True
-    talk = Conversation(program, judge, work.clock, turns_s)
+    talk = InteractiveRun(program, judge, work.clock, turns_s)
     talk.join()
     judged.addCallback(talk.interactor_ended)
     yield program.run(task, work.remaining_s).addCallback(talk.program_ended)
@@ -242,7 +242,7 @@ def _unjudged(run: Run) -> tuple[Run, Judgement]:
     return run, Judgement(run.verdict, run.message)
 
 
-def _concluded(talk: Conversation) -> tuple[Run, Judgement]:
+def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
     """Return the program's run and the judgement; whoever failed first is to blame."""
     run, judged = talk.told, talk.judged
     if run is None or judged is None:

@@ -10,13 +10,13 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.java.execution.compiled_program import Startable
+from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.execution.job_run import JobRun
 from cluster.java.judging.comparison import difference
 from cluster.java.judging.helper_verdict import Judgement, judgement_of
 from cluster.java.judging.helpers import ANSWER, INPUT, OUTPUT, HelperProgram, prepare
 from cluster.java.judging.interaction import interact
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.source_files import add_sources
 from cluster.wire.interleaving import truncate_interleaving
 from cluster.wire.jobs import Compilation, Input, Judging, Outcome, Run, Source, TestCase, Verdict
@@ -57,7 +57,7 @@ class Judge:
 
     @inlineCallbacks
     def run(
-        self, program: Startable, kind: Kind, number: int, given: Input, case: TestCase
+        self, program: CompiledProgram, kind: PoolKey, number: int, given: Input, case: TestCase
     ) -> Generator[Deferred[Any], Any, Run]:
         """Run the program with one test and judge it. Fails with Unstarted as `JobRun.run` does."""
         task = program.task(self.work, kind, given, self.work.program.files)

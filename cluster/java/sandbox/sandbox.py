@@ -60,7 +60,7 @@ from cluster.java.sandbox.rlimits import (
     may_bound_others,
     may_renice_others,
 )
-from cluster.java.vm.flags import Allowance
+from cluster.java.vm.flags import KernelLimits
 
 STDIN, STDOUT, STDERR, CONTROL, CHANNEL, INFO = range(6)
 _SECCOMP = 6
@@ -157,7 +157,7 @@ class Sandbox:
         """Whether system calls are filtered."""
         return bool(self._filter)
 
-    def command(self, java: Sequence[str], allowance: Allowance, *, for_program: bool) -> list[str]:
+    def command(self, java: Sequence[str], allowance: KernelLimits, *, for_program: bool) -> list[str]:
         """Return the whole argument vector of a confined JVM.
 
         Args:
@@ -206,7 +206,7 @@ class Sandbox:
             return []
         return [found("setpriv", "util-linux"), f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups"]
 
-    def _limits(self, allowance: Allowance) -> dict[str, int]:
+    def _limits(self, allowance: KernelLimits) -> dict[str, int]:
         """Return the limits that no control group enforces."""
         return allowance.rlimits | ({} if self._subtree is not None else allowance.rlimits_without_cgroup)
 
@@ -279,7 +279,7 @@ class Sandbox:
         self,
         protocol: ProcessProtocol,
         java: Sequence[str],
-        allowance: Allowance,
+        allowance: KernelLimits,
         *,
         for_program: bool,
     ) -> Confinement:
@@ -323,7 +323,7 @@ class Sandbox:
                 os.close(descriptor)
         return confinement
 
-    def _files(self, allowance: Allowance) -> dict[int, bytes]:
+    def _files(self, allowance: KernelLimits) -> dict[int, bytes]:
         """Return what is read while the sandbox is set up, by the descriptor that brings it."""
         files = {_SECCOMP: self._filter} if self._filter else {}
         if not self._bwrap.may_name_host:
@@ -332,7 +332,7 @@ class Sandbox:
             files[TABLE] = table(allowance.tmp_bytes)
         return files
 
-    def _confinement(self, allowance: Allowance) -> Confinement:
+    def _confinement(self, allowance: KernelLimits) -> Confinement:
         """Return the confinement of a JVM that is about to be started."""
         outside = {} if self._needs_prlimit else self._limits(allowance)
         confinement = Confinement(limits=None if self._needs_nice else outside)
@@ -354,7 +354,7 @@ class Sandbox:
         self,
         protocol: ProcessProtocol,
         java: Sequence[str],
-        allowance: Allowance,
+        allowance: KernelLimits,
         children: dict[int, int | str],
         *,
         for_program: bool,

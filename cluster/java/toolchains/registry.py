@@ -17,7 +17,7 @@ from cluster.java.host.startup_steps import in_thread
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk.artifact_cache import forget_all
 from cluster.java.toolchains.self_test import RetryRule
-from cluster.java.toolchains.toolchain import FURTHER, Toolchain, Workshop
+from cluster.java.toolchains.toolchain import FURTHER, Toolchain, ToolchainContext
 from cluster.java.vm.pool import RunnerPool
 
 AGAIN_S = 5.0
@@ -41,7 +41,7 @@ class Toolchains:
     _log = Logger()
 
     def __init__(
-        self, workshop: Workshop, own: Toolchain, pool: RunnerPool, on_change: Callable[[], None]
+        self, workshop: ToolchainContext, own: Toolchain, pool: RunnerPool, on_change: Callable[[], None]
     ) -> None:
         self._workshop = workshop
         self._own = own

@@ -15,10 +15,10 @@ from cluster.java.host.errors import fault_of
 from cluster.java.sandbox.apparmor import exemption
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.pool import RunnerPool
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import Answer
 from cluster.limits import Limits
-from cluster.wire.jobs import USUAL, Input, Run, Source, Verdict
+from cluster.wire.jobs import DEFAULT_OPTIONS, Input, Run, Source, Verdict
 
 FIRST_COMPILE_S = 60.0
 """Seconds allowed for one of the first compilations, however slow the host is at the moment."""
@@ -71,7 +71,7 @@ class RetryRule:
 def run_self_test(
     pool: RunnerPool,
     compiler: Compiler,
-    kind: Kind,
+    kind: PoolKey,
     limits: Limits,
     prepare: Callable[[], Deferred[None]],
     retry_rule: RetryRule,
@@ -93,7 +93,7 @@ def run_self_test(
         namespaces: whether namespaces are used, and may be the cause of a failure.
     """
     compiler.start()
-    first = compiler.compile((PROBE,), USUAL, FIRST_COMPILE_S, _WARM_S)
+    first = compiler.compile((PROBE,), DEFAULT_OPTIONS, FIRST_COMPILE_S, _WARM_S)
     compiler.on_hopeless = first.cancel
     try:
         answer = yield first
@@ -112,7 +112,7 @@ def run_self_test(
 @inlineCallbacks
 def run_probe(
     pool: RunnerPool,
-    kind: Kind,
+    kind: PoolKey,
     limits: Limits,
     answer: Answer,
     retry_rule: RetryRule,

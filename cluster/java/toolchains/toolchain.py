@@ -15,7 +15,7 @@ from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import Compiler, CompilerSnapshot
-from cluster.java.compile.lazy_compiler import RestingCompiler
+from cluster.java.compile.lazy_compiler import LazyCompiler
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import harness
 from cluster.java.jdk.artifact_cache import Artifact
@@ -27,11 +27,11 @@ from cluster.java.snapshot import total
 from cluster.java.toolchains.self_test import FIRST_COMPILE_S, PROBE, RetryRule, run_probe, run_self_test
 from cluster.java.vm.flags import compiler_allowance, compiler_flags
 from cluster.java.vm.pool import RunnerPool
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import Answer
 from cluster.limits import Limits
-from cluster.wire.jobs import USUAL, Options, Source
+from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 from cluster.wire.runtimes import feature_release
 
 T = TypeVar("T")
@@ -45,7 +45,7 @@ CHECK_S = 300.0
 
 
 @attrs.frozen
-class Workshop:
+class ToolchainContext:
     """The parts that the JDKs of one worker share.
 
     Attributes:
@@ -87,7 +87,7 @@ class Toolchain:
 
     def __init__(
         self,
-        workshop: Workshop,
+        workshop: ToolchainContext,
         kit: Jdk,
         on_step: Receive = lambda _name, _how_far: None,
         *,
@@ -100,7 +100,7 @@ class Toolchain:
         self._copy: Artifact | None = None
         self._sandbox: Sandbox | None = None
         self._compiler: Compiler | None = None
-        self._resting = RestingCompiler(workshop.reactor, partial(self._new_compiler, RESTING_ROUNDS))
+        self._resting = LazyCompiler(workshop.reactor, partial(self._new_compiler, RESTING_ROUNDS))
         self.release = feature_release(kit.version)
         self.version = kit.version
         self.classes = CompilationCache(workshop.reactor, self)
@@ -114,9 +114,9 @@ class Toolchain:
         return self._sandbox
 
     @property
-    def usual(self) -> Kind:
+    def usual(self) -> PoolKey:
         """The kind of JVM for programs that ask for nothing but this JDK."""
-        return Kind.of(self.release, self._workshop.usual, USUAL, self._workshop.usual)
+        return PoolKey.of(self.release, self._workshop.usual, DEFAULT_OPTIONS, self._workshop.usual)
 
     @inlineCallbacks
     def open(self) -> Generator[Deferred[Any], Any, None]:
@@ -180,7 +180,7 @@ class Toolchain:
     @inlineCallbacks
     def check(self, pool: RunnerPool) -> Generator[Deferred[Any], Any, None]:
         """Compile and run another program, like a job. Fails with EnvironmentFault if that does not work."""
-        answer = yield self.compile((PROBE,), USUAL, FIRST_COMPILE_S, CHECK_S)
+        answer = yield self.compile((PROBE,), DEFAULT_OPTIONS, FIRST_COMPILE_S, CHECK_S)
         if not isinstance(answer, Answer) or not answer.classes:
             raise EnvironmentFault("its compiler does not work")
         limits, namespaces = self._workshop.usual, self.sandbox.confined

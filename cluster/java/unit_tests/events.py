@@ -45,7 +45,7 @@ class Began(msgspec.Struct, frozen=True, tag_field="event", tag="began"):
     accompanied: bool = False
 
 
-class Rests(msgspec.Struct, frozen=True, tag_field="event", tag="rests"):
+class InvocationFinished(msgspec.Struct, frozen=True, tag_field="event", tag="rests"):
     """A test has ended with one set of parameters, and goes on with the next after other tests."""
 
     number: int
@@ -73,11 +73,11 @@ class Ended(msgspec.Struct, frozen=True, tag_field="event", tag="ended"):
     spoilt: bool = False
 
 
-class Over(msgspec.Struct, frozen=True, tag_field="event", tag="over"):
+class RunFinished(msgspec.Struct, frozen=True, tag_field="event", tag="over"):
     """JUnit has run everything."""
 
 
-Event = Listed | Began | Rests | Ended | Over
+Event = Listed | Began | InvocationFinished | Ended | RunFinished
 _DECODER = msgspec.json.Decoder(Event)
 
 

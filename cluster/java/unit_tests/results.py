@@ -13,7 +13,15 @@ from collections.abc import Iterator, Sequence
 import attrs
 import msgspec
 
-from cluster.java.unit_tests.events import Began, Ended, Found, Listed, Over, Rests, decode
+from cluster.java.unit_tests.events import (
+    Began,
+    Ended,
+    Found,
+    InvocationFinished,
+    Listed,
+    RunFinished,
+    decode,
+)
 from cluster.java.unit_tests.points import points_of
 from cluster.limits import MIB
 from cluster.wire.jobs import Run, TestVerdict, UnitTest, Verdict
@@ -103,11 +111,11 @@ class Results:
                 self._begun += 1
                 self._accompanied = told.accompanied
                 self._running = self._numbered[told.number] if told.number < len(self._numbered) else None
-            case Rests():
+            case InvocationFinished():
                 self._running = None
             case Ended():
                 return self._end(self._cut(told, len(event)), cpu_s)
-            case Over():
+            case RunFinished():
                 self._over = self._parted = True
         return not self._parted
 

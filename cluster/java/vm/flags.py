@@ -241,7 +241,7 @@ def resident_limit(limits: Limits, room: int = 0) -> int:
 
 
 @attrs.frozen
-class Allowance:
+class KernelLimits:
     """Limits that the kernel enforces on one JVM.
 
     Attributes:
@@ -261,7 +261,7 @@ class Allowance:
 
 def program_allowance(
     limits: Limits, processors: int = 1, *, stack_bytes: int = MAIN_STACK_BYTES, room: int = 0
-) -> Allowance:
+) -> KernelLimits:
     """Return the kernel's limits for a program's JVM.
 
     The limit on processor time is only a last resort: the watchdog ends a program sooner. A control group
@@ -270,7 +270,7 @@ def program_allowance(
     """
     threads = limits.processes + JVM_THREADS
     tmp_bytes = limits.tmp_bytes + SOURCES_BYTES
-    return Allowance(
+    return KernelLimits(
         kind="run",
         rlimits={
             "cpu": math.ceil(limits.cpu_s) + START_CPU_S,
@@ -288,13 +288,13 @@ def program_allowance(
     )
 
 
-def compiler_allowance(memory_bytes: int) -> Allowance:
+def compiler_allowance(memory_bytes: int) -> KernelLimits:
     """Return the kernel's limits for the compiler's JVM.
 
     There is no limit on processor time, because this JVM runs for long: each compilation has its own.
     """
     memory = memory_bytes + OVERHEAD_BYTES
-    return Allowance(
+    return KernelLimits(
         kind="compiler",
         rlimits={"nofile": DESCRIPTORS, "fsize": 64 * MIB, "core": 0},
         rlimits_without_cgroup={"data": memory + 128 * MIB, "nproc": COMPILER_THREADS},

@@ -58,7 +58,7 @@ _COMPLAINT_MAX = 2000
 _NEAR = 0.9
 
 
-class Follower(Protocol):
+class TestListener(Protocol):
     """Follows unit tests while they run."""
 
     def heard(self, event: bytes, stdout: bytes, cpu_s: float) -> bool:
@@ -93,7 +93,7 @@ class Task:
     stack_room: int = 0
     jars: tuple[str, ...] = ()
     opening: bytes = b""
-    follower: Follower | None = None
+    follower: TestListener | None = None
 
 
 def _of_listing(limits: Limits) -> Limits:

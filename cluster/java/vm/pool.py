@@ -21,7 +21,7 @@ from cluster.java.jdk.harness import LAUNCHER
 from cluster.java.sandbox.sandbox import Sandbox
 from cluster.java.vm.flags import program_allowance, program_flags
 from cluster.java.vm.one_shot import OneShot
-from cluster.java.vm.pool_key import Demand, Kind
+from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.java.vm.process import Ending, Jvm
 from cluster.limits import Limits
 
@@ -100,7 +100,7 @@ class RunnerPool:
         self,
         clock: IReactorTime,
         size: int,
-        usual: Kind,
+        usual: PoolKey,
         cpu_s: float,
         idle: Callable[[], bool] = host_idle,
     ) -> None:
@@ -110,7 +110,7 @@ class RunnerPool:
         self._demand = Demand(size, usual)
         self._cpu_s = cpu_s
         self._idle = idle
-        self._waiting: dict[OneShot, Kind] = {}
+        self._waiting: dict[OneShot, PoolKey] = {}
         self._live: dict[Jvm, OneShot] = {}
         self._stopping = False
         self._timer: IDelayedCall | None = None
@@ -120,7 +120,7 @@ class RunnerPool:
         self._refused_at = 0.0
         self._idle_checks = 0
         self._warm = self._cold = self._lost = 0
-        self._dead = Counter[Kind]()
+        self._dead = Counter[PoolKey]()
         self.trouble = ""
         """Why no JVM can be started now; empty if one can, as far as is known."""
         self.on_trouble: Callable[[str], None] = lambda _why: None
@@ -141,7 +141,7 @@ class RunnerPool:
             self._idle_checks = 0
             self._maintain_in(AFTER_S)
 
-    def take(self, kind: Kind, *, fresh: bool = False) -> OneShot:
+    def take(self, kind: PoolKey, *, fresh: bool = False) -> OneShot:
         """Return a JVM of this kind: a waiting one if there is any, else a new one.
 
         Args:
@@ -166,13 +166,13 @@ class RunnerPool:
             self._report(f"no process can be started: {error}")
             raise
 
-    def rehearse(self, kind: Kind, opening: bytes) -> None:
+    def rehearse(self, kind: PoolKey, opening: bytes) -> None:
         """Have waiting JVMs of this kind, for unit tests, rehearse them from now on; see `OneShot`."""
         self._openings[kind.java, kind.tested_with] = opening
         if len(self._openings) > OPENINGS_MAX:
             del self._openings[next(iter(self._openings))]
 
-    def _waiting_of(self, kind: Kind) -> OneShot | None:
+    def _waiting_of(self, kind: PoolKey) -> OneShot | None:
         """Remove and return the waiting JVM of this kind that would start a program soonest, or None."""
         alike = [one for one, its_kind in self._waiting.items() if its_kind == kind]
         for found in sorted(alike, key=lambda one: (one.idle, one.warmed), reverse=True):
@@ -181,7 +181,7 @@ class RunnerPool:
                 return found
         return None
 
-    def expect(self, usual: Kind) -> None:
+    def expect(self, usual: PoolKey) -> None:
         """Take another kind as that for programs that ask for nothing special."""
         self._demand.usual = usual
         self.fill()
@@ -245,7 +245,7 @@ class RunnerPool:
         else:
             self._report("")
 
-    def _is_ready(self, kind: Kind) -> None:
+    def _is_ready(self, kind: PoolKey) -> None:
         del self._dead[kind]
         if self._dead[self._demand.usual] < DEAD:
             self._report("")
@@ -273,7 +273,7 @@ class RunnerPool:
         self._idle_checks = 0
         max(unfinished, key=lambda one: one.warmed).warm()
 
-    def _start(self, kind: Kind) -> OneShot:
+    def _start(self, kind: PoolKey) -> OneShot:
         sandbox = self.sandboxes[kind.java]
         limits = Limits(
             cpu_s=self._cpu_s,
@@ -303,7 +303,7 @@ class RunnerPool:
             self._maintain_in(_RETRY_S)
         return ending
 
-    def _handle_no_start(self, kind: Kind, why: str) -> None:
+    def _handle_no_start(self, kind: PoolKey, why: str) -> None:
         """Handle that no JVM of a kind starts.
 
         With a kind that programs asked for, the kind may be the cause: none of it waits until it is asked for

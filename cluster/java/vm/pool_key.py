@@ -19,7 +19,7 @@ _FORGOTTEN = 0.01
 
 
 @attrs.frozen
-class Kind:
+class PoolKey:
     """Everything that is fixed at the start of a program's JVM; the rest comes with the program.
 
     Attributes:
@@ -41,7 +41,7 @@ class Kind:
     tested_with: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> Kind:
+    def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> PoolKey:
         """Return the kind of JVM that a program with these limits and options needs.
 
         Args:
@@ -65,8 +65,8 @@ class Kind:
 class Change:
     """The next change of the waiting JVMs: one to start, and before that perhaps one to end."""
 
-    start: Kind
-    end: Kind | None = None
+    start: PoolKey
+    end: PoolKey | None = None
 
 
 class Demand:
@@ -80,30 +80,30 @@ class Demand:
             one waits at all.
     """
 
-    def __init__(self, size: int, usual: Kind) -> None:
+    def __init__(self, size: int, usual: PoolKey) -> None:
         self._size = size
         self._usual = usual
         self._kept = 1 - 1 / (4 + 2 * size)
         self._counts = {usual: 1 / (1 - self._kept)}
 
     @property
-    def usual(self) -> Kind:
+    def usual(self) -> PoolKey:
         """The kind for programs that ask for nothing special."""
         return self._usual
 
     @usual.setter
-    def usual(self, kind: Kind) -> None:
+    def usual(self, kind: PoolKey) -> None:
         count = self._counts.pop(self._usual, 0.0)
         self._counts[kind] = self._counts.get(kind, 0.0) + count
         self._usual = kind
 
-    def ask(self, kind: Kind) -> None:
+    def ask(self, kind: PoolKey) -> None:
         """Note that a program needs a JVM of this kind."""
         counts = {other: count * self._kept for other, count in self._counts.items()}
         counts[kind] = counts.get(kind, 0.0) + 1
         self._counts = {other: count for other, count in counts.items() if count > _FORGOTTEN}
 
-    def forget(self, kind: Kind) -> None:
+    def forget(self, kind: PoolKey) -> None:
         """Forget what was asked of this kind: none of its JVMs starts now."""
         self._counts.pop(kind, None)
 
@@ -111,7 +111,7 @@ class Demand:
         """Forget what was asked of this JDK."""
         self._counts = {kind: count for kind, count in self._counts.items() if kind.java != java}
 
-    def next_change(self, waiting: Mapping[Kind, int]) -> Change | None:
+    def next_change(self, waiting: Mapping[PoolKey, int]) -> Change | None:
         """Return what to change, given how many JVMs of each kind wait; None if nothing is to be changed."""
         missing = self._size > sum(waiting.values())
         if self._size > 1 and not waiting.get(self._usual):
@@ -125,13 +125,13 @@ class Demand:
             return None
         return Change(start, end)
 
-    def _least_useful(self, waiting: Mapping[Kind, int]) -> Kind | None:
+    def _least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
         """Return the kind whose last JVM is the least likely to be taken; the usual kind keeps one."""
         kept = 1 if self._size > 1 else 0
         spare = [kind for kind, count in waiting.items() if count > (kept if kind == self._usual else 0)]
         return min(spare, key=lambda kind: self._use(kind, waiting[kind]), default=None)
 
-    def _use(self, kind: Kind, number: int) -> float:
+    def _use(self, kind: PoolKey, number: int) -> float:
         """Return how useful the JVM of a kind is that waits as its `number`th."""
         count = self._counts.get(kind, 0.0)
         return (max(count, 1.0) if kind == self._usual else count) / number

@@ -15,7 +15,7 @@ import attrs
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.entry_point import Entry, NoEntry
 from cluster.limits import MIB
-from cluster.wire.jobs import LINTS, USUAL, DataFile, Diagnostic, Options, Source, Support
+from cluster.wire.jobs import DEFAULT_OPTIONS, LINTS, DataFile, Diagnostic, Options, Source, Support
 
 ANSWER_MAX = 32 * MIB
 """Maximum bytes of one compilation's answer; the compiler itself stops at 24 MiB of classes."""
@@ -131,7 +131,7 @@ def _names(names: Sequence[str]) -> bytes:
     return struct.pack(">I", len(names)) + b"".join(map(_text, names))
 
 
-def encode_request(number: int, sources: Sequence[Source], options: Options = USUAL) -> bytes:
+def encode_request(number: int, sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> bytes:
     """Encode a request to the compiler, with its length.
 
     A byte order mark, which some editors put before a text, is removed: javac would refuse it.
@@ -232,7 +232,7 @@ def encode_task(
     args: Iterable[str],
     classes: Mapping[str, bytes],
     files: Sequence[DataFile] = (),
-    options: Options = USUAL,
+    options: Options = DEFAULT_OPTIONS,
     jars: Sequence[str] = (),
     *,
     marker: bytes = b"",

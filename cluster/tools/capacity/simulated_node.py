@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.node_process import Node
 from cluster.tools.capacity.outcome import PROGRAM
 from cluster.wire.jobs import Outcome
@@ -26,6 +26,6 @@ class SimulatedNode(Node):
         waiter, _disconnect = self._requests.submit(PROGRAM, False, False)
         waiter.addCallback(self._answered)
 
-    def _answered(self, answered: Answered) -> None:
+    def _answered(self, answered: JobResponse) -> None:
         wait = 0.0 if isinstance(answered.result, Outcome) else RETRY_S
         self._reactor.callLater(wait, self._ask)

@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from cluster.core.jobs.gateway.inventory import KEPT_S, Inventory
-from cluster.core.jobs.gateway.mentions import may_need_libraries, understood
+from cluster.core.jobs.gateway.library_detector import detect_unit_tests, may_need_libraries
 from cluster.limits import MIB
 from cluster.wire.jobs import Helper, Input, Judging, Options, Program, Reason, Refusal, Source, UnitTests
 from cluster.wire.runtimes import Library, Offer
@@ -222,9 +222,9 @@ def test_unit_tests_without_a_worker_that_can_run_them_are_refused() -> None:
 )
 def test_a_program_of_unit_tests_alone_is_understood(text: str, has_tests: bool) -> None:
     found = program(text)
-    assert understood(found) == (replace(found, unit_tests=UnitTests()) if has_tests else found)
+    assert detect_unit_tests(found) == (replace(found, unit_tests=UnitTests()) if has_tests else found)
     for asked in ({"main_class": "A"}, {"inputs": (Input(("x",)),)}, {"judging": Judging(())}):
-        assert understood(replace(found, **asked)).unit_tests is None
+        assert detect_unit_tests(replace(found, **asked)).unit_tests is None
 
 
 def test_a_checker_has_the_libraries_that_it_imports_on_the_programs_worker() -> None:

@@ -24,11 +24,11 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.gateway import ANYBODY
 from cluster.errors import ConfigError
 from cluster.gateway.callbacks.delivery import (
-    AT_ONCE,
+    CONCURRENCY_MAX,
     SIGNATURE,
     SPARE_S,
     Callbacks,
-    _Looking,
+    _ResolvingEndpoint,
     callbacks_of,
     guarded_put,
 )
@@ -149,7 +149,7 @@ class _Names:
 def test_a_connection_goes_to_the_address_that_was_looked_at() -> None:
     reactor = MemoryReactorClock()
     reactor.nameResolver = _Names(["127.0.0.1", "10.1.0.5"])
-    endpoint = _Looking(reactor, Policy(ALLOWED), "grader.example.org", 80)
+    endpoint = _ResolvingEndpoint(reactor, Policy(ALLOWED), "grader.example.org", 80)
     endpoint.connect(Factory.forProtocol(Protocol))
     assert [(host, port) for host, port, *_rest in reactor.tcpClients] == [("10.1.0.5", 80)]
 
@@ -157,7 +157,7 @@ def test_a_connection_goes_to_the_address_that_was_looked_at() -> None:
 def test_without_such_an_address_there_is_no_connection() -> None:
     reactor = MemoryReactorClock()
     reactor.nameResolver = _Names(["127.0.0.1", "169.254.169.254"])
-    endpoint = _Looking(reactor, Policy(ALLOWED), "grader.example.org", 80)
+    endpoint = _ResolvingEndpoint(reactor, Policy(ALLOWED), "grader.example.org", 80)
     failed = failure_result_of(endpoint.connect(Factory.forProtocol(Protocol)))
     assert failed.check(ConnectError)
     assert reactor.tcpClients == []
@@ -291,11 +291,11 @@ def test_few_go_out_at_once_and_the_others_wait_on_disk(
 ) -> None:
     numbers = count(1)
     monkeypatch.setattr(gateway.requests, "new_job_id", lambda: f"{next(numbers):032x}")
-    for _number in range(AT_ONCE + 3):
+    for _number in range(CONCURRENCY_MAX + 3):
         finish(gateway, args=[str(_number)])
-    assert len(gateway.puts) == AT_ONCE
+    assert len(gateway.puts) == CONCURRENCY_MAX
     gateway.puts[0][-1].callback(204)
-    assert (len(gateway.puts), gateway.callbacks.sent) == (AT_ONCE + 1, 1)
+    assert (len(gateway.puts), gateway.callbacks.sent) == (CONCURRENCY_MAX + 1, 1)
 
 
 def test_a_host_that_does_not_answer_holds_up_no_other(

@@ -18,7 +18,7 @@ from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.callbacks.delivery import SIGNATURE
 from cluster.gateway.compat.judge0.parameters import UNEVEN
-from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Moments, document
+from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Timestamps, document
 from cluster.gateway.compat.judge0.translate import Submission
 from cluster.limits import MIB
 from cluster.wire.jobs import (
@@ -495,7 +495,7 @@ def test_every_attribute_can_be_asked_for(gateway: Gateway) -> None:
     run = Run(Verdict.OK, stdout=b"x", stderr=b"e", exit_code=0, wall_s=0.5)
     answer = document_of(gateway, run, "?fields=*", expected_output="x", redirect_stderr_to_stdout=True)
     assert tuple(answer) == ALL_FIELDS
-    assert set(document(TOKEN, _blank(), None, Moments(0.0), ALL_FIELDS, base64=True)) == set(ALL_FIELDS)
+    assert set(document(TOKEN, _blank(), None, Timestamps(0.0), ALL_FIELDS, base64=True)) == set(ALL_FIELDS)
     assert (answer["stdout"], answer["stderr"]) == ("xe", None)
     assert (answer["created_at"], answer["finished_at"]) == (
         "2023-11-14T22:13:20.500Z",

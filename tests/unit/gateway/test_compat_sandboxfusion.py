@@ -22,7 +22,7 @@ from cluster.gateway.compat.sandboxfusion.console import console_text
 from cluster.gateway.compat.sandboxfusion.detached_calls import KEPT_S
 from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
 from cluster.gateway.compat.sandboxfusion.turns import Turns
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import (
     Compilation,
@@ -416,13 +416,13 @@ def test_a_client_that_waits_for_a_fixed_time_comes_back_to_its_call(gateway: Ga
 
 def test_results_that_nobody_fetches_have_a_bounded_room(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(kept, "KEPT_BYTES", 10_000)
-    clock, begun = Clock(), list[Deferred[Answered]]()
+    clock, begun = Clock(), list[Deferred[JobResponse]]()
 
-    def begin() -> Deferred[Answered]:
+    def begin() -> Deferred[JobResponse]:
         begun.append(Deferred())
         return begun[-1]
 
-    def call() -> Deferred[Answered | None]:
+    def call() -> Deferred[JobResponse | None]:
         return Deferred.fromCoroutine(calls.answer(("ann", b"{}"), 1.0, begin))
 
     for written, runs in ((100, 1), (8000, 2)):
@@ -433,11 +433,11 @@ def test_results_that_nobody_fetches_have_a_bounded_room(monkeypatch: pytest.Mon
             clock.advance(1.0)
             assert late.result is None
             run = Run(Verdict.OK, stdout=bytes(written))
-            begun[-1].callback(Answered("", Outcome(Verdict.OK, runs=(run,))))
+            begun[-1].callback(JobResponse("", Outcome(Verdict.OK, runs=(run,))))
             again = call()
             assert len(begun) == runs
             if runs > 1:
-                begun[-1].callback(Answered("", GOOD))
+                begun[-1].callback(JobResponse("", GOOD))
             assert again.called
             begun.clear()
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from cluster.gateway.compat.uploads import sort_contents
-from cluster.gateway.parsing.data_files import PAGE, Unusable, data_files, place_of, room_of
+from cluster.gateway.parsing.data_files import PAGE, InvalidFiles, data_files, place_of, room_of
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import HIGHEST, Limits
@@ -67,7 +67,7 @@ def test_no_name_leads_out_of_the_working_directory(name: str) -> None:
     """Nor does any in an archive or an upload of another interface."""
     problem = refused(files={"Main.java": MAIN, name: "x"})
     assert problem.path == "$.files"
-    with pytest.raises(Unusable):
+    with pytest.raises(InvalidFiles):
         sort_contents([(name, b"")], Limits())
 
 
@@ -124,12 +124,12 @@ def test_data_alone_is_no_program() -> None:
 )
 def test_two_files_can_not_lie_in_one_place(names: tuple[str, str]) -> None:
     refused(files={"Main.java": MAIN, **dict.fromkeys(names, "")})
-    with pytest.raises(Unusable):
+    with pytest.raises(InvalidFiles):
         data_files(((name, b"") for name in names), PAGE * 100)
 
 
 def test_files_have_room_even_where_the_program_asks_for_less() -> None:
     program = read(files={"Main.java": MAIN, "a/b": "x" * PAGE, "c": ""}, limits={"tmp_bytes": 1})
     assert program.limits.tmp_bytes == room_of(program.files) == 4 * PAGE
-    with pytest.raises(Unusable, match="are allowed"):
+    with pytest.raises(InvalidFiles, match="are allowed"):
         data_files([("a", b"x" * PAGE)], 2 * PAGE - 1)

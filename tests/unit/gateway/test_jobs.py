@@ -18,7 +18,7 @@ from cluster.config import GatewaySettings
 from cluster.core.effects import Answer
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import Unavailable
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict
 from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
@@ -48,7 +48,7 @@ class Scene:
 
     def __init__(self, path: Path = Path(":memory:"), slots: int = 2) -> None:
         self.events: list[Event] = []
-        self.ended: list[tuple[Answered, float]] = []
+        self.ended: list[tuple[JobResponse, float]] = []
         numbers = count(1)
         self.clock = Clock()
         self.clock.advance(1000)

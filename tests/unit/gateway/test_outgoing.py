@@ -21,7 +21,7 @@ from cluster.config import GatewaySettings
 from cluster.core.effects import Level
 from cluster.core.shared.sizes import outcome_bytes
 from cluster.errors import Unavailable
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.responses import job_reply, json_reply, result_of
 from cluster.gateway.server.body_stream import (
@@ -144,7 +144,7 @@ def test_chunks_are_the_document_cut_in_chunks(
         for out, *_rest in texts[1:]
     )
     outcome = Outcome(Verdict.OK, '"value":null,"stdout":"","stderr":""', runs=runs, unit_tests=tests)
-    answered = Answered(JOB, outcome)
+    answered = JobResponse(JOB, outcome)
     bare = msgspec.json.encode(result_of(answered, runs=False))
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("cluster.gateway.server.body_stream.CHUNK_BYTES", 3 * size)
@@ -157,7 +157,7 @@ def test_chunks_are_the_document_cut_in_chunks(
 
 def test_a_large_result_is_never_in_one_chunk() -> None:
     """Output that is not UTF-8 becomes four times as much JSON, but no chunk may delay other clients."""
-    answered = Answered(JOB, BINARY)
+    answered = JobResponse(JOB, BINARY)
     for reply in (json_reply(answered), job_reply(answered)):
         assert reply.chunks is not None
         assert reply.body == b""
@@ -174,7 +174,7 @@ def test_the_originals_answer_in_chunks_is_the_same(verdict: Verdict, entry: str
             verdict, value=b"v" * size, stdout=b"\xffo" * size, stderr=b"\xfee" * size, message="why\nnot"
         )
         outcome = Outcome(verdict, compilation=Compilation(main_class="A", entry=entry), runs=(run,))
-        reply = job_reply(Answered(JOB, outcome))
+        reply = job_reply(JobResponse(JOB, outcome))
         body = reply.body if reply.chunks is None else b"".join(reply.chunks.iterator)
         assert (reply.chunks is None) == (size == 10)
         if verdict is Verdict.OK:

@@ -14,9 +14,9 @@ from twisted.internet.task import Clock
 from cluster.core.effects import Answer, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
-from cluster.gateway.core_bridge import Answered, CoreBridge
+from cluster.gateway.core_bridge import CoreBridge, JobResponse
 from cluster.gateway.sharding.shards import PART_BYTES_MAX, cut, id_of, part_of
-from cluster.gateway.sharding.submitter import BUSY_FACTOR, Submissions
+from cluster.gateway.sharding.submitter import BUSY_FACTOR, ShardingSubmitter
 from cluster.wire.jobs import (
     Compilation,
     Input,
@@ -64,7 +64,7 @@ class Scene:
         self.clock = Clock()
         self.core = CoreBridge(self.events.append, lambda: f"{next(ids):032x}")
         self.files: dict[str, bytes] = {}
-        self.submissions = Submissions(self.core, self.clock, lambda: slots, 60.0, self._contents)
+        self.submissions = ShardingSubmitter(self.core, self.clock, lambda: slots, 60.0, self._contents)
 
     def _contents(self, hashes: Sequence[str]) -> Deferred[Sequence[bytes]]:
         try:
@@ -72,7 +72,7 @@ class Scene:
         except KeyError:
             return fail(StorageError("gone"))
 
-    def submit(self, what: Program, job: str = JOB) -> Deferred[Answered]:
+    def submit(self, what: Program, job: str = JOB) -> Deferred[JobResponse]:
         return self.submissions.submit(what, True, True, job, "ann", 2)[0]
 
     @property
@@ -96,7 +96,7 @@ class Scene:
         self.core.answered(Answer(part.request, part.job_id, result, cached, 2.0 * cached))
 
 
-def outcome_of(answer: Deferred[Answered]) -> Outcome:
+def outcome_of(answer: Deferred[JobResponse]) -> Outcome:
     result = success_result_of(answer).result
     assert isinstance(result, Outcome)
     return result
@@ -254,7 +254,7 @@ def test_where_nothing_is_accepted_the_whole_is_refused() -> None:
     refusal = Refusal(Reason.NO_WORKER, "none")
     for part in scene.parts:
         scene.answer(part, refusal)
-    assert success_result_of(answer) == Answered(JOB, refusal)
+    assert success_result_of(answer) == JobResponse(JOB, refusal)
     scene.clock.advance(100)
     assert len(scene.parts) == 3
 

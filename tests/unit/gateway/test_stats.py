@@ -5,11 +5,11 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.gateway.routes.stats import INTERVAL_S, INTERVALS, Recent
+from cluster.gateway.routes.stats import INTERVAL_S, INTERVALS, RollingStats
 
 
 def test_answers_are_counted_by_interval_with_their_age() -> None:
-    recent = Recent()
+    recent = RollingStats()
     recent.add(100.0, 0.010, ok=True, cached=False)
     recent.add(101.9, 0.020, ok=False, cached=True)
     recent.add(104.0, 0.030, ok=True, cached=False)
@@ -19,7 +19,7 @@ def test_answers_are_counted_by_interval_with_their_age() -> None:
 
 
 def test_only_the_last_minutes_are_kept() -> None:
-    recent = Recent()
+    recent = RollingStats()
     for number in range(INTERVALS + 10):
         recent.add(number * INTERVAL_S, 0.01, ok=True, cached=False)
     now = (INTERVALS + 9) * INTERVAL_S
@@ -29,7 +29,7 @@ def test_only_the_last_minutes_are_kept() -> None:
 
 @given(st.lists(st.floats(min_value=0.0001, max_value=60), min_size=1, max_size=50))
 def test_percentiles_are_right_within_a_tenth(seconds: list[float]) -> None:
-    recent = Recent()
+    recent = RollingStats()
     for latency in seconds:
         recent.add(0.0, latency, ok=True, cached=False)
     (interval,) = recent.snapshot(0.0).intervals
@@ -42,7 +42,7 @@ def test_percentiles_are_right_within_a_tenth(seconds: list[float]) -> None:
 
 
 def test_any_latency_is_counted() -> None:
-    recent = Recent()
+    recent = RollingStats()
     for latency in (0.0, -1.0, 1e9):
         recent.add(0.0, latency, ok=True, cached=False)
     assert recent.snapshot(0.0).intervals[0].answers == 3

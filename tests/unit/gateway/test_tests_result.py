@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from cluster.gateway.compat.jobe.translate import result_of as jobes_result_of
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.responses import job_reply, json_reply
 from cluster.wire.jobs import Outcome, Run, TestVerdict, UnitTest, Verdict
 
@@ -23,7 +23,7 @@ FAILED = UnitTest(
 
 
 def told(outcome: Outcome) -> dict[str, Any]:
-    result: dict[str, Any] = json.loads(json_reply(Answered("j", outcome)).body)
+    result: dict[str, Any] = json.loads(json_reply(JobResponse("j", outcome)).body)
     return result
 
 
@@ -77,7 +77,7 @@ def test_unit_tests_and_what_was_left_out() -> None:
 
 
 def test_interfaces_without_unit_tests_get_them_as_text() -> None:
-    answered = Answered("j", Outcome(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)))
+    answered = JobResponse("j", Outcome(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)))
     text = "passed: T.a()\nfailed: T.b()\n    expected: <1> but was: <2>\n"
     reply = job_reply(answered)
     assert (reply.status, reply.body.decode()) == (400, text)

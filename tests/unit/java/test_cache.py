@@ -11,7 +11,7 @@ from twisted.internet.task import Clock
 
 from cluster.java.compile.cache import CompilationCache, key_of
 from cluster.java.vm.protocol import CRASHED, FAILED, SUCCEEDED, Answer, CompilerOptions
-from cluster.wire.jobs import USUAL, DataFile, Options, Source, Support
+from cluster.wire.jobs import DEFAULT_OPTIONS, DataFile, Options, Source, Support
 
 ONE = (Source("A.java", "class A {}"),)
 OTHER = (Source("B.java", "class B {}"),)
@@ -45,7 +45,7 @@ class Scene:
         sources: Sequence[Source] = ONE,
         limit_s: float = 10,
         remaining_s: float = 60,
-        options: Options = USUAL,
+        options: Options = DEFAULT_OPTIONS,
     ) -> list[object]:
         """Request a compilation; return the list to which its result will be added."""
         results: list[object] = []
@@ -85,7 +85,7 @@ def test_names_and_texts_both_count() -> None:
 
 def test_the_key_tells_all_options_of_the_compiler_apart() -> None:
     every = [
-        USUAL,
+        DEFAULT_OPTIONS,
         Options(java=21),
         Options(libraries=("junit5",)),
         Options(release=8),

@@ -20,7 +20,7 @@ from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Jvm, Usage
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
 from cluster.limits import MIB
-from cluster.wire.jobs import USUAL, Source
+from cluster.wire.jobs import DEFAULT_OPTIONS, Source
 from tests.unit.java.fakes import FakeJvm
 
 SOURCE = (Source("", "class A {}"),)
@@ -86,7 +86,9 @@ class Scene:
         jvm.write = self.processes[-1].fake.write
 
     def compile(self, limit_s: float = 10.0, remaining_s: float = 60.0) -> Any:
-        return self.compiler.compile(SOURCE, USUAL, limit_s, remaining_s).addBoth(self.results.append)
+        return self.compiler.compile(SOURCE, DEFAULT_OPTIONS, limit_s, remaining_s).addBoth(
+            self.results.append
+        )
 
     def start_spare(self) -> None:
         """Compile a first program, after which the spare starts."""

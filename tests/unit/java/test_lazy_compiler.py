@@ -8,9 +8,9 @@ from twisted.internet.defer import Deferred, succeed
 from twisted.internet.task import Clock
 
 from cluster.java.compile.compiler import UNAVAILABLE
-from cluster.java.compile.lazy_compiler import REST_AFTER_S, RestingCompiler
+from cluster.java.compile.lazy_compiler import REST_AFTER_S, LazyCompiler
 from cluster.java.snapshot import NOTHING
-from cluster.wire.jobs import USUAL
+from cluster.wire.jobs import DEFAULT_OPTIONS
 
 
 class Fake:
@@ -44,14 +44,14 @@ class Scene:
         self.clock = Clock()
         self.made: list[Fake] = []
         self.answers: list[Any] = []
-        self.resting = RestingCompiler(self.clock, self.make)
+        self.resting = LazyCompiler(self.clock, self.make)
 
     def make(self) -> Any:
         self.made.append(Fake())
         return self.made[-1]
 
     def compile(self) -> Deferred[Any]:
-        work = self.resting.compile((), USUAL, 1.0, 1.0)
+        work = self.resting.compile((), DEFAULT_OPTIONS, 1.0, 1.0)
         work.addBoth(self.answers.append)
         return work
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster.java.compile.nondeterminism import varying
+from cluster.java.compile.nondeterminism import detect_nondeterminism
 
 VARIES = """
 Math.random()
@@ -224,11 +224,11 @@ def test_many_references_are_scanned_in_steps() -> None:
         struct.pack(">IHHH", 0xCAFEBABE, 0, 61, 5 + members) + pool + struct.pack(">7H", 0, 2, 0, 0, 0, 0, 0)
     )
     assert not found(data)
-    assert sum(1 for _step in varying([data])) > members // 2048
+    assert sum(1 for _step in detect_nondeterminism([data])) > members // 2048
 
 
 def found(*classes: bytes) -> bool:
-    steps = varying(classes)
+    steps = detect_nondeterminism(classes)
     while True:
         try:
             next(steps)

@@ -17,13 +17,13 @@ from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.pool import AFTER_S, CALM_S, DEAD, LOOK_S, PATIENCE_S, RunnerPool
-from cluster.java.vm.pool_key import Kind
+from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import WARM_ORDER
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options
 
-USUAL = Kind.of(17, Limits(), Options(), Limits())
+USUAL = PoolKey.of(17, Limits(), Options(), Limits())
 SMALL = attrs.evolve(USUAL, memory_bytes=64 * MIB)
 ADOPT = 6
 """After so many programs in a row that need another kind, one of two waiting JVMs is of that kind."""

@@ -10,11 +10,11 @@ import attrs
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from cluster.java.vm.pool_key import Demand, Kind
+from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options
 
-USUAL = Kind.of(17, Limits(), Options(), Limits())
+USUAL = PoolKey.of(17, Limits(), Options(), Limits())
 NEWER = attrs.evolve(USUAL, java=21)
 SMALL = attrs.evolve(USUAL, memory_bytes=64 * MIB)
 DEEP = attrs.evolve(USUAL, stack_bytes=64 * MIB)
@@ -29,7 +29,7 @@ class Waiting:
     def __init__(self, size: int) -> None:
         self.size = size
         self.demand = Demand(size, USUAL)
-        self.waiting = Counter[Kind]()
+        self.waiting = Counter[PoolKey]()
         self.started = self.warm = 0
         self.settle()
 
@@ -48,7 +48,7 @@ class Waiting:
             assert self.waiting.total() <= self.size
         raise AssertionError("JVMs are exchanged for ever")
 
-    def run(self, kinds: Iterable[Kind]) -> None:
+    def run(self, kinds: Iterable[PoolKey]) -> None:
         """Let a program of each kind take its JVM."""
         for kind in kinds:
             self.demand.ask(kind)
@@ -59,7 +59,7 @@ class Waiting:
 
 
 @given(SIZES, ASKED)
-def test_as_many_wait_as_may_and_one_is_always_of_the_usual_kind(size: int, asked: Sequence[Kind]) -> None:
+def test_as_many_wait_as_may_and_one_is_always_of_the_usual_kind(size: int, asked: Sequence[PoolKey]) -> None:
     scene = Waiting(size)
     for kind in asked:
         scene.run([kind])
@@ -68,7 +68,7 @@ def test_as_many_wait_as_may_and_one_is_always_of_the_usual_kind(size: int, aske
 
 
 @given(st.integers(2, 16), st.sampled_from(KINDS[1:]), st.integers(0, 3))
-def test_three_odd_programs_do_not_replace_them_all(size: int, odd: Kind, before: int) -> None:
+def test_three_odd_programs_do_not_replace_them_all(size: int, odd: PoolKey, before: int) -> None:
     scene = Waiting(size)
     scene.run([USUAL] * before)
     scene.run([odd] * 3)
@@ -77,7 +77,7 @@ def test_three_odd_programs_do_not_replace_them_all(size: int, odd: Kind, before
 
 @settings(max_examples=20)
 @given(SIZES, ASKED, st.sampled_from(KINDS))
-def test_what_nobody_asks_for_any_more_goes(size: int, asked: Sequence[Kind], last: Kind) -> None:
+def test_what_nobody_asks_for_any_more_goes(size: int, asked: Sequence[PoolKey], last: PoolKey) -> None:
     scene = Waiting(size)
     scene.run(asked)
     scene.run([last] * 10 * (size + 2))

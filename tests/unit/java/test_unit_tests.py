@@ -13,7 +13,7 @@ import pytest
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.tests_result import as_run
-from cluster.java.unit_tests.events import Ended, Found, Listed, Over, decode
+from cluster.java.unit_tests.events import Ended, Found, Listed, RunFinished, decode
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.points import USUAL, points_of
 from cluster.java.unit_tests.results import LEAST_OUTPUT, TESTS_MAX, Results
@@ -243,7 +243,7 @@ def test_tests_beyond_the_limit_do_not_pass_unseen():
     results.arguments()
     tests = tuple(Found("A", f"t{number}()", "") for number in range(TESTS_MAX + 1))
     ends = [Ended(number, "A", TestVerdict.PASSED) for number in range(TESTS_MAX)]
-    for event in (Listed(tests), *ends, Ended(TESTS_MAX, "A", TestVerdict.FAILED), Over()):
+    for event in (Listed(tests), *ends, Ended(TESTS_MAX, "A", TestVerdict.FAILED), RunFinished()):
         results.heard(msgspec.json.encode(event), b"", 0.0)
     outcome = outcome_of(Compilation(), Placed({}, (), ("A",)), results)
     assert outcome.verdict is Verdict.TESTS_FAILED

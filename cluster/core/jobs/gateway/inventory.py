@@ -8,7 +8,7 @@ from math import inf
 import msgspec
 
 from cluster.core.jobs.gateway import refusals
-from cluster.core.jobs.gateway.mentions import Mentions, runners
+from cluster.core.jobs.gateway.library_detector import LibraryDetector, runners
 from cluster.wire.jobs import Helper, Judging, Options, Program, Refusal, Source
 from cluster.wire.runtimes import Offer, capabilities, feature_release, java_need, library_need
 
@@ -32,7 +32,7 @@ class Inventory:
         self._known_until = -inf
         self._until: dict[Offer, float] = {}
         self._has: dict[Offer, frozenset[str]] = {}
-        self._mentions = Mentions(())
+        self._mentions = LibraryDetector(())
 
     @property
     def offers(self) -> tuple[Offer, ...]:
@@ -70,7 +70,7 @@ class Inventory:
 
     def _learn(self) -> None:
         self._has = {offer: capabilities((), "", offer) for offer in self._until}
-        self._mentions = Mentions(library for offer in self._until for library in offer.libraries)
+        self._mentions = LibraryDetector(library for offer in self._until for library in offer.libraries)
 
     # --- programs ----------------------------------------------------------------------------------
 

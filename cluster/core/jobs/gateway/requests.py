@@ -19,7 +19,7 @@ from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
 from cluster.core.jobs.gateway.cancellations import Cancellations
 from cluster.core.jobs.gateway.inventory import Inventory
-from cluster.core.jobs.gateway.mentions import may_need_libraries
+from cluster.core.jobs.gateway.library_detector import may_need_libraries
 from cluster.core.shared.fair_queue import FairQueue
 from cluster.core.shared.flow_control import SendWindow
 from cluster.core.shared.quota import PLACES_FACTOR, Quota

@@ -69,7 +69,7 @@ class Pool:
 
 
 @attrs.frozen
-class Prospect:
+class WaitEstimate:
     """The soonest way of a job to a slot.
 
     Attributes:
@@ -87,7 +87,7 @@ class Prospect:
         return any(pool.suits(kind) for pool in self.pools)
 
 
-def prospect(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> Prospect:
+def prospect(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
     """Find the soonest way for a job that any of these pools suits.
 
     A long queue for the one worker with some JDK is not ahead of a job that others can run, too. So the pools
@@ -97,7 +97,7 @@ def prospect(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], in
         pools: the pools that suit the job, with at least one slot each.
         ahead: how many jobs of the kinds that fit would have their turn before it.
     """
-    best = Prospect((), 0.0, sure=False)
+    best = WaitEstimate((), 0.0, sure=False)
     alone = [_together((pool,), ahead) for pool in pools]
     taken: tuple[Pool, ...] = ()
     for one in sorted(alone, key=lambda found: found.wait_s):
@@ -108,9 +108,9 @@ def prospect(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], in
     return best
 
 
-def _together(pools: tuple[Pool, ...], ahead: Callable[[Callable[[Kind], bool]], int]) -> Prospect:
+def _together(pools: tuple[Pool, ...], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
     """Take the pools as one: each job that some of them suits may take any of their slots."""
-    found = Prospect(pools, 0.0, sure=all(pool.held_s is not None for pool in pools))
+    found = WaitEstimate(pools, 0.0, sure=all(pool.held_s is not None for pool in pools))
     a_second = sum(
         pool.slots / max(UNKNOWN_S if pool.held_s is None else pool.held_s, 1e-6) for pool in pools
     )

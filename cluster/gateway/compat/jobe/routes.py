@@ -15,7 +15,7 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.core.shared.quota import Quota
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
@@ -93,10 +93,10 @@ class Jobe:
         self._dependencies = dependencies
         self._files = Files(dependencies.settings.compat.files_bytes)
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
-        return (Entrance(path, authorization, _refused) for path in (f"{BASE}/runs", f"{BASE}/files/"))
+        return (GuardedRoute(path, authorization, _refused) for path in (f"{BASE}/runs", f"{BASE}/files/"))
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""

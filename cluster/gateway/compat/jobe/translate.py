@@ -18,9 +18,9 @@ from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.jobe.runargs import split_runargs
 from cluster.gateway.compat.output import printed_output
-from cluster.gateway.compat.uploads import is_source_name, misfit, support_of
-from cluster.gateway.core_bridge import Answered
-from cluster.gateway.parsing.data_files import Unusable, data_files
+from cluster.gateway.compat.uploads import is_source_name, size_error, support_of
+from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.tests_result import as_run
 from cluster.java_source import read_declarations
@@ -156,7 +156,7 @@ def program_of(
         options,
         support=support,
     )
-    if words := misfit(program, source_bytes):
+    if words := size_error(program, source_bytes):
         raise JobeError(words, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
     _report_unused(spec, parameters, ignored)
     if any(other == name and data != text.encode() for other, data in named):
@@ -198,7 +198,7 @@ def limits_of(parameters: Mapping[str, Any], usual: Limits, highest: Limits) -> 
     )
 
 
-def result_of(answered: Answered) -> RunResult:
+def result_of(answered: JobResponse) -> RunResult:
     """Translate an answer into the result that Jobe would give."""
     result = as_run(answered.result)
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
@@ -315,7 +315,7 @@ def _files(
     own = [(name, text.encode())] if name else []
     try:
         files = data_files([*own, *others], limits.tmp_bytes)
-    except Unusable as error:
+    except InvalidFiles as error:
         raise JobeError(f"Invalid file specifier: {error}") from error
     support = support_of(DataFile(other, data) for other, data in others)
     if support is not None:  # its binaries lie there anyway

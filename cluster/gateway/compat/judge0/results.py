@@ -27,7 +27,7 @@ from cluster.gateway.compat.judge0.about import (
 )
 from cluster.gateway.compat.judge0.translate import KB, Submission, encoded
 from cluster.gateway.compat.output import merged_output, printed_output
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.tests_result import as_run
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 
@@ -47,7 +47,7 @@ class NotText(Exception):
 
 
 @attrs.frozen
-class Moments:
+class Timestamps:
     """When a submission was created and finished, in seconds since 1970; None while it has not finished."""
 
     created: float
@@ -69,7 +69,7 @@ class Ended(msgspec.Struct, frozen=True, kw_only=True):
     memory: int | None = None
 
 
-def ended_of(answered: Answered, submission: Submission) -> Ended:
+def ended_of(answered: JobResponse, submission: Submission) -> Ended:
     """Translate an answer into the result that Judge0 would give."""
     result = as_run(answered.result)
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
@@ -115,7 +115,7 @@ def document(
     token: str,
     submission: Submission,
     ended: Ended | None,
-    moments: Moments,
+    moments: Timestamps,
     fields: Sequence[str],
     *,
     base64: bool,

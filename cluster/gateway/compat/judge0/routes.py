@@ -16,7 +16,7 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.errors import Unavailable
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
@@ -25,7 +25,7 @@ from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.about_routes import UNKNOWN, Judge0About
 from cluster.gateway.compat.judge0.pages import OwnSubmissions, label_of
 from cluster.gateway.compat.judge0.parameters import Parameters, parameters_of
-from cluster.gateway.compat.judge0.results import Moments, NotText
+from cluster.gateway.compat.judge0.results import NotText, Timestamps
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.compat.support_files import runnable
@@ -95,10 +95,12 @@ class Judge0:
         self._about = Judge0About(dependencies, self._statistics)
         self.open_paths = frozenset(path for path, _method, _endpoint in self._about.endpoints())
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
-        return (Entrance(path, authorization, _refused) for path in ("/submissions", "/submissions/batch"))
+        return (
+            GuardedRoute(path, authorization, _refused) for path in ("/submissions", "/submissions/batch")
+        )
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""
@@ -348,7 +350,7 @@ class Judge0:
             _token(job),
             note.submission,
             ended,
-            Moments(job.created, job.ended),
+            Timestamps(job.created, job.ended),
             fields,
             base64=base64,
             version=self._version(job, note.submission.language_id),

@@ -16,8 +16,8 @@ from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
 from cluster.gateway.compat.support_files import with_files
-from cluster.gateway.compat.uploads import as_text, misfit, sort_contents, support_of, unpack
-from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.compat.uploads import as_text, size_error, sort_contents, support_of, unpack
+from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
@@ -184,9 +184,9 @@ def submission_of(
     )
     try:
         program = _of_several(program, start, files) if start.main_class else with_files(program, files)
-    except Unusable as error:
+    except InvalidFiles as error:
         reader.wrong("additional_files", str(error))
-    if words := misfit(program, source_bytes):
+    if words := size_error(program, source_bytes):
         reader.wrong("source_code", words)
     submission = Submission(
         source_code=source or b"",
@@ -252,7 +252,7 @@ def _unpacked(reader: _Reader, archive: bytes | None) -> list[tuple[str, bytes]]
         return []
     try:
         return unpack(archive, EXTRACT_BYTES)
-    except Unusable as error:
+    except InvalidFiles as error:
         reader.wrong("additional_files", str(error))
         return []
 
@@ -289,7 +289,7 @@ def _project(
 def _source_text(reader: _Reader, source: bytes | None) -> str:
     try:
         return as_text("", source or b"")
-    except Unusable:
+    except InvalidFiles:
         reader.wrong("source_code", "is not UTF-8")
         return ""
 

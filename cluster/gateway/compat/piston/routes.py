@@ -12,7 +12,7 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
@@ -36,9 +36,9 @@ class Piston:
         """Serve requests with `dependencies`; no data is kept between them."""
         self._dependencies = dependencies
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
-        return (Entrance(f"{base}/execute", self._dependencies.authorization, _refused) for base in BASES)
+        return (GuardedRoute(f"{base}/execute", self._dependencies.authorization, _refused) for base in BASES)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""

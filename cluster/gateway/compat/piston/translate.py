@@ -15,10 +15,10 @@ from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_
 from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.compat.support_files import with_files
-from cluster.gateway.compat.uploads import as_text, misfit
+from cluster.gateway.compat.uploads import as_text, size_error
 from cluster.gateway.compat.versions import is_any, newest_matching, release_to_ask
-from cluster.gateway.core_bridge import Answered
-from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.tests_result import as_run
@@ -148,9 +148,9 @@ def program_of(
     program = Program((source,), inputs=(given,), limits=limits, options=options)
     try:
         program = with_files(program, others)
-    except Unusable as error:
+    except InvalidFiles as error:
         raise PistonError(str(error)) from error
-    if words := misfit(program, source_bytes):
+    if words := size_error(program, source_bytes):
         raise PistonError(words)
     report_unknown((name for name, value in asked.items() if value and value != -1), _FIELDS, ignored)
     report_unknown((name for file in files for name in file), _FILE_FIELDS, ignored)
@@ -221,7 +221,7 @@ def limits_of(asked: Mapping[str, Any], usual: Limits, highest: Limits) -> Limit
     return msgspec.structs.replace(usual, **changed)
 
 
-def execution_of(answered: Answered, version: str) -> Execution:
+def execution_of(answered: JobResponse, version: str) -> Execution:
     """Translate an answer into Piston's; if a program does not compile, both stages say so, as in Piston.
 
     `version` is that of the JDK where the answer does not tell it.

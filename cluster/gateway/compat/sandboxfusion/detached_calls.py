@@ -17,7 +17,7 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import OVERHEAD, outcome_bytes
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import shielded
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome
@@ -36,7 +36,7 @@ Key = tuple[str, bytes]
 class _Kept:
     """A call without a client; `size` is what it takes of `KEPT_BYTES`."""
 
-    running: Deferred[Answered]
+    running: Deferred[JobResponse]
     expires: IDelayedCall
     size: int
 
@@ -50,8 +50,8 @@ class KeptCalls:
         self._bytes = Quota(KEPT_BYTES)
 
     async def answer(
-        self, key: Key, wait_s: float, begin: Callable[[], Deferred[Answered]]
-    ) -> Answered | None:
+        self, key: Key, wait_s: float, begin: Callable[[], Deferred[JobResponse]]
+    ) -> JobResponse | None:
         """Return the answer to a call; None if there is none within `wait_s`, and its client may come back.
 
         The call ends if its client leaves.
@@ -66,7 +66,7 @@ class KeptCalls:
             running.cancel()
             raise
 
-    def _take(self, key: Key) -> Deferred[Answered] | None:
+    def _take(self, key: Key) -> Deferred[JobResponse] | None:
         calls = self._calls.get(key)
         if calls is None:
             return None
@@ -81,7 +81,7 @@ class KeptCalls:
             kept.expires.cancel()
         return kept
 
-    def _keep(self, key: Key, running: Deferred[Answered]) -> None:
+    def _keep(self, key: Key, running: Deferred[JobResponse]) -> None:
         if not self._bytes.admits(key[0], len(key[1])):
             running.cancel()
             return
@@ -91,7 +91,7 @@ class KeptCalls:
         self._calls.setdefault(key, deque()).append(kept)
         running.addCallback(self._weigh, key, kept)
 
-    def _weigh(self, answered: Answered | None, key: Key, kept: _Kept) -> Answered | None:
+    def _weigh(self, answered: JobResponse | None, key: Key, kept: _Kept) -> JobResponse | None:
         """Count a result that its client has not fetched; without room for it, its program is run again.
 
         None: there was an error instead.

@@ -16,14 +16,14 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
-from cluster.gateway.auth.early_check import Entrance
+from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.sandboxfusion.detached_calls import KeptCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
 from cluster.gateway.compat.sandboxfusion.turns import Turns
-from cluster.gateway.core_bridge import Answered
+from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.gateway.problems import JSON, HttpProblem, Reply
@@ -58,9 +58,9 @@ class SandboxFusion:
         self._kept = KeptCalls(dependencies.clock)
         self._turns = Turns(lambda: dependencies.jobs.requests.slots)
 
-    def entrances(self) -> Iterable[Entrance]:
+    def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
-        return (Entrance("/run_code", self._authorization, _refused),)
+        return (GuardedRoute("/run_code", self._authorization, _refused),)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""
@@ -101,7 +101,7 @@ class SandboxFusion:
             return _json(told, HTTPStatus.GATEWAY_TIMEOUT)
         return _answer(answered, ignored)
 
-    async def _perform(self, call: Call, caller: Caller) -> Answered:
+    async def _perform(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program when its turn comes."""
         clock = self._dependencies.clock
         began = clock.seconds()
@@ -113,7 +113,7 @@ class SandboxFusion:
         self._dependencies.answered(answered, clock.seconds() - began)
         return answered
 
-    async def _run(self, call: Call, caller: Caller) -> Answered:
+    async def _run(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program, again if its end was not its own fault."""
         dependencies, core = self._dependencies, self._dependencies.requests
         cache, clock = dependencies.settings.compat.cache, dependencies.clock
@@ -161,7 +161,7 @@ class SandboxFusion:
         return f"Bearer {password or name}"
 
 
-def _answer(answered: Answered, ignored: Iterable[str]) -> Reply:
+def _answer(answered: JobResponse, ignored: Iterable[str]) -> Reply:
     """Return an answer.
 
     What the cluster could not run gets the status 504, upon which training frameworks try again.

@@ -11,9 +11,9 @@ import msgspec
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
-from cluster.gateway.compat.uploads import misfit, sort_contents
-from cluster.gateway.core_bridge import Answered
-from cluster.gateway.parsing.data_files import Unusable
+from cluster.gateway.compat.uploads import size_error, sort_contents
+from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits
@@ -147,7 +147,7 @@ def call_of(
     tested = asked.language == JUNIT
     try:
         contents = sort_contents(_files(asked, source_bytes), limits)
-    except Unusable as error:
+    except InvalidFiles as error:
         raise Unprocessable(str(error), "files") from error
     # Unit tests are compiled with all sources that lie beside them, a program with those that it mentions.
     compiled = [source for source in contents.sources if tested and "/" not in source.name]
@@ -168,7 +168,7 @@ def call_of(
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
     )
-    if words := misfit(program, source_bytes):
+    if words := size_error(program, source_bytes):
         raise Unprocessable(words, "code")
     report_unknown(
         msgspec.json.decode(json_of(body), type=dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored
@@ -267,7 +267,7 @@ def error_of(message: str) -> Answer:
     return Answer(status=SANDBOX_ERROR, message=message)
 
 
-def answer_of(answered: Answered) -> Answer:
+def answer_of(answered: JobResponse) -> Answer:
     """Translate an answer into SandboxFusion's."""
     result = answered.result
     if isinstance(result, Refusal):
@@ -368,7 +368,7 @@ def _tested(outcome: Outcome) -> CommandResult:
     )
 
 
-def skipped_classes(answered: Answered) -> list[str]:
+def skipped_classes(answered: JobResponse) -> list[str]:
     """Return the test classes that do not count because of their names."""
     if isinstance(answered.result, Refusal):
         return []

@@ -60,7 +60,7 @@ def count_tests(program: Program) -> int:
     return max(sum(len(form.findall(code)) for code in codes) for form in (_TESTS, _OLD_NAMES))
 
 
-def understood(program: Program) -> Program:
+def detect_unit_tests(program: Program) -> Program:
     """Return a program with its unit tests as what is run, if it has some and nothing to start."""
     if (
         program.unit_tests is None
@@ -97,7 +97,7 @@ class _Package:
     libraries: frozenset[str]
 
 
-class Mentions:
+class LibraryDetector:
     """The packages of all libraries.
 
     A source may have a mebibyte, and most mention no library. So the sources are searched for the first parts
