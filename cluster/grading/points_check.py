@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
 
+from cluster.api.points import points_in
 from cluster.grading.assignment import Assignment
 from cluster.grading.grades import UNCOUNTED, Grade, Test
-from cluster.java.unit_tests.points import points_in
 from cluster.java_source import normalize, scan_tokens
 
 _TAG_OPENING = re.compile(r"@Tag\s*\(\s*\Z")

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 import msgspec
 
+from cluster.api.points import points_of
 from cluster.java.unit_tests.events import (
     Began,
     Ended,
@@ -22,7 +23,6 @@ from cluster.java.unit_tests.events import (
     RunFinished,
     decode,
 )
-from cluster.java.unit_tests.points import points_of
 from cluster.limits import MIB
 from cluster.wire.jobs import Run, TestVerdict, UnitTest, Verdict
 

@@ -10,12 +10,12 @@ from typing import Any
 import msgspec
 import pytest
 
+from cluster.api.points import USUAL, points_of
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.tests_result import as_run
 from cluster.java.unit_tests.events import Ended, Found, Listed, RunFinished, decode
 from cluster.java.unit_tests.placing import Placed
-from cluster.java.unit_tests.points import USUAL, points_of
 from cluster.java.unit_tests.results import LEAST_OUTPUT, TESTS_MAX, Results
 from cluster.java.unit_tests.running import outcome_of
 from cluster.limits import FRAME_MAX
