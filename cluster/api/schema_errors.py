@@ -1,7 +1,7 @@
-"""Say in plain words what is wrong with a JSON request, and what to do about it.
+"""Turns the decoder's validation errors into messages that give the cause and the remedy.
 
-The decoder names Python's types and prints patterns; people who send programs need to know neither. All of
-this is done for refused requests only.
+The decoder names Python's types and prints patterns; people who send programs need to know neither. This code
+runs for rejected requests only.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from cluster.api.schemas import (
 from cluster.limits import written
 from cluster.wire.jobs import Comparison
 
-_KINDS = {
+_TYPE_NAMES = {
     "str": "text",
     "int": "a number",
     "float": "a number",
@@ -52,7 +52,7 @@ _EXAMPLES = {
     "$.java.properties": ': {"ONLINE_JUDGE": "true"}',
     "$.libraries": ': ["junit5"]',
 }
-"""How fields are written that people send in another form."""
+"""Examples for the fields that are often sent with the wrong type."""
 
 _PATTERNS = {
     "tenant": "only letters from a to z, digits, `.`, `_` and `-` are allowed",
@@ -64,8 +64,8 @@ _PATTERNS = {
 }
 """The schema's patterns in words, by the name of the field, wherever it is."""
 
-_WORDS = {"$.compare.mode": tuple(Comparison), "$.stop": ("first_failure",)}
-"""The values of fields that have only a few."""
+_ENUM_VALUES = {"$.compare.mode": tuple(Comparison), "$.stop": ("first_failure",)}
+"""The allowed values of enum fields."""
 
 _FIELDS = {
     "$": RunRequest.__struct_fields__,
@@ -78,7 +78,7 @@ _FIELDS = {
     **dict.fromkeys(("$.checker.java", "$.interactor.java"), JavaAsked.__struct_fields__),
 }
 
-_MEANT = {
+_ALIASES = {
     **dict.fromkeys(("code", "program", "src", "sourcecode", "script", "content", "text", "java"), "source"),
     **dict.fromkeys(("input", "standardinput"), "stdin"),
     **dict.fromkeys(("arguments", "argv"), "args"),
@@ -98,7 +98,7 @@ _MEANT = {
 }
 """Names that people and other services give to our fields, in lower case without `_` and `-`."""
 
-_MEANT_IN_TESTS = {
+_TEST_ALIASES = {
     **dict.fromkeys(("input", "in", "standardinput"), "stdin"),
     **dict.fromkeys(("output", "out", "answer", "stdout", "expectedoutput", "result"), "expected"),
     **dict.fromkeys(("arguments", "argv"), "args"),
@@ -107,7 +107,7 @@ _MEANT_IN_TESTS = {
 }
 """The same for the fields of a test."""
 
-_ELSEWHERE = {
+_MISPLACED_FIELDS = {
     "idempotencykey": "of a single program it is the header `Idempotency-Key`",
     "callback": "only `/v1/jobs` tells the end of a job",
 }
@@ -117,26 +117,26 @@ _MORE_TESTS = ": send the others in a request of their own"
 
 _RELATIONS = {">": "more than", ">=": "at least", "<": "less than", "<=": "at most"}
 
-_NAMED_AFTER = "a source is named after its class: letters, digits, `_`, `$` and `-`, then `.java`"
+_SOURCE_NAME_RULE = "a source is named after its class: letters, digits, `_`, `$` and `-`, then `.java`"
 
-_SHOWN = 80
-"""Characters of a client's own text that are repeated to it."""
+_QUOTED_MAX = 80
+"""Maximum characters of client input that an error message quotes."""
 
 _EXPECTED = re.compile(
     r"Expected `([^`]+)`(?:, got `(\w+)`|(?: of length)? ([<>]=?) ([\d.e+]+)|(.*))", re.DOTALL
 )
 _UNKNOWN = re.compile(r"Object contains unknown field `(.*)`", re.DOTALL)
-_PLACE = re.compile(r"\(byte (\d+)\)$")
+_BYTE_OFFSET = re.compile(r"\(byte (\d+)\)$")
 
-_LOOKED_AT = 16 * 1024
-"""Bytes of a body in which words of Java are looked for."""
+_SCANNED_BYTES = 16 * 1024
+"""Bytes of a body that are scanned for Java keywords."""
 
 _JAVA = re.compile(rb"\b(?:class|interface|enum|record|import|package)\s+\w")
 _UNQUOTED = re.compile(rb"'|\{\s*[\w']")
 
 
-_NAMED = re.compile(r"\$(?:\.(checker|interactor|unit_tests))?\.files\[\.\.\.\]")
-"""The place of a file: the decoder does not say which one."""
+_FILE_PATH = re.compile(r"\$(?:\.(checker|interactor|unit_tests))?\.files\[\.\.\.\]")
+"""The JSON path of a file: the decoder does not say which one."""
 
 
 class _Files(msgspec.Struct):
@@ -148,13 +148,13 @@ class _Files(msgspec.Struct):
     unit_tests: msgspec.Raw = msgspec.Raw(b"{}")
 
 
-def explained(error: msgspec.ValidationError, body: bytes) -> tuple[str, str]:
+def explain_validation_error(error: msgspec.ValidationError, body: bytes) -> tuple[str, str]:
     """Return where a request breaks the schema, such as `$.limits.wall_s`, and what is wrong there."""
-    message, separator, place = str(error).rpartition(" - at `")
+    message, separator, location = str(error).rpartition(" - at `")
     if not separator:
-        message, place = str(error), "$"
-    path = place.rstrip("`").rpartition("`")[2]
-    if found := _NAMED.match(path):
+        message, location = str(error), "$"
+    path = location.rstrip("`").rpartition("`")[2]
+    if found := _FILE_PATH.match(path):
         files = _files(body, found[1] or "")
         name = next((name for name, value in files.items() if not _is_content(value)), "")
         return (
@@ -163,17 +163,17 @@ def explained(error: msgspec.ValidationError, body: bytes) -> tuple[str, str]:
         )
     if unknown := _UNKNOWN.fullmatch(message):
         return path, _unknown_field(path, unknown[1])
-    if words := _WORDS.get(path):
+    if words := _ENUM_VALUES.get(path):
         return path, "must be " + " or ".join(f'"{word}"' for word in words)
     found = _EXPECTED.fullmatch(message)
     if found is None:
         return path, message
     kind, got, relation, bound, other = found.groups()
     if got:
-        return path, _wrong_kind(path, kind, got)
+        return path, _wrong_type(path, kind, got)
     if relation:
-        fault = _out_of_bounds(kind, " of length " in message, relation, float(bound))
-        return path, fault + (_MORE_TESTS if path == "$.tests" and relation == "<=" else "")
+        reason = _out_of_bounds(kind, " of length " in message, relation, float(bound))
+        return path, reason + (_MORE_TESTS if path == "$.tests" and relation == "<=" else "")
     if "multiple of" in other:
         return path, "must be a whole number"
     return path, _PATTERNS.get(re.sub(r"\[.*?\]", "", path).rpartition(".")[2], "is not allowed")
@@ -196,11 +196,11 @@ def _is_content(value: msgspec.Raw) -> bool:
     return True
 
 
-def _wrong_kind(path: str, kind: str, got: str) -> str:
-    wanted = " or ".join(_KINDS.get(one, one) for one in kind.split(" | "))
+def _wrong_type(path: str, kind: str, got: str) -> str:
+    wanted = " or ".join(_TYPE_NAMES.get(one, one) for one in kind.split(" | "))
     if got == "str" and wanted in {"a number", "true or false"}:
         return f"must be {wanted}, without quotation marks"
-    return f"must be {wanted}, not {_KINDS.get(got, got)}{_EXAMPLES.get(path, '')}"
+    return f"must be {wanted}, not {_TYPE_NAMES.get(got, got)}{_EXAMPLES.get(path, '')}"
 
 
 def _out_of_bounds(kind: str, length: bool, relation: str, bound: float) -> str:
@@ -213,21 +213,21 @@ def _out_of_bounds(kind: str, length: bool, relation: str, bound: float) -> str:
 
 
 def _unknown_field(path: str, name: str) -> str:
-    """Name the field that was meant, if that can be told."""
+    """Report an unknown field, and suggest the intended one if possible."""
     known = _FIELDS.get(path.partition("[")[0], ())
     if path.endswith((".stdin", ".expected")):
         known = Uploaded.__struct_fields__
     plain = re.sub("[_-]", "", name.lower())
     text = f"there is no field {quoted(name)}"
-    if path == "$" and plain in _ELSEWHERE:
-        return f"{text}: {_ELSEWHERE[plain]}"
-    others = _MEANT if path == "$" else _MEANT_IN_TESTS if path.startswith("$.tests[") else {}
-    meant = others.get(plain, "")
-    meant = meant or next(iter(get_close_matches(name.lower()[:_SHOWN], known, 1)), "")
-    return f"{text}: write `{meant}`" if meant else f"{text}, only {', '.join(known)}"
+    if path == "$" and plain in _MISPLACED_FIELDS:
+        return f"{text}: {_MISPLACED_FIELDS[plain]}"
+    others = _ALIASES if path == "$" else _TEST_ALIASES if path.startswith("$.tests[") else {}
+    suggestion = others.get(plain, "")
+    suggestion = suggestion or next(iter(get_close_matches(name.lower()[:_QUOTED_MAX], known, 1)), "")
+    return f"{text}: write `{suggestion}`" if suggestion else f"{text}, only {', '.join(known)}"
 
 
-def source_name_fault(name: str) -> str:
+def source_name_error(name: str) -> str:
     """Return what is wrong with a name that ends in `.java`, and what to do about it; empty if nothing is."""
     last = re.split(r"[/\\]", name)[-1]
     if "\\" in name or re.match("[A-Za-z]:", name):
@@ -240,18 +240,18 @@ def source_name_fault(name: str) -> str:
         return "the name of a source's folder has only letters, digits, `_`, `$`, `-`, and dots between them"
     if re.search(r"\s", name):
         return "a source is named after its class, and has no spaces"
-    return "" if re.fullmatch(FILE_NAME, name) else _NAMED_AFTER
+    return "" if re.fullmatch(FILE_NAME, name) else _SOURCE_NAME_RULE
 
 
 def quoted(text: str) -> str:
-    """Return a client's own text as it is repeated to the client: in quotation marks, shortened."""
-    shown = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
+    """Return client input for an error message: quoted and truncated."""
+    shown = text if len(text) <= _QUOTED_MAX else text[:_QUOTED_MAX] + "…"
     return f'"{shown}"' if shown.isprintable() else ascii(shown)
 
 
-def not_json(body: bytes, error: Exception) -> str:
-    """Say why a body in UTF-8 is not JSON: the place, and what to do about the usual causes."""
-    start = body[:_LOOKED_AT].lstrip()
+def explain_syntax_error(body: bytes, error: Exception) -> str:
+    """Explain why a UTF-8 body is not JSON: the position, and the remedy for common causes."""
+    start = body[:_SCANNED_BYTES].lstrip()
     if not start:
         return "the body is empty: send JSON"
     if start[:1] not in b'{["' and _JAVA.search(start):
@@ -264,15 +264,15 @@ def not_json(body: bytes, error: Exception) -> str:
             "the body is not JSON: names and texts need double quotation marks, which some shells remove: "
             "write the JSON into a file, and send that with curl --data-binary @FILE"
         )
-    found = _PLACE.search(str(error))
+    found = _BYTE_OFFSET.search(str(error))
     if found is None:
         return "the body is not JSON: it ends too early"
-    fault = str(error)[: found.start()].removeprefix("JSON is malformed:").strip()
+    reason = str(error)[: found.start()].removeprefix("JSON is malformed:").strip()
     at = int(found[1])
-    if "invalid escape" in fault:
+    if "invalid escape" in reason:
         at -= 2  # to the backslash
-        fault += r": in a text \ is written \\"
-    elif fault == "invalid character" and body[at : at + 1] < b" ":
-        fault += r": in a text a line end is written \n, a tab \t"
+        reason += r": in a text \ is written \\"
+    elif reason == "invalid character" and body[at : at + 1] < b" ":
+        reason += r": in a text a line end is written \n, a tab \t"
     lines = body[:at].decode(errors="replace").split("\n")
-    return f"the body is not JSON: line {len(lines)}, column {len(lines[-1]) + 1}: {fault}"
+    return f"the body is not JSON: line {len(lines)}, column {len(lines[-1]) + 1}: {reason}"

@@ -1,4 +1,4 @@
-"""Types for the JSON of `/v1`: they decode requests, encode answers and become the schemas of OpenAPI.
+"""Types for the JSON of `/v1`: they decode requests, encode responses and define the OpenAPI schemas.
 
 Sizes are bytes, times are seconds. A field that a request leaves out is not the same as `null`, which is
 refused like every other value of the wrong type.
@@ -24,12 +24,12 @@ ARG_CHARACTERS_MAX = 64 * 1024
 STDIN_MAX = 8 * MIB
 """Standard input of one run."""
 MEMORY_MIN = 32 * MIB
-"""Least memory of a run: a JVM does not start with less."""
+"""Minimum heap of a run: a JVM does not start with less."""
 KEY_CHARACTERS_MAX = 255
 """Longest `Idempotency-Key`."""
 LABEL_CHARACTERS_MAX = 200
 END = r"$(?!\n)"
-"""The end of a text. Alone, `$` also matches before a last line end, to Python though not to JavaScript."""
+"""The end of a string. In Python, unlike JavaScript, `$` alone also matches before a trailing newline."""
 
 LABEL = rf"^[^\u0000-\u001f\u007f-\u009f]*{END}"
 URL_MAX = 2000
@@ -49,23 +49,23 @@ PROPERTY_NAME = r"^[!-<>-~]+$"
 
 Seconds = Annotated[float, Meta(gt=0)]
 Amount = Annotated[float, Meta(ge=1, multiple_of=1)]
-"""A whole number: JSON has but one kind of number, so that `1.0` is as whole as `1`."""
+"""An integer: JSON has a single number type, so `1.0` is accepted like `1`."""
 Arg = Annotated[str, Meta(max_length=ARG_CHARACTERS_MAX, pattern=rf"^[^\u0000]*{END}")]
 Args = Annotated[tuple[Arg, ...], Meta(max_length=ARGS_MAX)]
 _SPACES = r"\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000"
 NAME_CHARACTER = rf"[^\u0000-#%-,./:-@\[-^`{{-\u00a0{_SPACES}\ue000-\uf8ff\ufffe\uffff]"
-"""One of a source's name: of ASCII a letter, a digit, `_`, `$`, `-`, and all else that a class may be called.
+"""A character of a source's name: an ASCII letter, a digit, `_`, `$`, `-`, or what else a class name allows.
 
-By what it is not, since the pattern is published: a range beyond U+FFFF is an error to JavaScript that was
-not asked to read Unicode. Surrogates are not named: a half alone is no text and does not decode, to such
-JavaScript two are a character beyond U+FFFF, and what reads UTF-8 has no word for them.
+A negated class, because the pattern is published: a range beyond U+FFFF is an error in JavaScript without the
+`u` flag. Surrogates are not excluded: a lone one does not decode anyway, such JavaScript sees a pair in each
+character beyond U+FFFF, and regex engines that work on UTF-8 cannot express them.
 """
 SOURCE_ENDING = ".java"
 FILE_NAME = rf"^({NAME_CHARACTER}+(\.{NAME_CHARACTER}+)*/)*{NAME_CHARACTER}+\.java$"
 """The name of a source; those of its folders may have dots inside."""
-_PART = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u009f/:\\]*"
+_PATH_SEGMENT = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u009f/:\\]*"
 """The name of a data file or of its folder: not only dots, no drive, no control character."""
-DATA_NAME = rf"^(\.[/\\])*({_PART}[/\\])*{_PART}$"
+DATA_NAME = rf"^(\.[/\\])*({_PATH_SEGMENT}[/\\])*{_PATH_SEGMENT}$"
 FILE_NAME_CHARACTERS_MAX = 255
 FileName = Annotated[
     str,
@@ -83,7 +83,7 @@ _IN_BASE64 = {
     "contentEncoding": "base64",
     "pattern": r"^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$",
 }
-"""Published, and not matched: that takes eighty times as long as to decode it, which tells as much."""
+"""Published but not matched: matching is eighty times slower than decoding, which validates it too."""
 Base64 = Annotated[
     str,
     Meta(
@@ -135,12 +135,12 @@ class Asked(msgspec.Struct, frozen=True, forbid_unknown_fields=True, kw_only=Tru
 
 
 class LimitsAsked(Asked, frozen=True):
-    """Limits of each run. `limits` in `/v1/runtimes` shows the defaults, `limits_max` the highest values.
+    """Limits of each run. `limits` in `/v1/runtimes` shows the defaults, `limits_max` the maximums.
 
     Attributes:
         wall_s: wall-clock time. If `cpu_s` is above its default, this default rises to twice `cpu_s`, up to
-            the highest value.
-        cpu_s: processor time.
+            the maximum.
+        cpu_s: CPU time.
         memory_bytes: size of the Java heap.
         output_bytes: size of standard output, of standard error, and of the value of `run()`. All runs of a
             request may return 24 MiB together; longer output is truncated.
@@ -199,12 +199,12 @@ class TestInput(Asked, frozen=True):
     Attributes:
         args: arguments of `main`, without the character NUL.
         stdin: standard input.
-        expected: the right output. Without it, any output is right.
+        expected: the correct output. Without it, any output is accepted.
         name: name of the test, which is returned with the result.
-        points: points for a right output. Without it, the test has no points.
+        points: points for a correct output. Without it, the test has no points.
     """
 
-    __test__ = False  # its name is no wish to be collected by pytest
+    __test__ = False  # keeps pytest from collecting it
 
     args: Args = ()
     stdin: Stdin | Uploaded | UnsetType = UNSET
@@ -232,8 +232,8 @@ class CompareAsked(Asked, frozen=True):
     """How output is compared with the expected one.
 
     Attributes:
-        mode: `lines` (the default) ignores white space at the ends of lines and of the output, `tokens`
-            ignores all white space, `exact` ignores nothing.
+        mode: `lines` (the default) ignores whitespace at the ends of lines and of the output, `tokens`
+            ignores all whitespace, `exact` ignores nothing.
         relative, absolute: tolerance for numbers. If both are given, one of them must hold. The mode is then
             `tokens`.
     """
@@ -289,13 +289,13 @@ class RunRequest(Asked, frozen=True):
         compare: how the outputs of tests are compared with the expected ones.
         checker: a program that judges each output.
         interactor: a program that exchanges input and output with the tested program, and judges it.
-        stop: end the job after the first test that is not right.
+        stop: end the job after the first test that fails.
         unit_tests: JUnit tests to run instead of an entry point; `true` for those among the program's files.
         limits: limits of each run.
         java: the JDK, and options of its compiler and its JVM.
         libraries: libraries on the class path. Those that the sources import need not be named.
         progress: send the job's events while it runs, not at its end.
-        tenant: name of the client, if the gateway has no tokens. Tenants take turns when programs wait.
+        tenant: name of the client, if the gateway has no tokens. Queuing is fair between tenants.
     """
 
     source: Annotated[str, Meta(min_length=1)] | UnsetType = UNSET
@@ -363,15 +363,15 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
         detail: the limit that ended the run, or empty.
         message: the result in one line.
         value: what `run()` returned; null if it returned null, or if `main` was started.
-        value_truncated: present if `value` was cut at its limit.
+        value_truncated: present if `value` was truncated at its limit.
         stdout, stderr: output as text, with replacement characters if the bytes are not UTF-8.
         stdout_base64, stderr_base64: the exact bytes, present only if they are not UTF-8.
-        stdout_truncated, stderr_truncated: whether the output was cut at its limit.
+        stdout_truncated, stderr_truncated: whether the output was truncated at its limit.
         exit_code: null if a signal ended the program.
         signal: number of the signal that ended the program, or null.
-        wall_s: time.
-        cpu_s: processor time.
-        peak_memory_bytes: highest memory in use; 0 if unknown.
+        wall_s: wall-clock time.
+        cpu_s: CPU time.
+        peak_memory_bytes: peak memory use; 0 if unknown.
         name: name of the test, if it has one.
         points, points_max: points of the run, and the points that are possible; present if the test has
             points. `points` is null if the checker failed.
@@ -410,7 +410,7 @@ class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_cl
         expected, actual: the values that the assertion compared; null if unknown.
         trace: the stack trace, from the test method on.
         stdout: what was written to standard output during the test.
-        wall_s: time.
+        wall_s: wall-clock time.
         points, points_max: points of the test, and the points that are possible.
     """
 
@@ -479,7 +479,7 @@ class Problem(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         title: name of the status.
         status: the HTTP status.
         detail: what is wrong, and what to do about it.
-        path: place in the request's JSON, such as `$.limits.wall_s`.
+        path: JSON path in the request, such as `$.limits.wall_s`.
         job: id of the job that has the problem.
         verdict: the cause in one word.
         result: result of the runs that were done, if any.
@@ -551,7 +551,7 @@ class JobList(msgspec.Struct, frozen=True):
 
 
 class DeletedJobs(msgspec.Struct, frozen=True):
-    """Answer to the deletion of several jobs.
+    """Response to the deletion of several jobs.
 
     Attributes:
         deleted: number of jobs.
@@ -561,7 +561,7 @@ class DeletedJobs(msgspec.Struct, frozen=True):
 
 
 class BatchAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """The answer to one program of a batch.
+    """The response to one program of a batch.
 
     Attributes:
         job: id of the job, if the program was accepted.
@@ -636,7 +636,7 @@ class LimitsInfo(msgspec.Struct, frozen=True):
 
 
 class RequestLimits(msgspec.Struct, frozen=True):
-    """Highest sizes and numbers in a request."""
+    """Maximum sizes and numbers in a request."""
 
     request_bytes: int
     source_bytes: int
@@ -649,7 +649,7 @@ class Runtime(msgspec.Struct, frozen=True):
     """A JDK.
 
     Attributes:
-        nodes: ids of the living nodes that have it.
+        nodes: ids of the live nodes that have it.
         slots: number of programs that these nodes can run at once.
     """
 
@@ -663,7 +663,7 @@ class LibraryInfo(msgspec.Struct, frozen=True):
     """A library that programs may use.
 
     Attributes:
-        packages: beginnings of the names of its packages.
+        packages: prefixes of its package names.
         java: versions of the JDKs on the workers that have it.
     """
 
@@ -677,7 +677,7 @@ class Runtimes(msgspec.Struct, frozen=True):
 
     Attributes:
         limits: default limits of a run.
-        limits_max: the highest limits that a request may ask for; null from a gateway of release 0.1.0, where
+        limits_max: the maximum limits that a request may ask for; null from a gateway of release 0.1.0, where
             they are equal to `limits`.
         default_java: feature release of the default JDK; null if each node has its own.
     """
@@ -691,14 +691,14 @@ class Runtimes(msgspec.Struct, frozen=True):
 
 
 class Interval(msgspec.Struct, frozen=True):
-    """Answers in one interval.
+    """Responses in one interval.
 
     Attributes:
         at_s: time since the interval began.
-        answers: number of answers.
-        failures: number of answers that were not `ok`.
-        cached: number of answers from the cache.
-        p50_s, p99_s: latency; null without an answer.
+        answers: number of responses.
+        failures: number of responses that were not `ok`.
+        cached: number of responses from the cache.
+        p50_s, p99_s: latency; null without a response.
     """
 
     at_s: float

@@ -10,7 +10,7 @@ from typing import Annotated, Any, TypeVar
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
-from cluster.api.schema_errors import explained
+from cluster.api.schema_errors import explain_validation_error
 from cluster.api.schemas import SOURCE_ENDING, Asked
 from cluster.errors import JobError
 from cluster.limits import MIB, written
@@ -196,7 +196,7 @@ def read(arguments: Mapping[str, Any] | None, kind: type[A]) -> A:
             raise JobError(
                 'each file is given as its text: {"Main.java": "public class Main ..."}'
             ) from error
-        raise JobError(plain(": ".join(explained(error, b"{}")))) from error
+        raise JobError(plain(": ".join(explain_validation_error(error, b"{}")))) from error
 
 
 _PLACE = re.compile(

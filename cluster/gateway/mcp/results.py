@@ -1,4 +1,4 @@
-"""Texts of a tool's answer: the result, how to correct the program, and as much output as is readable."""
+"""Formats the results of MCP tools: the verdict, advice on fixing the program, and truncated output."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import msgspec
 from msgspec import Meta
 
 from cluster.api.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
-from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, place_in
+from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, find_location
 from cluster.java_source import strip_code
 from cluster.limits import MIB
 from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
@@ -19,20 +19,20 @@ from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
 STDOUT_MAX = 6000
 STDERR_MAX = 4000
 COMPILER_MAX = 6000
-"""Characters of each text that are answered."""
+"""Maximum characters of each text in a result."""
 
 TESTS_MAX = 20
-"""Unit tests that are told of one by one; those that passed come after the others."""
+"""Unit tests that are listed individually; those that passed come after the others."""
 
 MESSAGE_MAX = 1000
 """Characters of a message, such as what an assertion compared."""
 
-_WAITED = 0.05
-"""The part of its time that a program computes even on a busy machine; one below it waited for something."""
+_BLOCKED_CPU_RATIO = 0.05
+"""Ratio of CPU time to wall-clock time that a program reaches even on a busy host, unless it is blocked."""
 
 
 class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """The result of a program. Texts that are too long lack their middle."""
+    """The result of a program. Long texts are truncated in the middle."""
 
     verdict: Annotated[str, Meta(description="`ok`, `compile_error`, `runtime_error`, `time_limit`, ...")]
     summary: Annotated[str, Meta(description="What happened, and how to correct the program.")]
@@ -46,7 +46,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     cached: Annotated[bool, Meta(description="The result and its `seconds` are from an earlier run.")] = False
 
     def text(self) -> str:
-        """Return the answer as it is read."""
+        """Render as plain text."""
         sections = (
             ("Compiler", self.compiler),
             ("run() returned", self.returned),
@@ -70,7 +70,7 @@ class TestAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     stdout: str = ""
 
     def text(self) -> str:
-        """Return the test as it is read."""
+        """Render as plain text."""
         lines = [f"{self.verdict}: {self.test}", *self.message.splitlines()]
         lines += [f"at {self.at}"] if self.at else []
         lines += ["it printed:", *self.stdout.splitlines()] if self.stdout else []
@@ -89,7 +89,7 @@ class JUnitAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     java: Annotated[str, Meta(description="Version of the JDK that ran them.")] = ""
 
     def text(self) -> str:
-        """Return the answer as it is read."""
+        """Render as plain text."""
         parts = [self.summary, "\n".join(test.text() for test in self.tests)]
         if self.compiler.strip():
             parts.append(f"Compiler:\n{self.compiler.rstrip()}")
@@ -108,7 +108,7 @@ class Environment(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     memory_mib_max: float
 
     def text(self) -> str:
-        """Return the answer as it is read."""
+        """Render as plain text."""
         packages = (f"  {name}: {', '.join(packages)}" for name, packages in self.libraries.items())
         libraries = ["Libraries, which an `import` is enough to use:", *packages]
         return "\n".join(
@@ -126,24 +126,24 @@ class Environment(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
 # --- programs -----------------------------------------------------------------------------------------
 
 
-def answer_of(result: ProgramResult, sources: Mapping[str, str]) -> Answer:
-    """Return the answer of `run_java`; `sources` are the sender's texts by file name."""
+def format_run_result(result: ProgramResult, sources: Mapping[str, str]) -> Answer:
+    """Return the result of `run_java`; `sources` are the sender's texts by file name."""
     run = result.runs[0] if result.runs else RunResult(verdict=result.verdict, message=result.message)
     compiler = _compiler_text(result) if _errors(result) else ""
     if result.unit_tests:  # files without a `main` method, but with tests
         summary = _tests_text(result, sources)
     elif result.verdict is Verdict.COMPILE_ERROR:
-        summary = _compile_fault(result, compiler)
+        summary = _compile_summary(result, compiler)
     elif result.verdict is Verdict.OK:
-        summary = _success(run, sources)
+        summary = _success_summary(run, sources)
     else:
-        summary = _run_fault(run, sources)
+        summary = _failure_summary(run, sources)
     return Answer(
         verdict=result.verdict.value,
         summary=summary,
-        returned=cut(run.value or "", STDOUT_MAX),
-        stdout=cut(run.stdout, STDOUT_MAX),
-        stderr=cut(_without_jdk(run.stderr), STDERR_MAX),
+        returned=truncate_middle(run.value or "", STDOUT_MAX),
+        stdout=truncate_middle(run.stdout, STDOUT_MAX),
+        stderr=truncate_middle(_without_jdk(run.stderr), STDERR_MAX),
         compiler=compiler,
         exit_code=run.exit_code,
         java=result.java or "",
@@ -157,15 +157,15 @@ _JDK_FRAMES = re.compile(r"(?:^[ \t]+at (?:java|jdk)\.[\w.]+/.*\n){3,}", re.MULT
 
 
 def _without_jdk(text: str) -> str:
-    def told(found: re.Match[str]) -> str:
+    def collapse(found: re.Match[str]) -> str:
         return f"\t[... {found[0].count(LINE_END)} calls inside the JDK ...]\n"
 
-    return _JDK_FRAMES.sub(told, text) if len(text) <= TRACE_MAX else text
+    return _JDK_FRAMES.sub(collapse, text) if len(text) <= TRACE_MAX else text
 
 
-def _success(run: RunResult, sources: Mapping[str, str]) -> str:
-    if place := place_in(run.stderr, sources):
-        return f"The program ended normally, but standard error has an exception, thrown at {place}."
+def _success_summary(run: RunResult, sources: Mapping[str, str]) -> str:
+    if location := find_location(run.stderr, sources):
+        return f"The program ended normally, but standard error has an exception, thrown at {location}."
     silent = not (run.stdout or run.stderr or run.value)
     return f"The program ran without an error{', and printed nothing' if silent else ''}."
 
@@ -213,7 +213,7 @@ _COMPILER_ADVICE = (
 )
 
 
-def _compile_fault(result: ProgramResult, compiler: str) -> str:
+def _compile_summary(result: ProgramResult, compiler: str) -> str:
     errors = _errors(result)
     if not errors:
         message = (result.message or "the compiler failed").replace(OR_NAME_IT, ", or pass `main_class`")
@@ -236,8 +236,8 @@ def _advice(known: tuple[tuple[re.Pattern[str], str], ...], text: str) -> list[s
 
 def _errors(result: ProgramResult) -> list[Diagnostic]:
     """Return the compiler's errors in the sender's files."""
-    told = result.compilation.diagnostics if result.compilation else ()
-    return [one for one in told if one.severity == "error" and one.line]
+    diagnostics = result.compilation.diagnostics if result.compilation else ()
+    return [one for one in diagnostics if one.severity == "error" and one.line]
 
 
 _EXCEPTION_ADVICE = (
@@ -272,16 +272,16 @@ _CODE_ADVICE = (
 """Exceptions whose cause shows in the source only."""
 
 
-def _run_fault(run: RunResult, sources: Mapping[str, str]) -> str:
-    message = cut(run.message, MESSAGE_MAX)
+def _failure_summary(run: RunResult, sources: Mapping[str, str]) -> str:
+    message = truncate_middle(run.message, MESSAGE_MAX)
     match run.verdict:
         case Verdict.TIME_LIMIT:
             return f"The program was stopped: it {message}. {_time_advice(run)}"
         case Verdict.MEMORY_LIMIT:
-            place = place_in(run.stderr, sources)
+            location = find_location(run.stderr, sources)
             return _sentences(
                 f"The program ran out of memory: {message}",
-                place and f"It was at {place}",
+                location and f"It was at {location}",
                 "The program started too many threads: use fewer"
                 if run.detail == "threads"
                 else "Look for a collection that grows without end; if it needs so much, pass `memory_mib`",
@@ -294,12 +294,12 @@ def _run_fault(run: RunResult, sources: Mapping[str, str]) -> str:
             code = run.exit_code
             return f"The program ended with exit code {code}, as `System.exit({code})` does."
         case Verdict.RUNTIME_ERROR:
-            cause, place = cause_of(run.stderr), place_in(run.stderr, sources)
+            cause, location = cause_of(run.stderr), find_location(run.stderr, sources)
             thrown = cause or run.message
             return _sentences(
                 f"The program failed with {message}"
-                + (f", caused by {cut(cause, MESSAGE_MAX)}" if cause else ""),
-                place and f"It was thrown at {place}",
+                + (f", caused by {truncate_middle(cause, MESSAGE_MAX)}" if cause else ""),
+                location and f"It was thrown at {location}",
                 *_advice(_EXCEPTION_ADVICE, thrown),
                 *(
                     advice
@@ -311,7 +311,7 @@ def _run_fault(run: RunResult, sources: Mapping[str, str]) -> str:
 
 
 def _time_advice(run: RunResult) -> str:
-    if run.detail == "wall" and run.cpu_s < _WAITED * run.wall_s:
+    if run.detail == "wall" and run.cpu_s < _BLOCKED_CPU_RATIO * run.wall_s:
         return (
             f"The program computed for only {run.cpu_s:.1f} s, and waited otherwise: look for a lock, a "
             "thread or a queue that it waits for without end, or a long sleep."
@@ -326,8 +326,8 @@ def _sentences(*texts: str) -> str:
 # --- unit tests ---------------------------------------------------------------------------------------
 
 
-def junit_answer_of(result: ProgramResult, sources: Mapping[str, str]) -> JUnitAnswer:
-    """Return the answer of `run_junit`; `sources` are the sender's texts by file name."""
+def format_junit_result(result: ProgramResult, sources: Mapping[str, str]) -> JUnitAnswer:
+    """Return the result of `run_junit`; `sources` are the sender's texts by file name."""
     tests = () if isinstance(result.unit_tests, msgspec.UnsetType) else result.unit_tests
     compiler = _compiler_text(result)
     if tests:
@@ -341,14 +341,14 @@ def junit_answer_of(result: ProgramResult, sources: Mapping[str, str]) -> JUnitA
         if any(test.verdict is TestVerdict.TIME_LIMIT for test in tests):
             summary += " For a test that ran too long, look for a loop that does not end, or pass `time_s`."
     elif result.verdict is Verdict.COMPILE_ERROR:
-        summary = _compile_fault(result, compiler)
+        summary = _compile_summary(result, compiler)
     else:
         summary = _sentences(f"No test was run: {result.message or result.verdict.value}")
-    told = sorted(tests, key=lambda test: test.verdict is TestVerdict.PASSED)[:TESTS_MAX]
+    listed = sorted(tests, key=lambda test: test.verdict is TestVerdict.PASSED)[:TESTS_MAX]
     return JUnitAnswer(
         verdict=result.verdict.value,
         summary=summary,
-        tests=tuple(_test(test, sources) for test in told),
+        tests=tuple(_test(test, sources) for test in listed),
         compiler=compiler if _errors(result) else "",
         java=result.java or "",
     )
@@ -356,8 +356,7 @@ def junit_answer_of(result: ProgramResult, sources: Mapping[str, str]) -> JUnitA
 
 def _tests_text(result: ProgramResult, sources: Mapping[str, str]) -> str:
     """Return what the tests' results say, without the compiler's messages."""
-    told = junit_answer_of(result, sources)
-    return msgspec.structs.replace(told, compiler="").text()
+    return msgspec.structs.replace(format_junit_result(result, sources), compiler="").text()
 
 
 def _test(test: UnitTestResult, sources: Mapping[str, str]) -> TestAnswer:
@@ -367,67 +366,69 @@ def _test(test: UnitTestResult, sources: Mapping[str, str]) -> TestAnswer:
     return TestAnswer(
         test=name,
         verdict=test.verdict.value,
-        message=cut(test.message, MESSAGE_MAX),
-        at=place_in(test.trace, sources),
-        stdout=cut(test.stdout, MESSAGE_MAX),
+        message=truncate_middle(test.message, MESSAGE_MAX),
+        at=find_location(test.trace, sources),
+        stdout=truncate_middle(test.stdout, MESSAGE_MAX),
     )
 
 
-# --- what there is ------------------------------------------------------------------------------------
+# --- environment --------------------------------------------------------------------------------------
 
 
-def environment_of(told: Runtimes) -> Environment:
-    """Return the answer of `java_environment`."""
-    highest = told.limits_max or told.limits  # a gateway of an earlier release tells only one of them
+def format_environment(runtimes: Runtimes) -> Environment:
+    """Return the result of `java_environment`."""
+    maximum = (
+        runtimes.limits_max or runtimes.limits
+    )  # a gateway of an earlier release reports only one of them
     return Environment(
-        default_java=told.default_java,
-        java=tuple(runtime.version for runtime in told.runtimes),
-        libraries={library.name: library.packages for library in told.libraries},
-        time_s=min(told.limits.wall_s, told.limits.cpu_s),
-        time_s_max=min(highest.wall_s, highest.cpu_s),
-        memory_mib=told.limits.memory_bytes / MIB,
-        memory_mib_max=highest.memory_bytes / MIB,
+        default_java=runtimes.default_java,
+        java=tuple(runtime.version for runtime in runtimes.runtimes),
+        libraries={library.name: library.packages for library in runtimes.libraries},
+        time_s=min(runtimes.limits.wall_s, runtimes.limits.cpu_s),
+        time_s_max=min(maximum.wall_s, maximum.cpu_s),
+        memory_mib=runtimes.limits.memory_bytes / MIB,
+        memory_mib_max=maximum.memory_bytes / MIB,
     )
 
 
 # --- long texts ---------------------------------------------------------------------------------------
 
 
-def cut(text: str, most: int) -> str:
-    """Return a text without its middle if it is longer than `most`, with a word about what is left out.
+def truncate_middle(text: str, limit: int) -> str:
+    """Replace the middle of a text that is longer than `limit` with a note on what is omitted.
 
-    Lines that repeat are told once: a program that prints without end mostly prints the same.
+    Repeated lines are collapsed: an infinite loop usually prints the same line.
     """
-    if len(text) <= most:
+    if len(text) <= limit:
         return text
     text = _without_repeats(text)
-    if len(text) <= most:
+    if len(text) <= limit:
         return text
-    head, tail = text[: most * 2 // 3], text[-(most // 3) :]
+    head, tail = text[: limit * 2 // 3], text[-(limit // 3) :]
     if len(head) - (end := head.rfind("\n") + 1) < _PARTIAL_MAX:
         head = head[:end]
     if (begin := tail.find("\n") + 1) < _PARTIAL_MAX:
         tail = tail[begin:]
     left = text[len(head) : len(text) - len(tail)]
     lines = left.count("\n")
-    told = f"[... {len(left)} characters{f' in {lines} lines' if lines else ''} are left out ...]"
-    return f"{head}{'' if head.endswith(LINE_END) else LINE_END}{told}{LINE_END}{tail}"
+    note = f"[... {len(left)} characters{f' in {lines} lines' if lines else ''} are left out ...]"
+    return f"{head}{'' if head.endswith(LINE_END) else LINE_END}{note}{LINE_END}{tail}"
 
 
 def _without_repeats(text: str) -> str:
-    told = []
+    lines = []
     for line, same in groupby(text.splitlines(keepends=True)):
         count = sum(1 for _one in same)
-        told.append(line if count < _REPEATS else f"{line}[... the same line {count - 1} more times ...]\n")
+        lines.append(line if count < _REPEATS else f"{line}[... the same line {count - 1} more times ...]\n")
         if 1 < count < _REPEATS:
-            told.append(line * (count - 1))
-    return "".join(told)
+            lines.append(line * (count - 1))
+    return "".join(lines)
 
 
 LINE_END = "\n"
 
 _REPEATS = 4
-"""Equal lines after another from which on they are told once."""
+"""Number of consecutive equal lines from which they are collapsed."""
 
 _PARTIAL_MAX = 200
-"""Characters of a line that is cut in two which are left out, too, so that whole lines are shown."""
+"""A partial line shorter than this is omitted too, so that whole lines are shown."""

@@ -22,7 +22,7 @@ from mcp_types import (
 from cluster.api.schemas import ProgramResult, Runtimes
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp.arguments import plain, read
-from cluster.gateway.mcp.results import Answer, Environment, JUnitAnswer, environment_of
+from cluster.gateway.mcp.results import Answer, Environment, JUnitAnswer, format_environment
 from cluster.gateway.mcp.tools import (
     ENVIRONMENT,
     ENVIRONMENT_DESCRIPTION,
@@ -76,7 +76,7 @@ def server_of(cluster: Cluster) -> Server[Any]:
         try:
             if params.name == ENVIRONMENT:
                 read(params.arguments, Nothing)
-                return _answered(environment_of(await cluster.runtimes()))
+                return _answered(format_environment(await cluster.runtimes()))
             if (tool := tools.get(params.name)) is None:
                 known = ", ".join((*tools, ENVIRONMENT))
                 return _failed(f"There is no tool `{params.name[:80]}`, only {known}.")

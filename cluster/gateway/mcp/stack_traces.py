@@ -25,7 +25,7 @@ def cause_of(trace: str) -> str:
     return found[-1] if found else ""
 
 
-def place_in(trace: str, sources: Mapping[str, str]) -> str:
+def find_location(trace: str, sources: Mapping[str, str]) -> str:
     """Return where the sender's own code was when the innermost exception was thrown; empty if unknown.
 
     Args:

@@ -10,7 +10,7 @@ import msgspec
 
 from cluster.api.schemas import Asked, ProgramResult
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit
-from cluster.gateway.mcp.results import Answer, JUnitAnswer, answer_of, junit_answer_of
+from cluster.gateway.mcp.results import Answer, JUnitAnswer, format_junit_result, format_run_result
 
 INSTRUCTIONS = (
     "Compiles and runs Java in a sandbox without network. Run what you wrote before you present it: "
@@ -51,7 +51,7 @@ RUN_TOOLS = (
         "nothing behind.",
         RunJava,
         Answer,
-        answer_of,
+        format_run_result,
     ),
     RunTool(
         "run_junit",
@@ -60,7 +60,7 @@ RUN_TOOLS = (
         "the line and what was expected. Neither a `main` method nor a build file is needed.",
         RunJUnit,
         JUnitAnswer,
-        junit_answer_of,
+        format_junit_result,
     ),
 )
 

@@ -1,4 +1,4 @@
-"""The data files of a program: named as people type them, and checked before any worker gets them."""
+"""Normalizes the names of a program's data files, and validates the files before a worker gets them."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NAME_BYTES_MAX = 255
 """Bytes of a file's or folder's own name that Linux allows."""
 
 _DATA_NAME = re.compile(DATA_NAME)
-_HERE = re.compile(r"^(\./)+")
+_CURRENT_DIRECTORY = re.compile(r"^(\./)+")
 
 
 class InvalidFiles(Exception):
@@ -26,55 +26,55 @@ class InvalidFiles(Exception):
 
 
 def data_files(named: Iterable[tuple[str, bytes]], tmp_bytes: int) -> tuple[DataFile, ...]:
-    """Return the files as they are to lie in the program's working directory, which holds `tmp_bytes`.
+    """Return the files for the program's working directory, which holds `tmp_bytes`.
 
     Raises:
-        Unusable: a name leads out of the directory or occurs twice, or the files are too large.
+        InvalidFiles: a name leads out of the directory or occurs twice, or the files are too large.
     """
     files: dict[str, bytes] = {}
     for name, data in named:
-        place = place_of(name)
-        if place in files:
+        path = normalize_path(name)
+        if path in files:
             raise InvalidFiles(f"the file {name} is there twice")
-        files[place] = data
-    for place in files:
-        for folder in PurePosixPath(place).parents:
+        files[path] = data
+    for path in files:
+        for folder in PurePosixPath(path).parents:
             if str(folder) in files:
-                raise InvalidFiles(f"{folder} can't be a file and the folder of {place}")
+                raise InvalidFiles(f"{folder} can't be a file and the folder of {path}")
     found = tuple(DataFile(name, data) for name, data in sorted(files.items()))
-    if (room := room_of(found)) > tmp_bytes:
-        raise InvalidFiles(f"the files take {room} bytes: at most {tmp_bytes} are allowed")
+    if (usage := total_disk_usage(found)) > tmp_bytes:
+        raise InvalidFiles(f"the files take {usage} bytes: at most {tmp_bytes} are allowed")
     return found
 
 
-def room_of(files: Iterable[DataFile]) -> int:
+def total_disk_usage(files: Iterable[DataFile]) -> int:
     """Return the bytes that files take in the working directory, at most."""
-    return sum(room_for(file.name, len(file.data)) for file in files)
+    return sum(disk_usage(file.name, len(file.data)) for file in files)
 
 
-def room_for(name: str, size: int) -> int:
+def disk_usage(name: str, size: int) -> int:
     """Return the bytes that a file of that size takes in the working directory, at most."""
     return (size + PAGE - 1) // PAGE * PAGE + PAGE * (1 + name.count("/"))
 
 
-def place_of(name: str) -> str:
+def normalize_path(name: str) -> str:
     r"""Return a data file's path from the working directory, for a name as people type it on any system.
 
-    Folders may be separated by `\`, and `./` may be in front. A letter with an accent becomes one character,
-    as in sources: some systems spell file names with two.
+    Folders may be separated by `\`, and `./` may be in front. The name is normalized to NFC, as sources are:
+    some systems use NFD for file names.
 
     Raises:
-        Unusable: the name leads out of the directory, or Linux has no such file.
+        InvalidFiles: the name leads out of the directory, or Linux has no such file.
     """
     if len(name) > FILE_NAME_CHARACTERS_MAX or not _DATA_NAME.fullmatch(name):
-        raise InvalidFiles(f"{quoted(name)}: {_fault(name)}")
-    place = unicodedata.normalize("NFC", _HERE.sub("", name.replace("\\", "/")))
-    if any(len(part.encode()) > _NAME_BYTES_MAX for part in place.split("/")):
+        raise InvalidFiles(f"{quoted(name)}: {_name_error(name)}")
+    path = unicodedata.normalize("NFC", _CURRENT_DIRECTORY.sub("", name.replace("\\", "/")))
+    if any(len(part.encode()) > _NAME_BYTES_MAX for part in path.split("/")):
         raise InvalidFiles(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
-    return place
+    return path
 
 
-def _fault(name: str) -> str:
+def _name_error(name: str) -> str:
     """Return what is wrong with a name, and what to do about it."""
     last = re.split(r"[/\\]", name)[-1]
     if len(name) > FILE_NAME_CHARACTERS_MAX:

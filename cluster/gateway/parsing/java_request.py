@@ -1,4 +1,4 @@
-"""The JDK, the libraries and the options that a JSON request asks for, as a program has them."""
+"""Parses the JDK, the libraries and the Java options of a JSON request."""
 
 from __future__ import annotations
 
@@ -19,47 +19,40 @@ _VERSION = re.compile(JAVA_VERSION)
 
 
 def options_of(
-    asked: JavaAsked,
+    requested: JavaAsked,
     libraries: Iterable[str],
     stack_bytes: float | UnsetType,
-    highest: Limits,
+    maximum: Limits,
     where: str = "$",
 ) -> Options:
-    """Return the options that a request asks for.
+    """Return the options at the JSON path `where` of a request.
 
     Whether a worker has the JDK and the libraries is not known here.
-
-    Args:
-        asked: the JDK and the options of compiler and virtual machine.
-        libraries: the names of libraries.
-        stack_bytes: the stack of the main thread.
-        highest: the highest limits that a request may ask for.
-        where: the place of all this in the request.
 
     Raises:
         HttpProblem: 422 for a contradiction, an unknown warning, no version, a property that cannot be set,
             or a stack that is too large.
     """
-    java = _release_of(asked.version, f"{where}.java.version")
-    release = _release_of(asked.release, f"{where}.java.release")
+    java = _release_of(requested.version, f"{where}.java.version")
+    release = _release_of(requested.release, f"{where}.java.release")
     if java and release > java:
         raise invalid(f"{where}.java.release", f"release {release} is above the requested JDK {java}")
-    if asked.preview and release:
+    if requested.preview and release:
         if java and release != java:
             text = f"preview features need the JDK's own release: leave out `release`, or set it to {java}"
             raise invalid(f"{where}.java.preview", text)
         java = release
     return Options(
-        assertions=asked.assertions,
+        assertions=requested.assertions,
         java=java,
         libraries=tuple(sorted({name.lower() for name in libraries})),
         release=release,
-        preview=asked.preview,
-        lint=_lint(asked, f"{where}.java.lint"),
-        parameters=asked.parameters,
-        stack_bytes=_stack_bytes(stack_bytes, highest),
-        werror=asked.werror,
-        properties=_read_properties(asked, f"{where}.java.properties"),
+        preview=requested.preview,
+        lint=_lint(requested, f"{where}.java.lint"),
+        parameters=requested.parameters,
+        stack_bytes=_stack_bytes(stack_bytes, maximum),
+        werror=requested.werror,
+        properties=_read_properties(requested, f"{where}.java.properties"),
     )
 
 
@@ -79,28 +72,28 @@ def _release_of(version: float | str | UnsetType, where: str) -> int:
     return release
 
 
-def _lint(asked: JavaAsked, where: str) -> tuple[str, ...]:
-    for index, name in enumerate(asked.lint):
+def _lint(requested: JavaAsked, where: str) -> tuple[str, ...]:
+    for index, name in enumerate(requested.lint):
         if name not in LINTS:
             near = get_close_matches(name, LINTS, 1)
             known = f"write `{near[0]}`" if near else "`javac --help-lint` lists them"
             raise invalid(f"{where}[{index}]", f"there is no warning {quoted(name)}: {known}")
-    return tuple(dict.fromkeys(asked.lint))
+    return tuple(dict.fromkeys(requested.lint))
 
 
-def _read_properties(asked: JavaAsked, where: str) -> tuple[tuple[str, str], ...]:
-    given = {} if isinstance(asked.properties, UnsetType) else asked.properties
+def _read_properties(requested: JavaAsked, where: str) -> tuple[tuple[str, str], ...]:
+    given = {} if isinstance(requested.properties, UnsetType) else requested.properties
     for name, value in given.items():
         if error := property_error(name, value):
             raise invalid(f"{where}[{quoted(name)}]", error)
     return tuple(sorted(pair for pair in given.items() if not already_holds(*pair)))
 
 
-def _stack_bytes(asked: float | UnsetType, highest: Limits) -> int:
-    if asked is UNSET:
+def _stack_bytes(requested: float | UnsetType, maximum: Limits) -> int:
+    if requested is UNSET:
         return 0
-    if asked > highest.memory_bytes:
-        most = f"{written(highest.memory_bytes)}, as for memory"
-        text = f"{written(asked)} is more than this gateway allows ({most})"
+    if requested > maximum.memory_bytes:
+        limit = f"{written(maximum.memory_bytes)}, as for memory"
+        text = f"{written(requested)} is more than this gateway allows ({limit})"
         raise invalid("$.limits.stack_bytes", text)
-    return int(asked)
+    return int(requested)

@@ -1,4 +1,4 @@
-"""Tell that a source does not compile because its line ends were lost on the way.
+"""Detects a source that does not compile because its newlines were stripped in transit.
 
 `curl -d @File.java` removes them, so that a `//` comment goes on to the end of the file.
 """
@@ -12,7 +12,7 @@ COMMENT_HINT = f"the source came as one line, so that // makes a comment of all 
 TEXT_BLOCK_HINT = f'the source came as one line, and """ needs a line end behind it; {_REMEDY}'
 
 SOURCE_MAX = 64 * 1024
-"""Characters up to which a source is looked at: this is done between the requests of others."""
+"""Longest source that is scanned: the scan blocks the reactor."""
 
 
 def hint_for(source: str) -> str:

@@ -11,9 +11,9 @@ from pathlib import PurePosixPath
 import attrs
 from msgspec import UNSET, UnsetType
 
-from cluster.api.schema_errors import quoted, source_name_fault
+from cluster.api.schema_errors import quoted, source_name_error
 from cluster.api.schemas import SOURCE_ENDING, DataAsked
-from cluster.gateway.parsing.data_files import InvalidFiles, data_files, place_of
+from cluster.gateway.parsing.data_files import InvalidFiles, data_files, normalize_path
 from cluster.gateway.problems import invalid
 from cluster.java_source import strip_code
 from cluster.limits import MIB
@@ -33,7 +33,7 @@ class ProgramFiles:
     """The files of a program.
 
     Attributes:
-        uploaded: data files that the client has sent before, with their hashes.
+        uploaded: data files that were uploaded earlier, with their hashes.
     """
 
     sources: tuple[Source, ...] = ()
@@ -49,8 +49,8 @@ def program_files(
     Args:
         source: the text of a source without a name.
         files: texts and bytes by name.
-        tmp_bytes: the most bytes that the data files may have.
-        where: the place of both in the request.
+        tmp_bytes: the size limit of the data files.
+        where: the JSON path of both in the request.
 
     Raises:
         HttpProblem: 422 for a name, for a content that fits no such file, for a module that needs the
@@ -96,8 +96,8 @@ def sources_of(given: Files, where: str) -> tuple[Source, ...]:
     for name, text in given.items():
         if not name.endswith(SOURCE_ENDING):
             continue
-        if fault := source_name_fault(name):
-            raise invalid(f"{where}.files", f"{quoted(name)}: {fault}")
+        if error := source_name_error(name):
+            raise invalid(f"{where}.files", f"{quoted(name)}: {error}")
         if isinstance(text, DataAsked):
             raise invalid(f"{where}.files[{quoted(name)}]", "must be the file's text: this is a source")
         texts[name] = text
@@ -108,7 +108,7 @@ def sources_of(given: Files, where: str) -> tuple[Source, ...]:
 
 
 def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
-    """Return the files that are no sources.
+    """Return the files that are not sources.
 
     Raises:
         HttpProblem: 422, as `program_files` does.
@@ -127,7 +127,7 @@ def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
             named.append((name, _bytes(f"{where}.files[{quoted(name)}]", data)))
     try:
         found = data_files(named, tmp_bytes)
-        uploaded = {place_of(named[number][0]): sha256 for number, sha256 in hashes.items()}
+        uploaded = {normalize_path(named[number][0]): sha256 for number, sha256 in hashes.items()}
     except InvalidFiles as error:
         raise invalid(f"{where}.files", str(error)) from error
     files = tuple(file for file in found if file.name not in uploaded)
@@ -146,7 +146,7 @@ def from_base64(where: str, text: str) -> bytes:
     """Decode base64.
 
     Raises:
-        HttpProblem: 422, it is none.
+        HttpProblem: 422, the text is not base64.
     """
     try:
         return binascii.a2b_base64(text, strict_mode=True)
@@ -155,11 +155,11 @@ def from_base64(where: str, text: str) -> bytes:
 
 
 def _as_in_source(name: str, text: str) -> str:
-    """Spell the name of a source's class as its text does: `ü` as one character, or as a `u` and its dots.
+    """Give a file name the Unicode normal form (NFC or NFD) that the class name has in the source.
 
-    Some systems, and archives made there, spell the names of files in the other way than editors spell text.
+    Some systems, and archives made there, normalize file names differently from the text that editors save.
     """
     if name.isascii():
         return name
-    spellings = (name, unicodedata.normalize("NFC", name), unicodedata.normalize("NFD", name))
-    return next((one for one in spellings if PurePosixPath(one).stem in text), name)
+    forms = (name, unicodedata.normalize("NFC", name), unicodedata.normalize("NFD", name))
+    return next((one for one in forms if PurePosixPath(one).stem in text), name)

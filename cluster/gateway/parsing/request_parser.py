@@ -18,7 +18,7 @@ from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunReq
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens_and_rates import Access, Caller
 from cluster.gateway.parsing.headers import parse_cache_control
-from cluster.gateway.parsing.run_request import decoded, json_of, program_of, read_request
+from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import Limits
@@ -82,7 +82,7 @@ class RequestParser:
         body = json_of(body_of(request), *_kind_of(request))
         if body.lstrip(b" \t\r\n")[:1] == b"[":
             return body
-        return self._job(request, caller, decoded(body, _JOB), _key_of(request))
+        return self._job(request, caller, decode_json(body, _JOB), _key_of(request))
 
     def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request.
@@ -90,7 +90,7 @@ class RequestParser:
         Raises:
             HttpProblem: as `read` does.
         """
-        asked = decoded(body, _BATCHED)
+        asked = decode_json(body, _BATCHED)
         return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
 
     def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> ParsedRequest:

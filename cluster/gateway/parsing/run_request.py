@@ -8,21 +8,21 @@ from typing import TypeVar
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.schema_errors import explained, not_json
+from cluster.api.schema_errors import explain_syntax_error, explain_validation_error
 from cluster.api.schemas import LimitsAsked, RunRequest
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
-from cluster.gateway.parsing.data_files import room_of
+from cluster.gateway.parsing.data_files import total_disk_usage
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import program_files
-from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, sent_text
-from cluster.gateway.parsing.tests_request import Place, source_bytes, tests_of
+from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
+from cluster.gateway.parsing.tests_request import UploadTarget, source_bytes, tests_of
 from cluster.gateway.problems import JSON, HttpProblem, invalid
 from cluster.limits import Limits, written
 from cluster.wire.jobs import Program, Upload
 
-Asked = TypeVar("Asked", bound=RunRequest)
+RequestT = TypeVar("RequestT", bound=RunRequest)
 
 _DECODER = msgspec.json.Decoder(RunRequest)
 
@@ -33,7 +33,7 @@ def read_request(body: bytes, content_type: str | None, content_encoding: str | 
     Raises:
         HttpProblem: 415 for another type; 400 if the body is not JSON; 422 if it breaks the schema.
     """
-    return decoded(json_of(body, content_type, content_encoding), _DECODER)
+    return decode_json(json_of(body, content_type, content_encoding), _DECODER)
 
 
 def json_of(body: bytes, content_type: str | None, content_encoding: str | None) -> bytes:
@@ -44,33 +44,33 @@ def json_of(body: bytes, content_type: str | None, content_encoding: str | None)
     """
     kind, _charset = media_type(content_type)
     if kind.lower() != JSON:
-        raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, _other_type(kind))
+        raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, _unsupported_type(kind))
     if content_encoding not in {None, "", "identity"}:
         raise HttpProblem(
             HTTPStatus.UNSUPPORTED_MEDIA_TYPE, f"Content-Encoding {content_encoding[:80]} is not supported"
         )
-    if not body[:1].isascii():  # a byte-order mark, which the decoder does not know
-        body = sent_text(body).encode()
+    if not body[:1].isascii():  # a byte-order mark, which the decoder rejects
+        body = decode_text(body).encode()
     return body
 
 
-def decoded(body: bytes, decoder: msgspec.json.Decoder[Asked]) -> Asked:
+def decode_json(body: bytes, decoder: msgspec.json.Decoder[RequestT]) -> RequestT:
     """Decode JSON against the schema.
 
     Raises:
-        HttpProblem: 400 if it is no JSON; 422 if it breaks the schema.
+        HttpProblem: 400 if it is not JSON; 422 if it breaks the schema.
     """
     try:
         return decoder.decode(body)
     except msgspec.ValidationError as error:
-        raise invalid(*explained(error, body)) from error
+        raise invalid(*explain_validation_error(error, body)) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        sent_text(body)  # tells what it is, if it is not UTF-8
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, not_json(body, error)) from error
+        decode_text(body)  # raises a more specific error if it is not UTF-8
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
 
 
-def _other_type(kind: str) -> str:
-    """Say that this content type is not taken, and what to do about it."""
+def _unsupported_type(kind: str) -> str:
+    """Return the message for an unsupported content type."""
     text = f"send Content-Type: {JSON}; got {kind[:80] or 'none'}"
     if kind.lower() in FORMS:
         return f"{text}: with curl add -H 'Content-Type: {JSON}'"
@@ -79,33 +79,30 @@ def _other_type(kind: str) -> str:
     return text
 
 
-def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes_max: int) -> Program:
-    """The program that a request asks for.
+def program_of(request: RunRequest, default: Limits, maximum: Limits, source_bytes_max: int) -> Program:
+    """Build the program of a request; `routes.files` adds the uploaded files later.
 
-    What the client has uploaded before is not in it yet (`routes.files`).
-
-    Args:
-        request: the request.
-        usual: the limits where it asks for none.
-        highest: the highest limits that it may ask for.
-        source_bytes_max: the most bytes that all sources may have together.
+    Limits that the request leaves out come from `default`; none may exceed `maximum`.
 
     Raises:
         HttpProblem: 422 for a contradiction, a file's name, an option, or a limit that is too high; 413 for
             too much source.
     """
-    found = program_files(request.source, request.files, highest.tmp_bytes)
-    limits = _limits(request.limits, usual, highest)
-    tests = tests_of(request, limits.output_bytes, highest)
+    found = program_files(request.source, request.files, maximum.tmp_bytes)
+    limits = _limits(request.limits, default, maximum)
+    tests = tests_of(request, limits.output_bytes, maximum)
     size = sum(len(source.text.encode()) for source in found.sources) + source_bytes(tests)
     if size > source_bytes_max:
         raise HttpProblem(
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
             f"{size} bytes of source: at most {source_bytes_max} are allowed",
         )
-    options = options_of(request.java, request.libraries, request.limits.stack_bytes, highest)
-    limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, room_of(found.files)))
-    uploads = (*tests.uploads, *(Upload(Place.FILES, sha256, name=name) for name, sha256 in found.uploaded))
+    options = options_of(request.java, request.libraries, request.limits.stack_bytes, maximum)
+    limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, total_disk_usage(found.files)))
+    uploads = (
+        *tests.uploads,
+        *(Upload(UploadTarget.FILES, sha256, name=name) for name, sha256 in found.uploaded),
+    )
     program = Program(
         found.sources,
         request.main_class,
@@ -120,14 +117,14 @@ def program_of(request: RunRequest, usual: Limits, highest: Limits, source_bytes
     return detect_unit_tests(program)
 
 
-def _limits(asked: LimitsAsked, usual: Limits, highest: Limits) -> Limits:
+def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:
     chosen = {}
     for name in Limits.__struct_fields__:
-        value, cap = getattr(asked, name), getattr(highest, name)
+        value, cap = getattr(requested, name), getattr(maximum, name)
         if value is not UNSET and value > cap:
             text = f"{written(value)} is more than this gateway allows ({written(cap)})"
             raise invalid(f"$.limits.{name}", text)
-        chosen[name] = getattr(usual, name) if value is UNSET else type(cap)(value)
-    if asked.wall_s is UNSET:
-        chosen["wall_s"] = default_wall_s(chosen["cpu_s"], usual, highest)
+        chosen[name] = getattr(default, name) if value is UNSET else type(cap)(value)
+    if requested.wall_s is UNSET:
+        chosen["wall_s"] = default_wall_s(chosen["cpu_s"], default, maximum)
     return Limits(**chosen)

@@ -14,7 +14,7 @@ CHARSETS = frozenset({"utf-8", "utf8", "utf-16", "utf-16le", "utf-16be"})
 """Charsets that a client may name; the byte-order mark decides between them."""
 
 FORMS = frozenset({"application/x-www-form-urlencoded", "multipart/form-data"})
-"""Content types that `curl -d` and `curl -F` send when they are told no other."""
+"""Content types that `curl -d` and `curl -F` send by default."""
 
 
 _BAD_REQUEST = 400
@@ -33,14 +33,14 @@ def read_source(
         raise HttpProblem(_TOO_LARGE, f"the body is larger than {source_bytes} bytes")
     kind, charset = media_type(content_type)
     if kind.lower() != CONTENT_TYPE:
-        raise HttpProblem(_BAD_REQUEST, _other_type(kind))
+        raise HttpProblem(_BAD_REQUEST, _unsupported_type(kind))
     if charset.lower() not in CHARSETS:
         raise HttpProblem(_BAD_REQUEST, f'charset "{charset}" is not supported: send the source as utf-8')
     if content_encoding not in {None, "", "identity"}:
         raise HttpProblem(
             _BAD_REQUEST, f'Content-Encoding "{content_encoding}" is not supported: send the source as it is'
         )
-    text = sent_text(body)
+    text = decode_text(body)
     if not text.strip():
         raise HttpProblem(_BAD_REQUEST, "the body is empty: send Java source")
     if len(text.encode()) > source_bytes:  # UTF-16 may be shorter
@@ -48,7 +48,7 @@ def read_source(
     return Program(sources=(Source("", text),), limits=limits)
 
 
-def sent_text(body: bytes) -> str:
+def decode_text(body: bytes) -> str:
     """Decode the body of a request by its byte-order mark.
 
     Raises:
@@ -60,8 +60,8 @@ def sent_text(body: bytes) -> str:
         raise HttpProblem(_BAD_REQUEST, str(error)) from error
 
 
-def _other_type(kind: str) -> str:
-    """Say that this content type is not taken, and what to do where `curl` has chosen it."""
+def _unsupported_type(kind: str) -> str:
+    """Return the message for an unsupported content type, with a remedy for the defaults of `curl`."""
     text = f'Content-Type is not supported, must be "{CONTENT_TYPE}"; got "{kind or "none"}"'
     if kind.lower() in FORMS:
         return f"{text}: send the file with curl -H 'Content-Type: {CONTENT_TYPE}' --data-binary @File.java"

@@ -35,17 +35,17 @@ STREAMS = 3
 """Outputs of a run that are limited separately: standard output, standard error and the value of `run()`."""
 
 RETURNED_BYTES = 64 * 1024
-"""Bytes that are returned of each output that is judged: people look at its beginning, if at all."""
+"""Bytes that are returned of each judged output: people read its beginning, if at all."""
 
 
-class Place:
-    """Where an upload belongs in a program (`wire.jobs.Upload`)."""
+class UploadTarget:
+    """Where an upload belongs in a program (`wire.jobs.Upload.place`)."""
 
     STDIN = "stdin"
     EXPECTED = "expected"
     FILES = "files"
     UNIT_TESTS = "unit_tests"
-    """The last three are places that only the gateway knows: it puts the bytes there (`routes.uploads`)."""
+    """Workers do not know the last three targets: the gateway inlines their bytes (`routes.files`)."""
     CHECKER = "checker"
     INTERACTOR = "interactor"
 
@@ -60,45 +60,54 @@ class Tests:
     uploads: tuple[Upload, ...] = ()
 
 
-def tests_of(request: RunRequest, output_bytes: int, highest: Limits) -> Tests:
+def tests_of(request: RunRequest, output_bytes: int, maximum: Limits) -> Tests:
     """Return the tests that a request asks for; `output_bytes` is the output limit of each.
 
     Raises:
         HttpProblem: 422 for a contradiction, a file's name or an option.
     """
     if request.unit_tests:
-        return _unit_tests(request, highest)
+        return _unit_tests(request, maximum)
     if isinstance(request.tests, UnsetType):
         args = () if isinstance(request.args, UnsetType) else request.args
-        asked: Sequence[TestInput] = [
+        requested: Sequence[TestInput] = [
             TestInput(args=args, stdin=request.stdin, stdin_base64=request.stdin_base64)
         ]
-        places = ["$"]
+        paths = ["$"]
     elif request.args is not UNSET or request.stdin is not UNSET or request.stdin_base64 is not UNSET:
         raise invalid("$.tests", "give each test its own args and stdin, not the request")
     else:
-        asked, places = request.tests, [f"$.tests[{number}]" for number in range(len(request.tests))]
+        requested, paths = request.tests, [f"$.tests[{number}]" for number in range(len(request.tests))]
     uploads: list[Upload] = []
     inputs: list[Input] = []
     cases: list[TestCase] = []
-    for number, (test, where) in enumerate(zip(asked, places, strict=True)):
-        stdin = _part(test.stdin, test.stdin_base64, f"{where}.stdin")
-        expected = _part(test.expected, test.expected_base64, f"{where}.expected")
-        for place, part in ((Place.STDIN, stdin), (Place.EXPECTED, expected)):
+    for number, (test, where) in enumerate(zip(requested, paths, strict=True)):
+        stdin = _read_stream(test.stdin, test.stdin_base64, f"{where}.stdin")
+        expected = _read_stream(test.expected, test.expected_base64, f"{where}.expected")
+        for place, part in ((UploadTarget.STDIN, stdin), (UploadTarget.EXPECTED, expected)):
             if isinstance(part, Uploaded):
                 uploads.append(Upload(place, part.sha256, number))
         inputs.append(Input(test.args, stdin if isinstance(stdin, bytes) else b""))
         points = None if isinstance(test.points, UnsetType) else test.points
         cases.append(TestCase(expected if isinstance(expected, bytes) else None, test.name, points))
     judging = _judging(
-        request, cases, any(upload.place == Place.EXPECTED for upload in uploads), output_bytes, highest
+        request,
+        cases,
+        any(upload.place == UploadTarget.EXPECTED for upload in uploads),
+        output_bytes,
+        maximum,
     )
-    for place, helper in ((Place.CHECKER, request.checker), (Place.INTERACTOR, request.interactor)):
-        uploads.extend(_uploads(place, helper, highest))
+    for place, helper in (
+        (UploadTarget.CHECKER, request.checker),
+        (UploadTarget.INTERACTOR, request.interactor),
+    ):
+        uploads.extend(_uploads(place, helper, maximum))
     return Tests(tuple(inputs), judging, uploads=tuple(uploads))
 
 
-def _part(text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str) -> bytes | Uploaded | None:
+def _read_stream(
+    text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str
+) -> bytes | Uploaded | None:
     """Return a test's input or output; None if it is not given."""
     if not isinstance(text, UnsetType) and encoded is not UNSET:
         raise invalid(f"{where}_base64", "this value is given as text already: leave out one of the two")
@@ -119,7 +128,7 @@ def _part(text: str | Uploaded | UnsetType, encoded: str | UnsetType, where: str
 
 
 def _judging(
-    request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, output_bytes: int, highest: Limits
+    request: RunRequest, cases: Sequence[TestCase], is_uploaded: bool, output_bytes: int, maximum: Limits
 ) -> Judging | None:
     """Return how the runs are judged and truncated; None where neither is needed."""
     compared = is_uploaded or any(case.expected is not None for case in cases)
@@ -145,8 +154,8 @@ def _judging(
         comparison=mode,
         relative=relative,
         absolute=absolute,
-        checker=_helper(checker, "$.checker", highest),
-        interactor=_helper(interactor, "$.interactor", highest),
+        checker=_helper(checker, "$.checker", maximum),
+        interactor=_helper(interactor, "$.interactor", maximum),
         stop=request.stop is not UNSET,
         returned_bytes=min(RETURNED_BYTES, returned or RETURNED_BYTES) if judged else returned,
     )
@@ -158,34 +167,34 @@ def returned_share(runs: int, output_bytes: int) -> int:
     return share if share < output_bytes else 0
 
 
-def _comparison(asked: CompareAsked | UnsetType) -> tuple[Comparison, float, float]:
+def _comparison(requested: CompareAsked | UnsetType) -> tuple[Comparison, float, float]:
     """Return the mode, and the relative and the absolute tolerance."""
-    if isinstance(asked, UnsetType):
+    if isinstance(requested, UnsetType):
         return Comparison.LINES, 0.0, 0.0
-    given = [name for name in ("relative", "absolute") if getattr(asked, name) is not UNSET]
-    mode = asked.mode
+    given = [name for name in ("relative", "absolute") if getattr(requested, name) is not UNSET]
+    mode = requested.mode
     if isinstance(mode, UnsetType):
         mode = Comparison.TOKENS if given else Comparison.LINES
     if given and mode is not Comparison.TOKENS:
         raise invalid(f"$.compare.{given[0]}", 'a tolerance needs `"mode": "tokens"`')
     relative, absolute = (
-        0.0 if isinstance(value, UnsetType) else value for value in (asked.relative, asked.absolute)
+        0.0 if isinstance(value, UnsetType) else value for value in (requested.relative, requested.absolute)
     )
     return mode, relative, absolute
 
 
-def _helper(asked: HelperAsked | UnsetType, where: str, highest: Limits) -> Helper | None:
-    if isinstance(asked, UnsetType):
+def _helper(requested: HelperAsked | UnsetType, where: str, maximum: Limits) -> Helper | None:
+    if isinstance(requested, UnsetType):
         return None
-    found = program_files(asked.source, asked.files, highest.tmp_bytes, where)
-    options = options_of(asked.java, asked.libraries, UNSET, highest, where)
-    return Helper(found.sources, found.files, asked.main_class, options)
+    found = program_files(requested.source, requested.files, maximum.tmp_bytes, where)
+    options = options_of(requested.java, requested.libraries, UNSET, maximum, where)
+    return Helper(found.sources, found.files, requested.main_class, options)
 
 
-def _uploads(place: str, asked: HelperAsked | UnsetType, highest: Limits) -> Iterator[Upload]:
+def _uploads(place: str, requested: HelperAsked | UnsetType, maximum: Limits) -> Iterator[Upload]:
     """Yield the uploaded data files of a checker or an interactor."""
-    if not isinstance(asked, UnsetType) and not isinstance(asked.files, UnsetType):
-        for name, sha256 in data_of(asked.files, highest.tmp_bytes, f"$.{place}").uploaded:
+    if not isinstance(requested, UnsetType) and not isinstance(requested.files, UnsetType):
+        for name, sha256 in data_of(requested.files, maximum.tmp_bytes, f"$.{place}").uploaded:
             yield Upload(place, sha256, name=name)
 
 
@@ -198,25 +207,25 @@ NOT_FOR_UNIT_TESTS = (
 """Fields of a request that have no meaning for unit tests."""
 
 
-def _unit_tests(request: RunRequest, highest: Limits) -> Tests:
+def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     for name in NOT_FOR_UNIT_TESTS:
         if getattr(request, name) is not UNSET:
             raise invalid(f"$.{name}", "it has no meaning for unit tests: leave it out, or send two requests")
     if request.main_class:
         raise invalid("$.main_class", "no class is started: name those to test in `unit_tests.classes`")
-    asked = request.unit_tests
-    if isinstance(asked, bool):
+    requested = request.unit_tests
+    if isinstance(requested, bool):
         return Tests(unit_tests=UnitTests())
-    if isinstance(asked.files, UnsetType):
-        return Tests(unit_tests=UnitTests(classes=asked.classes))
+    if isinstance(requested.files, UnsetType):
+        return Tests(unit_tests=UnitTests(classes=requested.classes))
     where = "$.unit_tests"
-    sources = sources_of(asked.files, where)
+    sources = sources_of(requested.files, where)
     if not sources:
         text = "none of these files is a source: put the program's own data into `files` of the request"
         raise invalid(f"{where}.files", text)
-    data = data_of(asked.files, highest.tmp_bytes, where)
-    uploads = tuple(Upload(Place.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
-    return Tests(unit_tests=UnitTests(sources, data.files, asked.classes), uploads=uploads)
+    data = data_of(requested.files, maximum.tmp_bytes, where)
+    uploads = tuple(Upload(UploadTarget.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
+    return Tests(unit_tests=UnitTests(sources, data.files, requested.classes), uploads=uploads)
 
 
 def source_bytes(tests: Tests) -> int:

@@ -1,4 +1,4 @@
-"""`/v1/files`: bytes that clients send once, and then name in their programs by their SHA-256."""
+"""`/v1/files`: files that clients upload once, and then reference in programs by SHA-256."""
 
 # mypy: allow-untyped-calls
 # Twisted's web requests are not annotated.
@@ -24,9 +24,9 @@ from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.jobs.storage.store import JobStore
-from cluster.gateway.parsing.data_files import room_for
+from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.parsing.tests_request import Place
+from cluster.gateway.parsing.tests_request import UploadTarget
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
 from cluster.gateway.routes.helpers import Endpoint
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
@@ -37,20 +37,20 @@ FILE = "/v1/files/<sha256>"
 BYTES = "application/octet-stream"
 
 PROGRAM_MAX = FRAME_MAX - 8 * MIB
-"""Bytes of a program with one of its tests, and with all that both have: it is sent in one frame."""
+"""Maximum size of a program with one test and the files of both: it is sent in one frame."""
 
 _HASH = re.compile("[0-9a-f]{64}")
-_OF_GATEWAY = (Place.UNIT_TESTS, Place.CHECKER, Place.INTERACTOR)
-"""Places whose bytes this gateway puts into the program."""
+_INLINED = (UploadTarget.UNIT_TESTS, UploadTarget.CHECKER, UploadTarget.INTERACTOR)
+"""Targets whose bytes the gateway inlines into the program."""
 
 T = TypeVar("T")
 
 
 class FileRoutes:
-    """The endpoints, and what programs have of the files."""
+    """The upload endpoints, and the resolution of the uploads that programs reference."""
 
     def __init__(self, jobs: Jobs, access: Access, limits_max: Limits, request_bytes: int) -> None:
-        """Keep files in the database of `jobs`; what is added to a request counts as if it had been sent."""
+        """Store files in the database of `jobs`; inlined files count towards `request_bytes`."""
         self._request_bytes = request_bytes
         self._reading = DeferredLock()
         """One file is read at a time, so that many requests don't fill the memory."""
@@ -63,7 +63,7 @@ class FileRoutes:
         return (FILE, "PUT", self.put), (FILE, "GET", self.get)
 
     async def put(self, request: Request, sha256: str) -> Reply:
-        """Keep a file; 201 if it is new, 200 if it was there."""
+        """Store a file; 201 if it is new, 200 if it already exists."""
         caller = sender_of(request, self._access)
         name = sha256.lower()
         if not _HASH.fullmatch(name):
@@ -74,20 +74,22 @@ class FileRoutes:
             raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, text)
         data, now = body_of(request), self._jobs.now()
 
-        def keep(database: JobStore) -> bool | str | None:
+        def store(database: JobStore) -> bool | str | None:
             found = hashlib.sha256(data).hexdigest()
             return found if found != name else database.put_file(caller.name or "", name, data, now)
 
-        kept = await self._do(keep)
-        if isinstance(kept, str):
-            text = f"the {len(data)} bytes have the SHA-256 {kept}: correct the URL, or send the file again"
+        created = await self._do(store)
+        if isinstance(created, str):
+            text = (
+                f"the {len(data)} bytes have the SHA-256 {created}: correct the URL, or send the file again"
+            )
             raise HttpProblem(HTTPStatus.CONFLICT, text)
-        if kept is None:
+        if created is None:
             raise Unavailable(
                 "your part of this gateway's store of files is full: try again later", RETRY_FULL_S
             )
         info = msgspec.json.encode(FileInfo(name, len(data)))
-        return Reply(HTTPStatus.CREATED if kept else HTTPStatus.OK, info, JSON)
+        return Reply(HTTPStatus.CREATED if created else HTTPStatus.OK, info, JSON)
 
     async def get(self, request: Request, sha256: str) -> Reply:
         """Return a file of the caller's."""
@@ -113,24 +115,24 @@ class FileRoutes:
 
     # --- programs -----------------------------------------------------------------------------------------
 
-    async def complete(self, request: Request, sent: ParsedRequest) -> ParsedRequest:
-        """Check the files that a program names, and add what only this gateway knows of them.
+    async def complete(self, request: Request, parsed: ParsedRequest) -> ParsedRequest:
+        """Validate the uploads that a program references, and add their sizes or contents.
 
         Raises:
-            HttpProblem: 422, a file was not uploaded, or is too large for its place.
+            HttpProblem: 422, a file was not uploaded, or is too large for its target.
         """
-        uploads = sent.program.uploads
+        uploads = parsed.program.uploads
         if not uploads:
-            return sent
+            return parsed
         tenant, now = caller_of(request, self._access).name or "", self._jobs.now()
         hashes = [upload.sha256 for upload in uploads]
         sizes = await self._do(lambda database: database.file_sizes(tenant, hashes, now))
         for upload in uploads:
             if upload.sha256 not in sizes:
                 text = f"this file was not uploaded: send it with PUT /v1/files/{upload.sha256}"
-                raise invalid(_path_of(upload, sent.has_tests), text)
-        own = [upload.sha256 for upload in uploads if upload.place in _OF_GATEWAY]
-        added = getattr(request, "added_bytes", 0) + sum(sizes[sha256] for sha256 in set(own))
+                raise invalid(_path_of(upload, parsed.has_tests), text)
+        inlined = [upload.sha256 for upload in uploads if upload.place in _INLINED]
+        added = getattr(request, "added_bytes", 0) + sum(sizes[sha256] for sha256 in set(inlined))
         if added > self._request_bytes:
             text = (
                 f"{added} bytes of uploaded files for tests and checkers: "
@@ -138,30 +140,32 @@ class FileRoutes:
             )
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
         request.added_bytes = added  # type: ignore[attr-defined]  # `BoundedRequest` has it
-        contents = await self._read(lambda database: database.read_files(own)) if own else ()
-        program = _with_files(sent.program, dict(zip(own, contents, strict=True)))
+        contents = await self._read(lambda database: database.read_files(inlined)) if inlined else ()
+        program = _with_files(parsed.program, dict(zip(inlined, contents, strict=True)))
         sized = tuple(
             msgspec.structs.replace(upload, size=sizes[upload.sha256])
             for upload in uploads
-            if upload.place not in _OF_GATEWAY
+            if upload.place not in _INLINED
         )
-        self._check(program, sized, sent.has_tests)
-        room = sum(room_for(upload.name, upload.size) for upload in sized if upload.place == Place.FILES)
-        room += sum(room_for(file.name, len(file.data)) for file in program.files)
-        if room > self._limits_max.tmp_bytes:
+        self._check(program, sized, parsed.has_tests)
+        usage = sum(
+            disk_usage(upload.name, upload.size) for upload in sized if upload.place == UploadTarget.FILES
+        )
+        usage += sum(disk_usage(file.name, len(file.data)) for file in program.files)
+        if usage > self._limits_max.tmp_bytes:
             raise invalid(
-                "$.files", f"the files take {room} bytes: at most {self._limits_max.tmp_bytes} are allowed"
+                "$.files", f"the files take {usage} bytes: at most {self._limits_max.tmp_bytes} are allowed"
             )
-        limits = msgspec.structs.replace(program.limits, tmp_bytes=max(program.limits.tmp_bytes, room))
-        return attrs.evolve(sent, program=msgspec.structs.replace(program, uploads=sized, limits=limits))
+        limits = msgspec.structs.replace(program.limits, tmp_bytes=max(program.limits.tmp_bytes, usage))
+        return attrs.evolve(parsed, program=msgspec.structs.replace(program, uploads=sized, limits=limits))
 
     @staticmethod
     def _check(program: Program, uploads: Sequence[Upload], has_tests: bool) -> None:
         """Refuse a program that would not fit a frame with one of its tests."""
-        shared = sum(upload.size for upload in uploads if upload.place == Place.FILES)
+        shared = sum(upload.size for upload in uploads if upload.place == UploadTarget.FILES)
         tests: dict[int, int] = {0: 0}
         for upload in uploads:
-            if upload.place == Place.FILES:
+            if upload.place == UploadTarget.FILES:
                 continue
             if upload.size > STDIN_MAX:
                 text = f"{upload.size} bytes: at most {STDIN_MAX} are allowed"
@@ -180,15 +184,15 @@ class FileRoutes:
 
 
 def _path_of(upload: Upload, has_tests: bool) -> str:
-    """Return the place in the request where an upload is named."""
-    if upload.place in {Place.STDIN, Place.EXPECTED}:
+    """Return the JSON path at which the request references an upload."""
+    if upload.place in {UploadTarget.STDIN, UploadTarget.EXPECTED}:
         return f"$.tests[{upload.number}].{upload.place}" if has_tests else f"$.{upload.place}"
-    where = "" if upload.place == Place.FILES else f".{upload.place}"
+    where = "" if upload.place == UploadTarget.FILES else f".{upload.place}"
     return f"${where}.files[{quoted(upload.name)}]"
 
 
 def _with_files(program: Program, contents: Mapping[str, bytes]) -> Program:
-    """Put uploaded files where no worker looks for them: to unit tests, a checker or an interactor."""
+    """Inline the uploads that workers do not fetch: those of unit tests, a checker or an interactor."""
 
     def files(place: str, known: Sequence[DataFile]) -> tuple[DataFile, ...]:
         more = [
@@ -198,18 +202,18 @@ def _with_files(program: Program, contents: Mapping[str, bytes]) -> Program:
         ]
         return tuple(sorted((*known, *more), key=lambda file: file.name))
 
-    def helped(place: str, helper: Helper | None) -> Helper | None:
+    def with_uploads(place: str, helper: Helper | None) -> Helper | None:
         return helper and msgspec.structs.replace(helper, files=files(place, helper.files))
 
     tests, judging = program.unit_tests, program.judging
     if not contents:
         return program
     if tests is not None:
-        tests = msgspec.structs.replace(tests, files=files(Place.UNIT_TESTS, tests.files))
+        tests = msgspec.structs.replace(tests, files=files(UploadTarget.UNIT_TESTS, tests.files))
     if judging is not None:
         judging = msgspec.structs.replace(
             judging,
-            checker=helped(Place.CHECKER, judging.checker),
-            interactor=helped(Place.INTERACTOR, judging.interactor),
+            checker=with_uploads(UploadTarget.CHECKER, judging.checker),
+            interactor=with_uploads(UploadTarget.INTERACTOR, judging.interactor),
         )
     return msgspec.structs.replace(program, unit_tests=tests, judging=judging)

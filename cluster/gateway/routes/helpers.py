@@ -17,7 +17,7 @@ from twisted.web.server import Request
 
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
-from cluster.gateway.parsing.headers import HEADERS_KEPT
+from cluster.gateway.parsing.headers import HEADER_CACHE_SIZE
 from cluster.gateway.problems import HttpProblem, Reply
 
 Endpoint = Callable[..., Awaitable[Reply | None]]
@@ -71,7 +71,7 @@ def preferred(request: Request, *kinds: str) -> str:
     return _preferred(request.getHeader("Accept"), kinds)
 
 
-@lru_cache(maxsize=HEADERS_KEPT)
+@lru_cache(maxsize=HEADER_CACHE_SIZE)
 def _preferred(accept: str | None, kinds: tuple[str, ...]) -> str:
     return parse_accept_header(accept, MIMEAccept).best_match(kinds, kinds[0]) or kinds[0]
 

@@ -21,7 +21,7 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
-from cluster.api.schema_errors import not_json
+from cluster.api.schema_errors import explain_syntax_error
 from cluster.api.schemas import (
     BATCH_MAX,
     LABEL,
@@ -182,7 +182,7 @@ def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     try:
         programs = _RAW.decode(body)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, not_json(body, error)) from error
+        raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
     if not 1 <= len(programs) <= BATCH_MAX:
         text = f"$: {len(programs)} programs: 1 to {BATCH_MAX} may be sent together"
         raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$")

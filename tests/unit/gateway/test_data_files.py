@@ -10,7 +10,13 @@ from typing import Any
 import pytest
 
 from cluster.gateway.compat.uploads import sort_contents
-from cluster.gateway.parsing.data_files import PAGE, InvalidFiles, data_files, place_of, room_of
+from cluster.gateway.parsing.data_files import (
+    PAGE,
+    InvalidFiles,
+    data_files,
+    normalize_path,
+    total_disk_usage,
+)
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import HIGHEST, Limits
@@ -58,7 +64,7 @@ def refused(**request: Any) -> HttpProblem:
     ],
 )
 def test_a_file_lies_where_its_sender_expects_it(name: str, place: str) -> None:
-    assert place_of(name) == place
+    assert normalize_path(name) == place
     assert read(files={"Main.java": MAIN, name: "x"}).files == (DataFile(place, b"x"),)
 
 
@@ -130,6 +136,6 @@ def test_two_files_can_not_lie_in_one_place(names: tuple[str, str]) -> None:
 
 def test_files_have_room_even_where_the_program_asks_for_less() -> None:
     program = read(files={"Main.java": MAIN, "a/b": "x" * PAGE, "c": ""}, limits={"tmp_bytes": 1})
-    assert program.limits.tmp_bytes == room_of(program.files) == 4 * PAGE
+    assert program.limits.tmp_bytes == total_disk_usage(program.files) == 4 * PAGE
     with pytest.raises(InvalidFiles, match="are allowed"):
         data_files([("a", b"x" * PAGE)], 2 * PAGE - 1)

@@ -22,8 +22,13 @@ from cluster.api.schemas import (
 )
 from cluster.errors import JobError
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, plain, read
-from cluster.gateway.mcp.results import answer_of, cut, environment_of, junit_answer_of
-from cluster.gateway.mcp.stack_traces import place_in
+from cluster.gateway.mcp.results import (
+    format_environment,
+    format_junit_result,
+    format_run_result,
+    truncate_middle,
+)
+from cluster.gateway.mcp.stack_traces import find_location
 from cluster.gateway.mcp.tools import RUN_TOOLS, schema_of
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
@@ -195,7 +200,7 @@ def test_refusals_of_a_gateway_name_the_tools_arguments() -> None:
     ],
 )
 def test_an_answer_says_what_to_do(result: ProgramResult, told: str) -> None:
-    answer = answer_of(result, {"": SOURCE})
+    answer = format_run_result(result, {"": SOURCE})
     assert told in answer.summary
     assert answer.text().startswith(answer.summary)
     check(answer)
@@ -206,11 +211,11 @@ def test_text_around_the_program_is_no_fault_of_its_braces() -> None:
         "Main.java:1: error: class, interface, enum, or record expected\nHere it is:\n^\n"
         "Main.java:2: error: illegal character: '`'\n```java\n^\n"
     )
-    summary = answer_of(not_compiled("illegal", text), {}).summary
+    summary = format_run_result(not_compiled("illegal", text), {}).summary
     assert "```" in summary
     assert "brace" not in summary
     quoted = 'Main.java:2: error: cannot find symbol\n f("&lt;", x);\n         ^\n'
-    assert "&lt;" not in answer_of(not_compiled("cannot find symbol", quoted), {}).summary
+    assert "&lt;" not in format_run_result(not_compiled("cannot find symbol", quoted), {}).summary
 
 
 @pytest.mark.parametrize(
@@ -225,14 +230,14 @@ def test_missing_input_and_arguments_are_told_if_the_source_reads_them(
     line: str, thrown: str, told: str
 ) -> None:
     failed = ran(Verdict.RUNTIME_ERROR, f"java.lang.{thrown}", exit_code=1)
-    assert told in answer_of(failed, {"": line}).summary
-    assert told not in answer_of(failed, {"": "f(a);"}).summary
+    assert told in format_run_result(failed, {"": line}).summary
+    assert told not in format_run_result(failed, {"": "f(a);"}).summary
 
 
 def test_an_exception_is_told_with_its_cause_and_the_line() -> None:
     failed = ran(Verdict.RUNTIME_ERROR, "java.lang.IllegalStateException: bad", stderr=TRACE, exit_code=1)
     for name in ("", "Main.java", "src/Main.java"):
-        answer = answer_of(failed, {name: SOURCE})
+        answer = format_run_result(failed, {name: SOURCE})
         assert f" at {name or 'Main.java'}:3," in answer.summary
         assert "caused by java.lang.ArithmeticException: / by zero" in answer.summary
         assert "Main.java:3, in Main.f: `return 1 / n;`" in answer.summary
@@ -241,14 +246,14 @@ def test_an_exception_is_told_with_its_cause_and_the_line() -> None:
 
 def test_only_the_senders_own_lines_are_quoted() -> None:
     trace = "\tat org.junit.jupiter.api.Assertions.fail(Assertions.java:1)\n\tat Main.f(Main.java:99)\n"
-    assert place_in(trace, {"": SOURCE}) == "Main.java:99, in Main.f"
-    assert place_in(trace, {"Other.java": SOURCE}) == ""
-    assert place_in(trace, {"a/Main.java": SOURCE, "b/Main.java": SOURCE}) == "Main.java:99, in Main.f"
+    assert find_location(trace, {"": SOURCE}) == "Main.java:99, in Main.f"
+    assert find_location(trace, {"Other.java": SOURCE}) == ""
+    assert find_location(trace, {"a/Main.java": SOURCE, "b/Main.java": SOURCE}) == "Main.java:99, in Main.f"
 
 
 def test_long_output_lacks_its_middle() -> None:
     lines = [f"line {number}\n" for number in range(10_000)]
-    shown = cut("".join(lines), 1000)
+    shown = truncate_middle("".join(lines), 1000)
     assert shown.startswith("line 0\nline 1\n")
     assert shown.endswith("line 9998\nline 9999\n")
     assert len(shown) < 1100
@@ -258,18 +263,18 @@ def test_long_output_lacks_its_middle() -> None:
 
 
 def test_a_line_that_repeats_is_told_once() -> None:
-    assert cut("a\n" * 1000 + "b", 100) == "a\n[... the same line 999 more times ...]\nb"
-    assert cut("a\na\nb\n" * 3, 100) == "a\na\nb\n" * 3
+    assert truncate_middle("a\n" * 1000 + "b", 100) == "a\n[... the same line 999 more times ...]\nb"
+    assert truncate_middle("a\na\nb\n" * 3, 100) == "a\na\nb\n" * 3
 
 
 def test_one_long_line_keeps_both_ends() -> None:
-    shown = cut("<" + "x" * 100_000 + ">", 3000)
+    shown = truncate_middle("<" + "x" * 100_000 + ">", 3000)
     assert (shown[0], shown[-1], len(shown) < 3100) == ("<", ">", True)
 
 
 def test_the_first_errors_of_many_are_told() -> None:
     text = "".join(f"Main.java:{number}: error: bad\n" for number in range(1, 1001))
-    answer = answer_of(not_compiled("bad", text), {})
+    answer = format_run_result(not_compiled("bad", text), {})
     assert answer.compiler.startswith("Main.java:1: error: bad")
     shown = answer.compiler.count("error: bad")
     assert f"[... {1000 - shown} more errors: correct these first]" in answer.compiler
@@ -294,7 +299,9 @@ def test_unit_tests_that_fail_come_first_with_their_line() -> None:
     passed = [a_test(f"t{number}", TestVerdict.PASSED) for number in range(40)]
     tests = (*passed, a_test("adds", TestVerdict.FAILED, "expected: <5> but was: <6>", trace))
     result = ProgramResult(job="j", verdict=Verdict.TESTS_FAILED, unit_tests=tests)
-    answer = junit_answer_of(result, {"SumTest.java": "class SumTest {\n  assertEquals(5, Sum.of(2, 3));\n}"})
+    answer = format_junit_result(
+        result, {"SumTest.java": "class SumTest {\n  assertEquals(5, Sum.of(2, 3));\n}"}
+    )
     assert answer.summary == "40 of 41 tests passed. 20 of them are listed."
     assert answer.text().split("\n")[2:5] == [
         "failed: SumTest.adds",
@@ -307,7 +314,7 @@ def test_unit_tests_that_fail_come_first_with_their_line() -> None:
 def test_tests_that_need_a_library_say_where_libraries_are_listed() -> None:
     failed = not_compiled("package org.mockito does not exist")
     tests = (a_test("adds", TestVerdict.COMPILE_ERROR),)
-    answer = junit_answer_of(msgspec.structs.replace(failed, unit_tests=tests), {})
+    answer = format_junit_result(msgspec.structs.replace(failed, unit_tests=tests), {})
     assert answer.summary.startswith("0 of 1 tests passed. What does not compile was left out")
     assert "`java_environment` lists the libraries" in answer.summary
 
@@ -317,7 +324,7 @@ def test_a_program_that_is_unit_tests_is_told_test_by_test() -> None:
         a_test("adds", TestVerdict.FAILED, "expected: <5> but was: <6>"),
         a_test("is", TestVerdict.PASSED),
     )
-    answer = answer_of(ProgramResult(job="j", verdict=Verdict.TESTS_FAILED, unit_tests=tests), {})
+    answer = format_run_result(ProgramResult(job="j", verdict=Verdict.TESTS_FAILED, unit_tests=tests), {})
     assert answer.text().startswith("1 of 2 tests passed.\n\nfailed: SumTest.adds\n    expected: <5>")
     check(answer)
 
@@ -333,7 +340,7 @@ def test_the_environment_is_told_in_the_units_of_the_arguments() -> None:
         default_java=17,
         libraries=libraries,
     )
-    answer = environment_of(told)
+    answer = format_environment(told)
     assert (answer.time_s, answer.time_s_max, answer.memory_mib, answer.memory_mib_max) == (5, 120, 256, 512)
     assert "junit5: org.junit.jupiter" in answer.text()
     check(answer)

@@ -10,7 +10,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from cluster.api.points import USUAL, points_of
+from cluster.api.points import DEFAULT_POINTS, points_of
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.tests_result import as_run
@@ -189,10 +189,10 @@ def test_what_no_driver_tells_is_refused(event: bytes) -> None:
         (["3_Points"], 3.0),
         (["points=0"], 0.0),
         (["points=2", "points=5"], 2.0),
-        (["points=-1"], USUAL),
-        (["points=1e9"], USUAL),
-        (["checkpoint-7"], USUAL),
-        ([], USUAL),
+        (["points=-1"], DEFAULT_POINTS),
+        (["points=1e9"], DEFAULT_POINTS),
+        (["checkpoint-7"], DEFAULT_POINTS),
+        ([], DEFAULT_POINTS),
     ],
 )
 def test_tags_tell_what_a_test_is_worth(tags: list[str], points: float) -> None:
