@@ -59,7 +59,7 @@ class JavaRunner:
             compiler or no JVM can be started.
         on_progress: called with the live output of a job that asks for it, while it runs (W13).
         on_trouble: called with what this host lacks to run programs, and with "" once it lacks nothing.
-        usual: the limits of most programs; the waiting JVMs are started for these at first.
+        default_limits: the limits of most programs; the waiting JVMs are started for these at first.
         on_step: called with each step of the start and how far it is, and with "" when the start is over, or
             was given up until the next attempt.
 
@@ -82,7 +82,7 @@ class JavaRunner:
         on_capacity: Callable[[int], None],
         on_progress: Tell = lambda _progress: None,
         on_trouble: Callable[[str], None] = lambda _why: None,
-        usual: Limits | None = None,
+        default_limits: Limits | None = None,
         on_step: Receive = lambda _name, _how_far: None,
         on_offer: Callable[[Offer], None] = lambda _offer: None,
     ) -> None:
@@ -94,7 +94,7 @@ class JavaRunner:
         self._directory = state_directory
         self._slots = slots
         self._caps = caps
-        self._usual = bounded(usual or caps, caps)
+        self._default_limits = bounded(default_limits or caps, caps)
         self._on_capacity = on_capacity
         self._on_progress = on_progress
         self._on_trouble = on_trouble
@@ -127,7 +127,7 @@ class JavaRunner:
         wait = AGAIN_S
         while True:
             try:
-                # Divide the control group first: that fails once it holds another process, and the steps
+                # Divide the cgroup first: that fails once it holds another process, and the steps
                 # below start some.
                 entered = entered or (yield self._in_thread(cgroups.enter))
                 report: SandboxReport = yield self._try_to_start(*entered)
@@ -158,7 +158,7 @@ class JavaRunner:
         self._libraries = found
         for missing in found.missing:
             self._log.warn("{missing}", missing=missing)
-        workshop = ToolchainContext(
+        context = ToolchainContext(
             self._reactor,
             msgspec.structs.replace(self._java, homes=further),
             self._settings,
@@ -166,20 +166,20 @@ class JavaRunner:
             cache_directory,
             found.path,
             cgroups.Subtree(group, self._in_thread) if group is not None else None,
-            self._usual,
+            self._default_limits,
             self._is_stopping,
         )
-        own = self._own = Toolchain(workshop, kit, self._step)
+        own = self._own = Toolchain(context, kit, self._step)
         yield own.open()
         report: SandboxReport = own.sandbox.report(kit.version, no_cgroups)
-        pool = self._pool = RunnerPool(self._reactor, self._slots, own.usual, self._caps.cpu_s)
+        pool = self._pool = RunnerPool(self._reactor, self._slots, own.default_key, self._caps.cpu_s)
         pool.sandboxes[own.release] = own.sandbox
         yield own.test(pool, self._retry_rule, set_up=self._watch)
         self.java_version = kit.version
         if not own.sandbox.confined:
             self._log.critical("{text}", text=report.text)
         self._serving = True
-        toolchains = self._toolchains = Toolchains(workshop, own, pool, self._report_offer)
+        toolchains = self._toolchains = Toolchains(context, own, pool, self._report_offer)
         pool.on_trouble = partial(self._note, "pool")
         pool.fill()
         self._step("")
@@ -276,8 +276,8 @@ class JavaRunner:
             work.progress.again()
 
     def _begin(self, job: Job, remaining_s: float) -> JobRun:
-        """Return the job's run; raise Unstarted if this worker does not have its JDK now."""
-        workplace = JobContext(
+        """Return the job's run; raise WorkerUnavailable if this worker does not have its JDK now."""
+        context = JobContext(
             self._reactor,
             self._caps,
             _started(self._toolchains),
@@ -286,7 +286,7 @@ class JavaRunner:
             self._count_killed,
         )
         progress = LiveOutput(self._reactor, job.id, self._on_progress) if job.progress else None
-        return JobRun(workplace, job, remaining_s, progress)
+        return JobRun(context, job, remaining_s, progress)
 
     def _count_killed(self) -> None:
         self._killed_externally += 1

@@ -6,13 +6,13 @@ import time
 
 import pytest
 
-from cluster.java.vm.flags import program_allowance
+from cluster.java.vm.flags import program_kernel_limits
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import UNSAFE
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
 
-BOUNDS = program_allowance(Limits()).cgroup
+BOUNDS = program_kernel_limits(Limits()).cgroup
 
 
 @pytest.fixture(autouse=True)

@@ -30,7 +30,7 @@ class Compiles(Protocol):
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
     ) -> Deferred[Answer | str]:
-        """Compile; the Deferred fires with an answer, or with the reason why there is none."""
+        """Compile; the Deferred fires with a response, or with the reason why there is none."""
 
 
 @attrs.define(eq=False)
@@ -55,15 +55,15 @@ class _Compilation:
 
 
 class CompilationCache:
-    """Passes requests on to a compiler, and answers those for sources that were compiled before.
+    """Passes requests on to a compiler, and serves those for sources that were compiled before.
 
     Args:
         clock: a reactor's timers.
         compiler: does the work.
-        cache_bytes: maximum size of the cached answers.
+        cache_bytes: maximum size of the cached responses.
 
     Attributes:
-        hits: requests answered from the cache.
+        hits: requests served from the cache.
         joined: requests that joined a compilation already under way.
     """
 

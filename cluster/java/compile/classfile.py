@@ -68,7 +68,7 @@ class ClassFile:
         nested: whether it is declared inside another class.
         methods: those called `run`, `main` (or `Run`, `Main`) or `<init>`, in the order of the file.
         release: the JDK release that the file's version stands for: 17, 25, ...
-        source: name of the source file, without folders; empty where the class file does not tell.
+        source: name of the source file, without folders; empty where the class file does not say.
         previews: whether it uses preview features of that release.
     """
 

@@ -34,7 +34,7 @@ FIRST_TRIES = 1
 """Retries on a host where no compiler has ever started; transient host errors do not count."""
 
 UNAVAILABLE = "unavailable"
-"""Result instead of an answer: there is no compiler now, and none could be started."""
+"""Result instead of a response: there is no compiler now, and none could be started."""
 
 _RETRY_S = 0.5
 _RETRY_MAX_S = 10.0
@@ -128,7 +128,7 @@ class Compiler:
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
     ) -> Deferred[Answer | str]:
-        """Compile; the Deferred fires with an answer, or with the reason why there is none.
+        """Compile; the Deferred fires with a response, or with the reason why there is none.
 
         Of the options, the libraries and those of the compiler count.
 
@@ -245,7 +245,7 @@ class Compiler:
             self._retry_timer = self._clock.callLater(delay, self._start_spare)
 
     def _give_up_waiting(self) -> None:
-        """Answer queued requests with `UNAVAILABLE`, so that another node can take their jobs."""
+        """Fail queued requests with `UNAVAILABLE`, so that another node can take their jobs."""
         while self._queue:
             self._queue.popleft().result.callback(UNAVAILABLE)
 
@@ -309,7 +309,7 @@ class Compiler:
         return ending
 
     def _lost(self, ticket: Ticket, instance: CompilerProcess, ending: Ending) -> None:
-        """Retry or answer a request whose compiler process ended.
+        """Retry or fail a request whose compiler process ended.
 
         The source is blamed, unless the process was killed externally.
         """

@@ -17,7 +17,7 @@ from cluster.java.vm.protocol import Answer, AnswerBuffer, decode_answer, encode
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 
 START_S = 120.0
-"""Time limit from the process's start to its first warm-up answer, and from each of these to the next."""
+"""Time limit from the process's start to its first warm-up response, and from each of these to the next."""
 SLOW_S = 2.0
 """A compilation that takes longer counts as slow: a spare process may then serve the queue beside it."""
 ABANDONED_S = 0.5
@@ -26,7 +26,7 @@ GROWN = 2.75
 """A compiler is replaced when its memory is more than this many times that after the warm-up. Two thousand
 ordinary programs make it grow 2.4 times (88 to 212 MB), a few sources of a megabyte three times."""
 LOOK_AFTER_S = 0.5
-"""Delay from an answer to the check of the memory, so that a request that follows need not wait for it."""
+"""Delay from a response to the check of the memory, so that a request that follows need not wait for it."""
 
 _COMPLAINT_MAX = 2000
 

@@ -203,7 +203,7 @@ def _offering(found: ClassFile) -> _Offering:
 
 
 def _meant(candidates: list[Entry], by_name: Mapping[str, _Offering], files: Sequence[str]) -> list[Entry]:
-    """Reduce several candidates to the one that is meant, as far as the program tells.
+    """Reduce several candidates to the one that is meant, as far as the program shows.
 
     Classes of the source without a name go before those of files that were sent along. Of these, the class
     that a single file is named after is meant, else `Main`, else the one that does not inherit its `main`.

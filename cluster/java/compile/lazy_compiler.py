@@ -76,7 +76,7 @@ class LazyCompiler:
         self._timer = None
 
     def _give_up(self) -> None:
-        """Answer all requests with `UNAVAILABLE`, so that other workers take them: no compiler starts now."""
+        """Fail all requests with `UNAVAILABLE`, so that other workers take them: no compiler starts now."""
         self._given_up = set(self._working)
         for work in self._given_up:
             work.cancel()

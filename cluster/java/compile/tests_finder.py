@@ -1,6 +1,6 @@
 """Finds the classes of a program that have unit tests, from the class files, as JUnit would find them.
 
-JUnit itself is a library that only the program's JVM loads. Annotations tell the tests: those of JUnit 5 and
+JUnit itself is a library that only the program's JVM loads. Annotations mark the tests: those of JUnit 5 and
 4, and others made of them; for JUnit 3, the class that a test class extends and the names of its methods.
 """
 
@@ -53,7 +53,7 @@ class _Class:
     Attributes:
         above: its superclass and its interfaces.
         outer: the class that it is a member of; None if it is of top level, empty if it is local.
-        own_flags: as declared: only these tell whether a nested class is static or private.
+        own_flags: as declared: only these show whether a nested class is static or private.
     """
 
     name: str

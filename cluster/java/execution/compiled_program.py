@@ -26,18 +26,18 @@ class CompiledProgram:
     compilation: Compilation
     classes: Mapping[str, bytes]
 
-    def task(self, work: JobRun, kind: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
-        """Return the program with one input and these data files, for a JVM of this kind."""
+    def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
+        """Return the program with one input and these data files, for a JVM with this key."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
         files, jars = with_binaries(work.program, files), jars_of(work.program)
-        return Task(entry, self.classes, given, work.limits, files, work.options, kind.stack_room, jars=jars)
+        return Task(entry, self.classes, given, work.limits, files, work.options, key.stack_room, jars=jars)
 
 
 @inlineCallbacks
 def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | CompiledProgram]:
     """Compile the program of a job; the result is an outcome if it can't be started.
 
-    Fails with Unstarted as `JobRun.compile` does.
+    Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     program = work.program
     compiled = yield work.compile(program.sources, compiler_options(program))
@@ -76,7 +76,7 @@ def _is_compiled(name: str, answer: Answer) -> bool:
 
 
 def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
-    """Whether the main class may be that of a jar, as a test runner's is: its JVM will tell.
+    """Whether the main class may be that of a jar, as a test runner's is: its JVM will report.
 
     A library's class has a package: a mistyped name without one is answered with the program's classes.
     """

@@ -24,7 +24,7 @@ _PARSE_HERE_MAX = 16 * 1024
 def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     """Compile the program of a job, run it with each input, and judge the runs.
 
-    Fails with Unstarted as `JobRun` does.
+    Fails with WorkerUnavailable as `JobRun` does.
     """
     program, progress = work.program, work.progress
     compiled = yield compile_program(work)
@@ -37,7 +37,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     compilation = judge.mark(compiled.compilation)
     if progress is not None:
         progress.compiled(compilation)
-    kind = work.kind(work.limits, work.options)
+    key = work.pool_key(work.limits, work.options)
     cases = program.judging.cases if program.judging is not None else ()
     runs: list[Run] = []
     wanted = len(program.inputs)
@@ -48,7 +48,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
         test = yield work.complete(number, given, case)
         if _is_over(work):  # since a thread read the test's parts
             break
-        run = yield judge.run(compiled, kind, number, *test)
+        run = yield judge.run(compiled, key, number, *test)
         runs.append(run)
         if progress is not None:
             progress.runs(number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)

@@ -76,7 +76,7 @@ class JobRun:
     """A job while it is worked on.
 
     Args:
-        workplace: the worker's parts.
+        context: the worker's parts.
         job: the job.
         remaining_s: seconds until its deadline.
         progress: takes live output; None if no client wants any (W13).
@@ -88,26 +88,26 @@ class JobRun:
         complete: returns a test, by its number, with the parts that the program names by their hash alone.
 
     Raises:
-        Unstarted: this worker does not have the JDK now.
+        WorkerUnavailable: this worker does not have the JDK now.
     """
 
     _log = Logger()
 
     def __init__(
-        self, workplace: JobContext, job: Job, remaining_s: float, progress: LiveOutput | None
+        self, context: JobContext, job: Job, remaining_s: float, progress: LiveOutput | None
     ) -> None:
-        caps = workplace.caps
-        self._workplace = workplace
+        caps = context.caps
+        self._context = context
         self._job = job
         self._helpers: list[JobRun] = []
-        self._reactor = workplace.reactor
+        self._reactor = context.reactor
         self._deadline: float = self._reactor.seconds() + remaining_s
         self.program: Program = job.program
         self.progress = progress
         self.limits = bounded(job.program.limits, caps)
         asked = job.program.options
         self.options = msgspec.structs.replace(asked, stack_bytes=bounded_stack(asked.stack_bytes, caps))
-        toolchain = workplace.toolchains.choose(asked.java)
+        toolchain = context.toolchains.choose(asked.java)
         if toolchain is None:
             raise WorkerUnavailable
         self._toolchain: Toolchain = toolchain
@@ -130,13 +130,13 @@ class JobRun:
     @property
     def entry_finder(self) -> EntryFinder:
         """Finds the class to start among those that were compiled."""
-        return self._workplace.entry_finder
+        return self._context.entry_finder
 
-    def kind(self, limits: Limits, options: Options) -> PoolKey:
-        """Return the kind of JVM for a program with these limits and options."""
+    def pool_key(self, limits: Limits, options: Options) -> PoolKey:
+        """Return the pool key for a program with these limits and options."""
         if extra := extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
-        return PoolKey.of(self._toolchain.release, limits, options, self._workplace.caps)
+        return PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
 
     def cancel(self) -> None:
         """Stop what is compiled or run now, and run nothing more."""
@@ -149,25 +149,25 @@ class JobRun:
         """Return what compiles and runs another program of the job's client, and is cancelled with this one.
 
         Raises:
-            Unstarted: this worker does not have the JDK of that program now.
+            WorkerUnavailable: this worker does not have the JDK of that program now.
         """
         job = msgspec.structs.replace(self._job, program=program)
-        helper = JobRun(self._workplace, job, self.remaining_s, None)
+        helper = JobRun(self._context, job, self.remaining_s, None)
         helper.cancelled = self.cancelled
         self._helpers.append(helper)
         return helper
 
     def count_killed(self) -> None:
         """Note that a JVM was killed externally while its program ran."""
-        self._workplace.on_killed()
+        self._context.on_killed()
 
     def doubt_jdk(self) -> None:
         """Have the JDK checked, as no JVM lives to take a program; it is not offered until it works."""
-        self._workplace.toolchains.doubt(self._toolchain, compiles=True)
+        self._context.toolchains.doubt(self._toolchain, compiles=True)
 
     @inlineCallbacks
     def in_thread(self, work: Callable[..., T], *args: object) -> Generator[Deferred[Any], Any, T]:
-        """Call `work` in a thread; fails with Unstarted if this host has no thread or memory for it."""
+        """Call `work` in a thread; fails with WorkerUnavailable if threads or memory are exhausted."""
         try:
             result: T = yield in_thread(self._reactor, work, *args)
         except (RuntimeError, MemoryError) as error:
@@ -177,15 +177,15 @@ class JobRun:
     @property
     def caps(self) -> Limits:
         """The highest limits that a program may have."""
-        return self._workplace.caps
+        return self._context.caps
 
     @inlineCallbacks
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0
     ) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Answer]]:
-        """Compile sources; the result is the compiler's answer, which may have errors, or an outcome without.
+        """Compile sources; return the compiler's response, which may have errors, or else an outcome.
 
-        Fails with Unstarted if this worker has no compiler now.
+        Fails with WorkerUnavailable if this worker has no compiler now.
 
         Args:
             sources: what to compile.
@@ -203,7 +203,7 @@ class JobRun:
             self._stop = lambda: None
         compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
         if answer == UNAVAILABLE:
-            self._workplace.toolchains.doubt(self._toolchain, compiles=False)
+            self._context.toolchains.doubt(self._toolchain, compiles=False)
             raise WorkerUnavailable
         if answer == "expired":
             return Outcome(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
@@ -216,29 +216,29 @@ class JobRun:
         return compilation, answer
 
     def run_tests(self, task: Task) -> Deferred[Run]:
-        """Run unit tests in one JVM, whose end decides nothing here: the task's follower has the results."""
-        kind = attrs.evolve(self.kind(task.limits, task.options), tested_with=task.options.libraries)
-        self._workplace.pool.rehearse(kind, task.opening)
+        """Run unit tests in one JVM, whose end decides nothing here: the task's listener has the results."""
+        key = attrs.evolve(self.pool_key(task.limits, task.options), tested_with=task.options.libraries)
+        self._context.pool.warm_up_tests(key, task.opening)
         tests = self.program.unit_tests
         if tests is not None and tests.sources:  # otherwise the tests are among the program's sources
             secret = {source.name for source in tests.sources}
             own = (source for source in self.program.sources if source.name not in secret)
             task = attrs.evolve(task, files=add_sources(task.files, own))
-        return self._run(task, kind, None, TRIES, 0)
+        return self._run(task, key, None, TRIES, 0)
 
-    def take(self, kind: PoolKey, number: int | None = None, *, fresh: bool = False) -> OneShot:
+    def take(self, key: PoolKey, number: int | None = None, *, fresh: bool = False) -> OneShot:
         """Return a JVM for one run, which `cancel` ends from then on.
 
         Args:
-            kind: of the JVM.
+            key: of the JVM.
             number: the number of the run whose live output this is; None: nobody is shown any.
             fresh: see `RunnerPool.take`.
 
         Raises:
-            Unstarted: none can be started now.
+            WorkerUnavailable: none can be started now.
         """
         try:
-            one_shot = self._workplace.pool.take(kind, fresh=fresh)
+            one_shot = self._context.pool.take(key, fresh=fresh)
         except OSError as error:
             raise WorkerUnavailable from error
         self._stop = one_shot.cancel
@@ -249,7 +249,7 @@ class JobRun:
             one_shot.on_output = self.progress.changed
         return one_shot
 
-    def run(self, task: Task, kind: PoolKey, number: int | None = None) -> Deferred[Run]:
+    def run(self, task: Task, key: PoolKey, number: int | None = None) -> Deferred[Run]:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
 
         So no job is lost when something kills processes on this host. Running a program twice is safe: it has
@@ -257,37 +257,37 @@ class JobRun:
 
         Args:
             task: the program.
-            kind: of the JVM.
+            key: of the JVM.
             number: the number of the run whose live output this is; None: nobody is shown any.
         """
-        return self._run(task, kind, number, TRIES, RERUNS)
+        return self._run(task, key, number, TRIES, RERUNS)
 
     def _run(
-        self, task: Task, kind: PoolKey, number: int | None, tries: int, reruns: int, *, fresh: bool = False
+        self, task: Task, key: PoolKey, number: int | None, tries: int, reruns: int, *, fresh: bool = False
     ) -> Deferred[Run]:
         remaining = self.remaining_s
         if remaining <= 0:
             return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
         try:
-            one_shot = self.take(kind, number, fresh=fresh)
+            one_shot = self.take(key, number, fresh=fresh)
         except WorkerUnavailable:
             return fail()
 
         def again(run: Run) -> Run | Deferred[Run]:
             not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.handed
             left = tries - not_started, reruns - one_shot.killed_externally
-            if not_started and left[0] < 1:  # answering now would free the slot and attract the next job
+            if not_started and left[0] < 1:  # responding now would free the slot and attract the next job
                 self._log.error("no JVM started for a program: {why}", why=run.message)
-                self._workplace.toolchains.doubt(self._toolchain, compiles=True)
+                self._context.toolchains.doubt(self._toolchain, compiles=True)
                 raise WorkerUnavailable
             if not (not_started or one_shot.killed_externally) or left[1] < 0 or self.cancelled:
                 return run
             if one_shot.killed_externally:
-                self._workplace.on_killed()
+                self._context.on_killed()
             self._log.warn(
                 "the JVM did not start, or was killed from outside: {why}; running the program again",
                 why=run.message,
             )
-            return self._run(task, kind, number, *left, fresh=fresh or one_shot.killed_externally)
+            return self._run(task, key, number, *left, fresh=fresh or one_shot.killed_externally)
 
         return one_shot.run(task, remaining).addCallback(again)

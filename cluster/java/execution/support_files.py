@@ -27,7 +27,7 @@ def jars_of(program: Program) -> tuple[str, ...]:
 
 
 def may_vary(program: Program, answer: Answer) -> bool:
-    """Tell whether two runs may differ: true unless all of the program's code was scanned, and is constant.
+    """Return whether two runs may differ: true unless all of the program's code was scanned, and is constant.
 
     The scan does not read jars. It sees each reference to a library's class.
     """
@@ -35,7 +35,7 @@ def may_vary(program: Program, answer: Answer) -> bool:
 
 
 def provides(support: Support, class_name: str) -> bool:
-    """Tell whether a support source or a jar has the class with this binary name."""
+    """Return whether a support source or a jar has the class with this binary name."""
     path = class_name.replace(".", "/")
     if any(source.name == f"{path}.java" for source in support.sources):
         return True

@@ -44,16 +44,16 @@ import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
- * Compiles what arrives on standard input and answers on standard output; it never runs any of it.
+ * Compiles what arrives on standard input and responds on standard output; it never runs any of it.
  *
  * <p>A request is four bytes of length and a payload: a number, {@link Options}, and sources as pairs of name and
- * text, and then files beside the program ({@link Support}). The answer has the same number, how it went, the
+ * text, and then files beside the program ({@link Support}). The response has the same number, how it went, the
  * diagnostics, and the classes. Sources and classes live in memory, and the class path has the libraries that the
  * request names, so that a source reaches the JDK, these, what came with it and itself, and nothing else.
  *
  * <p>The compiler's context, with the JDK's classes already read, is used again for the next compilation with the
  * same options, where that is safe ({@link Warm}). What fails in one that has seen other sources is compiled once
- * more in another that has not, and that is the answer: so nothing that one source leaves makes another fail. Two are
+ * more in another that has not, and that is the response: so nothing that one source leaves makes another fail. Two are
  * made ready in advance, while nobody waits, and one for each of the other options that were asked for last.
  *
  * <p>A program with unit tests is compiled with them, without what does not compile ({@link Omissions}), and so that it
@@ -403,7 +403,7 @@ public final class Compiler {
             this.sent = texts.size();
             this.support = support;
             for (byte[] content : support.classes().values()) {
-                bytes += content.length;  // as the answer has them, too
+                bytes += content.length;  // as the response has them, too
             }
             for (String[] text : texts) {
                 sources.add(new Source(text[0], text[1]));
@@ -423,7 +423,7 @@ public final class Compiler {
         }
 
         /**
-         * Tells how it went. An OutOfMemoryError is met only where a library throws it by itself, for what is larger
+         * Reports how it went. An OutOfMemoryError is met only where a library throws it by itself, for what is larger
          * than any array or string: when the heap is full the machine ends at once, and the node says so.
          */
         private byte performed(Kind kind) {
@@ -505,7 +505,7 @@ public final class Compiler {
             }
         }
 
-        /** However many warnings there are, an error is told. */
+        /** However many warnings there are, an error is reported. */
         private void makeRoom() {
             if (diagnostics.size() < DIAGNOSTICS_MAX) {
                 return;
@@ -532,7 +532,7 @@ public final class Compiler {
                     : diagnostic.getMessage(Locale.ROOT);
         }
 
-        /** However long the diagnostics are, how many there are is told. */
+        /** However long the diagnostics are, how many there are is reported. */
         private void makeRoomForSummary() {
             if (rendered.length() > TEXT_MAX - SUMMARY_MAX) {
                 rendered.setLength(TEXT_MAX - SUMMARY_MAX);

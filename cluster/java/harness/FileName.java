@@ -8,7 +8,7 @@ import java.util.List;
  *
  * <p>Where no class is public, the class with {@code main} gives the name, or else the first one. The name is in the
  * compiler's messages, so it is needed for sources that do not parse: only words, braces and indentation count.
- * Braces tell which class contains another; where they do not match, indentation does.
+ * Braces show which class contains another; where they do not match, indentation does.
  */
 final class FileName {
     private static final String MAIN = "Main";

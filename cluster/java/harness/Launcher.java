@@ -15,7 +15,7 @@ import java.util.function.Function;
 import jdk.internal.vm.annotation.Hidden;
 
 /**
- * Waits for one program on descriptor 3, runs it, and tells how it went on descriptor 4.
+ * Waits for one program on descriptor 3, runs it, and reports how it went on descriptor 4.
  *
  * <p>It is one of the JDK's own classes, or else on the boot class path, so that the annotation {@code Hidden}
  * counts: none of its frames is in a stack trace, and what a program prints when it dies is what plain {@code java}
@@ -24,12 +24,12 @@ import jdk.internal.vm.annotation.Hidden;
  * <p>Records on descriptor 4: a kind, four bytes of length, and the payload, which begins with a nonce that came
  * with the program. The outcome's nonce is nowhere but in the frames of {@code main}: no object leads to it. A program
  * that walks the stack with the JDK's own internals may find it there, and lie about its own outcome, about nobody
- * else's. The other, which an orderly exit is told with, is a field of its hook: a program that digs it up can tell an
+ * else's. The other, which marks an orderly exit, is a field of its hook: a program that digs it up can report an
  * exit, which it could by exiting.
  *
  * <p>Unit tests are run by {@code UnitTests}, if an order before the program opened what they need.
  *
- * <p>A program may leave no memory at all, and its outcome must be told all the same: what tells it is made before
+ * <p>A program may leave no memory at all, and its outcome must still be reported: what reports it is made before
  * the program is there, and makes no object any more. Nor is a method of the program's called for it: what those do
  * is for the virtual machine to see, once.
  */
@@ -41,7 +41,7 @@ public final class Launcher {
     private static final int WARM = 'w';
     private static final int RUN = 't';
     private static final int OPEN = 'o';
-    private static final int REHEARSE = 'u';
+    private static final int WARM_TESTS = 'u';
     private static final String NOTHING = "/dev/null";
     private static final String OUT_OF_MEMORY = "java.lang.OutOfMemoryError";
     private static final String OUT_OF_MEMORY_OF = OUT_OF_MEMORY + ": ";
@@ -82,16 +82,16 @@ public final class Launcher {
         write(record('R', new byte[0]));
         UnitTests tests = null;
         int order = control.read();
-        for (int step = 0; order == WARM || order == OPEN || order == REHEARSE; order = control.read()) {
-            if (order == OPEN) {  // what follows at once, the program or a rehearsal, needs no answer to this
+        for (int step = 0; order == WARM || order == OPEN || order == WARM_TESTS; order = control.read()) {
+            if (order == OPEN) {  // what follows at once, the program or a warm-up, needs no response to this
                 tests = new UnitTests(exactly((int) number(exactly(Integer.BYTES, control), 0), control), classPath);
                 classPath = tests.classPath;
                 continue;
             }
-            if (order == REHEARSE) {
-                tests.rehearse();
+            if (order == WARM_TESTS) {
+                tests.warmUp();
             } else {
-                Rehearsal.perform(step++);
+                Warmup.perform(step++);
             }
             write(record('W', new byte[0]));
         }
@@ -266,7 +266,7 @@ public final class Launcher {
         }
     }
 
-    /** Whether the JDK's methods, or a library's, tell its text, cause and frames, as those of most exceptions. */
+    /** Whether the JDK's methods, or a library's, report its text, cause and frames, as those of most exceptions. */
     @SuppressWarnings("removal")
     private static boolean plain(Throwable failure) {
         try {
@@ -333,7 +333,7 @@ public final class Launcher {
          *
          * @param sort the one octet; negative for none
          * @param head ASCII characters before the text, which need no joined string
-         * @param most octets of text: of one that has more, only that is told
+         * @param most octets of text: of one that has more, only that is reported
          */
         void send(int kind, long high, long low, int sort, String head, String text, int most) {
             synchronized (Launcher.class) {
@@ -483,14 +483,14 @@ public final class Launcher {
         return head;
     }
 
-    /** Tells what happens to the unit tests, by the thread that has the nonce. */
+    /** Reports what happens to the unit tests, by the thread that has the nonce. */
     static synchronized void tell(byte[] head, byte[] event) {
         begin(head, 'T', head.length - HEAD + event.length);
         write(head, head.length);
         write(event, event.length);
     }
 
-    /** Tells what a unit test prints; nobody has to believe that, so it needs no nonce. */
+    /** Reports what a unit test prints; nobody has to believe that, so it needs no nonce. */
     static synchronized void tellOutput(byte[] bytes, int from, int length) {
         begin(OUTPUT, 'O', length);
         write(OUTPUT, HEAD);
@@ -510,7 +510,7 @@ public final class Launcher {
         }
     }
 
-    /** Tells that an orderly exit began. It has a name, so that the program's first thread is still Thread-0. */
+    /** Reports that an orderly exit began. It has a name, so that the program's first thread is still Thread-0. */
     private static final class Exit extends Thread {
         private final byte[] record;
 

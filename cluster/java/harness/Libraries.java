@@ -4,7 +4,7 @@ import java.io.File;
 import java.security.CodeSource;
 import java.util.Arrays;
 
-/** Finds the jars of libraries: each has a directory of its name, where their names tell their order. */
+/** Finds the jars of libraries: each has a directory of its name, where their names give their order. */
 final class Libraries {
     /** Set by the node for each of its virtual machines, before a program is there. */
     private static final String DIRECTORY = "javacluster.libraries";

@@ -39,7 +39,7 @@ import javax.lang.model.element.Modifier;
  * Leaves out of sources what does not compile, so that the rest does, for unit tests: a method that is wrong or missing
  * costs the tests that call it and no others.
  *
- * <p>The texts are changed, not javac's trees: these only tell where everything is. A body with an error becomes one
+ * <p>The texts are changed, not javac's trees: these only show where everything is. A body with an error becomes one
  * that throws a {@link StubError} with the compiler's message, and so does what an error in a field or in the head of a
  * class makes unusable. As little as possible is removed, because tests must be found by their names to be failed. All
  * lines keep their numbers.
@@ -170,7 +170,7 @@ final class Omissions {
         return changed;
     }
 
-    /** The beginning of a statement that tells the message of an error. */
+    /** The beginning of a statement that reports the message of an error. */
     private static String throwing(String message) {
         StringBuilder text = new StringBuilder(THROWING).append("\"does not compile: ");
         for (char character : message.toCharArray()) {
@@ -324,7 +324,7 @@ final class Omissions {
                     if (block.isStatic()) {
                         removeStaticFields(type, null, problem);
                     }
-                    spoil(type, name, problem);  // an error at the start of a class would be told only once
+                    spoil(type, name, problem);  // an error at the start of a class would be reported only once
                 } else {
                     inHead(type, name, problem);
                 }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import jdk.internal.vm.annotation.Hidden;
 
 /**
- * Runs unit tests, and tells each step as it happens.
+ * Runs unit tests, and reports each step as it happens.
  *
  * <p>JUnit is a library of the host, which this class knows nothing of. The driver does ({@code harness/unit_tests}): the
  * node compiles it, sends it before the program, and a class loader of its own keeps it. The driver's loader has the
@@ -65,11 +65,11 @@ final class UnitTests {
     }
 
     /** Runs tests of our own once: JUnit's first use takes ten times as long as the next. */
-    void rehearse() {
+    void warmUp() {
         try {
             driver.accept(new String[] {SAMPLE}, told -> {});
         } catch (Throwable failure) {
-            // then the first tests tell how it fails
+            // then the first tests report how it fails
         }
     }
 
@@ -136,8 +136,8 @@ final class UnitTests {
     }
 
     /**
-     * Sends what the driver tells. Only the frames of its thread have the nonce: the driver is called by JUnit, and
-     * JUnit's objects lead to what it calls. It is no thread itself: any program can list the threads, and would tell
+     * Sends what the driver reports. Only the frames of its thread have the nonce: the driver is called by JUnit, and
+     * JUnit's objects lead to what it calls. It is no thread itself: any program can list the threads, and would report
      * results of its own.
      */
     private static final class Teller implements Consumer<byte[]>, Runnable {

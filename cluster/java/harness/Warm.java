@@ -27,7 +27,7 @@ import javax.tools.JavaFileObject;
  * members) is memory, and bounded.
  *
  * <p>That this is all can't be proven from outside javac. So a failure in a context that has seen somebody's
- * sources is no answer yet: {@link #seen}.
+ * sources is not final yet: {@link #seen}.
  */
 final class Warm {
     private static final int CHARACTERS_MAX = 4 << 20;
@@ -81,7 +81,7 @@ final class Warm {
     }
 
     /**
-     * Compiles what somebody sent; tells whether that succeeded.
+     * Compiles what somebody sent; returns whether that succeeded.
      *
      * @param support files beside them.
      * @param met is given the context before anything is compiled.
@@ -137,7 +137,7 @@ final class Warm {
             Source primer = new Source("Primer.java", PRIMER);
             compile(log, files, diagnostic -> {}, List.of(primer), Support.NONE, context -> {});
         } catch (Refused asBefore) {
-            // whoever asks for these flags is told
+            // whoever asks for these flags is notified
         }
         seen = false;
     }
@@ -149,7 +149,7 @@ final class Warm {
         unnamed.completer = ClassFinder.instance(context).getCompleter();
     }
 
-    /** Takes out all classes of programs and of what was beside them; tells how many. */
+    /** Takes out all classes of programs and of what was beside them; returns how many. */
     private int forget(Symtab symbols) {
         List<ClassSymbol> others = new ArrayList<>();
         for (ClassSymbol symbol : symbols.getAllClasses()) {

@@ -73,7 +73,7 @@ class Libraries:
     """The libraries that a node offers.
 
     Attributes:
-        offered: what other nodes are told of them, sorted by name.
+        offered: what is advertised to other nodes, sorted by name.
         missing: a sentence for each that was left out.
         kept: the directory with a directory for each library; None where there is no library.
     """

@@ -25,7 +25,7 @@ from cluster.limits import MIB
 from cluster.wire.jobs import Options
 
 STEPS = 4
-"""Number of warm-up steps; must equal the number of steps in `Rehearsal.java`."""
+"""Number of warm-up steps; must equal the number of steps in `Warmup.java`."""
 _KIND = "archive"
 MAKE_S = 60.0
 """How long each of the commands that make the archive may take before the archive is given up."""

@@ -52,7 +52,7 @@ def find_further(home: str) -> Jdk:
     """Return the JDK in `home`, which is one of `java.homes`.
 
     Raises:
-        EnvironmentFault: it is not usable; the text tells why, and what to do.
+        EnvironmentFault: it is not usable; the text says why, and what to do.
     """
     try:
         return _inspected(_home(Path(home)))
@@ -88,7 +88,7 @@ def find(home: str) -> Jdk:
     The environment names them in `JAVA_HOME`, then by each `javac` on the PATH.
 
     Raises:
-        EnvironmentFault: there is none; the text tells why each was refused, and what to install.
+        EnvironmentFault: there is none; the text says why each was refused, and what to install.
     """
     refused: list[str] = []
     tried: set[Path] = set()
@@ -121,7 +121,7 @@ def _home(path: Path) -> Path:
     that is chosen for the working directory. So a `javac` outside of a JDK is asked for its JDK.
 
     Raises:
-        EnvironmentFault: the JDK can't be told.
+        EnvironmentFault: the JDK can't be identified.
     """
     javac = path if path.name == "javac" and not path.is_dir() else path / "bin" / "javac"
     if not javac.is_file():

@@ -27,7 +27,7 @@ from cluster.java.jdk.find import Jdk
 COMPILER = "javacluster.internal.Compiler"
 LAUNCHER = "javacluster.internal.Launcher"
 LIBRARIES = "javacluster.libraries"
-"""The property that tells both programs the directory of the libraries."""
+"""The property that gives both programs the directory of the libraries."""
 SHARED = Path("/var/cache/javacluster")
 """Cache directory if the node is root and the user that programs run as can't enter its state directory."""
 

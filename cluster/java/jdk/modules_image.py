@@ -24,7 +24,7 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 
 LAUNCHER = frozenset(
-    {"Constants", "Launcher", "Libraries", "Link", "Rehearsal", "Streams", "SystemProperties", "UnitTests"}
+    {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
 )
 """Classes of the harness that become part of `java.base`."""
 
@@ -102,7 +102,7 @@ def _copied(jdk: Jdk, directory: Path, program: dict[str, bytes], own: dict[str,
 
 
 def _linked(jdk: Jdk, own: dict[str, bytes], work: Path) -> Path:
-    """Make the image from the JDK's `jmods` directory, in four times as much processor time."""
+    """Make the image from the JDK's `jmods` directory, in four times as much CPU time."""
     tools, jmods, base, packed = jdk.home / "bin", jdk.home / "jmods", work / "base", work / "packed"
     _run(tools / "jmod", "extract", "--dir", base, jmods / "java.base.jmod")
     _write(own, base / "classes")

@@ -77,7 +77,7 @@ class Launch:
     def class_path(self, *, for_program: bool, classes: str = _CLASS_PATH) -> list[str]:
         """Return the class path flags: the compiler gets the harness, a program its own classes.
 
-        Both are told where libraries are. Which of them a program uses, its order says.
+        Both get the path of the libraries. Which of them a program uses, its order says.
 
         Args:
             for_program: as for `mounted_files`.

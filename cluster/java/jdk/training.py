@@ -13,7 +13,7 @@ MAIN_CLASS = "Training"
 SHAPES = "Shapes"
 
 _KINDS = {"Object": "o", "int": "i", "long": "j", "double": "d"}
-"""Types that string concatenation tells apart (except `float`), each with a variable of that type.
+"""Types that string concatenation distinguishes (except `float`), each with a variable of that type.
 
 A string counts as an object, a character as an integer.
 """

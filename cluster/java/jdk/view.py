@@ -102,7 +102,7 @@ def linked(home: Path) -> set[Path]:
     """Return what links in the JDK's configuration and libraries lead to, outside of its home.
 
     What a link leads to may contain further links, which are followed, too. A directory is shown only if its
-    path tells that it is Java's or one package's: a link to all fonts of the host, for instance, is not
+    path shows that it is Java's or one package's: a link to all fonts of the host, for instance, is not
     followed.
     """
     found: set[Path] = set()

@@ -3,7 +3,7 @@
 Both are bytes in any encoding. The rules of `tokens`, beside those of three well-known judges:
 
 - Tokens are separated by ASCII white space; how much of it and which does not matter, as everywhere.
-- Upper and lower case differ, as with Codeforces; DOMjudge and Kattis ignore the case unless told otherwise.
+- Upper and lower case differ, as with Codeforces; DOMjudge and Kattis ignore the case by default.
 - Without a tolerance, a token is right only if it has the same bytes: `1.0` is not `1`, as everywhere.
 - With one, a token that is expected to be a number may be any number within it, as everywhere, also an
   integer. `-0`, `+0`, `.5`, `5.` and `1e-3` are numbers; hexadecimal ones, which DOMjudge and Kattis accept,
@@ -94,7 +94,7 @@ def _in_lines(expected: bytes, output: bytes, counting: Callable[[bytes], bytes]
 
 
 def _in_tokens(expected: bytes, output: bytes, tolerant: Callable[[bytes, bytes], bool]) -> str:
-    """Return the first token that differs; `tolerant` tells whether different bytes are right."""
+    """Return the first token that differs; `tolerant` decides whether different bytes are right."""
     begin = _common_lines(expected, output)
     for wanted, got in zip_longest(_words(expected, begin), _words(output, begin)):
         if wanted is None:
@@ -148,7 +148,7 @@ def _place(text: bytes, at: int) -> str:
 
 
 def _tolerant(relative: float, absolute: float) -> Callable[[bytes, bytes], bool]:
-    """Return what tells whether a token that differs in its bytes is right all the same."""
+    """Return a predicate for whether a token that differs in its bytes is right all the same."""
     of_value, of_all = _tolerance(relative), _tolerance(absolute)
     return partial(_near, of_value, of_all) if of_value or of_all else lambda _wanted, _got: False
 
@@ -173,7 +173,7 @@ def _near(relative: Decimal, absolute: Decimal, wanted: bytes, got: bytes) -> bo
 
 
 def _surely_near(relative: float, absolute: float, right: float, number: float) -> bool:
-    """Tell whether a number is so near that no rounding can matter; three times as fast as exact values."""
+    """Return whether a number is so near that no rounding can matter; three times as fast as exact values."""
     size = abs(right)
     rounded = (size + abs(number)) * _ROUNDING
     return abs(right - number) + rounded < max(absolute, relative * size) * (1 - _ROUNDING)

@@ -28,7 +28,7 @@ _UNREADABLE = re.compile(
 )
 _REMEDY = "what can't be read is a wrong answer, and exit code 1 says so"
 """Advice for exceptions that a program's output may cause. They count as the helper's fault like all others:
-from outside, an answer that can't be read looks the same as a file of the test's own that can't be."""
+from outside, a response that can't be read looks the same as a file of the test's own that can't be."""
 
 
 @attrs.frozen

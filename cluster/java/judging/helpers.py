@@ -34,20 +34,20 @@ class HelperProgram:
 
     role: str
     work: JobRun
-    kind: PoolKey
+    key: PoolKey
     program: CompiledProgram
 
     def task(self, files: Mapping[str, bytes]) -> Task:
         """Return the helper with these files, whose names are its arguments."""
         own = [file for file in self.work.program.files if file.name not in files]
         given = [DataFile(name, data) for name, data in files.items()]
-        return self.program.task(self.work, self.kind, Input(args=tuple(files)), (*own, *given))
+        return self.program.task(self.work, self.key, Input(args=tuple(files)), (*own, *given))
 
 
 def limits_of_helper(program: Limits) -> Limits:
     """Return the limits that a helper asks for; those of this worker bound them.
 
-    They are at least the usual ones and the program's. Output and processor time are bounded by the worker's
+    They are at least the usual ones and the program's. Output and CPU time are bounded by the worker's
     own limits alone: how much of both an interactor needs depends on the program that it talks with, and no
     program may bring its interactor to a limit.
     """
@@ -63,7 +63,7 @@ def prepare(
 ) -> Generator[Deferred[Any], Any, Outcome | HelperProgram]:
     """Compile a helper of a job; the result is the job's outcome if that fails.
 
-    Fails with Unstarted as `JobRun.compile` does.
+    Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     limits = limits_of_helper(work.limits)
     program = Program(
@@ -72,7 +72,7 @@ def prepare(
     own = work.helper(program)
     compiled: Outcome | CompiledProgram = yield compile_program(own)
     if isinstance(compiled, CompiledProgram):
-        return HelperProgram(role, own, own.kind(own.limits, own.options), compiled)
+        return HelperProgram(role, own, own.pool_key(own.limits, own.options), compiled)
     if compiled.verdict in _OF_THE_JOB:
         return compiled
     message = f"the {role} can't be started: {compiled.message}"

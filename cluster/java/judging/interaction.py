@@ -90,7 +90,7 @@ class InteractiveRun:
         self._begin_turn()
 
     def _check_turn(self) -> None:
-        """Spare a program at its limit if the interactor is still working on its answer."""
+        """Spare a program at its limit if the interactor is still working on its response."""
         if self.interactor.working:
             self._end_turn()
 
@@ -138,18 +138,18 @@ def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> No
 def interact(
     work: JobRun,
     task: Task,
-    kind: PoolKey,
+    key: PoolKey,
     number: int | None,
     interactor: HelperProgram,
     files: Mapping[str, bytes],
 ) -> Generator[Deferred[Any], Any, tuple[Run, Judgement]]:
     """Run a program with its interactor; return its run, as it ended, and the judgement on it.
 
-    Both run again if a JVM died for a reason outside the two programs. Fails with Unstarted if none can be
-    started.
+    Both run again if a JVM died for a reason outside the two programs. Fails with WorkerUnavailable if none
+    can be started.
 
     Args:
-        work, task, kind, number: the program, as for `JobRun.run`.
+        work, task, key, number: the program, as for `JobRun.run`.
         interactor: the interactor.
         files: what it finds in its working directory.
     """
@@ -159,9 +159,7 @@ def interact(
             return _unjudged(Run(Verdict.CANCELLED, message="cancelled"))
         if work.remaining_s <= 0:
             return _unjudged(Run(Verdict.EXPIRED, message="the job's deadline passed"))
-        talk = yield _talk(
-            work, task, kind, number, interactor.task(files), interactor, fresh=reruns < RERUNS
-        )
+        talk = yield _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
         if talk is None or not talk.program.handed:
             tries -= 1
             continue
@@ -178,7 +176,7 @@ def interact(
 def _talk(
     work: JobRun,
     task: Task,
-    kind: PoolKey,
+    key: PoolKey,
     number: int | None,
     judging: Task,
     interactor: HelperProgram,
@@ -193,7 +191,7 @@ def _talk(
     turns_s = max(TURNS_S, TURNS_FACTOR * task.limits.wall_s)
     wall_s = task.limits.wall_s + turns_s + START_S + 2 * AFTER_S
     judging = attrs.evolve(judging, limits=msgspec.structs.replace(judging.limits, wall_s=wall_s))
-    judge = interactor.work.take(interactor.kind, fresh=fresh)
+    judge = interactor.work.take(interactor.key, fresh=fresh)
     judge.stays_open = True
     judged = judge.run(judging, work.remaining_s)
     yield _begun(judge, judged)
@@ -202,7 +200,7 @@ def _talk(
         yield judged
         return None
     try:
-        program = work.take(kind, number, fresh=fresh)
+        program = work.take(key, number, fresh=fresh)
     except WorkerUnavailable:
         judge.cancel()
         yield judged

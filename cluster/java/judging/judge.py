@@ -57,18 +57,18 @@ class Judge:
 
     @inlineCallbacks
     def run(
-        self, program: CompiledProgram, kind: PoolKey, number: int, given: Input, case: TestCase
+        self, program: CompiledProgram, key: PoolKey, number: int, given: Input, case: TestCase
     ) -> Generator[Deferred[Any], Any, Run]:
-        """Run the program with one test and judge it. Fails with Unstarted as `JobRun.run` does."""
-        task = program.task(self.work, kind, given, self.work.program.files)
+        """Run the program with one test and judge it. Fails with WorkerUnavailable as `JobRun.run` does."""
+        task = program.task(self.work, key, given, self.work.program.files)
         task = attrs.evolve(task, files=add_sources(task.files, self.sources))
         if self.interactor is None:
-            run = yield self.work.run(task, kind, number)
+            run = yield self.work.run(task, key, number)
             judgement = yield self._judged(run, given, case)
         else:
             task = attrs.evolve(task, given=Input(given.args))
             files = {INPUT: given.stdin, ANSWER: case.expected or b""}
-            run, judgement = yield interact(self.work, task, kind, number, self.interactor, files)
+            run, judgement = yield interact(self.work, task, key, number, self.interactor, files)
         return self._cut(_counted(run, judgement, case))
 
     @inlineCallbacks
@@ -79,7 +79,7 @@ class Judge:
         output = output_of(run)
         if self.checker is not None:
             files = {INPUT: given.stdin, OUTPUT: output, ANSWER: case.expected or b""}
-            checked = yield self.checker.work.run(self.checker.task(files), self.checker.kind)
+            checked = yield self.checker.work.run(self.checker.task(files), self.checker.key)
             return judgement_of(checked, self.checker.role)
         if case.expected is None or case.expected == output:
             return Judgement(Verdict.OK, run.message, 1.0)
@@ -137,7 +137,7 @@ def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:
 def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[Any], Any, Outcome | Judge]:
     """Compile the checker or the interactor of a job; the result is the job's outcome if that fails.
 
-    For `sources` see `Judge`. Fails with Unstarted as `JobRun.compile` does.
+    For `sources` see `Judge`. Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     rules = work.program.judging or Judging(())
     helpers: dict[str, HelperProgram] = {}

@@ -77,7 +77,7 @@ def hosts_file() -> bytes:
 
 
 def _version(path: str) -> tuple[int, ...]:
-    """Return the version of bubblewrap, or, if it does not tell any, that of `Bubblewrap` by default."""
+    """Return the version of bubblewrap, or, if it does not report any, that of `Bubblewrap` by default."""
     told = re.match(r"bubblewrap (\d+(?:\.\d+)*)", _said((path, "--version")))
     return tuple(map(int, told[1].split("."))) if told else Bubblewrap(path).version
 

@@ -1,4 +1,4 @@
-"""Control groups of version 2: one for each JVM, inside the group that is delegated to this node.
+"""Cgroup v2: one for each JVM, inside the group that is delegated to this node.
 
 The kernel's Documentation/admin-guide/cgroup-v2.rst describes the files and their meaning.
 """
@@ -28,7 +28,7 @@ _GONE_LOOK_S = 0.002
 
 
 class Cgroup:
-    """The control group of one JVM; created when the JVM's process id is known, before the JVM does anything.
+    """The cgroup of one JVM; created when the JVM's process id is known, before the JVM does anything.
 
     Args:
         path: the directory to be created.
@@ -66,7 +66,7 @@ class Cgroup:
         return usage_of(*texts)
 
     def cpu_s(self) -> float:
-        """Return only the processor time used until now."""
+        """Return only the CPU time used until now."""
         return count(_read(self.path / "cpu.stat"), "usage_usec") / 1e6
 
     def remove(self) -> Deferred[Any]:
@@ -93,7 +93,7 @@ def remove(path: Path) -> None:
 
 
 class Subtree:
-    """The control group delegated to this node, divided into one group for each JVM.
+    """The cgroup delegated to this node, divided into one group for each JVM.
 
     Args:
         path: the directory of the delegated group.
@@ -192,12 +192,12 @@ def _write(path: Path, value: str) -> None:
 
 
 NEEDED = ("cpu", "memory", "pids")
-"""Controllers that a JVM's control group needs to enforce its limits."""
+"""Controllers that a JVM's cgroup needs to enforce its limits."""
 FIX = "run the node as a service of its own with systemd's `Delegate=cpu memory pids`"
 PERIOD_US = 100_000
 """Period of `cpu.max` in microseconds: the kernel's default."""
 NODE_WEIGHT, JVMS_WEIGHT = 500, 100
-"""Shares of processor time when there is not enough: the node comes first (W12)."""
+"""Shares of CPU time when there is not enough: the node comes first (W12)."""
 
 _ROOT, _POINT = 3, 4
 """Fields of a line in mountinfo: which directory of the file system is mounted, and where."""
@@ -205,12 +205,12 @@ _ROOT, _POINT = 3, 4
 
 @attrs.frozen
 class Bounds:
-    """Limits of one JVM's control group.
+    """Limits of one JVM's cgroup.
 
     Attributes:
         memory_bytes: all memory used for the JVM: its own pages, its memory file systems, the kernel's.
         processes: maximum number of processes and threads together.
-        processors: how many processors' time it may use at most; 0 means no limit.
+        processors: how many CPU cores it may use at most; 0 means no limit.
     """
 
     memory_bytes: int
@@ -220,13 +220,13 @@ class Bounds:
 
 @attrs.frozen
 class CgroupUsage:
-    """Usage of a control group, as the kernel counted it.
+    """Usage of a cgroup, as the kernel counted it.
 
     Attributes:
         out_of_memory: how many of its processes the kernel killed because the memory was used up.
         refused: how many times the kernel refused to create a thread or process.
-        peak: the most memory in use at once, in bytes; 0 where this kernel does not tell (before 5.19).
-        cpu_s: seconds of processor time, of all processes that ever ran in it.
+        peak: the most memory in use at once, in bytes; 0 where this kernel does not report (before 5.19).
+        cpu_s: seconds of CPU time, of all processes that ever ran in it.
     """
 
     out_of_memory: int = 0
@@ -236,7 +236,7 @@ class CgroupUsage:
 
 
 def limits_of(bounds: Bounds) -> Mapping[str, str]:
-    """Return the files of a JVM's control group, with the values to write to them."""
+    """Return the files of a JVM's cgroup, with the values to write to them."""
     quota = round(bounds.processors * PERIOD_US) if bounds.processors else "max"
     return {
         "memory.max": str(bounds.memory_bytes),
@@ -270,7 +270,7 @@ def count(text: str, name: str) -> int:
 
 
 def locate(own: str, mounts: str) -> Path | None:
-    """Return the directory of this process's control group of version 2; None if there is none.
+    """Return the directory of this process's cgroup v2; None if there is none.
 
     Args:
         own: the content of `/proc/self/cgroup`.

@@ -19,7 +19,7 @@ class Confinement:
         clean: called once the process is dead.
         limits: resource limits to set before the gate is opened (`rlimits.bound`); None: the process's own
             command sets them.
-        cgroup: control group that the process must join before the gate is opened; None without any.
+        cgroup: cgroup that the process must join before the gate is opened; None without any.
         gate: the write end of a pipe; bubblewrap sets everything up, then waits for a byte at the other end.
             -1: no gate. If this node dies, the JVM starts without limits; but it has no program then, because
             that is sent only once the JVM is ready.

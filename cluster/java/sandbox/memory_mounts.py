@@ -1,7 +1,7 @@
 """The file systems that a program can write to: in memory, each with a limit on its size.
 
 Bubblewrap sets that limit since 0.7. For an older one, `mount` makes the file systems, in namespaces of each
-JVM's own, and bubblewrap binds them. That costs 4 ms of processor time for each JVM.
+JVM's own, and bubblewrap binds them. That costs 4 ms of CPU time for each JVM.
 """
 
 from __future__ import annotations

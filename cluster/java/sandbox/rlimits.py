@@ -1,7 +1,7 @@
 """Priority and resource limits of a new JVM, set from outside while its start is held back (W12).
 
 Two small programs do the same, `nice` outside the sandbox and `prlimit` inside; starting each costs more than
-half a millisecond of processor time, for every program that is run. They are used only where this node lacks
+half a millisecond of CPU time, for every program that is run. They are used only where this node lacks
 the rights to do it itself.
 """
 

@@ -20,7 +20,7 @@ from cluster.java.jdk.startup import INSIDE_INPUT
 
 _KIND = "root"
 _FONT_CACHES = ("/var/cache/fontconfig", "/usr/lib/fontconfig/cache")
-"""Where Debian and Fedora tell fontconfig to keep its lists of fonts. If it can't, it complains on standard
+"""Where Debian and Fedora have fontconfig keep its font cache. If it can't, it complains on standard
 error of the program, which some clients take for a failure."""
 
 

@@ -106,7 +106,7 @@ class Sandbox:
     Args:
         jar: the harness, readable for the user that starts bubblewrap; `release` releases it too.
         state_directory: holds the private directories that mode `none` needs, and nothing else.
-        subtree: the control group that this node may divide; None where it has none.
+        subtree: the cgroup that this node may divide; None where it has none.
         libraries: the directory with the libraries for programs; None: there are none.
     """
 
@@ -157,16 +157,16 @@ class Sandbox:
         """Whether system calls are filtered."""
         return bool(self._filter)
 
-    def command(self, java: Sequence[str], allowance: KernelLimits, *, for_program: bool) -> list[str]:
+    def command(self, java: Sequence[str], kernel_limits: KernelLimits, *, for_program: bool) -> list[str]:
         """Return the whole argument vector of a confined JVM.
 
         Args:
             java: the JVM's flags, then its main class and what follows.
-            allowance: gives the size of `/tmp`, and the limits where this node may not set them from outside.
+            kernel_limits: the size of `/tmp`, and the limits where this node can't set them from outside.
             for_program: whether the JVM is a program's, not the compiler's (`Launch`).
         """
         nice = [found("nice", "coreutils"), f"-n{NICE}"] if self._needs_nice else []
-        inside = [INSIDE_PRLIMIT, *as_arguments(self._limits(allowance))] if self._needs_prlimit else []
+        inside = [INSIDE_PRLIMIT, *as_arguments(self._limits(kernel_limits))] if self._needs_prlimit else []
         sized_here = self._bwrap.sets_sizes
         ours = self._launch.mounted_files(for_program=for_program)
         if self._root is None:  # which has copies of the libraries
@@ -180,7 +180,7 @@ class Sandbox:
                 self._bwrap,
                 self._jdk,
                 self._prlimit(),
-                sized(allowance.tmp_bytes) if sized_here else bound(*self._user()),
+                sized(kernel_limits.tmp_bytes) if sized_here else bound(*self._user()),
                 ours,
                 self._root.path if self._root else None,
                 _HOSTS,
@@ -206,9 +206,11 @@ class Sandbox:
             return []
         return [found("setpriv", "util-linux"), f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups"]
 
-    def _limits(self, allowance: KernelLimits) -> dict[str, int]:
-        """Return the limits that no control group enforces."""
-        return allowance.rlimits | ({} if self._subtree is not None else allowance.rlimits_without_cgroup)
+    def _limits(self, kernel_limits: KernelLimits) -> dict[str, int]:
+        """Return the limits that no cgroup enforces."""
+        return kernel_limits.rlimits | (
+            {} if self._subtree is not None else kernel_limits.rlimits_without_cgroup
+        )
 
     def _prlimit(self) -> Path | None:
         """Return the program that sets limits inside the sandbox, where it is needed."""
@@ -279,7 +281,7 @@ class Sandbox:
         self,
         protocol: ProcessProtocol,
         java: Sequence[str],
-        allowance: KernelLimits,
+        kernel_limits: KernelLimits,
         *,
         for_program: bool,
     ) -> Confinement:
@@ -296,10 +298,10 @@ class Sandbox:
             CHANNEL: "r",
         }
         if not self.confined:
-            return self._spawn_bare(protocol, java, allowance, children, for_program=for_program)
+            return self._spawn_bare(protocol, java, kernel_limits, children, for_program=for_program)
         self._drop_outdated()
-        argv = self.command(java, allowance, for_program=for_program)
-        confinement = self._confinement(allowance)
+        argv = self.command(java, kernel_limits, for_program=for_program)
+        confinement = self._confinement(kernel_limits)
         held: list[int] = []
         try:
             children[INFO] = "r"
@@ -307,7 +309,7 @@ class Sandbox:
                 waits, confinement.gate = os.pipe()
                 held.append(waits)
                 children[GATE] = waits
-            for descriptor, data in self._files(allowance).items():
+            for descriptor, data in self._files(kernel_limits).items():
                 held.append(_memory_file(data))
                 children[descriptor] = held[-1]
             with _terminal_signals_blocked():  # empty environment: else each helper program loads its locale
@@ -323,21 +325,21 @@ class Sandbox:
                 os.close(descriptor)
         return confinement
 
-    def _files(self, allowance: KernelLimits) -> dict[int, bytes]:
+    def _files(self, kernel_limits: KernelLimits) -> dict[int, bytes]:
         """Return what is read while the sandbox is set up, by the descriptor that brings it."""
         files = {_SECCOMP: self._filter} if self._filter else {}
         if not self._bwrap.may_name_host:
             files[_HOSTS] = hosts_file()
         if not self._bwrap.sets_sizes:
-            files[TABLE] = table(allowance.tmp_bytes)
+            files[TABLE] = table(kernel_limits.tmp_bytes)
         return files
 
-    def _confinement(self, allowance: KernelLimits) -> Confinement:
+    def _confinement(self, kernel_limits: KernelLimits) -> Confinement:
         """Return the confinement of a JVM that is about to be started."""
-        outside = {} if self._needs_prlimit else self._limits(allowance)
+        outside = {} if self._needs_prlimit else self._limits(kernel_limits)
         confinement = Confinement(limits=None if self._needs_nice else outside)
         if self._subtree is not None:
-            confinement.cgroup = self._subtree.cgroup(allowance.kind, allowance.cgroup)
+            confinement.cgroup = self._subtree.cgroup(kernel_limits.kind, kernel_limits.cgroup)
         confinement.clean = partial(self._clean_up, confinement)
         return confinement
 
@@ -354,14 +356,14 @@ class Sandbox:
         self,
         protocol: ProcessProtocol,
         java: Sequence[str],
-        allowance: KernelLimits,
+        kernel_limits: KernelLimits,
         children: dict[int, int | str],
         *,
         for_program: bool,
     ) -> Confinement:
         """Start a JVM in mode `none`: in a private empty directory, with all limits but that on processes."""
         directory = tempfile.mkdtemp(prefix="run-", dir=self._directory)
-        limits = allowance.rlimits | allowance.rlimits_without_cgroup
+        limits = kernel_limits.rlimits | kernel_limits.rlimits_without_cgroup
         del limits["nproc"]  # without a user namespace it would count all of the user's processes
         argv = [
             found("setsid", "util-linux"),
@@ -387,7 +389,7 @@ class Sandbox:
 
         Args:
             version: the JDK's.
-            no_cgroups: why there are no control groups.
+            no_cgroups: why there are no cgroups.
 
         Raises:
             EnvironmentFault: the settings require more than there is.

@@ -37,7 +37,7 @@ landlock_create_ruleset seccomp
 setxattr lsetxattr fsetxattr setxattrat removexattr lremovexattr fremovexattr removexattrat
 setsockopt sendmsg sendmmsg flock sync syncfs
 """.split()  # noqa: SIM905  (a table of names reads best as text)
-"""System calls refused with EPERM; names unknown to this libseccomp or this processor type are left out."""
+"""System calls refused with EPERM; names unknown to this libseccomp or this CPU architecture are left out."""
 
 _CLONE_THREAD = 0x0001_0000
 _CLONE_NEW = (0x0002_0000, 0x0200_0000, 0x0400_0000, 0x0800_0000, 0x1000_0000, 0x2000_0000, 0x4000_0000, 0x80)

@@ -32,7 +32,7 @@ class Toolchains:
     that fails; the log says why.
 
     Args:
-        workshop: what all of them share.
+        context: what all of them share.
         own: the worker's own JDK, which works.
         pool: the waiting JVMs.
         on_change: called when there are more or fewer of them.
@@ -41,9 +41,9 @@ class Toolchains:
     _log = Logger()
 
     def __init__(
-        self, workshop: ToolchainContext, own: Toolchain, pool: RunnerPool, on_change: Callable[[], None]
+        self, context: ToolchainContext, own: Toolchain, pool: RunnerPool, on_change: Callable[[], None]
     ) -> None:
-        self._workshop = workshop
+        self._context = context
         self._own = own
         self._pool = pool
         self._on_change = on_change
@@ -67,19 +67,19 @@ class Toolchains:
         """Return the one for a program that asks for this feature release, or 0; None: it is not here now."""
         if java:
             return self._offered.get(java)
-        return self._offered.get(self._workshop.java.default, self._own)
+        return self._offered.get(self._context.java.default, self._own)
 
     @inlineCallbacks
     def prepare(self) -> Generator[Deferred[Any], Any, None]:
         """Prepare the further JDKs; never fails, and fires after the last."""
-        for home in self._workshop.java.homes:
+        for home in self._context.java.homes:
             retry_rule, wait = RetryRule(), AGAIN_S
             while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
                 yield self._rest(wait)
                 wait = min(2 * wait, AGAIN_MAX_S)
         if not self._stopping:
             used = {f"{FURTHER}{toolchain.release}" for toolchain in self._all[1:]}
-            yield in_thread(self._workshop.reactor, _forget_unused, self._workshop.cache, used)
+            yield in_thread(self._context.reactor, _forget_unused, self._context.cache, used)
 
     @inlineCallbacks
     def _try_to_add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, bool]:
@@ -98,7 +98,7 @@ class Toolchains:
 
     @inlineCallbacks
     def _add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, None]:
-        shared = self._workshop
+        shared = self._context
         kit = yield in_thread(shared.reactor, jdk.find_further, home)
         new = Toolchain(shared, kit, further=True)
         same = next((each for each in self._all if each.release == new.release), None)
@@ -131,11 +131,11 @@ class Toolchains:
         if self._stopping:
             return
         self._offered[toolchain.release] = toolchain
-        self._expect_usual()
+        self._expect_default()
         self._on_change()
 
-    def _expect_usual(self) -> None:
-        self._pool.expect((self.choose(0) or self._own).usual)
+    def _expect_default(self) -> None:
+        self._pool.expect((self.choose(0) or self._own).default_key)
 
     def doubt(self, toolchain: Toolchain, *, compiles: bool) -> None:
         """Check one with which a job could not be worked on, and offer it only as long as it works.
@@ -172,14 +172,14 @@ class Toolchains:
         """Offer it no more; return whether it was offered."""
         if self._offered.pop(toolchain.release, None) is None:
             return False
-        self._expect_usual()
+        self._expect_default()
         self._pool.withdraw(toolchain.release)
         self._on_change()
         return True
 
     @inlineCallbacks
     def _rest(self, seconds: float) -> Generator[Deferred[Any], Any, None]:
-        pause: Deferred[None] = deferLater(self._workshop.reactor, seconds)
+        pause: Deferred[None] = deferLater(self._context.reactor, seconds)
         self._pauses.add(pause)
         with suppress(CancelledError):  # by `stop`
             yield pause
@@ -197,7 +197,7 @@ class Toolchains:
 
 def _forget_unused(cache: Path, used: Collection[str]) -> None:
     """Remove the files of JDKs that are not among the worker's any more, unless another node uses them."""
-    with suppress(OSError):  # they only take room
+    with suppress(OSError):  # they only take space
         for directory in cache.glob(f"{FURTHER}*"):
             if directory.name not in used:
                 forget_all(directory)

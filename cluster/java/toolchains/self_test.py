@@ -24,11 +24,11 @@ FIRST_COMPILE_S = 60.0
 """Seconds allowed for one of the first compilations, however slow the host is at the moment."""
 _WARM_S = 3600.0
 """Seconds allowed for the compiler's warm-up and the first compilation together; the warm-up also has its own
-deadlines, from one answer to the next."""
+deadlines, from one response to the next."""
 
 PROBE = Source("", 'public class Probe { public String run() { return "alive"; } }')
 _LATE = frozenset({Verdict.TIME_LIMIT, Verdict.EXPIRED})
-"""Verdicts on the test program, which does nothing, when the host has no processor time for it."""
+"""Verdicts on the test program, which does nothing, when the host has no CPU time for it."""
 _KILLED = frozenset({Verdict.SIGNALLED, Verdict.INTERNAL_ERROR})
 """Verdicts when the host's kernel, out of memory, kills the JVM: before it has its program, or later."""
 _DOUBTFUL = frozenset({*_KILLED, Verdict.MEMORY_LIMIT})
@@ -71,7 +71,7 @@ class RetryRule:
 def run_self_test(
     pool: RunnerPool,
     compiler: Compiler,
-    kind: PoolKey,
+    key: PoolKey,
     limits: Limits,
     prepare: Callable[[], Deferred[None]],
     retry_rule: RetryRule,
@@ -86,7 +86,7 @@ def run_self_test(
     Args:
         pool: starts the program's JVM.
         compiler: not yet started.
-        kind: of the program's JVM.
+        key: of the program's JVM.
         limits: the program's.
         prepare: makes or finds the files that JVMs start from.
         retry_rule: see above.
@@ -106,13 +106,13 @@ def run_self_test(
             advice(f"the compiler does not work: {answer.text or answer.crash}", namespaces)
         )
     yield prepare()
-    yield run_probe(pool, kind, limits, answer, retry_rule, namespaces=namespaces)
+    yield run_probe(pool, key, limits, answer, retry_rule, namespaces=namespaces)
 
 
 @inlineCallbacks
 def run_probe(
     pool: RunnerPool,
-    kind: PoolKey,
+    key: PoolKey,
     limits: Limits,
     answer: Answer,
     retry_rule: RetryRule,
@@ -121,7 +121,7 @@ def run_probe(
 ) -> Generator[Deferred[Any], Any, None]:
     """Run the compiled test program; fails like `run_self_test`."""
     try:
-        one_shot = pool.take(kind)
+        one_shot = pool.take(key)
     except OSError as error:
         raise fault_of(f"no process can be started: {error}", error) from error
     run = yield one_shot.run(Task(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)

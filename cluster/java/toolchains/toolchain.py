@@ -25,7 +25,7 @@ from cluster.java.sandbox.cgroups import Subtree
 from cluster.java.sandbox.sandbox import Sandbox
 from cluster.java.snapshot import total
 from cluster.java.toolchains.self_test import FIRST_COMPILE_S, PROBE, RetryRule, run_probe, run_self_test
-from cluster.java.vm.flags import compiler_allowance, compiler_flags
+from cluster.java.vm.flags import compiler_flags, compiler_kernel_limits
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
@@ -38,7 +38,7 @@ T = TypeVar("T")
 
 FURTHER = "java-"
 """Beginning of the names of the directories, in the artifact cache, with the files of further JDKs."""
-RESTING_ROUNDS = 4
+LAZY_ROUNDS = 4
 """Warm-up rounds of a compiler that is started when a program already waits for it."""
 CHECK_S = 300.0
 """Seconds allowed for the compilation of a check, with the start of a compiler."""
@@ -52,8 +52,8 @@ class ToolchainContext:
         directory: see `JavaRunner`.
         cache: the directory of the artifact cache.
         libraries: the directory with the libraries for programs; None where there are none.
-        subtree: the control group for JVMs; None where there is none.
-        usual: the limits of most programs.
+        subtree: the cgroup for JVMs; None where there is none.
+        default_limits: the limits of most programs.
         is_stopping: whether the node stops.
     """
 
@@ -64,7 +64,7 @@ class ToolchainContext:
     cache: Path
     libraries: Path | None
     subtree: Subtree | None
-    usual: Limits
+    default_limits: Limits
     is_stopping: Callable[[], bool]
 
 
@@ -72,7 +72,7 @@ class Toolchain:
     """Compiles with one JDK, and starts its JVMs.
 
     Args:
-        workshop: what the worker's JDKs share.
+        context: what the worker's JDKs share.
         kit: the JDK.
         on_step: called with each step of the preparation.
         further: whether this is a further JDK beside the worker's own. It has a directory of its own for its
@@ -87,23 +87,23 @@ class Toolchain:
 
     def __init__(
         self,
-        workshop: ToolchainContext,
+        context: ToolchainContext,
         kit: Jdk,
         on_step: Receive = lambda _name, _how_far: None,
         *,
         further: bool = False,
     ) -> None:
-        self._workshop = workshop
+        self._context = context
         self._kit = kit
         self._on_step = on_step
         self._further = further
         self._copy: Artifact | None = None
         self._sandbox: Sandbox | None = None
         self._compiler: Compiler | None = None
-        self._resting = LazyCompiler(workshop.reactor, partial(self._new_compiler, RESTING_ROUNDS))
+        self._lazy = LazyCompiler(context.reactor, partial(self._new_compiler, LAZY_ROUNDS))
         self.release = feature_release(kit.version)
         self.version = kit.version
-        self.classes = CompilationCache(workshop.reactor, self)
+        self.classes = CompilationCache(context.reactor, self)
         self.archived = False
 
     @property
@@ -114,14 +114,16 @@ class Toolchain:
         return self._sandbox
 
     @property
-    def usual(self) -> PoolKey:
-        """The kind of JVM for programs that ask for nothing but this JDK."""
-        return PoolKey.of(self.release, self._workshop.usual, DEFAULT_OPTIONS, self._workshop.usual)
+    def default_key(self) -> PoolKey:
+        """The pool key for programs that ask for nothing but this JDK."""
+        return PoolKey.of(
+            self.release, self._context.default_limits, DEFAULT_OPTIONS, self._context.default_limits
+        )
 
     @inlineCallbacks
     def open(self) -> Generator[Deferred[Any], Any, None]:
         """Build the harness and make the sandbox. Fails with one of `START_FAULTS`."""
-        shared, kit = self._workshop, self._kit
+        shared, kit = self._context, self._kit
         directory = shared.cache
         if self._further:
             own = directory / f"{FURTHER}{self.release}"
@@ -154,20 +156,20 @@ class Toolchain:
 
         Args:
             pool: starts the program's JVM.
-            retry_rule: tells which failures may pass.
+            retry_rule: decides which failures may pass.
             stays: whether the compiler goes on afterwards; else one is started when a program needs it.
             set_up: called with the new compiler before it is started.
         """
-        rounds = self._workshop.java.compiler_warmup_rounds
-        compiler = self._new_compiler(rounds if stays else min(RESTING_ROUNDS, rounds))
+        rounds = self._context.java.compiler_warmup_rounds
+        compiler = self._new_compiler(rounds if stays else min(LAZY_ROUNDS, rounds))
         set_up(compiler)
         compiler.in_use = False
         self._compiler = compiler
         yield run_self_test(
             pool,
             compiler,
-            self.usual,
-            self._workshop.usual,
+            self.default_key,
+            self._context.default_limits,
             self._prepare,
             retry_rule,
             namespaces=self.sandbox.confined,
@@ -183,11 +185,11 @@ class Toolchain:
         answer = yield self.compile((PROBE,), DEFAULT_OPTIONS, FIRST_COMPILE_S, CHECK_S)
         if not isinstance(answer, Answer) or not answer.classes:
             raise EnvironmentFault("its compiler does not work")
-        limits, namespaces = self._workshop.usual, self.sandbox.confined
-        yield run_probe(pool, self.usual, limits, answer, RetryRule(), namespaces=namespaces)
+        limits, namespaces = self._context.default_limits, self.sandbox.confined
+        yield run_probe(pool, self.default_key, limits, answer, RetryRule(), namespaces=namespaces)
 
     def _do_step(self, name: str, work: Callable[..., T], *args: object) -> Deferred[T]:
-        shared = self._workshop
+        shared = self._context
         return do_in_thread(shared.reactor, self._on_step, shared.is_stopping, name, work, *args)
 
     @inlineCallbacks
@@ -199,35 +201,37 @@ class Toolchain:
 
     def _new_compiler(self, rounds: int) -> Compiler:
         return Compiler(
-            self._workshop.reactor,
+            self._context.reactor,
             self._spawn_compiler,
             confined=self.sandbox.confined,
-            recycle_after=self._workshop.java.compiler_recycle_after,
+            recycle_after=self._context.java.compiler_recycle_after,
             warmup_rounds=rounds,
         )
 
     def _spawn_compiler(self, jvm: Jvm) -> None:
-        memory_bytes = self._workshop.java.compiler_memory_bytes
+        memory_bytes = self._context.java.compiler_memory_bytes
         java = (*compiler_flags(memory_bytes), harness.COMPILER)
-        jvm.confinement = self.sandbox.spawn(jvm, java, compiler_allowance(memory_bytes), for_program=False)
+        jvm.confinement = self.sandbox.spawn(
+            jvm, java, compiler_kernel_limits(memory_bytes), for_program=False
+        )
 
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
     ) -> Deferred[Answer | str]:
         """Compile without looking into `classes`; see `Compiler.compile`."""
-        return (self._compiler or self._resting).compile(sources, options, limit_s, remaining_s)
+        return (self._compiler or self._lazy).compile(sources, options, limit_s, remaining_s)
 
     def snapshot(self) -> CompilerSnapshot:
         """Figures of its compilers."""
         current = (self._compiler.snapshot(),) if self._compiler else ()
-        return total((self._resting.snapshot(), *current))
+        return total((self._lazy.snapshot(), *current))
 
     @inlineCallbacks
     def stop(self) -> Generator[Deferred[Any], Any, None]:
         """Stop the compilers; fires when none of their processes is left."""
         if self._compiler is not None:
             yield self._compiler.stop()
-        yield self._resting.rest()
+        yield self._lazy.rest()
 
     def settled(self) -> Deferred[Any]:
         """Return a Deferred that fires once nothing is left of the dead JVMs of all JDKs."""

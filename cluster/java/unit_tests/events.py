@@ -1,4 +1,4 @@
-"""Events that a JVM tells of its unit tests; the other end is `harness/unit_tests/Driver.java`.
+"""Events that a JVM reports of its unit tests; the other end is `harness/unit_tests/Driver.java`.
 
 These texts are made in a JVM that the program shares: they are checked here, and texts are bounded.
 """

@@ -48,7 +48,7 @@ def compiled_with_tests(
 ) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Placed]]:
     """Compile the program of a job with its unit tests; the result is an outcome if there is nothing to run.
 
-    Fails with Unstarted as `JobRun.compile` does.
+    Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     program = work.program
     tests = program.unit_tests or UnitTests()
@@ -101,7 +101,7 @@ def _some(names: list[str]) -> str:
 
 
 def _with_note(compilation: Compilation, chosen: Chosen) -> Compilation:
-    """Tell first that the program was moved to the package where its tests look for it."""
+    """Report first that the program was moved to the package where its tests look for it."""
     if chosen.moved is None:
         return compilation
     old, new = chosen.moved

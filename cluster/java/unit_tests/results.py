@@ -1,4 +1,4 @@
-"""The results of a job's unit tests, which one JVM after the other tells.
+"""The results of a job's unit tests, which one JVM after the other reports.
 
 A test that ends its JVM costs only itself: another JVM runs those that are left. It is blamed at once only
 if nothing else can be the reason. If threads of earlier tests were still there, or the JVM was killed from
@@ -31,7 +31,7 @@ TESTS_MAX = 5000
 NAMES_MAX = 2 * MIB
 """Bytes of names and tags of all tests together; further tests are not listed."""
 TOLD_MAX = 4 * MIB
-"""Bytes of messages, traces and values of all tests together; later failures are told in short."""
+"""Bytes of messages, traces and values of all tests together; later failures are reported in short."""
 LEAST_OUTPUT = 1024
 """Bytes of each test's output that are kept, whatever other tests have written."""
 _SHORT = 200
@@ -62,13 +62,13 @@ class Results:
 
     Args:
         classes: names of the test classes.
-        cpu_s: processor time that one test may use.
-        jvm_cpu_s: processor time that a JVM may use in all, as the kernel bounds it.
+        cpu_s: CPU time that one test may use.
+        jvm_cpu_s: CPU time that a JVM may use in all, as the kernel bounds it.
         output_bytes: how much standard output of all tests together is kept.
 
     Attributes:
         stopped: the run that ended because the job was cancelled or its deadline passed; None else.
-        overflowed: whether there are tests or failures that the results have no room for.
+        overflowed: whether there are tests or failures that the results have no capacity for.
     """
 
     def __init__(self, classes: Sequence[str], *, cpu_s: float, jvm_cpu_s: float, output_bytes: int) -> None:
@@ -85,7 +85,7 @@ class Results:
         self._enter()
 
     def _enter(self) -> None:
-        """Expect what another JVM tells."""
+        """Expect what another JVM reports."""
         self._numbered: list[_Test] = []
         self._running: _Test | None = None
         self._begun = 0
@@ -100,7 +100,7 @@ class Results:
         return (*(f"+{name}" for name in self._groups[0]), *done)
 
     def heard(self, event: bytes, stdout: bytes, cpu_s: float) -> bool:
-        """Take an event; see `Follower`. One that is none fails with RemoteProtocolError."""
+        """Take an event; see `TestListener`. One that is none fails with RemoteProtocolError."""
         told = decode(event)
         if self._running is not None:
             self._keep(self._running, stdout)
@@ -120,13 +120,13 @@ class Results:
         return not self._parted
 
     def _keep(self, test: _Test, stdout: bytes) -> None:
-        """Keep a test's output, and little of it once the tests before have used up the room."""
+        """Keep a test's output, and little of it once the tests before have used up the capacity."""
         kept = stdout[: max(self._output_room, LEAST_OUTPUT - len(test.stdout))]
         self._output_room = max(self._output_room - len(kept), 0)
         test.stdout += kept
 
     def _cut(self, told: Ended, size: int) -> Ended:
-        """Return a result of so many bytes, in short if the tests before have used up the room."""
+        """Return a result of so many bytes, in short if the tests before have used up the capacity."""
         self._told_room -= size
         if self._told_room >= 0:
             return told
@@ -147,7 +147,7 @@ class Results:
         return test
 
     def _has_room(self, found: Found) -> bool:
-        """Take the room for a test's names, if there is any."""
+        """Take the capacity for a test's names, if there is any."""
         size = len(msgspec.json.encode(found))
         if size > self._names_room:
             return False
@@ -217,7 +217,7 @@ class Results:
         self._add_beside(group[0], verdict, message)
 
     def _add_beside(self, test_class: str, verdict: TestVerdict, message: str, trace: str = "") -> None:
-        """Add a result for a class, of which no test could be told apart; each JVM may tell it anew."""
+        """Add a result for a class, of which no test could be distinguished; each JVM may report it anew."""
         test = UnitTest(test_class, "", test_class, verdict, message=message, trace=trace)
         if (test_class, message) in self._besides or self._has_room(Found(test_class, "", test_class)):
             self._besides[test_class, message] = test

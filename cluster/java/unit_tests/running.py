@@ -37,7 +37,7 @@ _DRIVER = driver()
 
 @inlineCallbacks
 def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
-    """Compile a program with its unit tests and run these; fails with Unstarted as `JobRun` does."""
+    """Compile a program with its unit tests and run these; fails with WorkerUnavailable as `JobRun` does."""
     compiled = yield compiled_with_tests(work)
     if isinstance(compiled, Outcome):
         return compiled
@@ -74,7 +74,7 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
         jvm_cpu_s=work.caps.cpu_s + START_CPU_S,
         output_bytes=limits.output_bytes,
     )
-    room = work.kind(limits, work.options).stack_room
+    room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():
         run = yield work.run_tests(
             Task(

@@ -79,7 +79,7 @@ def with_uploads(
 ) -> Generator[Deferred[Any], Any, Outcome]:
     """Perform a job if all its uploads are here; else nothing is run, and the outcome names those missing.
 
-    Fails as `perform` does, and with Unstarted if this host has no thread.
+    Fails as `perform` does, and with WorkerUnavailable if this host has no thread.
     """
     program = work.program
     outcome: Outcome

@@ -32,7 +32,7 @@ JVM_THREADS = 24
 """Threads of the JVM itself, allowed in addition to the program's."""
 
 START_CPU_S = 10
-"""Seconds of processor time that start and warm-up of a JVM may take, on the slowest host."""
+"""Seconds of CPU time that start and warm-up of a JVM may take, on the slowest host."""
 
 COMPILER_THREADS = 64
 
@@ -121,12 +121,12 @@ _COLLECTOR = (
 """Garbage collector for programs: on JDK 17, only G1 can use the objects in a CDS archive (decision 12).
 
 The flags turn off G1's work to shorten pauses: no client waits for a single pause, and a short run never
-regains what that work costs. On newer JDKs the serial collector would need 4 % less processor time, but it
+regains what that work costs. On newer JDKs the serial collector would need 4 % less CPU time, but it
 divides the heap: an object of more than two thirds of the memory limit would not fit.
 """
 
 _COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=3"
-"""The common pool of a machine with four processors. With fewer than two threads in it, `CompletableFuture`
+"""The common pool of a machine with four CPU cores. With fewer than two threads in it, `CompletableFuture`
 starts non-daemon threads instead, which keep a program alive after `main`."""
 
 _SILENT = ("-Xlog:disable", "-XX:-PrintWarnings")
@@ -134,7 +134,7 @@ _SILENT = ("-Xlog:disable", "-XX:-PrintWarnings")
 
 _SPEAKS_APART = ("-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr")
 """Flags that send the JVM's own messages, such as why it does not start, to standard error: standard output
-carries the compiler's answers."""
+carries the compiler's responses."""
 
 
 def archive_flags() -> tuple[str, ...]:
@@ -247,8 +247,8 @@ class KernelLimits:
     Attributes:
         kind: `run` or `compiler`, the JVM's purpose.
         rlimits: resource limits of the process, by `prlimit`'s names and in its units.
-        rlimits_without_cgroup: further ones, used where no control group limits memory and threads.
-        cgroup: limits of the control group, where there is one.
+        rlimits_without_cgroup: further ones, used where no cgroup limits memory and threads.
+        cgroup: limits of the cgroup, where there is one.
         tmp_bytes: size of the JVM's `/tmp`.
     """
 
@@ -259,14 +259,14 @@ class KernelLimits:
     tmp_bytes: int
 
 
-def program_allowance(
+def program_kernel_limits(
     limits: Limits, processors: int = 1, *, stack_bytes: int = MAIN_STACK_BYTES, room: int = 0
 ) -> KernelLimits:
     """Return the kernel's limits for a program's JVM.
 
-    The limit on processor time is only a last resort: the watchdog ends a program sooner. A control group
+    The limit on CPU time is only a last resort: the watchdog ends a program sooner. A cgroup
     counts files in the program's memory file systems as its memory. The program may fill these in addition to
-    its memory limit, so the control group's limit includes their sizes.
+    its memory limit, so the cgroup's limit includes their sizes.
     """
     threads = limits.processes + JVM_THREADS
     tmp_bytes = limits.tmp_bytes + SOURCES_BYTES
@@ -288,10 +288,10 @@ def program_allowance(
     )
 
 
-def compiler_allowance(memory_bytes: int) -> KernelLimits:
+def compiler_kernel_limits(memory_bytes: int) -> KernelLimits:
     """Return the kernel's limits for the compiler's JVM.
 
-    There is no limit on processor time, because this JVM runs for long: each compilation has its own.
+    There is no limit on CPU time, because this JVM runs for long: each compilation has its own.
     """
     memory = memory_bytes + OVERHEAD_BYTES
     return KernelLimits(

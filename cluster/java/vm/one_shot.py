@@ -23,8 +23,8 @@ from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
-    REHEARSE_ORDER,
     WARM_ORDER,
+    WARM_TESTS_ORDER,
     Record,
     RecordReader,
     encode_task,
@@ -37,11 +37,11 @@ from cluster.wire.jobs import DataFile, Input, Options, Run, Stream, Verdict
 START_S = 60.0
 """Seconds that a JVM may take to start, until it waits for its program."""
 LISTING_S = 10.0
-"""Seconds, by the clock and of a processor, that JUnit has at least until it lists the first test.
+"""Seconds of wall-clock and CPU time that JUnit has at least until it lists the first test.
 
 The limits of a test are for the program's code, which does not run before that."""
 WATCH_S = 0.1
-"""Seconds between two checks of a running program's processor time and memory; deadlines have own timers."""
+"""Seconds between two checks of a running program's CPU time and memory; deadlines have own timers."""
 _WATCH_MIN_S = 0.01
 _FILLED_BYTES_S = 4096 * MIB
 """Bytes of memory that threads of a program can fill in a second on a fast host.
@@ -67,7 +67,7 @@ class TestListener(Protocol):
         Args:
             event: as the launcher sent it.
             stdout: what was written since the last event.
-            cpu_s: processor time that the JVM has used since its start.
+            cpu_s: CPU time that the JVM has used since its start.
         """
 
 
@@ -80,7 +80,7 @@ class Task:
     Attributes:
         jars: names of those of the files that are on the class path.
         opening: for unit tests, the order that comes before the program (`encode_opening`).
-        follower: takes the events of unit tests. The limits on time and output then count from each event to
+        listener: takes the events of unit tests. The limits on time and output then count from each event to
             the next, and the run's output is what was written after the last.
     """
 
@@ -93,7 +93,7 @@ class Task:
     stack_room: int = 0
     jars: tuple[str, ...] = ()
     opening: bytes = b""
-    follower: TestListener | None = None
+    listener: TestListener | None = None
 
 
 def _of_listing(limits: Limits) -> Limits:
@@ -103,7 +103,7 @@ def _of_listing(limits: Limits) -> Limits:
 
 
 def _until_check(cpu_s: float, free_bytes: int) -> float:
-    """Return the seconds until the next check of a program with this processor time and memory left."""
+    """Return the seconds until the next check of a program with this CPU time and memory left."""
     return min(WATCH_S, max(min(cpu_s, free_bytes / _FILLED_BYTES_S), _WATCH_MIN_S))
 
 
@@ -135,7 +135,7 @@ class OneShot:
     Args:
         clock: for deadlines.
         jvm: a process that was just started; its `on_data` is replaced.
-        opening: that of the unit tests which this JVM rehearses as its first warm-up step; empty for none.
+        opening: that of the unit tests which this JVM runs as its first warm-up step; empty for none.
 
     Attributes:
         ready: the JVM waits for its program; `on_ready` is called when this becomes true, and after each
@@ -204,7 +204,7 @@ class OneShot:
         return self.ready and not self._warming_up
 
     @property
-    def rehearsed(self) -> bool:
+    def fully_warm(self) -> bool:
         """Whether the JVM has performed all warm-up steps."""
         return self.warmed >= self._steps
 
@@ -242,9 +242,9 @@ class OneShot:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
             self._warming_up = True
-            rehearses = bool(self._opening) and not self._opened
-            self._opened = self._opened or rehearses
-            self._jvm.write(CONTROL, self._opening + REHEARSE_ORDER if rehearses else WARM_ORDER)
+            warms_tests = bool(self._opening) and not self._opened
+            self._opened = self._opened or warms_tests
+            self._jvm.write(CONTROL, self._opening + WARM_TESTS_ORDER if warms_tests else WARM_ORDER)
 
     def written(self, stream: Stream) -> bytearray:
         """Return the buffer of the program's output; it grows up to the limit, and `on_output` is called."""
@@ -294,7 +294,7 @@ class OneShot:
             before = len(stream.data)
             if not stream.take(data, self._task.limits.output_bytes):
                 exceeded = exceeded or stream.cause
-            if self._task.follower is None:
+            if self._task.listener is None:
                 self.interleaving.add(name, len(stream.data) - before)
         self.on_output()
         if exceeded is not None:
@@ -332,12 +332,12 @@ class OneShot:
 
     def _follow(self, event: bytes) -> None:
         """Pass on an event of unit tests, and let the limits count anew from here on."""
-        if self._task is None or self._task.follower is None or self._cause is not None or self._left:
+        if self._task is None or self._task.listener is None or self._cause is not None or self._left:
             return
         stdout = self._streams[Stream.STDOUT].cut()
         self._streams[Stream.STDERR].cut()
         try:
-            goes_on = self._task.follower.heard(event, stdout, self._usage.cpu_s)
+            goes_on = self._task.listener.heard(event, stdout, self._usage.cpu_s)
         except RemoteProtocolError:
             self._kill(Cause.CHANNEL)
             return
@@ -359,12 +359,12 @@ class OneShot:
             return  # the JVM died while it waited: `_ended` follows, and the program can use another
         task, limits = self._task, self._task.limits
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
-        self._limits = limits if task.follower is None else _of_listing(limits)
+        self._limits = limits if task.listener is None else _of_listing(limits)
         self._usage_before = self._usage = self._jvm.usage() or Usage()
-        if task.follower is None:  # the limit counts for each unit test, and the kernel can't count anew
+        if task.listener is None:  # the limit counts for each unit test, and the kernel can't count anew
             self._jvm.bound_cpu(self._usage_before.cpu_s + limits.cpu_s)
         self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
-        if task.follower is None:
+        if task.listener is None:
             self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX))
         else:
             self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
@@ -383,7 +383,7 @@ class OneShot:
                 task.files,
                 task.options,
                 task.jars,
-                marker=self._demultiplexer.marker if task.follower is None else b"",
+                marker=self._demultiplexer.marker if task.listener is None else b"",
                 stdin=None if self.stays_open else task.given.stdin,
             ),
         )
@@ -413,7 +413,7 @@ class OneShot:
         return max(self._clock.seconds() - self._began - self.uncharged_s, 0.0)
 
     def _watch(self) -> None:
-        """Check the limits on processor time and memory, as the kernel counts them."""
+        """Check the limits on CPU time and memory, as the kernel counts them."""
         self._update_usage()
         if self._task is None or not self._jvm.alive or self._cause is not None:
             return
@@ -447,7 +447,7 @@ class OneShot:
         self._jvm.kill()
 
     def _only_collects(self) -> bool:
-        """Return whether the heap is full and the garbage collector used most of the processor time.
+        """Return whether the heap is full and the garbage collector used most of the CPU time.
 
         A program that fills its memory with small objects spends its time in the collector long before the
         JVM gives up. A program that waits for something while its memory is full does not.
@@ -481,7 +481,7 @@ class OneShot:
         return Run(Verdict.INTERNAL_ERROR, message=message, signal=number)
 
     def _prefer_counted(self, counted: CgroupUsage) -> None:
-        """Prefer the control group's figures: they count to the end, not only until the last check."""
+        """Prefer the cgroup's figures: they count to the end, not only until the last check."""
         used = self._usage_before.cpu_s + counted.cpu_s - self._cgroup_cpu_before if self._handed else 0.0
         self._usage = attrs.evolve(
             self._usage, cpu_s=max(used, self._usage.cpu_s), peak=counted.peak or self._usage.peak

@@ -19,7 +19,7 @@ from twisted.logger import Logger
 
 from cluster.java.jdk.harness import LAUNCHER
 from cluster.java.sandbox.sandbox import Sandbox
-from cluster.java.vm.flags import program_allowance, program_flags
+from cluster.java.vm.flags import program_flags, program_kernel_limits
 from cluster.java.vm.one_shot import OneShot
 from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.java.vm.process import Ending, Jvm
@@ -29,23 +29,23 @@ AFTER_S = 0.002
 """Seconds from the taking of a JVM, or the end of its job, to the start of another. A start blocks the node
 for a millisecond, so messages that others wait for are sent first."""
 PATIENCE_S = 0.05
-"""Seconds that a program runs undisturbed before the JVM that it took is replaced, on a host whose processors
+"""Seconds that a program runs undisturbed before the JVM that it took is replaced, on a host whose CPU cores
 are all busy."""
 CALM_S = 0.25
 """Seconds that a node must have been without work before a JVM warms up. Under steady load a warm-up costs
-more processor time than it saves: the next programs would wait for JVMs that are yet to start."""
+more CPU time than it saves: the next programs would wait for JVMs that are yet to start."""
 LOOK_S = 0.01
-"""Seconds between two checks whether the host has processor time for the warm-up."""
+"""Seconds between two checks whether the host has CPU time for the warm-up."""
 QUIET_LOOK_S = 0.25
 """Seconds between two such checks after `LOOKS` of them found no time: a busy host is checked rarely."""
 LOOKS = 20
 
 OPENINGS_MAX = 16
-"""Different sets of libraries with which JVMs rehearse unit tests."""
+"""Different sets of libraries with which JVMs warm up unit tests."""
 
 DEAD = 2
-"""If this many JVMs of a kind in a row died before they were ready, and no other of it is ready, none of this
-kind starts now."""
+"""If this many JVMs with one key died in a row before they were ready, and no other with it is ready, that
+key is considered unable to start."""
 
 _RETRY_S = 1.0
 """Seconds until the next start, after a waiting JVM died by itself or none could be started."""
@@ -68,7 +68,7 @@ class PoolSnapshot:
 
 
 def host_idle() -> bool:
-    """Return whether a processor is idle: the warm-up uses only processor time that would be wasted."""
+    """Return whether a CPU core is idle: the warm-up uses only CPU time that would be wasted."""
     try:
         runnable = Path("/proc/loadavg").read_bytes().split()[3].partition(b"/")[0]
     except OSError:
@@ -77,18 +77,18 @@ def host_idle() -> bool:
 
 
 class RunnerPool:
-    """Keeps `size` JVMs waiting, of the kinds that programs ask for (`Demand`); starts others when asked.
+    """Keeps `size` JVMs waiting, with the keys that programs ask for (`Demand`); starts others when asked.
 
-    Processor time is the scarcest resource of a node, so the pool does not compete with programs for it: JVMs
-    are started one at a time, during a program's first moments only if another processor is idle, and they
+    CPU time is the scarcest resource of a node, so the pool does not compete with programs for it: JVMs
+    are started one at a time, during a program's first moments only if another CPU core is idle, and they
     warm up only while the host is idle.
 
     Args:
         clock: a reactor's timers.
         size: how many JVMs wait.
-        usual: the kind for programs that ask for nothing special.
-        cpu_s: the most processor time that any program may have.
-        idle: whether the host has processor time to spare.
+        default: the key for programs that ask for nothing special.
+        cpu_s: the most CPU time that any program may have.
+        idle: whether the host has CPU time to spare.
 
     Attributes:
         sandboxes: what starts JVMs, by the feature release of the JDK.
@@ -100,14 +100,14 @@ class RunnerPool:
         self,
         clock: IReactorTime,
         size: int,
-        usual: PoolKey,
+        default: PoolKey,
         cpu_s: float,
         idle: Callable[[], bool] = host_idle,
     ) -> None:
         self._clock = clock
         self.sandboxes: dict[int, Sandbox] = {}
         self._openings: dict[tuple[int, tuple[str, ...]], bytes] = {}
-        self._demand = Demand(size, usual)
+        self._demand = Demand(size, default)
         self._cpu_s = cpu_s
         self._idle = idle
         self._waiting: dict[OneShot, PoolKey] = {}
@@ -141,11 +141,11 @@ class RunnerPool:
             self._idle_checks = 0
             self._maintain_in(AFTER_S)
 
-    def take(self, kind: PoolKey, *, fresh: bool = False) -> OneShot:
-        """Return a JVM of this kind: a waiting one if there is any, else a new one.
+    def take(self, key: PoolKey, *, fresh: bool = False) -> OneShot:
+        """Return a JVM with this key: a waiting one if there is any, else a new one.
 
         Args:
-            kind: its JDK must have a sandbox.
+            key: its JDK must have a sandbox.
             fresh: return only a new JVM: whatever killed the last one may have killed the waiting ones too,
                 which may still be dying.
 
@@ -153,43 +153,43 @@ class RunnerPool:
             OSError: no JVM waits and no process can be started.
         """
         self._taken_at = self._clock.seconds()
-        self._demand.ask(kind)
+        self._demand.ask(key)
         self._maintain_in(AFTER_S)
-        if not fresh and (found := self._waiting_of(kind)):
+        if not fresh and (found := self._waiting_of(key)):
             self._warm += 1
             return found
         self._cold += 1
         try:
-            return self._start(kind)
+            return self._start(key)
         except OSError as error:
             self._refused_at = self._clock.seconds()
             self._report(f"no process can be started: {error}")
             raise
 
-    def rehearse(self, kind: PoolKey, opening: bytes) -> None:
-        """Have waiting JVMs of this kind, for unit tests, rehearse them from now on; see `OneShot`."""
-        self._openings[kind.java, kind.tested_with] = opening
+    def warm_up_tests(self, key: PoolKey, opening: bytes) -> None:
+        """Have waiting JVMs with this key, warm up for unit tests from now on; see `OneShot`."""
+        self._openings[key.java, key.tested_with] = opening
         if len(self._openings) > OPENINGS_MAX:
             del self._openings[next(iter(self._openings))]
 
-    def _waiting_of(self, kind: PoolKey) -> OneShot | None:
-        """Remove and return the waiting JVM of this kind that would start a program soonest, or None."""
-        alike = [one for one, its_kind in self._waiting.items() if its_kind == kind]
+    def _waiting_of(self, key: PoolKey) -> OneShot | None:
+        """Remove and return the waiting JVM with this key that would start a program soonest, or None."""
+        alike = [one for one, its_key in self._waiting.items() if its_key == key]
         for found in sorted(alike, key=lambda one: (one.idle, one.warmed), reverse=True):
             del self._waiting[found]
             if found.alive:
                 return found
         return None
 
-    def expect(self, usual: PoolKey) -> None:
-        """Take another kind as that for programs that ask for nothing special."""
-        self._demand.usual = usual
+    def expect(self, default: PoolKey) -> None:
+        """Take another key as that for programs that ask for nothing special."""
+        self._demand.default = default
         self.fill()
 
     def withdraw(self, java: int) -> None:
         """Keep no JVM of this JDK waiting until programs ask for it again."""
-        for one, kind in list(self._waiting.items()):
-            if kind.java == java:
+        for one, key in list(self._waiting.items()):
+            if key.java == java:
                 self._end(one)
         self._demand.forget_jdk(java)
         self.fill()
@@ -221,7 +221,7 @@ class RunnerPool:
             self._maintain_in(patience)
             return
         if change.end is not None:
-            unneeded = [one for one, kind in self._waiting.items() if kind == change.end]
+            unneeded = [one for one, key in self._waiting.items() if key == change.end]
             self._end(min(unneeded, key=lambda one: one.warmed))
         try:
             one = self._start(change.start)
@@ -245,9 +245,9 @@ class RunnerPool:
         else:
             self._report("")
 
-    def _is_ready(self, kind: PoolKey) -> None:
-        del self._dead[kind]
-        if self._dead[self._demand.usual] < DEAD:
+    def _is_ready(self, key: PoolKey) -> None:
+        del self._dead[key]
+        if self._dead[self._demand.default] < DEAD:
             self._report("")
         self._maintain_in(0)
 
@@ -259,7 +259,7 @@ class RunnerPool:
 
     def _warm_up(self) -> None:
         """Start the next warm-up step of the JVM that has done most; so each is finished before the next."""
-        unfinished = [one for one in self._waiting if not one.rehearsed]
+        unfinished = [one for one in self._waiting if not one.fully_warm]
         if not unfinished:
             return
         wait = self._worked_at + CALM_S - self._clock.seconds()
@@ -273,19 +273,19 @@ class RunnerPool:
         self._idle_checks = 0
         max(unfinished, key=lambda one: one.warmed).warm()
 
-    def _start(self, kind: PoolKey) -> OneShot:
-        sandbox = self.sandboxes[kind.java]
+    def _start(self, key: PoolKey) -> OneShot:
+        sandbox = self.sandboxes[key.java]
         limits = Limits(
             cpu_s=self._cpu_s,
-            memory_bytes=kind.memory_bytes,
-            tmp_bytes=kind.tmp_bytes,
-            processes=kind.processes,
+            memory_bytes=key.memory_bytes,
+            tmp_bytes=key.tmp_bytes,
+            processes=key.processes,
         )
-        flags = program_flags(limits, stack_bytes=kind.stack_bytes, preview=kind.preview)
-        allowance = program_allowance(limits, stack_bytes=kind.stack_bytes, room=kind.stack_room)
+        flags = program_flags(limits, stack_bytes=key.stack_bytes, preview=key.preview)
+        kernel_limits = program_kernel_limits(limits, stack_bytes=key.stack_bytes, room=key.stack_room)
         jvm = Jvm(confined=sandbox.confined)
-        one = OneShot(self._clock, jvm, self._openings.get((kind.java, kind.tested_with), b""))
-        jvm.confinement = sandbox.spawn(jvm, (*flags, LAUNCHER), allowance, for_program=True)
+        one = OneShot(self._clock, jvm, self._openings.get((key.java, key.tested_with), b""))
+        jvm.confinement = sandbox.spawn(jvm, (*flags, LAUNCHER), kernel_limits, for_program=True)
         self._live[jvm] = one
         jvm.ended.addCallback(self._jvm_ended, jvm)
         return one
@@ -293,27 +293,27 @@ class RunnerPool:
     def _jvm_ended(self, ending: Ending, jvm: Jvm) -> Ending:
         one = self._live.pop(jvm)
         self._lost += one.lost and not self._stopping
-        kind = self._waiting.pop(one, None)
-        if kind is not None and not self._stopping:
+        key = self._waiting.pop(one, None)
+        if key is not None and not self._stopping:
             self._log.warn("a waiting JVM ended: {why}; another one replaces it", why=one.complaint.strip())
-            self._dead[kind] += not one.ready
-            alike = (other for other, its_kind in self._waiting.items() if its_kind == kind)
-            if self._dead[kind] >= DEAD and not any(other.ready for other in alike):
-                self._handle_no_start(kind, one.complaint.strip() or "a JVM was killed while it started")
+            self._dead[key] += not one.ready
+            alike = (other for other, its_key in self._waiting.items() if its_key == key)
+            if self._dead[key] >= DEAD and not any(other.ready for other in alike):
+                self._handle_no_start(key, one.complaint.strip() or "a JVM was killed while it started")
             self._maintain_in(_RETRY_S)
         return ending
 
-    def _handle_no_start(self, kind: PoolKey, why: str) -> None:
-        """Handle that no JVM of a kind starts.
+    def _handle_no_start(self, key: PoolKey, why: str) -> None:
+        """Handle that no JVM with a key starts.
 
-        With a kind that programs asked for, the kind may be the cause: none of it waits until it is asked for
-        again. With the usual kind, the host is the cause: report it.
+        With a key that programs asked for, the key may be the cause: none of it waits until it is asked for
+        again. With the default key, the host is the cause: report it.
         """
-        if kind == self._demand.usual:
+        if key == self._demand.default:
             self._report(why)
         else:
-            self._demand.forget(kind)
-            del self._dead[kind]
+            self._demand.forget(key)
+            del self._dead[key]
 
     def stop(self) -> Deferred[None]:
         """Kill all JVMs, waiting or running; fires when all are reaped."""
@@ -331,7 +331,7 @@ class RunnerPool:
 
     def snapshot(self) -> PoolSnapshot:
         """Figures for status and metrics."""
-        rehearsed = sum(one.rehearsed for one in self._waiting)
+        rehearsed = sum(one.fully_warm for one in self._waiting)
         return PoolSnapshot(len(self._waiting), self._warm, self._cold, self._lost, rehearsed)
 
 

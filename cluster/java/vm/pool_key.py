@@ -1,4 +1,4 @@
-"""Kinds of waiting JVMs, and the choice of how many of each kind wait."""
+"""Pool keys of waiting JVMs, and the choice of how many with each key wait."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from cluster.limits import Limits
 from cluster.wire.jobs import Options
 
 REGULAR = 1.5
-"""A kind is worth a waiting JVM once it was asked for so often: more than once among the last programs."""
+"""A key is worth a waiting JVM once it was asked for so often: more than once among the last programs."""
 GAIN = 2.0
-"""A waiting JVM is ended for one of another kind only if that one is so many times as likely to be taken:
+"""A waiting JVM is ended for one with another key only if that one is so many times as likely to be taken:
 each such exchange costs the start of a JVM."""
 _FORGOTTEN = 0.01
 
@@ -42,7 +42,7 @@ class PoolKey:
 
     @classmethod
     def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> PoolKey:
-        """Return the kind of JVM that a program with these limits and options needs.
+        """Return the pool key that a program with these limits and options needs.
 
         Args:
             java: feature release of the JDK.
@@ -70,54 +70,54 @@ class Change:
 
 
 class Demand:
-    """Counts what programs ask for, and says of which kinds JVMs are to wait.
+    """Counts what programs ask for, and says with which keys JVMs are to wait.
 
     Each program lowers the counts of earlier ones, so that the last `4 + 2 * size` programs or so decide.
 
     Args:
         size: how many JVMs wait.
-        usual: the kind for programs that ask for nothing special. One of this kind always waits, unless only
+        default: the key for programs without special needs. One with this key always waits, unless only
             one waits at all.
     """
 
-    def __init__(self, size: int, usual: PoolKey) -> None:
+    def __init__(self, size: int, default: PoolKey) -> None:
         self._size = size
-        self._usual = usual
+        self._default = default
         self._kept = 1 - 1 / (4 + 2 * size)
-        self._counts = {usual: 1 / (1 - self._kept)}
+        self._counts = {default: 1 / (1 - self._kept)}
 
     @property
-    def usual(self) -> PoolKey:
-        """The kind for programs that ask for nothing special."""
-        return self._usual
+    def default(self) -> PoolKey:
+        """The key for programs that ask for nothing special."""
+        return self._default
 
-    @usual.setter
-    def usual(self, kind: PoolKey) -> None:
-        count = self._counts.pop(self._usual, 0.0)
-        self._counts[kind] = self._counts.get(kind, 0.0) + count
-        self._usual = kind
+    @default.setter
+    def default(self, key: PoolKey) -> None:
+        count = self._counts.pop(self._default, 0.0)
+        self._counts[key] = self._counts.get(key, 0.0) + count
+        self._default = key
 
-    def ask(self, kind: PoolKey) -> None:
-        """Note that a program needs a JVM of this kind."""
+    def ask(self, key: PoolKey) -> None:
+        """Note that a program needs a JVM with this key."""
         counts = {other: count * self._kept for other, count in self._counts.items()}
-        counts[kind] = counts.get(kind, 0.0) + 1
+        counts[key] = counts.get(key, 0.0) + 1
         self._counts = {other: count for other, count in counts.items() if count > _FORGOTTEN}
 
-    def forget(self, kind: PoolKey) -> None:
-        """Forget what was asked of this kind: none of its JVMs starts now."""
-        self._counts.pop(kind, None)
+    def forget(self, key: PoolKey) -> None:
+        """Forget what was asked with this key: none of its JVMs starts now."""
+        self._counts.pop(key, None)
 
     def forget_jdk(self, java: int) -> None:
         """Forget what was asked of this JDK."""
-        self._counts = {kind: count for kind, count in self._counts.items() if kind.java != java}
+        self._counts = {key: count for key, count in self._counts.items() if key.java != java}
 
     def next_change(self, waiting: Mapping[PoolKey, int]) -> Change | None:
-        """Return what to change, given how many JVMs of each kind wait; None if nothing is to be changed."""
+        """Return what to change, given how many JVMs with each key wait; None if nothing is to be changed."""
         missing = self._size > sum(waiting.values())
-        if self._size > 1 and not waiting.get(self._usual):
-            return Change(self._usual, None if missing else self._least_useful(waiting))
-        regular = [kind for kind, count in self._counts.items() if count >= REGULAR]
-        start = max((self._usual, *regular), key=lambda kind: self._use(kind, waiting.get(kind, 0) + 1))
+        if self._size > 1 and not waiting.get(self._default):
+            return Change(self._default, None if missing else self._least_useful(waiting))
+        regular = [key for key, count in self._counts.items() if count >= REGULAR]
+        start = max((self._default, *regular), key=lambda key: self._use(key, waiting.get(key, 0) + 1))
         if missing:
             return Change(start)
         end = self._least_useful(waiting)
@@ -126,12 +126,12 @@ class Demand:
         return Change(start, end)
 
     def _least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
-        """Return the kind whose last JVM is the least likely to be taken; the usual kind keeps one."""
+        """Return the key whose last JVM is the least likely to be taken; the default key keeps one."""
         kept = 1 if self._size > 1 else 0
-        spare = [kind for kind, count in waiting.items() if count > (kept if kind == self._usual else 0)]
-        return min(spare, key=lambda kind: self._use(kind, waiting[kind]), default=None)
+        spare = [key for key, count in waiting.items() if count > (kept if key == self._default else 0)]
+        return min(spare, key=lambda key: self._use(key, waiting[key]), default=None)
 
-    def _use(self, kind: PoolKey, number: int) -> float:
-        """Return how useful the JVM of a kind is that waits as its `number`th."""
-        count = self._counts.get(kind, 0.0)
-        return (max(count, 1.0) if kind == self._usual else count) / number
+    def _use(self, key: PoolKey, number: int) -> float:
+        """Return how useful the JVM with a key is that waits as its `number`th."""
+        count = self._counts.get(key, 0.0)
+        return (max(count, 1.0) if key == self._default else count) / number

@@ -47,10 +47,10 @@ _READING = (b"pipe_read", b"pipe_wait")
 
 @attrs.frozen
 class Usage:
-    """Resources that a process has used; zeros where the host can't tell.
+    """Resources that a process has used; zeros where the host reports none.
 
     Attributes:
-        cpu_s: seconds of processor time, of all its threads.
+        cpu_s: seconds of CPU time, of all its threads.
         resident: bytes in memory now, including the page tables.
         peak: the most bytes in memory so far.
         data: bytes of private writable memory, which RLIMIT_DATA bounds.
@@ -131,7 +131,7 @@ class Collector:
     """Activity of a JVM's garbage collector.
 
     Attributes:
-        cpu_s: seconds of processor time that it has used.
+        cpu_s: seconds of CPU time that it has used.
         working: the collector runs now, or the program that it frees memory for.
     """
 
@@ -160,7 +160,7 @@ def collector_of(pid: int) -> Collector:
 def is_working(pid: int) -> bool:
     """Return whether a process computes or sleeps, and does not wait for input from a pipe.
 
-    Where the kernel does not tell what threads wait for, only a process that computes is working.
+    Where the kernel does not report what threads wait for, only a process that computes is working.
     """
     known = running = False
     with contextlib.suppress(OSError):
@@ -184,8 +184,8 @@ class Jvm(ProcessProtocol):
         pid: the JVM's process id on this host; 0 until it is known.
         on_data: called with descriptor and bytes, for all but descriptor 5.
         confinement: set by the caller that starts the JVM, in the same turn of the reactor.
-        cgroup_usage: usage counted by the JVM's control group until the end; None without a control group.
-        complaint: why the JVM's limits or control group could not be set, if so.
+        cgroup_usage: usage counted by the JVM's cgroup until the end; None without a cgroup.
+        complaint: why the JVM's limits or cgroup could not be set, if so.
         ended: fires with an `Ending` when all processes of the JVM are dead and reaped.
     """
 
@@ -293,7 +293,7 @@ class Jvm(ProcessProtocol):
             pipe.loseConnection()
 
     def bound_cpu(self, seconds: float) -> None:
-        """Have the kernel end the JVM at that much processor time in all, in case the watchdog could not.
+        """Have the kernel end the JVM at that much CPU time in all, in case the watchdog could not.
 
         The limit is rounded up. The wider limit from the start stays in force if this node may not change the
         limits of another user's process. It also stays until bubblewrap has reported the process id, because
@@ -313,13 +313,13 @@ class Jvm(ProcessProtocol):
         return collector_of(self.pid) if self.pid and self.alive else Collector()
 
     def file_bytes(self) -> int:
-        """Return the kernel memory for its files, even empty ones; 0 where a control group counts it."""
+        """Return the kernel memory for its files, even empty ones; 0 where a cgroup counts it."""
         has_cgroup = self.confinement is not None and self.confinement.cgroup is not None
         watched = self._confined and self.alive and self.pid and not has_cgroup
         return files_in(self.pid) * FILE_BYTES if watched else 0
 
     def cgroup_cpu_s(self) -> float:
-        """Return the processor time that the JVM's control group counted until now; 0 without one."""
+        """Return the CPU time that the JVM's cgroup counted until now; 0 without one."""
         cgroup = self.confinement.cgroup if self.confinement is not None else None
         return cgroup.cpu_s() if cgroup is not None else 0.0
 

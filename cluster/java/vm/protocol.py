@@ -18,12 +18,12 @@ from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS, LINTS, DataFile, Diagnostic, Options, Source, Support
 
 ANSWER_MAX = 32 * MIB
-"""Maximum bytes of one compilation's answer; the compiler itself stops at 24 MiB of classes."""
+"""Maximum bytes of one compilation's response; the compiler itself stops at 24 MiB of classes."""
 NONCE_BYTES = 16
 """Length of each of a task's two nonces: the outcome's is well hidden from programs, the exit's less so."""
 WARM_ORDER, RUN_ORDER = b"w", b"t"
 """Orders to a waiting launcher: perform the next warm-up step; read the task, which follows."""
-OPEN_ORDER, REHEARSE_ORDER = b"o", b"u"
+OPEN_ORDER, WARM_TESTS_ORDER = b"o", b"u"
 """Orders to a launcher for unit tests: open the libraries and define the driver that follows; run samples."""
 _LENGTH = 4
 _NO_TESTS = -1
@@ -41,7 +41,7 @@ def _text(text: str) -> bytes:
 
 
 class _Cursor:
-    """Reads an answer without running past its end."""
+    """Reads a response without running past its end."""
 
     def __init__(self, data: bytes) -> None:
         self._data = memoryview(data)
@@ -101,7 +101,7 @@ class Answer:
             diagnostics.
         replaced: names of sources that declare what the tests' own sources declare, too; those count.
         chosen: the program's entry point, by the main class that the client named; stored, so that it is
-            searched for only once, however often the answer is used.
+            searched for only once, however often the response is used.
         varies: whether chance or time may decide what the program does; None until that was looked up.
     """
 
@@ -158,10 +158,10 @@ def _source(source: Source) -> bytes:
 
 
 def decode_answer(data: bytes) -> Answer:
-    """Decode an answer's payload.
+    """Decode a response's payload.
 
     Raises:
-        RemoteProtocolError: the bytes are not a valid answer.
+        RemoteProtocolError: the bytes are not a valid response.
     """
     cursor = _Cursor(data)
     number, status, crash = cursor.number(), cursor.take(1)[0], cursor.text()

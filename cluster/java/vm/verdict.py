@@ -39,11 +39,11 @@ class Evidence:
         outcome: the launcher's record of how the entry point ended, when there was one.
         exiting: the launcher saw an orderly exit begin.
         data_full: the last check saw private memory near its limit.
-        cpu_spent: the last check saw the processor time near its limit.
-        cpu_passed: the last check saw the processor time above its limit.
-        out_of_memory: the kernel killed the process because its control group's memory was used up.
+        cpu_spent: the last check saw the CPU time near its limit.
+        cpu_passed: the last check saw the CPU time above its limit.
+        out_of_memory: the kernel killed the process because its cgroup's memory was used up.
         collecting: the time was up, the heap was full, and the garbage collector had used most of the
-            processor time.
+            CPU time.
     """
 
     cause: Cause | None

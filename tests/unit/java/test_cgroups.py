@@ -28,7 +28,7 @@ from cluster.java.sandbox.cgroups import (
     obstacle,
     usage_of,
 )
-from cluster.java.vm.flags import compiler_allowance, program_allowance, resident_limit
+from cluster.java.vm.flags import compiler_kernel_limits, program_kernel_limits, resident_limit
 from cluster.limits import MIB, Limits
 
 V1 = "36 24 0:30 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory"
@@ -88,12 +88,12 @@ def test_a_program_may_use_all_that_it_was_promised_at_once() -> None:
     It also includes all the resident memory that the watchdog allows.
     """
     limits = Limits(memory_bytes=256 * MIB, tmp_bytes=64 * MIB, processes=64)
-    allowance = program_allowance(limits)
-    assert allowance.cgroup.memory_bytes >= resident_limit(limits) + 64 * MIB
-    assert allowance.cgroup.processes == 64 + 24
-    assert allowance.cgroup.processors == 1
-    assert not {"data", "nproc"} & set(allowance.rlimits)
-    assert compiler_allowance(512 * MIB).cgroup.processors == 0
+    kernel_limits = program_kernel_limits(limits)
+    assert kernel_limits.cgroup.memory_bytes >= resident_limit(limits) + 64 * MIB
+    assert kernel_limits.cgroup.processes == 64 + 24
+    assert kernel_limits.cgroup.processors == 1
+    assert not {"data", "nproc"} & set(kernel_limits.rlimits)
+    assert compiler_kernel_limits(512 * MIB).cgroup.processors == 0
 
 
 def test_the_kernels_counts_become_its_usage() -> None:

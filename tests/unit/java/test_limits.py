@@ -25,10 +25,10 @@ from cluster.java.vm.flags import (
     STACK_MIN,
     bounded_stack,
     budget,
-    compiler_allowance,
     compiler_flags,
-    program_allowance,
+    compiler_kernel_limits,
     program_flags,
+    program_kernel_limits,
     resident_limit,
     stack_of,
     stack_room,
@@ -86,9 +86,9 @@ def test_memory_and_stack_together_stay_below_the_highest_memory(memory: int, as
     stack = stack_of(Options(stack_bytes=bounded_stack(asked, caps)))
     room = stack_room(limits, stack, caps)
     assert resident_limit(limits) <= resident_limit(limits, room) <= resident_limit(caps)
-    allowance = program_allowance(limits, stack_bytes=stack, room=room)
-    assert allowance.cgroup.memory_bytes <= program_allowance(caps).cgroup.memory_bytes
-    assert allowance.rlimits_without_cgroup["data"] >= limits.memory_bytes + stack
+    kernel_limits = program_kernel_limits(limits, stack_bytes=stack, room=room)
+    assert kernel_limits.cgroup.memory_bytes <= program_kernel_limits(caps).cgroup.memory_bytes
+    assert kernel_limits.rlimits_without_cgroup["data"] >= limits.memory_bytes + stack
 
 
 def test_the_main_thread_has_a_larger_stack_than_others() -> None:
@@ -134,16 +134,16 @@ def test_the_compilers_parts_follow_its_memory(memory: int, classes: int) -> Non
 @pytest.mark.parametrize(("tmp", "file"), [(1, 64), (64, 64), (200, 200)])
 def test_one_file_may_fill_what_there_is_to_write_to(tmp: int, file: int) -> None:
     """The limit is never less than the archive of a small program's classes takes."""
-    assert program_allowance(Limits(tmp_bytes=tmp * MIB)).rlimits["fsize"] == file * MIB
-    assert compiler_allowance(512 * MIB).rlimits["fsize"] == 64 * MIB
+    assert program_kernel_limits(Limits(tmp_bytes=tmp * MIB)).rlimits["fsize"] == file * MIB
+    assert compiler_kernel_limits(512 * MIB).rlimits["fsize"] == 64 * MIB
 
 
 def test_the_kernel_bounds_threads_files_and_memory() -> None:
-    allowance = program_allowance(Limits(processes=64, cpu_s=4.2))
-    bounds = allowance.rlimits | allowance.rlimits_without_cgroup
+    kernel_limits = program_kernel_limits(Limits(processes=64, cpu_s=4.2))
+    bounds = kernel_limits.rlimits | kernel_limits.rlimits_without_cgroup
     assert bounds["nproc"] == 88
     assert bounds["core"] == 0
-    assert bounds["nofile"] == compiler_allowance(512 * MIB).rlimits["nofile"] == 512
+    assert bounds["nofile"] == compiler_kernel_limits(512 * MIB).rlimits["nofile"] == 512
     assert bounds["data"] > 256 * MIB
     assert bounds["cpu"] >= 5
 
@@ -212,7 +212,7 @@ def test_a_jvm_that_is_gone_before_it_is_looked_at_is_told_by_its_end(tmp_path: 
     settings = SandboxSettings(bwrap="/bin/true")
     sandbox = Sandbox(Buries(), settings, KIT, Artifact(tmp_path / "jar"), tmp_path)
     confinement = sandbox.spawn(
-        ProcessProtocol(), ("-version",), program_allowance(Limits()), for_program=False
+        ProcessProtocol(), ("-version",), program_kernel_limits(Limits()), for_program=False
     )
     confinement.clean()
 
@@ -248,7 +248,9 @@ def test_a_process_that_can_not_be_made_leaves_no_descriptor(
     before = sorted(Path("/proc/self/fd").iterdir())
     for _ in range(3):
         with pytest.raises(BlockingIOError):
-            sandbox.spawn(ProcessProtocol(), ("-version",), program_allowance(Limits()), for_program=False)
+            sandbox.spawn(
+                ProcessProtocol(), ("-version",), program_kernel_limits(Limits()), for_program=False
+            )
     assert sorted(Path("/proc/self/fd").iterdir()) == before
 
 
@@ -258,7 +260,9 @@ def test_bubblewrap_itself_gives_way_to_the_node(tmp_path: Path, monkeypatch: py
     monkeypatch.setattr("cluster.java.sandbox.sandbox.may_renice_others", lambda: True)
     monkeypatch.setattr("cluster.java.sandbox.sandbox.lower_priority", lowered.append)
     sandbox = sandbox_on(Starts(), tmp_path)
-    sandbox.spawn(ProcessProtocol(), ("-version",), program_allowance(Limits()), for_program=False).clean()
+    sandbox.spawn(
+        ProcessProtocol(), ("-version",), program_kernel_limits(Limits()), for_program=False
+    ).clean()
     assert lowered == [4_190_000]
 
 
@@ -266,7 +270,7 @@ def test_without_namespaces_no_bound_counts_the_users_other_processes(tmp_path: 
     """RLIMIT_NPROC would count them, and a program might start no thread; the other limits are set."""
     reactor = Starts()
     confinement = sandbox_on(reactor, tmp_path, "none").spawn(
-        ProcessProtocol(), ("-version",), program_allowance(Limits()), for_program=False
+        ProcessProtocol(), ("-version",), program_kernel_limits(Limits()), for_program=False
     )
     confinement.clean()
     bounds = {word.partition("=")[0] for word in reactor.argv}

@@ -16,7 +16,7 @@ from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.flags import budget, data_limit, resident_limit
 from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, OneShot, Task
 from cluster.java.vm.process import Collector, Usage
-from cluster.java.vm.protocol import NONCE_BYTES, REHEARSE_ORDER, WARM_ORDER
+from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, WARM_TESTS_ORDER
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
 from tests.unit.java.fakes import FakeJvm
@@ -71,8 +71,8 @@ class Tests(Scene):
 
     def __init__(self) -> None:
         super().__init__()
-        self.follower = Following()
-        task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", follower=self.follower)
+        self.listener = Following()
+        task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
         self.clock, self.jvm, self.results = Clock(), FakeJvm(), []
         self.one = OneShot(self.clock, self.jvm)
         self.one.run(task, 60.0).addCallback(self.results.append)
@@ -94,7 +94,7 @@ def test_the_limits_count_for_each_unit_test() -> None:
         scene.jvm.say(CHANNEL, b"O\0\0\0\x06output")
         scene.event(b"next")
     assert scene.jvm.kills == 0
-    assert scene.follower.told == [(b"next", b"output")] * 3
+    assert scene.listener.told == [(b"next", b"output")] * 3
     assert scene.jvm.bound is None, "the kernel can't count anew"
     scene.clock.advance(2.0)
     assert scene.jvm.kills == 1
@@ -120,7 +120,7 @@ def test_a_jvm_of_unit_tests_is_left_when_they_say_so() -> None:
     scene = Tests()
     scene.event(b"stop")
     scene.event(b"more")
-    assert (scene.jvm.kills, len(scene.follower.told)) == (1, 1)
+    assert (scene.jvm.kills, len(scene.listener.told)) == (1, 1)
     scene.jvm.end()
     assert scene.result.signal == 9
     assert not scene.one.killed_externally
@@ -133,17 +133,17 @@ def test_an_event_that_no_driver_sends_ends_the_jvm() -> None:
     assert scene.result.message == "the program wrote to a file descriptor that it did not open"
 
 
-def test_unit_tests_are_rehearsed_first() -> None:
+def test_unit_tests_are_warmed_up_first() -> None:
     jvm = FakeJvm()
     one = OneShot(Clock(), jvm, b"open")
     jvm.say(CHANNEL, READY)
     for _ in range(STEPS + 1):
-        assert not one.rehearsed
+        assert not one.fully_warm
         one.warm()
         jvm.say(CHANNEL, b"W\0\0\0\0")
-    assert one.rehearsed
-    assert jvm.written[CONTROL] == b"open" + REHEARSE_ORDER + STEPS * WARM_ORDER
-    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", follower=Following())
+    assert one.fully_warm
+    assert jvm.written[CONTROL] == b"open" + WARM_TESTS_ORDER + STEPS * WARM_ORDER
+    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Following())
     one.run(task, 60.0)
     assert jvm.written[CONTROL].count(b"open") == 1
 

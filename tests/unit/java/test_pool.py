@@ -51,15 +51,15 @@ class Scene:
         self.clock = Clock()
         self.started: list[Jvm] = []
         self.flags: list[Sequence[str]] = []
-        self.allowances: list[Any] = []
+        self.kernel_limits: list[Any] = []
         self.idle = True
         self.pool = RunnerPool(self.clock, size, USUAL, Limits().cpu_s, lambda: self.idle)
         self.pool.sandboxes[17] = self
         self.confined = True
 
-    def spawn(self, jvm: Jvm, java: Sequence[str], allowance: Any, **_view: Any) -> Confinement:
+    def spawn(self, jvm: Jvm, java: Sequence[str], kernel_limits: Any, **_view: Any) -> Confinement:
         self.flags.append(java)
-        self.allowances.append(allowance)
+        self.kernel_limits.append(kernel_limits)
         jvm.transport = Pipes()
         self.started.append(jvm)
         return Confinement()
@@ -129,7 +129,7 @@ def test_a_taken_jvm_is_replaced_when_its_job_is_done() -> None:
     assert len(scene.started) == 3
 
 
-def test_a_host_with_a_processor_to_spare_replaces_it_at_once() -> None:
+def test_a_host_with_a_cpu_to_spare_replaces_it_at_once() -> None:
     scene = Scene()
     scene.taken()
     scene.idle = True
@@ -193,7 +193,7 @@ def adopting() -> tuple[Scene, list[str]]:
     return scene, told
 
 
-def test_a_kind_that_programs_ask_for_waits_beside_the_usual_one() -> None:
+def test_a_key_that_programs_ask_for_waits_beside_the_usual_one() -> None:
     scene, _ = adopting()
     scene.say(2 + ADOPT, b"R")
     scene.pool.take(SMALL)
@@ -201,7 +201,7 @@ def test_a_kind_that_programs_ask_for_waits_beside_the_usual_one() -> None:
     assert (scene.pool.snapshot().warm_starts, scene.pool.snapshot().cold_starts) == (2, ADOPT)
 
 
-def test_a_kind_of_which_no_jvm_starts_is_given_up_again() -> None:
+def test_a_key_of_which_no_jvm_starts_is_given_up_again() -> None:
     """Only failures of JVMs of the usual kind count as trouble.
 
     Otherwise programs that ask for another kind could take away the slots of every node.
@@ -316,7 +316,7 @@ def test_three_odd_programs_change_nothing() -> None:
     assert (scene.pool.snapshot().waiting, scene.pool.snapshot().warm_starts) == (2, 0)
 
 
-def test_the_deaths_of_one_kind_say_nothing_of_another() -> None:
+def test_the_deaths_of_one_key_say_nothing_of_another() -> None:
     """The usual kind is in trouble only after `DEAD` deaths of its own JVMs (decision 9)."""
     scene, told = adopting()
     scene.started[1].processEnded(Failure(ProcessTerminated(1)))
@@ -333,7 +333,7 @@ def test_a_jvm_starts_with_time_for_any_program() -> None:
     scene.pool = RunnerPool(scene.clock, 1, USUAL, 120.0, lambda: False)
     scene.pool.sandboxes[17] = scene
     scene.pool.take(USUAL)
-    assert scene.allowances[0].rlimits["cpu"] >= 120
+    assert scene.kernel_limits[0].rlimits["cpu"] >= 120
 
 
 def test_no_jvm_of_a_withdrawn_jdk_waits() -> None:

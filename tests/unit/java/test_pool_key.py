@@ -59,7 +59,9 @@ class Waiting:
 
 
 @given(SIZES, ASKED)
-def test_as_many_wait_as_may_and_one_is_always_of_the_usual_kind(size: int, asked: Sequence[PoolKey]) -> None:
+def test_as_many_wait_as_may_and_one_is_always_of_the_default_key(
+    size: int, asked: Sequence[PoolKey]
+) -> None:
     scene = Waiting(size)
     for kind in asked:
         scene.run([kind])
@@ -97,7 +99,7 @@ def test_most_programs_of_a_mix_find_their_jvm(seed: int) -> None:
 
 @settings(max_examples=20)
 @given(SIZES, st.integers(20, 60))
-def test_kinds_that_never_come_again_are_not_started(size: int, number: int) -> None:
+def test_keys_that_never_come_again_are_not_started(size: int, number: int) -> None:
     """Each program asks for another amount of memory, so no JVM can be ready for the next."""
     scene = Waiting(size)
     scene.run(attrs.evolve(USUAL, memory_bytes=(64 + each) * MIB) for each in range(number))
@@ -105,16 +107,16 @@ def test_kinds_that_never_come_again_are_not_started(size: int, number: int) -> 
     assert scene.started == size
 
 
-def test_another_usual_kind_takes_the_place_of_the_first() -> None:
+def test_another_default_key_takes_the_place_of_the_first() -> None:
     """The cluster's default JDK may be ready later than the worker's own."""
     scene = Waiting(4)
-    scene.demand.usual = NEWER
-    scene.demand.usual = NEWER
+    scene.demand.default = NEWER
+    scene.demand.default = NEWER
     scene.settle()
     assert +scene.waiting == Counter({NEWER: 4})
 
 
-def test_a_forgotten_kind_waits_when_it_is_asked_for_again() -> None:
+def test_a_forgotten_key_waits_when_it_is_asked_for_again() -> None:
     scene = Waiting(2)
     scene.run([SMALL] * 10)
     scene.demand.forget(SMALL)

@@ -27,7 +27,7 @@ class Fake:
         self.worker = worker
         self.further = further
         self.version = kit.version
-        self.release = self.usual = feature_release(kit.version)
+        self.release = self.default_key = feature_release(kit.version)
         self.sandbox = f"sandbox of {self.release}"
         self.stops = self.releases = 0
         worker.made.append(self)
@@ -61,18 +61,18 @@ class Worker:
         self.clock = Clock()
         self.ends: list[Any] = []
         self.made: list[Fake] = []
-        self.usual: list[int] = []
+        self.defaults: list[int] = []
         self.withdrawn: list[int] = []
         self.changes: list[tuple[str, ...]] = []
-        pool: Any = SimpleNamespace(sandboxes={}, expect=self.usual.append, withdraw=self.withdrawn.append)
-        workshop: Any = SimpleNamespace(
+        pool: Any = SimpleNamespace(sandboxes={}, expect=self.defaults.append, withdraw=self.withdrawn.append)
+        context: Any = SimpleNamespace(
             reactor=self.clock,
             java=JavaSettings(homes=homes, default=default),
             cache=Path("/nowhere"),
         )
-        self.pool, self.workshop = pool, workshop
+        self.pool, self.context = pool, context
         self.own: Any = Fake(self, Jdk(Path("/own"), "17.0.15", ()), further=False)
-        self.java = Toolchains(workshop, self.own, pool, lambda: self.changes.append(self.java.versions))
+        self.java = Toolchains(context, self.own, pool, lambda: self.changes.append(self.java.versions))
 
     def prepare(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """Prepare the further JDKs."""
@@ -137,7 +137,7 @@ def test_programs_that_ask_for_none_get_the_clusters_default_once_it_works(
     assert worker.java.choose(0) is worker.own
     tested.callback(None)
     assert worker.java.choose(0) is worker.made[1]
-    assert worker.usual == [21, 21]
+    assert worker.defaults == [21, 21]
     assert [made.stays for made in worker.made[1:]] == [True, False], "only its compiler is always there"
 
 
@@ -175,7 +175,7 @@ def test_a_program_whose_jvm_never_starts_does_not_take_its_jdk_from_others(
 def test_what_was_made_for_a_jdk_goes_with_it(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """A further compiler takes 150 MB."""
     worker = Worker("21")
-    worker.workshop.cache = tmp_path
+    worker.context.cache = tmp_path
     kept = [tmp_path / f"java-{release}" / "image-0123456789abcdef.modules" for release in (21, 25)]
     for path in kept:
         path.parent.mkdir()

@@ -12,9 +12,9 @@ import jdk.internal.access.SharedSecrets;
  * Links a joining of strings by {@code +} with one small class instead of eight.
  *
  * <p>{@code StringConcatFactory} of JDK 17 puts a method handle together from a dozen others, each a class: 12 ms of
- * processor time for each new shape of an expression. The class that is made here, hidden (JEP 371) and of
+ * CPU time for each new shape of an expression. The class that is made here, hidden (JEP 371) and of
  * {@code java.lang}, calls the same methods of {@code StringConcatHelper} with the same values in the same order, so
- * that a program can't tell: not by what it gets, nor by what is thrown, nor by the frames of that.
+ * that a program can't detect it: not by what it gets, nor by what is thrown, nor by the frames of that.
  */
 final class Concat {
     private static final String NAME = "java/lang/Joined";

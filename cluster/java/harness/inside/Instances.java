@@ -6,7 +6,7 @@ import jdk.internal.misc.Unsafe;
  * Links a lambda that captures nothing: always the same object, from a handle that reads it out of a field.
  *
  * <p>{@code MethodHandles.constant}, which JDK 17 uses for it, makes a class for the first one and sets up a part of the
- * JDK that nothing else needs: 3 ms of processor time. The handle of a field is among those that an archive of
+ * JDK that nothing else needs: 3 ms of CPU time. The handle of a field is among those that an archive of
  * classes holds ready.
  */
 final class Instances {

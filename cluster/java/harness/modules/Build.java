@@ -10,7 +10,7 @@ final class Build {
     /**
      * Each argument is a file with the compiler's arguments for a part; prints the names of those that compile.
      *
-     * <p>The exit status tells whether another attempt may compile more: not if there are errors in the sources.
+     * <p>The exit status indicates whether another attempt may compile more: not if there are errors in the sources.
      */
     public static void main(String[] argv) {
         ToolProvider compiler = ToolProvider.findFirst("javac").orElseThrow();

@@ -26,7 +26,7 @@ import jdk.tools.jlink.plugin.ResourcePoolEntry;
 /**
  * Copies a modules file, with other classes in {@code java.base}, by the means of {@code jlink}.
  *
- * <p>{@code jlink} itself takes four times as much processor time: it unpacks modules twice, to compare their digests.
+ * <p>{@code jlink} itself takes four times as much CPU time: it unpacks modules twice, to compare their digests.
  */
 final class Image {
     /** Classes that {@code jlink} generates: they describe all modules, and name the packages of each. */

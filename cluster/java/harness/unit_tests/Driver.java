@@ -25,7 +25,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Lists unit tests, runs them, and tells each step in JSON ({@code cluster/java/unit_tests/events.py}).
+ * Lists unit tests, runs them, and reports each step in JSON ({@code cluster/java/unit_tests/events.py}).
  *
  * <p>The node compiles this class against the host's own JUnit. A class loader of its own defines it, so that programs
  * can't name it.
@@ -117,7 +117,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         return json.close(']').bytes();
     }
 
-    /** Tells what ran, and takes back what each test changed of the state that all share. */
+    /** Reports what ran, and takes back what each test changed of the state that all share. */
     private static final class Results implements TestExecutionListener {
         /** So many threads that earlier tests left behind are more than the next ones should share a machine with. */
         private static final int THREADS_MAX = 64;
@@ -142,7 +142,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             void perform() throws Throwable;
         }
 
-        /** Tries a step of the discovery; a failure is told as that of the whole class. */
+        /** Tries a step of the discovery; a failure is reported as that of the whole class. */
         boolean attempt(String testClass, Step step) {
             try {
                 step.perform();

@@ -58,7 +58,7 @@ record Failure(Throwable thrown, String invocation) {
         }
     }
 
-    /** Whether a Scanner found nothing to read, which `NoSuchElementException` does not tell a beginner. */
+    /** Whether a Scanner found nothing to read, which `NoSuchElementException` does not explain to a beginner. */
     private boolean wantsInput() {
         if (thrown == null || thrown.getClass() != NoSuchElementException.class) {
             return false;
@@ -107,7 +107,7 @@ record Failure(Throwable thrown, String invocation) {
         }
     }
 
-    /** The frames of the tests and the program alone: neither JUnit's nor the JDK's tell a student anything. */
+    /** The frames of the tests and the program alone: neither JUnit's nor the JDK's help a student. */
     private String trace() {
         StringBuilder trace = new StringBuilder();
         Throwable at = thrown;

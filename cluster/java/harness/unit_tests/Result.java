@@ -67,7 +67,7 @@ final class Result {
         return source.filter(ClassSource.class::isInstance).map(each -> ((ClassSource) each).getClassName());
     }
 
-    /** Its own tags come before those of its class: the first that tells points counts. */
+    /** Its own tags come before those of its class: the first that gives points counts. */
     void describe(int number, String name, TestIdentifier at, Optional<TestIdentifier> parent) {
         this.number = number;
         this.name = name;
@@ -95,7 +95,7 @@ final class Result {
         aborted = aborted == null ? reason : aborted;
     }
 
-    /** The first failure is the one that is told. */
+    /** The first failure is the one that is reported. */
     Result failed(Throwable thrown, String invocation) {
         failure = failure == null ? new Failure(thrown, invocation) : failure;
         return this;

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
  * <p>Small steps, each asked for by itself, so that a program that arrives waits for one of them at most. They
  * touch no state that a program could see: no output, no property, no thread, no random number.
  */
-final class Rehearsal {
-    private Rehearsal() {}
+final class Warmup {
+    private Warmup() {}
 
     /** Perform one step; past the last there is nothing left to do. */
     static void perform(int step) throws Exception {
