@@ -31,7 +31,7 @@ class CompatSettings(Section, frozen=True):
 
     interfaces: tuple[Literal["jobe", "piston", "judge0", "sandboxfusion"], ...] = ()
     cache: bool = False
-    """Whether answers may come from the result cache; the other systems run a program each time."""
+    """Whether results may come from the result cache; the other systems run a program each time."""
     files_bytes: Bytes = 64 * MIB
     """Bytes of uploaded files (Jobe) that are kept; beyond that the least recently used one is deleted."""
     callback_allow: tuple[str, ...] = ()
@@ -40,7 +40,7 @@ class CompatSettings(Section, frozen=True):
     callback_key_file: str = ""
     """File with the key that callbacks are signed with."""
     callback_tries: Annotated[int, Meta(ge=1, le=10)] = 10
-    """How often a call-back is sent at most: again after 1 s, then after pauses that grow fourfold."""
+    """Maximum delivery attempts of a callback; the backoff starts at 1 s and grows fourfold."""
     callback_timeout_s: Annotated[float, Meta(gt=0, le=60)] = 5.0
 
     def problems(self) -> list[str]:
@@ -73,7 +73,7 @@ class GatewaySettings(Section, frozen=True):
     """The HTTP server of a gateway."""
 
     pending_max: Count = 2000
-    """Requests that may wait for an answer at once; further ones are answered with 503."""
+    """Requests that may wait for a response at once; further ones get 503."""
     pending_bytes: Bytes = 256 * MIB
     source_bytes: Bytes = MIB
     request_bytes: Annotated[int, Meta(ge=1, le=24 * MIB)] = 16 * MIB
@@ -102,7 +102,7 @@ class GatewaySettings(Section, frozen=True):
     """Origins of the web pages that may call, such as `https://blog.example`; `*`: all pages. Empty: no page
     but the gateway's own, and where a token is needed, any page may call Jobe's and Judge0's interfaces."""
     trusted_proxies: tuple[str, ...] = ()
-    """Addresses and networks of proxies whose `X-Forwarded-For` or `Forwarded` tells a client's address."""
+    """Addresses and networks of proxies whose `X-Forwarded-For` or `Forwarded` gives a client's address."""
 
     mcp: bool = False
     """Whether `/mcp` serves assistants, by the Model Context Protocol; needs `pip install 'mcp>=2.4,<3'`."""

@@ -133,7 +133,7 @@ class WorkSettings(Section, frozen=True):
     """Jobs: queues, timeouts, and the stored results of workers (protocol W3-W11)."""
 
     slots: Annotated[int, Meta(ge=0, le=SLOTS_MAX)] = 0
-    """Jobs that this node runs at once; 0 means one per processor."""
+    """Jobs that this node runs at once; 0 means one per CPU core."""
     queue_max: Count = 1000
     """Jobs that may wait at the leader; further ones are refused as OVERLOADED (W4)."""
     queue_timeout_s: Seconds = 10.0
@@ -392,8 +392,8 @@ def config_of(raw: object) -> NodeConfig:
         document[section] = {**defaults, **document.get(section, {})}
     _set_highest_limits(document)
     config = msgspec.convert(document, NodeConfig)
-    told = {written(fault.meant) for fault in found} | _limits_from_elsewhere(raw)
-    further = (one_line(problem) for problem in config.problems() if problem.partition(": ")[0] not in told)
+    known = {written(fault.meant) for fault in found} | _limits_from_elsewhere(raw)
+    further = (one_line(problem) for problem in config.problems() if problem.partition(": ")[0] not in known)
     if problems := [*map(str, found), *further]:
         raise ConfigError(*problems)
     return config
@@ -430,15 +430,15 @@ def _set_highest_limits(document: dict[str, Any]) -> None:
 
     In files of release 0.1.0 `limits` are also the highest that a request may ask for.
     """
-    usual, highest = document.get("limits", {}), document.get("limits_max", {})
-    if isinstance(usual, dict) and isinstance(highest, dict):
-        document["limits_max"] = {**msgspec.structs.asdict(HIGHEST), **usual, **highest}
+    defaults, highest = document.get("limits", {}), document.get("limits_max", {})
+    if isinstance(defaults, dict) and isinstance(highest, dict):
+        document["limits_max"] = {**msgspec.structs.asdict(HIGHEST), **defaults, **highest}
         lowered = {
             name: value
             for name, value in highest.items()
             if isinstance(value, int | float) and value < getattr(Limits(), name, -math.inf)
         }
-        document["limits"] = {**lowered, **usual}
+        document["limits"] = {**lowered, **defaults}
 
 
 def _limits_from_elsewhere(raw: dict[Any, Any]) -> set[str]:

@@ -64,7 +64,7 @@ READY_S = 120.0
 """How long a starting cluster may make no progress while no node is at a step of its start (`StartWatch`)."""
 
 ASK_S = 0.2
-"""Seconds between two questions whether nodes serve; each takes processor time that their start needs."""
+"""Seconds between two readiness checks of the nodes; each takes CPU time that their start needs."""
 
 LOOK_S = 1.0
 """Seconds between two questions to the nodes what they prepare."""
@@ -213,7 +213,7 @@ class NodeProcess(msgspec.Struct, frozen=True):
 
     Attributes:
         pid: 0 while the node does not run.
-        fate: empty while the node runs; else tells the user why it does not.
+        fate: empty while the node runs; else the reason why it does not, for the user.
     """
 
     id: int
@@ -292,7 +292,7 @@ class LocalCluster:
     def make(self, layout: Layout) -> None:
         """Write all files that the nodes of this layout need, and remove those of an earlier layout.
 
-        Where only settings differ, the nodes may run: `outdated` tells which of them must restart.
+        Where only settings differ, the nodes may run: `outdated` returns which of them must restart.
 
         Raises:
             ConfigError: a setting is wrong, or another cluster runs here.
@@ -514,7 +514,7 @@ class LocalCluster:
         return view
 
     def _lacks(self, node: int) -> str | None:
-        """Return what a node lacks or prepares; "" if it is ready, None if it does not answer."""
+        """Return what a node lacks or prepares; "" if it is ready, None if it does not respond."""
         try:
             own = client.look(self.http_url(node))
         except (Unavailable, RemoteProtocolError):

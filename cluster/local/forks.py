@@ -1,6 +1,6 @@
 """Several nodes of an embedded cluster that start as forks of one process.
 
-Importing a node's code takes most of the processor time of its start. So one process, the starter, does it
+Importing a node's code takes most of the CPU time of its start. So one process, the starter, does it
 for all of them. It prints the process id of each fork. The forks wait until the command that started them has
 recorded these, as nobody could stop a node that is not recorded.
 """

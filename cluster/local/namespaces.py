@@ -37,7 +37,7 @@ table ip cuts {
 
 
 def missing() -> str:
-    """Tell the user what this machine lacks for such networks; empty if nothing."""
+    """Return what this machine lacks for such networks; empty if nothing."""
     if os.geteuid() != 0:
         return "it needs root"
     lacking = [tool for tool in TOOLS if shutil.which(tool) is None]

@@ -207,7 +207,7 @@ class Port(msgspec.Struct, frozen=True):
 
 
 OUTGOING_PORT = 32_768
-"""The first port that Linux gives to outgoing connections unless it is told otherwise."""
+"""The first port of Linux's default ephemeral port range."""
 
 
 def first_outgoing_port() -> int:

@@ -38,9 +38,9 @@ class StartWatch:
         self._moved_at = clock()
 
     def hear(self, node: int, said: str | None) -> None:
-        """Record what a node says that it lacks or prepares, "" if it serves, None if it does not answer.
+        """Record what a node says that it lacks or prepares, "" if it serves, None if it does not respond.
 
-        A node that is busy with a step may be too slow to answer, so it counts as still being at that step.
+        A node that is busy with a step may be too slow to respond, so it counts as still being at that step.
         """
         if said is None:
             said = self._said[node] or "does not answer"
