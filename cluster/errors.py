@@ -42,10 +42,10 @@ class StorageError(EnvironmentFault):
 
 
 class ProtocolError(ClusterError):
-    """Abstract base: raise one of its two subclasses, which tell which side broke the protocol."""
+    """Abstract base: raise one of its two subclasses, which say which side broke the protocol."""
 
     def __new__(cls, *_args: object) -> Self:
-        """Refuse to create an error that does not tell which side broke the protocol."""
+        """Refuse to create an error that does not say which side broke the protocol."""
         if cls is ProtocolError:
             raise TypeError("raise LocalProtocolError or RemoteProtocolError")
         return super().__new__(cls)

@@ -55,7 +55,7 @@ LIBRARY_NAME = r"^[a-z0-9][a-z0-9._-]{0,31}$"
 """The pattern of a library's name."""
 
 OFFERS_MAX = 64
-"""Distinct sets of JDKs and libraries that a leader tells its gateways."""
+"""Distinct sets of JDKs and libraries that a leader reports to its gateways."""
 
 LEASE_MAX = 2**53
 """Highest number of a lease in the database that gateways share."""

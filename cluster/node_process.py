@@ -4,7 +4,7 @@ The order matters, both at the start and at the stop. Start: the record and the 
 is bound, the core starts, and only then the compiler and the JVMs warm up, so that a node votes and follows
 long before it can run a program. If any step fails, everything is closed again and the error is reported in
 one line. Stop (W10): a gateway closes its port first, while connected clients may still send requests; then
-the core hands over and drains. When it reports `Stopped` (or the drain timeout has passed), answers are
+the core hands over and drains. When it reports `Stopped` (or the drain timeout has passed), responses are
 flushed, and programs, channels and sockets are closed.
 """
 
@@ -93,7 +93,7 @@ if TYPE_CHECKING:
 
 @attrs.define
 class RunnerRuns:
-    """Performs StartRun, StopRun and RepeatProgress, and tells the core how a run ended."""
+    """Performs StartRun, StopRun and RepeatProgress, and reports to the core how a run ended."""
 
     runner: JavaRunner
     driver: Driver | None = None
@@ -117,7 +117,7 @@ class RunnerRuns:
 
 
 class NoRuns:
-    """Stands in for `RunnerRuns` on a gateway, which is never told to run anything."""
+    """Stands in for `RunnerRuns` on a gateway, which is never asked to run anything."""
 
     def start(self, job: Job, remaining_s: float) -> None:
         """Fail: a gateway runs no jobs."""
@@ -380,7 +380,7 @@ class Node:
         self._describe_runner()
 
     def _describe_runner(self) -> None:
-        """Tell the core what programs may ask of this worker now."""
+        """Report to the core what programs may ask of this worker now."""
         if self._runner is not None:
             self._feed(RunnerDescribed(self._runner.java_version, self._sandbox_level, self._runner.offer))
 

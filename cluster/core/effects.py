@@ -1,7 +1,7 @@
 """Effects and decisions: small frozen values that the core returns.
 
 *Effects* leave the node's core, and the driver performs them in order. *Decisions* are what one part of the
-core tells `core/node.py`, which composes the parts; the driver never sees them.
+core reports to `core/node.py`, which composes the parts; the driver never sees them.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ class StopRun(msgspec.Struct, frozen=True):
 
 
 class Answer(msgspec.Struct, frozen=True):
-    """The one answer to an HTTP request.
+    """The one response to an HTTP request.
 
     Attributes:
         job: the job's id, for `X-Job-Id`.
@@ -117,7 +117,7 @@ class Level(enum.Enum):
 
 
 class Log(msgspec.Struct, frozen=True):
-    """Write one log line for people; worded as in the original program where that had the same line."""
+    """Write one log line for people."""
 
     level: Level
     text: str

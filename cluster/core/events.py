@@ -120,13 +120,13 @@ class RunnerDescribed(msgspec.Struct, frozen=True):
 
 
 class RunnerTroubled(msgspec.Struct, frozen=True):
-    """The host lacks something that programs need: `trouble` tells people what (G5); empty when solved."""
+    """The host lacks something that programs need: `trouble` describes what (G5); empty when solved."""
 
     trouble: str
 
 
 class RunnerPreparing(msgspec.Struct, frozen=True):
-    """The Java side is starting: `step` tells people how far it is (G5); empty when the start is over."""
+    """The Java side is starting: `step` describes its progress (G5); empty when the start is over."""
 
     step: str
 
@@ -137,9 +137,9 @@ class RequestArrived(msgspec.Struct, frozen=True):
     Attributes:
         request: a number of the gateway's own, never reused.
         job_id: the id to use if this becomes a job of its own (W1).
-        use_cache: the client allows a cached answer, and to share a run in flight (C3, C4).
-        keep: the answer may be cached.
-        tenant: the tenant, which takes turns with others when jobs wait; share: its jobs per turn (fairness).
+        use_cache: the client allows a cached response, and to share a run in flight (C3, C4).
+        keep: the response may be cached.
+        tenant: the tenant, for fair queuing; share: its weight, in jobs per turn.
         progress: the client wants live output while the program runs (W13).
         queue_s, run_s: how long the job may wait for a leader and a worker, and compile and run, where no
             client waits for it; 0: as long as a client waits.

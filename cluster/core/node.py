@@ -1,7 +1,7 @@
 """`NodeCore` makes all decisions of one node.
 
 It composes three parts that know nothing of each other: who leads (`consensus/`), who is alive
-(`membership/`), and the jobs (`jobs/`). Events come in, and each part answers with *steps*. The effects among
+(`membership/`), and the jobs (`jobs/`). Events come in, and each part returns *steps*. The effects among
 them go out to the driver in order; the decisions are dealt with here, in the one place that knows what a new
 leader or a failed member means for the other parts.
 
@@ -57,7 +57,7 @@ TROUBLE_MAX = 160
 
 WORTH_WAITING_FOR = frozenset({Status.ALIVE, Status.SUSPECT})
 """W7: a new leader waits for the reports of workers with these statuses. A suspected worker may only be short
-of processor time, and still run jobs."""
+of CPU time, and still run jobs."""
 
 
 class NodeCore:
@@ -271,7 +271,7 @@ class NodeCore:
         return (Log(Level.SUMMARY, text), *self.work.lead(decision.epoch, now, awaited))
 
     def _look_for_suspects(self, now: float) -> None:
-        """Tell the scheduler which workers are suspected, as round robin skips them (W3).
+        """Report to the scheduler which workers are suspected, as round robin skips them (W3).
 
         Also adds workers that joined to the receivers of heartbeats.
         """
@@ -295,7 +295,7 @@ class NodeCore:
         )
 
     def _learn_jdks(self, now: float) -> None:
-        """Tell a gateway which JDKs the workers have: its cache keeps the outcomes of each set apart (C1)."""
+        """Give a gateway the workers' JDKs: its cache keeps the outcomes of each set apart (C1)."""
         client_requests = self.work.client_requests
         if client_requests is None or now < self._jdks_at:
             return
@@ -310,7 +310,7 @@ class NodeCore:
             client_requests.java = ", ".join(sorted(jdks))
 
     def _explain_waiting(self, now: float) -> None:
-        """Give a gateway the reason why there is no leader for its jobs, to tell its clients (W11)."""
+        """Give a gateway the reason why there is no leader for its jobs, for its clients (W11)."""
         client_requests = self.work.client_requests
         if client_requests is None:
             return

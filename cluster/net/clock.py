@@ -34,5 +34,5 @@ def now(reactor: IReactorTime) -> float:
 
 
 def unix_seconds() -> float:
-    """The wall clock in seconds since 1970."""
+    """The wall clock as Unix time."""
     return utc().timestamp()

@@ -286,7 +286,7 @@ class Driver:
             raise
 
     def _note_lag(self) -> None:
-        """Tell the core first if its deadline passed a while ago: the queued events may be old (G4)."""
+        """Notify the core first if its deadline passed a while ago: the queued events may be old (G4)."""
         if self._expected is None:
             return
         late = max(0.0, now(self._reactor) - self._expected)

@@ -20,7 +20,7 @@ from cluster.limits import JOINED_MAX
 from cluster.net.tls.connections import CHANNELS_PER_PEER, HALF_OPEN_MAX
 
 OWN = 96
-"""Descriptors for logs, the record and its directory, reactor, sockets, call-backs, a starting process."""
+"""Descriptors for logs, the record and its directory, reactor, sockets, callbacks, a starting process."""
 PER_RUN = 16
 """Descriptors for each slot: pipes and pidfd of a waiting JVM, of a running one and of its replacement."""
 LEAST = 32
@@ -55,7 +55,7 @@ def within_descriptors(config: NodeConfig) -> GatewaySettings:
 
 
 def slots_of(config: NodeConfig) -> int:
-    """Return how many programs run at once: as configured, or one per processor if descriptors suffice."""
+    """Return how many programs run at once: as configured, or one per CPU core if descriptors suffice."""
     files_max = _files_max()
     slots = _slots(config, files_max)
     if not config.work.slots and slots < _processors():
@@ -80,7 +80,7 @@ def joined_within(files_max: int) -> int:
 
 
 def slots_within(files_max: int, processors: int, *, members: int, joined: int) -> int:
-    """Return one slot per processor, but no more than leave room for `LEAST` clients; at least one."""
+    """Return one slot per CPU core, but no more than leave descriptors for `LEAST` clients; at least one."""
     left = files_max - LEAST - _needed(members, joined, 0)
     return max(1, min(processors, left // PER_RUN))
 

@@ -18,7 +18,7 @@ from cluster.errors import EnvironmentFault
 ACCEPTS_MAX = 32
 """Maximum number of connections that a port accepts in one turn of the event loop.
 
-A connection that is closed to make room for a new one keeps its descriptor until the next turn. So this many
+A connection that is evicted for a new one keeps its descriptor until the next turn. So this many
 connections may exist beyond every limit, which is why the number is far below `fd_limits.OWN`. Twisted by
 itself accepts ever more connections at once while more are waiting; a process that has no descriptor left
 accepts the next client only to reset it.

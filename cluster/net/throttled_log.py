@@ -29,19 +29,19 @@ class LimitedLog:
         """Write to `logger`, by the reactor's clock."""
         self._reactor = reactor
         self._logger = logger
-        self._spells: dict[str, _ThrottleWindow] = {}
+        self._windows: dict[str, _ThrottleWindow] = {}
 
     def warning(self, key: str, text: str, **fields: Any) -> None:
         """Log a warning, unless one of the same key was logged within the last `EVERY_S` seconds."""
         now = self._reactor.seconds()
-        spell = self._spells.get(key)
-        if spell is not None and now < spell.until:
-            spell.left_out += 1
+        window = self._windows.get(key)
+        if window is not None and now < window.until:
+            window.left_out += 1
             return
-        if spell is None and len(self._spells) >= KEYS_MAX:
-            self._spells.clear()
-        if spell is not None and spell.left_out:
+        if window is None and len(self._windows) >= KEYS_MAX:
+            self._windows.clear()
+        if window is not None and window.left_out:
             text += " ({left_out} more since the last such line)"
-            fields["left_out"] = spell.left_out
-        self._spells[key] = _ThrottleWindow(now + EVERY_S)
+            fields["left_out"] = window.left_out
+        self._windows[key] = _ThrottleWindow(now + EVERY_S)
         self._logger.warn(text, **fields)  # Twisted's logger has no `warning`

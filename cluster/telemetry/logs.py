@@ -131,7 +131,7 @@ class NodeLogs:
         Args:
             settings: directory, maximum size of a file, and number of rotated files.
             clock: schedules the flushes.
-            utc: seconds since 1970, for the time in each line.
+            utc: Unix time, for each line.
             console: the journal or a terminal.
 
         Raises:

@@ -1,4 +1,4 @@
-"""Metrics for Prometheus: snapshots read at scrape time, and counters updated as answers go out.
+"""Metrics for Prometheus: snapshots read at scrape time, and counters updated as responses go out.
 
 Each `Metrics` object has a registry of its own, so that several nodes can run in one process.
 """
@@ -20,7 +20,7 @@ PHASE_BUCKETS_S = (
     *(0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5),
     *(1.0, 2.0, 5.0, 10.0, 20.0, 60.0),
 )
-"""Upper bounds, from a cached answer (about a millisecond) to a job's deadline (a minute)."""
+"""Upper bounds, from a cached response (about a millisecond) to a job's deadline (a minute)."""
 ENDPOINT_BUCKETS_S = (0.001, 0.01, 0.1, 1.0, 10.0, 60.0)
 """Upper bounds; few, as there are many endpoints. The phases of jobs have finer buckets."""
 
@@ -115,7 +115,7 @@ class Metrics:
         self._duration = cache(durations.labels)
 
     def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
-        """Count a job's answer; `seconds` is the time since its request arrived."""
+        """Count a job's response; `seconds` is the time since its request arrived."""
         self._phase("total").observe(seconds)
         if isinstance(result, Refusal):
             self._job(result.reason.value).inc()
@@ -131,15 +131,15 @@ class Metrics:
             self._phase("run").observe(run.wall_s)
 
     def responded(self, endpoint: str, status: int) -> None:
-        """Count an HTTP answer; `endpoint` is a route, never the path that a client sent."""
+        """Count an HTTP response; `endpoint` is a route, never the path that a client sent."""
         self._response(endpoint, int(status)).inc()
 
     def opened(self, endpoint: str) -> None:
-        """Count a request as open; its answer may take a while."""
+        """Count a request as open; its response may take a while."""
         self._opened(endpoint).inc()
 
     def closed(self, endpoint: str, seconds: float) -> None:
-        """Count an open request as closed: its answer is ready, its stream ended, or its client left."""
+        """Count an open request as closed: its response is ready, its stream ended, or its client left."""
         self._opened(endpoint).dec()
         self._duration(endpoint).observe(seconds)
 

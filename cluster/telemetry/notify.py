@@ -22,7 +22,7 @@ STATUS_MAX = 200
 class Notifier:
     """Reports readiness, stopping and status, and feeds the watchdog from the event loop.
 
-    The watchdog is fed at half its period. If the event loop hangs for longer, the node does not answer, and
+    The watchdog is fed at half its period. If the event loop hangs for longer, the node does not respond, and
     the service manager restarts it.
     """
 

@@ -78,7 +78,7 @@ _COMPILER_RESTARTS = {
 def java_readings(snapshot: Mapping[str, float]) -> Iterator[Reading]:
     """Yield the readings of the Java side: its pool, its compiler and the reasons for compiler restarts.
 
-    All other numbers are under one name, told apart by a label.
+    All other numbers are under one name, distinguished by a label.
     """
     for name, value in snapshot.items():
         if name in _JAVA_COUNTERS:
@@ -106,7 +106,7 @@ def access_readings(tokens: int, counters: Mapping[tuple[str, str], int]) -> Ite
 
 
 def callback_readings(results: Mapping[str, int]) -> Iterator[Reading]:
-    """Yield the results of the call-backs that a gateway owed to its clients."""
+    """Yield the results of the callbacks that a gateway owed to its clients."""
     for result, value in results.items():
         text = "Callbacks: delivered, given up after the last attempt, or not sent as the job was deleted."
         yield _counter("callbacks", text, value, {"result": result})

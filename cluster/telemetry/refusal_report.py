@@ -36,7 +36,7 @@ class RefusalReport:
         self._timer: IDelayedCall | None = None
 
     def answered(self, answer: Answer) -> None:
-        """Count an answer, unless it tells how the program itself ended."""
+        """Count a response, unless it reports how the program itself ended."""
         result = answer.result
         if isinstance(result, Refusal):
             kind = f"refused, {result.reason}"

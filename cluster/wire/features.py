@@ -1,6 +1,6 @@
 """Features: what a node can do that one of an earlier release can't, though both speak the same protocol.
 
-A node tells its features in HELLO, a leader its own in WELCOME. A job that uses something added after release
+A node lists its features in HELLO, a leader its own in WELCOME. A job that uses something added after release
 0.1.0 names the features that it needs. It is given only to a leader and to a worker that have them
 (docs/protocol.md, "Old and new nodes").
 """

@@ -227,11 +227,11 @@ class Program(msgspec.Struct, frozen=True):
 
 
 class Job(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A program with an identity; its gateway owns it until its client has the answer (W1).
+    """A program with an identity; its gateway owns it until its client has the response (W1).
 
     Attributes:
         id: 32 hexadecimal digits.
-        gateway: the node that must answer the client.
+        gateway: the node that must respond to the client.
         program: what to compile and run.
         progress: whether a client wants to see live output; without one, none is sent and it costs nothing.
         needs: features that its leader and its worker must have (`cluster.wire.features`).
@@ -323,7 +323,7 @@ class Run(msgspec.Struct, frozen=True):
         stdout, stderr: bytes as written, up to the limit.
         exit_code: of the process, None when a signal ended it.
         signal: number of the signal that ended the process, None when the process exited.
-        peak_memory_bytes: 0 where the host could not tell.
+        peak_memory_bytes: 0 where the host could not measure it.
         name, points, points_max: of the test that the run was; None: no points are counted.
         value_truncated: whether `value` is only the beginning of what was returned and judged.
         interleaving: sizes of the segments of stdout and stderr in the order in which they were written. They
@@ -378,11 +378,11 @@ class UnitTest(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         test_class: name of its class.
-        name: as JUnit tells it, such as `refusesOverdraft()`.
+        name: as JUnit reports it, such as `refusesOverdraft()`.
         display_name: the name for people.
         tags: as written with `@Tag`.
         message: one line for people; empty if it passed.
-        expected, actual: what an assertion compared, if it told that.
+        expected, actual: what an assertion compared, if it reported that.
         trace: the stack trace, from the test's own method on.
         stdout: what was written to standard output while it ran.
         points, points_max: what it earned, and what it is worth.
@@ -425,7 +425,7 @@ class Piece(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Outcome(msgspec.Struct, frozen=True):
-    """The one final answer of a job (W8).
+    """The one final result of a job (W8).
 
     Attributes:
         verdict: that of the first run that is not `ok`, else `ok`; or the compilation's, or the cluster's.
@@ -454,13 +454,13 @@ class Outcome(msgspec.Struct, frozen=True):
 
 
 def deterministic(outcome: Outcome) -> bool:
-    """Tell whether the program alone decided the outcome, and no limit or fault (C2); see also `varies`."""
+    """Return whether the program alone decided the outcome, and no limit or fault (C2); see also `varies`."""
     crashed = outcome.compilation is not None and outcome.compilation.crashed
     return outcome.verdict in DETERMINISTIC and not crashed
 
 
 def varies(outcome: Outcome) -> bool:
-    """Tell whether chance or time may have decided what the program did."""
+    """Return whether chance or time may have decided what the program did."""
     return outcome.compilation is not None and outcome.compilation.varies
 
 

@@ -69,7 +69,7 @@ class Notification(Message, tag="n", frozen=True):
 
 
 class Propose(Message, tag="p", frozen=True):
-    """A candidate asks to lead epoch `epoch`; the answer echoes `nonce` (L1, X4)."""
+    """A candidate asks to lead epoch `epoch`; the response echoes `nonce` (L1, X4)."""
 
     epoch: int
     nonce: int
@@ -85,7 +85,7 @@ class Promise(Message, tag="P", frozen=True):
 
 
 class Refuse(Message, tag="R", frozen=True):
-    """A voter refuses a proposal; tells its accepted epoch and the leader that it hears (-1: none)."""
+    """A voter refuses a proposal; reports its accepted epoch and the leader that it hears (-1: none)."""
 
     epoch: int
     nonce: int
@@ -123,7 +123,7 @@ class Probe(Message, tag="b", frozen=True):
 
 
 class ProbeReply(Message, tag="B", frozen=True):
-    """Answer to a `Probe`: durable accepted epoch, and the epoch that is led with a lease (0: none)."""
+    """Response to a `Probe`: durable accepted epoch, and the epoch that is led with a lease (0: none)."""
 
     nonce: int
     accepted: int
@@ -193,9 +193,9 @@ class Gossip(Message, tag="g", frozen=True):
     Sent as a `PackedGossip`.
 
     Attributes:
-        ask: the sender wants an answer now (it suspects the receiver, or is new).
-        reply: these rows are newer than those that the receiver sent; a reply is not answered.
-        interval_ms: T of the sender: heartbeats rise by one each T (G1), so that they can be predicted.
+        ask: the sender wants a response now (it suspects the receiver, or is new).
+        reply: these rows are newer than those that the receiver sent; a reply gets no reply.
+        interval_ms: T of the sender: heartbeats increase by one each T (G1), so that they can be predicted.
     """
 
     entries: tuple[GossipEntry, ...]
@@ -287,7 +287,7 @@ class Hello(Message, tag="hello", frozen=True):
 
 
 class Welcome(Message, tag="welcome", frozen=True):
-    """The leader of `epoch`, holding its lease, accepts the sender of HELLO (W2), and tells its features."""
+    """The leader of `epoch`, holding its lease, accepts the sender of HELLO (W2), and lists its features."""
 
     epoch: int
     features: Features = ()
@@ -314,8 +314,8 @@ class Submit(Message, tag="submit", frozen=True):
         losses: number of workers that this job has lost so far (W6).
         queue_s: seconds that the job may still wait for a slot.
         remaining_s: seconds until the job's deadline.
-        tenant: the tenant's name; tenants take turns in the leader's queue; share: its jobs per turn.
-        placed: the last worker that had the job, as told by the previous leader; None if it told none (W6).
+        tenant: the tenant's name; the leader queues tenants fairly; share: its jobs per turn.
+        placed: the last worker that had the job, according to the previous leader, if known (W6).
         lease: where gateways share a database of jobs, the number of the lease under which this one has the
             job; a later one has a higher number (W1). 0: no other gateway can have it.
     """
@@ -332,7 +332,7 @@ class Submit(Message, tag="submit", frozen=True):
 
 
 class Withdraw(Message, tag="withdraw", frozen=True):
-    """A gateway cancels these jobs, as it no longer wants their answers (W9)."""
+    """A gateway cancels these jobs, as it no longer wants their responses (W9)."""
 
     jobs: tuple[str, ...]
 
@@ -396,7 +396,7 @@ class Recount(Message, tag="recount", frozen=True):
 
 
 class Release(Message, tag="release", frozen=True):
-    """The leader tells a worker that it need not store the results of these jobs any longer."""
+    """The leader notifies a worker that it need not store the results of these jobs any longer."""
 
     jobs: tuple[str, ...]
 
@@ -423,13 +423,13 @@ class Slots(Message, tag="slots", frozen=True):
 
 
 class Offers(Message, tag="offers", frozen=True):
-    """The leader of `epoch` tells a gateway what its workers have to offer.
+    """The leader of `epoch` reports to a gateway what its workers have to offer.
 
     It is sent only to gateways with the feature `runtimes`, once the workers have reported, and again when it
     changes.
 
     Attributes:
-        offers: the distinct offers; none where the workers have not told any, or too many.
+        offers: the distinct offers; none where the workers have not reported any, or too many.
     """
 
     epoch: int
@@ -468,7 +468,7 @@ class LossCounted(Message, tag="loss", frozen=True):
 
 
 class Placed(Message, tag="placed", frozen=True):
-    """The leader of `epoch` tells a gateway which worker has which of its jobs (W6).
+    """The leader of `epoch` reports to a gateway which worker has which of its jobs (W6).
 
     If the leader and that worker are lost together, only the gateway still knows.
     """
@@ -484,7 +484,7 @@ class Ping(Message, tag="ping", frozen=True):
 
 
 class Pong(Message, tag="pong", frozen=True):
-    """Answer to a `Ping`."""
+    """Response to a `Ping`."""
 
     nonce: int
 

@@ -76,7 +76,7 @@ def capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[
 
     Args:
         features: what its release can do (`cluster.wire.features`).
-        java: the version of its default JDK; a worker of release 0.1.0 tells nothing else.
+        java: the version of its default JDK; a worker of release 0.1.0 reports nothing else.
         offer: its JDKs and libraries.
     """
     versions = offer.java or ((java,) if java else ())

@@ -1,7 +1,7 @@
 """Sealed datagrams: encrypted; sender, boot and destination are authentic; replays are detected (N6, X1).
 
 A sender's key is derived from the cluster key for one node and one boot, and the nonce is its send counter.
-The boot is durable and rises with each start (N3), so a nonce is never used twice with one key. The whole
+The boot is durable and increases with each start (N3), so a nonce is never used twice with one key. The whole
 header is associated data: it can't be changed, nor the datagram be forwarded to another node.
 A received datagram changes no state here before it has proved to be authentic.
 """
@@ -35,7 +35,7 @@ DATAGRAM_MAX = HEADER.size + DATAGRAM_PAYLOAD_MAX + TAG_BYTES
 """Bytes of the largest datagram that we send or accept."""
 
 WINDOW = 1024
-"""How far a datagram's sequence may be behind the sender's highest and still be told from a replay."""
+"""How far a datagram's sequence may be behind the sender's highest before it counts as a replay."""
 
 _WINDOW_MASK = (1 << WINDOW) - 1
 _NONCE = struct.Struct(">4xQ")
@@ -116,7 +116,7 @@ class _Incarnation:
     """Bit i is set when sequence `highest - i` was seen."""
 
     def is_fresh(self, sequence: int) -> bool:
-        """Tell whether this sequence is certainly no repetition."""
+        """Return whether this sequence is certainly no repetition."""
         behind = self.highest - sequence
         return behind < 0 or (behind < WINDOW and not self.seen >> behind & 1)
 
@@ -233,7 +233,7 @@ class Opener:
         return Opened(NodeId(sender), Boot(boot), sequence, message)
 
     def _refuse_stranger(self, sender: int, kind: int) -> None:
-        """Reject a sender that is no member, unless it gossips and the table has room for it."""
+        """Reject a sender that is no member, unless it gossips and the table has capacity for it."""
         if sender in self._members:
             return
         room = sender in self._strangers or len(self._strangers) < self._strangers_max

@@ -138,7 +138,7 @@ OF_ANOTHER_LIST: list[Datagram] = [
 
 
 @pytest.mark.parametrize("message", OF_ANOTHER_LIST, ids=lambda message: type(message).__name__)
-def test_n1_a_datagram_of_another_list_is_counted_and_told_once(message: Datagram) -> None:
+def test_n1_a_datagram_of_another_list_is_counted_and_reported_once(message: Datagram) -> None:
     """An operator who configured other members on one node finds that in the log and in the counter."""
     voter = Voter()
     for _ in range(3):

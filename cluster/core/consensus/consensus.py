@@ -81,7 +81,7 @@ class Consensus:
         return self.leadership.may_act(now)
 
     def shown(self, now: float) -> tuple[State, NodeId | None, Epoch]:
-        """The state, leader and epoch to tell others: `shown_state` and `vouched_leader` in one call."""
+        """The state, leader and epoch to report to others: `shown_state` and `vouched_leader` in one call."""
         if self.leadership.may_act(now):
             return State.LEADING, self._me, self.leadership.epoch
         state = State.LOOKING if self.leadership.leading else self.state

@@ -43,7 +43,7 @@ BACK_OFF = 1.5
 """E3: factor by which the resend period grows while no voter is heard."""
 
 FOREIGN_ANSWER_S = 1.0
-"""E3: minimum seconds between two answers to the same node that does not vote."""
+"""E3: minimum seconds between two responses to the same node that does not vote."""
 
 FOREIGN_MAX = 256
 """Maximum number of nodes without a vote that are remembered for that limit."""
@@ -163,7 +163,7 @@ class Election:
         return (*steps, *self._settle(now))
 
     def answer(self, sender: NodeId, note: Notification, reply: Notification, now: float) -> Steps:
-        """FOLLOWING and LEADING nodes answer a LOOKING one with what they follow (E6, E3)."""
+        """FOLLOWING and LEADING nodes respond to a LOOKING one with what they follow (E6, E3)."""
         if note.state is not State.LOOKING:
             return ()
         if note.voters != self._electorate.hash:

@@ -29,7 +29,7 @@ VOIDED_KEPT = 4
 
 @attrs.frozen
 class PendingProposal:
-    """A proposal that arrived during the guard; answered when the guard ends (L4)."""
+    """A proposal that arrived during the guard; handled when the guard ends (L4)."""
 
     sender: NodeId
     boot: Boot
@@ -162,14 +162,14 @@ class Follower:
     # --- promising ------------------------------------------------------------------------------------
 
     def proposed(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
-        """Process a proposal: grant it, refuse it, or answer when the guard ends (L1, L4)."""
+        """Process a proposal: grant it, refuse it, or respond when the guard ends (L1, L4)."""
         record = self._durable_state.record
         if sender not in self._electorate or message.voters != self._electorate.hash or not self.may_vote:
             return ()
         if not self.believes(sender, message.epoch, now):
             return ()
         if (message.epoch, sender, boot) == (record.accepted, record.promised_node, record.promised_boot):
-            # A retransmission; if the first answer still waits for the disk, that answer is enough.
+            # A retransmission; if the first response still waits for the disk, that response is enough.
             return (self._promise(sender, message),) if self._durable_state.is_durable() else ()
         sticky = self.leader is not None and self.leader != sender
         if message.epoch <= record.accepted or sticky or self._durable_state.broken:
@@ -215,7 +215,7 @@ class Follower:
     # --- time -----------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Steps:
-        """Stop following after F without a heartbeat (L7); answer a waiting proposal after the guard (L4)."""
+        """Stop following after F without a heartbeat (L7); handle a waiting proposal after the guard (L4)."""
         steps = self._answer_pending(now)
         if self.leader is not None and now >= self._heard_at + self._settings.follower_timeout_s:
             steps = (*self.abandon("no heartbeat"), *steps)

@@ -1,13 +1,13 @@
 """How a node whose record is new gains the vote (N5).
 
 A record made by `init` is either the first of a new cluster, or all that is left after a lost disk; the node
-can't tell which. If it voted at once it could promise an epoch that it had promised to another before it
+can't know which. If it voted at once it could promise an epoch that it had promised to another before it
 forgot. So it observes, and asks the other voters, until one of these is true:
 
 (a) every other voter has said, in this incarnation of the node, that it has accepted no epoch: then there is
     nothing to forget; or
-(b) one leader of one epoch answers fresh nonces for ten seconds without a gap of F: whatever was promised
-    before is below that epoch by now, or will be refused by this node from then on. Only answers count, each
+(b) one leader of one epoch responds to fresh nonces for ten seconds without a gap of F: whatever was promised
+    before is below that epoch by now, or will be refused by this node from then on. Only replies count, each
     from the moment when its question was sent: silence and long delayed messages prove nothing.
 """
 
@@ -26,7 +26,7 @@ from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId
 from cluster.wire.messages import Probe, ProbeReply
 
 NONCES_KEPT = 64
-"""Number of latest questions whose answers still count."""
+"""Number of latest probes whose responses still count."""
 
 NONCE_BITS = 63
 
@@ -40,7 +40,7 @@ class RejoinSnapshot:
 
 
 class Rejoin:
-    """Asks the other voters until this node gains the vote; after that it only answers their questions."""
+    """Asks the other voters until this node gains the vote; after that it only responds to their probes."""
 
     def __init__(
         self,
@@ -66,7 +66,7 @@ class Rejoin:
         self._since = self._last = now
 
     def reply(self, sender: NodeId, message: Probe, leading_epoch: Epoch) -> Steps:
-        """Answer another voter's question; only durable numbers leave (N4).
+        """Respond to another voter's probe; only durable numbers leave (N4).
 
         `leading_epoch` is the epoch that this node leads with a lease, or 0.
         """
@@ -76,7 +76,7 @@ class Rejoin:
         return (Send(sender, ProbeReply(message.nonce, accepted, leading_epoch, self._electorate.hash)),)
 
     def answered(self, sender: NodeId, message: ProbeReply, now: float) -> Steps:
-        """Process an answer to one of this node's nonces (X4)."""
+        """Process a response to one of this node's nonces (X4)."""
         if not self.needed or sender not in self._electorate or message.nonce not in self._asked:
             return ()
         if message.voters != self._electorate.hash:
@@ -112,7 +112,7 @@ class Rejoin:
         return Epoch(max(epoch, *heard, 0))
 
     def _heard_s(self) -> float:
-        """For how long the same leader has answered without a gap."""
+        """For how long the same leader has responded without a gap."""
         return 0.0 if self._leader is None else self._last - self._since
 
     def tick(self, now: float) -> Steps:

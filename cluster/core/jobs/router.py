@@ -1,7 +1,7 @@
 """Routing of frames between a node's channels and its worker, gateway and leader sides (W2, L3, L6).
 
 A node that follows dials its leader and says HELLO with the epoch that it follows; the leader, holding its
-lease, answers WELCOME. From then on the worker side (`worker/executor.py`) or the gateway side
+lease, responds with WELCOME. From then on the worker side (`worker/executor.py`) or the gateway side
 (`gateway/requests.py`) talks to the leader side (`leader/scheduler.py`) over that channel. A leader's own
 jobs and results go the same way over `OWN_CHANNEL`, which is no network connection, so that a new leader
 counts them too (W7).
@@ -367,7 +367,7 @@ class JobRouter:
 
     @property
     def idle(self) -> bool:
-        """Whether this node owes no client an answer and no leader a result (W10)."""
+        """Whether this node owes no client a response and no leader a result (W10)."""
         execution_idle = self.executor is None or self.executor.idle
         return execution_idle and (self.client_requests is None or self.client_requests.idle)
 

@@ -1,1 +1,1 @@
-"""Membership: gossip between all nodes tells which of them are alive."""
+"""Membership: gossip between all nodes determines which of them are alive."""

@@ -1,6 +1,6 @@
 """The gossip table: known nodes with incarnation and heartbeat (G1, G2), and the tombstones (G3).
 
-The (boot, heartbeat) of a row only ever rises; `boot` is the number of the incarnation. Merging is
+The (boot, heartbeat) of a row only ever increases; `boot` is the number of the incarnation. Merging is
 commutative, associative and idempotent as far as that pair goes; a row's status depends on the local clock
 alone.
 """
@@ -45,8 +45,8 @@ class Row:
         since: local time of the last sign of life (or of creation).
         signs: signs of life since it failed, or since a long silence; enough of them make it ALIVE.
         lived: this node has seen it ALIVE at some time.
-        asked_at, answered_at, served_at, wanted_at: when it was last asked for a sign of life, given an
-            answer, given node metadata, and when its own metadata was last asked for: for rate limits.
+        asked_at, answered_at, served_at, wanted_at: when it was last asked for a sign of life, given a
+            response, given node metadata, and when its own metadata was last asked for: for rate limits.
     """
 
     node: NodeId
@@ -114,7 +114,7 @@ class Table:
     def merge(self, node: NodeId, key: Key, now: float, detector: FailureDetector) -> HeartbeatUpdate | None:
         """Merge second-hand news of a node: keep the higher `key` (G2). None if there is nothing new.
 
-        The first sight of a node, or the first rise after its failure, does not make it ALIVE yet.
+        The first sight of a node, or the first increase after its failure, does not make it ALIVE yet.
         """
         boot, heartbeat = key
         if not (0 < boot <= min(BOOT_MAX, self._newest_boot_met + BOOT_AHEAD_MAX)):

@@ -1,7 +1,7 @@
 """The gossip protocol of one node: which nodes are alive, and the metadata of each (G1-G6).
 
 Composes the gossip table (what was heard), the failure detector (what silence means), the node metadata and
-the gossip round (which peers are told). A round's cost is bounded: a table that fits `PUSHED_MAX` goes to
+the gossip round (which peers get it). A round's cost is bounded: a table that fits `PUSHED_MAX` goes to
 each peer whole; of a larger one each peer gets the next part.
 """
 
@@ -39,13 +39,13 @@ PUSHED_MAX = 12
 """Maximum number of these for all peers of the round together; the rest is for replies."""
 
 ASKS_MAX = 16
-"""Maximum number of silent nodes asked directly at once; when more are silent, they take turns."""
+"""Maximum number of silent nodes asked directly at once; when more are silent, they are rotated."""
 
 ASK_ROUNDS = 0.75
 """Rounds before the same node is asked again; less than one, so that each round asks."""
 
 ANSWER_ROUNDS = 0.25
-"""A sender gets at most one answer of a kind in this fraction of a round."""
+"""A sender gets at most one response of a kind in this fraction of a round."""
 
 EARLY_ROUNDS = 0.5
 """Urgent changes of this node may bring the next round forward, to no less than this after the last."""
@@ -121,14 +121,14 @@ class Membership:
         """Note any other authentic datagram that came directly from a node: a sign of life (G2)."""
         if node == self._me:
             return ()
-        rise = self._table.touch(node, boot, now)
-        if rise is None:
+        update = self._table.touch(node, boot, now)
+        if update is None:
             return ()
         self._met_somebody = True
         excused = self._detector.heard(now)
         if excused < now:
             self._table.excuse(excused, now)
-        return () if rise is STILL_ALIVE else self._report(rise, node, now)
+        return () if update is STILL_ALIVE else self._report(update, node, now)
 
     def update_metadata(self, now: float, **changes: object) -> Steps:
         """Change this node's own metadata (G5); it spreads with the next round, or an early one if urgent."""
@@ -142,7 +142,7 @@ class Membership:
         return ()
 
     def leave(self) -> Iterator[Any]:
-        """Tell other nodes the last metadata of this one, which stops before its next round (W10)."""
+        """Send other nodes the last metadata of this one, which stops before its next round (W10)."""
         live = [row.node for row in self._table if row.status is not Status.FAILED]
         for peer in self._rng.sample(live, min(len(live), PUSHED_MAX)):
             yield Send(peer, FactsDelta((self._metadata.own,)))
@@ -157,7 +157,7 @@ class Membership:
         return ()
 
     def metadata_newer_than(self, known: Iterable[Known]) -> tuple[NodeFacts, ...]:
-        """Answer a channel's `FactsRequest`: nodes that it does not list are unknown to its sender."""
+        """Respond to a channel's `FactsRequest`: nodes that it does not list are unknown to its sender."""
         return self._metadata.newer_than(known)
 
     def lagged(self, seconds: float, now: float) -> None:
@@ -265,9 +265,9 @@ class Membership:
                 accused = accused or self._rise_above(entry)
                 continue
             if not table.knows(node, entry.boot, entry.heartbeat):
-                rise = table.merge(node, (entry.boot, entry.heartbeat), now, detector)
-                if rise is not None:
-                    steps += self._report(rise, sender, now)
+                update = table.merge(node, (entry.boot, entry.heartbeat), now, detector)
+                if update is not None:
+                    steps += self._report(update, sender, now)
             if position == 0:
                 steps += self.heard(sender, boot, now)
             if metadata.lacks(node, entry.boot, entry.version) and self._wants_metadata(entry, now):
@@ -313,10 +313,10 @@ class Membership:
             self._replies_left -= 1
             yield Send(sender, datagrams(self._own_entry(), rows, self._interval, reply=True)[0])
 
-    def _report(self, rise: HeartbeatUpdate, source: NodeId, now: float) -> Steps:
-        row = rise.row
+    def _report(self, update: HeartbeatUpdate, source: NodeId, now: float) -> Steps:
+        row = update.row
         steps: list[Any] = []
-        if rise.spread:
+        if update.spread:
             steps.append(
                 Log(
                     Level.VERBOSE,
@@ -324,11 +324,11 @@ class Membership:
                     f"based on message from {source} at node time {_ms(now)}",
                 )
             )
-        if rise.was in (None, Status.FAILED) and row.status is not Status.FAILED:
+        if update.was in (None, Status.FAILED) and row.status is not Status.FAILED:
             self._cycle.insert(row.node)
-        if rise.was is not Status.ALIVE and row.status is Status.ALIVE:
-            level = Level.VERBOSE if rise.was is Status.SUSPECT else Level.SUMMARY
-            again = " again" if rise.lived else ""
+        if update.was is not Status.ALIVE and row.status is Status.ALIVE:
+            level = Level.VERBOSE if update.was is Status.SUSPECT else Level.SUMMARY
+            again = " again" if update.lived else ""
             steps.append(Log(level, f"{self._me}: node {row.node} is ALIVE{again}"))
             steps.append(MemberRecovered(row.node))
         return tuple(steps)

@@ -62,7 +62,7 @@ class MetadataStore:
         self._others: dict[NodeId, NodeFacts] = {}
 
     def update(self, changes: Mapping[str, object]) -> bool:
-        """Change this node's own metadata; the version rises only when something is different."""
+        """Change this node's own metadata; the version increases only when something is different."""
         assert not {"node", "boot", "version"} & changes.keys(), "a node's identity does not change"
         if all(getattr(self.own, name) == value for name, value in changes.items()):
             return False  # called after every event: measure the size only for a change
@@ -114,7 +114,7 @@ class MetadataStore:
         return tuple(f for f in everything if (f.boot, f.version) > theirs.get(f.node, (0, 0)))
 
     def wanted(self, nodes: Sequence[NodeId]) -> tuple[FactsWanted, bool]:
-        """Ask for as many of these nodes as one datagram can answer, unknown ones first.
+        """Ask for as many of these nodes as one response datagram can hold, unknown ones first.
 
         Also returns whether that leaves any. The metadata of all nodes is much alike, so the size of this
         node's own serves as an estimate for the others'.
@@ -124,7 +124,7 @@ class MetadataStore:
         return FactsWanted(fitting(ordered[:most])), len(ordered) > most
 
     def delta(self, wanted: FactsWanted) -> FactsDelta | None:
-        """Answer a request with as much as fits one datagram, and only about the nodes asked for."""
+        """Respond with as much as fits one datagram, and only about the nodes asked for."""
         found = []
         for node, boot, version in wanted.known:
             metadata = self.get(NodeId(node))

@@ -1,6 +1,6 @@
-"""A queue in which tenants take turns (W4).
+"""A queue in which fair queuing (W4).
 
-Each tenant's jobs wait in a queue of their own, and these queues take turns by weighted round robin. A single
+Each tenant's jobs wait in a queue of their own, and these queues are served by weighted round robin. A single
 tenant has a plain queue, oldest first. Of several, each may send as many jobs a turn as its share, so that a
 flood of jobs from one tenant makes the others wait for one round at most.
 """
@@ -26,7 +26,7 @@ class _TenantQueue:
 
     Attributes:
         credit: how many of them may still be taken in the present turn.
-        kinds: each kind's jobs in order, with numbers that tell their order among all kinds.
+        kinds: each kind's jobs in order, with numbers that give their order among all kinds.
         first, last: the lowest and the highest number given.
     """
 
@@ -152,10 +152,6 @@ class FairQueue:
         mine = found.pop(tenant, 0)
         turns = mine // share + 1
         return mine + sum(min(number, turns * self._queues[name].share) for name, number in found.items())
-
-    def by_tenant(self) -> dict[str, int]:
-        """How many jobs of each tenant wait."""
-        return {tenant: len(queue) for tenant, queue in self._queues.items()}
 
     def validate(self) -> None:
         """Assert the invariants of the class."""

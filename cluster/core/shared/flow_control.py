@@ -18,7 +18,7 @@ class SendWindow:
     """The bytes on one channel that its other end has not read, as far as is known here.
 
     A ping follows each part of a window. Its nonce is the number of bytes sent before it; the pong repeats
-    the nonce, and comes when all of these bytes have been read. A node that answers too early only fills its
+    the nonce, and comes when all of these bytes have been read. A node that responds too early only fills its
     own channel.
 
     Attributes:

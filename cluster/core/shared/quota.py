@@ -2,14 +2,14 @@
 
 The same rule holds for every table in which clients take places or bytes: after each grant, its holder has
 no more than is still free. So a single holder gets half of the table and the next one half of the rest.
-However much the others want, a new holder finds room, and no holder needs to be known beforehand. An empty
+However much the others want, a new holder gets a share, and no holder needs to be known beforehand. An empty
 table takes anything that fits.
 """
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Collection, Hashable, Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from typing import TypeVar
 
 Name = TypeVar("Name", bound=Hashable)
@@ -22,7 +22,7 @@ PLACES_FACTOR = 2
 def admits(room: int, held: int, mine: int, size: int = 1) -> bool:
     """Whether a holder that has `mine` of `held` may take `size` more of `room`.
 
-    A holder that has nothing may take the last place: small tables have room for several holders, too.
+    A holder that has nothing may take the last place: small tables fit several holders, too.
     """
     if not held or (not mine and size == 1):
         return held + size <= room
@@ -65,46 +65,36 @@ class Quota:
         """Take `size` back from this holder."""
         self.take(holder, -size)
 
-    def evict_for(
-        self, holder: str, more: int, things: Iterable[tuple[Name, str, int]], gone: Collection[Name] = ()
-    ) -> set[Name] | None:
-        """Choose the things to remove, those in `gone` included, so that this holder can have `more`.
+    def evict_for(self, holder: str, more: int, things: Iterable[tuple[Name, str, int]]) -> set[Name] | None:
+        """Choose the things to remove so that this holder can have `more`.
 
         The holder that has most loses the first of its things, and so on; of several that have equally much,
         any. No holder loses something to one that would then have more than it. None if that does not make
-        enough room.
+        enough capacity.
 
         Args:
-            holder: the one that needs room; whether it may take that much is not checked here (`admits`).
-            more: how much room it needs.
+            holder: the one that needs capacity; whether it may take that much is not checked here (`admits`).
+            more: how much capacity it needs.
             things: the things that may be removed, each with its name, its holder and its size; the first are
                 removed first. Only as many are looked at as necessary: seldom many, because the holder that
                 has most tends to have one of the first.
-            gone: the names of those things that are removed in any case.
         """
-        evicted, over = set(gone), self.held + more - self.room
-        if over <= 0 and not evicted:
+        evicted: set[Name] = set()
+        over = self.held + more - self.room
+        if over <= 0:
             return evicted
         has = {**self._held_by, holder: self.of(holder) + more}
         left: dict[str, deque[tuple[Name, int]]] = {}
-        unseen, source = set(gone), iter(things)
+        source = iter(things)
 
         def look() -> str | None:
             """Look at the next thing and return its holder; None after the last."""
-            nonlocal over
             name, other, size = next(source, (None, "", 0))
             if name is None:
                 return None
-            if name in unseen:
-                unseen.discard(name)
-                has[other] -= size
-                over -= size
-            else:
-                left.setdefault(other, deque()).append((name, size))
+            left.setdefault(other, deque()).append((name, size))
             return other
 
-        while unseen and look() is not None:
-            pass
         while over > 0:
             top = max(has.values())
             found = any(has[other] == top for other in left)

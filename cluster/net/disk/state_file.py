@@ -39,7 +39,7 @@ class GroupCommit(Generic[T]):
 
     @property
     def newest(self) -> T | None:
-        """The newest request that is not yet answered."""
+        """The newest request that is not yet completed."""
         for asked in (self._waiting, self.under_way):
             if asked:
                 return asked[-1]
@@ -273,7 +273,7 @@ class RecordStore:
                 self._lock = None
 
     def _finish(self, newest: Record) -> None:
-        """Write the newest record in the caller's thread, and answer all open requests."""
+        """Write the newest record in the caller's thread, and complete all open requests."""
         failure: Failure | None = None
         try:
             self._replace(newest)

@@ -63,7 +63,7 @@ WAITING_MAX = 512 * MIB
 """Maximum bytes that may wait on one channel, however fast its peer reads."""
 
 MOVED_S = 0.5
-"""How often the owner is told that bytes arrive or leave while no whole frame arrives."""
+"""How often the owner is notified that bytes arrive or leave while no whole frame arrives."""
 
 DROPPABLE = (Progress, Progressed)
 """Frames that may be dropped, because nothing depends on them (W13)."""
@@ -76,7 +76,7 @@ PIECE = 65536
 
 
 class ChannelOwner(Seam):
-    """Interface of a channel's owner: told once of its opening, then of each frame, then once of its end."""
+    """A channel's owner: notified once of its opening, then of each frame, then once of its end."""
 
     def channel_opened(self, channel: Channel, identity: Identity) -> None:
         """The handshake is done and the certificate names a node; the owner may still refuse that node."""
@@ -214,7 +214,7 @@ class Channel(Protocol):
             self._stall = self._reactor.callLater(STALL_S, self._stalled)
 
     def resumeProducing(self) -> None:
-        """Resume sending: the transport has room again."""
+        """Resume sending: the transport's buffer has drained."""
         self._paused = False
         self._clear_stall()
         self._moved()
@@ -230,14 +230,14 @@ class Channel(Protocol):
         self.abort(f"it has read nothing for {STALL_S:g} s", "unread")
 
     def _moved(self) -> None:
-        """Tell the owner that bytes move: even an unfinished long frame shows that the peer is alive."""
+        """Notify the owner that bytes move: even an unfinished long frame shows that the peer is alive."""
         now = self._reactor.seconds()
         if self._owner is not None and self.peer is not None and now - self._told_moving >= MOVED_S:
             self._told_moving = now
             self._owner.channel_moved(self)
 
     def _pump(self) -> None:
-        """Pass queued bytes to the transport until it has no more room."""
+        """Pass queued bytes to the transport until its buffer is full."""
         while self._queue and not self._paused:
             piece = self._queue.popleft()
             self.queued -= len(piece)
@@ -257,7 +257,7 @@ class Channel(Protocol):
         self._pump()
 
     def abort(self, reason: str, fault: str) -> None:
-        """Close now; the owner is told, once."""
+        """Close now; the owner is notified, once."""
         self._clear_timers()
         self._queue.clear()
         self.transport.abortConnection()

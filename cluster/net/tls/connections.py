@@ -113,7 +113,7 @@ class _ChannelFactory(ServerFactory):
 
 
 class Channels:
-    """Opens, keeps and closes channels, and tells the core of each.
+    """Opens, keeps and closes channels, and notifies the core of each.
 
     Attributes:
         faults: number of errors made by peers, by reason.
@@ -155,11 +155,6 @@ class Channels:
         self._open: dict[ChannelId, Channel] = {}
         self._dialling: Dialling | None = None
         self._port: IListeningPort | None = None
-
-    @property
-    def open_channels(self) -> int:
-        """Number of channels that are open now."""
-        return len(self._open)
 
     @property
     def trouble(self) -> str:
@@ -246,7 +241,7 @@ class Channels:
         return succeed(None) if port is None else port.stopListening() or succeed(None)
 
     def _accepted(self, address: str) -> Channel:
-        """Accept a connection; at the limit, an address that floods us makes room for the others (X2)."""
+        """Accept a connection; at the limit, an address that floods us yields to the others (X2)."""
         if len(self._half_open) >= HALF_OPEN_MAX:
             came = [channel for channel in self._half_open.values() if channel.dialled is None]
             for crowd, _count in Counter(channel.address for channel in came).most_common(1):
@@ -312,10 +307,10 @@ class Channels:
             dialling.failures = 0
         self._try_later(dialling)
 
-    # --- what channels tell ------------------------------------------------------------------------
+    # --- channel callbacks -------------------------------------------------------------------------
 
     def channel_opened(self, channel: Channel, identity: Identity) -> None:
-        """Check the peer's identity and number of channels, then tell the core (X2)."""
+        """Check the peer's identity and number of channels, then notify the core (X2)."""
         self._half_open.pop(channel.number, None)
         if (problem := self._problem(channel, identity)) is not None:
             channel.abort(problem, "identity")
@@ -366,7 +361,7 @@ class Channels:
         self._feed(FrameArrived(channel.number, frame))
 
     def channel_moved(self, channel: Channel) -> None:
-        """Tell the core that part of a frame was sent or received."""
+        """Notify the core that part of a frame was sent or received."""
         if channel.number in self._open:
             self._feed(ChannelMoved(channel.number))
 
@@ -375,7 +370,7 @@ class Channels:
         self.dropped[type(frame).__name__] += 1
 
     def channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
-        """Tell the core, count the peer's error, and dial again if we had dialled the channel."""
+        """Notify the core, count the peer's error, and dial again if we had dialled the channel."""
         if fault:
             self.faults[fault] += 1
             self._log.warning(

@@ -29,7 +29,7 @@ def assign(executor: Executor, name: str, left: float = 60.0) -> None:
     executor.receive(7, LEADER, BOOT, Assign(1, 1, job(name), left), 0.0)
 
 
-def test_a_change_of_capacity_is_told_once() -> None:
+def test_a_change_of_capacity_is_reported_once() -> None:
     executor = make()
     assert frames(executor.capacity(5, 1.0), Slots, 7) == [Slots(5)]
     assert executor.capacity(5, 1.0) == ()

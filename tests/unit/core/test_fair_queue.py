@@ -54,7 +54,7 @@ def test_what_is_discarded_leaves_no_trace() -> None:
     queue.discard("a0")
     queue.discard("unknown")
     assert "a0" not in queue
-    assert (list(queue), queue.by_tenant()) == (["b0"], {"b": 1})
+    assert (list(queue), list(queue._queues)) == (["b0"], ["b"])
     queue.validate()
 
 

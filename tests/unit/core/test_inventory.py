@@ -220,7 +220,7 @@ def test_unit_tests_without_a_worker_that_can_run_them_are_refused() -> None:
         ("class A { @Test void t() {} }", False),
     ],
 )
-def test_a_program_of_unit_tests_alone_is_understood(text: str, has_tests: bool) -> None:
+def test_a_program_of_unit_tests_alone_is_detected(text: str, has_tests: bool) -> None:
     found = program(text)
     assert detect_unit_tests(found) == (replace(found, unit_tests=UnitTests()) if has_tests else found)
     for asked in ({"main_class": "A"}, {"inputs": (Input(("x",)),)}, {"judging": Judging(())}):

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import pytest
 
-from cluster.core.jobs.leader.pools import Pool, prospect
+from cluster.core.jobs.leader.pools import Pool, estimate_wait
 from cluster.core.shared.fair_queue import Kind
 from cluster.ids import NodeId
 
@@ -24,27 +24,27 @@ def waiting(**kinds: int) -> Callable[[Callable[[Kind], bool]], int]:
 
 
 def test_equal_workers_are_one_pool_with_all_slots() -> None:
-    found = prospect([pool(J17, slots=4, held_s=2.0)], waiting(any=10))
+    found = estimate_wait([pool(J17, slots=4, held_s=2.0)], waiting(any=10))
     assert (found.wait_s, found.sure) == (5.0, True)
 
 
 def test_a_long_queue_for_one_worker_is_not_ahead_of_what_others_can_run() -> None:
     many, one = pool(J17, slots=9, held_s=0.2), pool(J17, J25, slots=1, held_s=30.0)
-    plain = prospect([many, one], waiting(j25=50))
+    plain = estimate_wait([many, one], waiting(j25=50))
     assert (plain.wait_s, plain.pools) == (0.0, (many,))
     assert not plain.suits((J25,))
-    assert prospect([one], waiting(j25=50)).wait_s == 1500.0
+    assert estimate_wait([one], waiting(j25=50)).wait_s == 1500.0
 
 
 def test_all_pools_count_where_all_help() -> None:
     pools = [pool(J17, slots=1), pool(J17, J25, slots=1)]
-    assert prospect(pools, waiting(any=10)).wait_s == pytest.approx(5.0)
-    assert prospect(pools, waiting(j17=10, j25=1)).wait_s == pytest.approx(5.5)
+    assert estimate_wait(pools, waiting(any=10)).wait_s == pytest.approx(5.0)
+    assert estimate_wait(pools, waiting(j17=10, j25=1)).wait_s == pytest.approx(5.5)
 
 
 def test_no_time_is_sure_before_a_job_has_ended_there() -> None:
-    assert not prospect([pool(held_s=None)], waiting(any=100)).sure
-    assert not prospect([], waiting(any=100)).pools
+    assert not estimate_wait([pool(held_s=None)], waiting(any=100)).sure
+    assert not estimate_wait([], waiting(any=100)).pools
 
 
 def test_the_first_job_of_all_does_not_count_for_long() -> None:

@@ -59,7 +59,6 @@ def test_whoever_has_most_gives_way_with_what_came_first() -> None:
     assert room.evict_for("c", 15, things) == {"a1"}
     assert room.evict_for("c", 35, things) == {"a1", "a2"}
     assert room.evict_for("c", 45, things) is None, "it would have most"
-    assert room.evict_for("c", 15, things, {"b1"}) == {"b1"}, "that is enough"
 
 
 def test_nobody_gives_way_to_who_would_have_more() -> None:

@@ -57,7 +57,7 @@ def test_a_message_is_bounded_and_nothing_is_left_out() -> None:
     assert [len(told.pieces[0].data) for told in run.take()] == [BATCH_MAX, BATCH_MAX, 5]
 
 
-def test_the_compilation_is_told_once_and_everything_again_on_request() -> None:
+def test_the_compilation_is_reported_once_and_everything_again_on_request() -> None:
     run = Watched()
     run.progress.compiled(COMPILED)
     run.clock.advance(PAUSE_S)

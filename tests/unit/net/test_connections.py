@@ -241,7 +241,7 @@ def test_channels_of_one_peer_are_bounded_and_the_oldest_goes(net: Net) -> None:
     raws = [open_raw(net) for _ in range(many.CHANNELS_PER_PEER + 1)]
     net.settle()
     assert [raw.lost for raw in raws] == [True] + [False] * many.CHANNELS_PER_PEER
-    assert leader.channels.open_channels == many.CHANNELS_PER_PEER
+    assert len(leader.channels._open) == many.CHANNELS_PER_PEER
 
 
 def test_where_we_dialled_all_that_is_half_open_a_connection_is_taken(net: Net) -> None:
@@ -266,7 +266,7 @@ def test_x2_workers_that_join_have_a_bound_of_channels(net: Net) -> None:
     assert joins(57).lost
     assert leader.channels.faults["joined"] == 1
     assert not open_raw(net).lost, "a member is none of them"
-    assert leader.channels.open_channels == 3
+    assert len(leader.channels._open) == 3
 
 
 def test_close_still_sends_what_is_queued_and_reports_once(net: Net) -> None:
@@ -506,7 +506,7 @@ def test_w2_there_is_one_dialled_channel_at_most(net: Net) -> None:
         net.settle()
     assert [type(event) for event in worker.events] == [ChannelOpened, ChannelClosed, ChannelOpened]
     assert len(one_leader.of(ChannelClosed)) == 1
-    assert other.channels.open_channels == worker.channels.open_channels == 1
+    assert len(other.channels._open) == len(worker.channels._open) == 1
 
 
 def test_stopping_closes_everything_and_leaves_no_timer(net: Net) -> None:

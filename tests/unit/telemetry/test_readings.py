@@ -8,7 +8,7 @@ from cluster.wire.messages import Probe
 from tests.support.world import World
 
 
-def test_the_certificate_and_the_sandbox_are_told_once_known() -> None:
+def test_the_certificate_and_the_sandbox_are_reported_once_known() -> None:
     before = {reading.name: reading.value for reading in machine_readings(5.0, None)}
     after = {reading.name: reading.value for reading in machine_readings(5.0, weak_sandbox=True)}
     assert before == {"javacluster_certificate_ends_timestamp_seconds": 5.0}

@@ -1,1 +1,1 @@
-"""The gateway's side of jobs: one answer to every request."""
+"""The gateway's side of jobs: one response to every request."""

@@ -1,4 +1,4 @@
-"""Jobs cancelled by a gateway's clients, remembered until a leader has certainly been told (W9)."""
+"""Jobs cancelled by a gateway's clients, remembered until a leader was certainly notified (W9)."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ TOLD_MAX = 10_000
 class Cancellations:
     """The ids of cancelled jobs: those still to be sent to the leader, and those that were sent lately.
 
-    A leader that is told of a job twice, or never had it, does nothing.
+    A leader that is notified of a job twice, or never had it, does nothing.
     """
 
     def __init__(self) -> None:

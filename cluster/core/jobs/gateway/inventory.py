@@ -1,4 +1,4 @@
-"""The JDKs and libraries of the cluster's workers, as leaders tell this gateway."""
+"""The JDKs and libraries of the cluster's workers, as leaders report them to this gateway."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from cluster.wire.jobs import Helper, Judging, Options, Program, Refusal, Source
 from cluster.wire.runtimes import Offer, capabilities, feature_release, java_need, library_need
 
 KEPT_S = 60.0
-"""Seconds for which an offer counts after it was last told, so that no program is refused because a worker
+"""Seconds that an offer counts after its last report, so that no program is refused because a worker
 restarts, or because a new leader has not heard all workers yet."""
 
 Runtime = tuple[tuple[str, ...], tuple[str, ...]]
@@ -23,7 +23,7 @@ Runtime = tuple[tuple[str, ...], tuple[str, ...]]
 class Inventory:
     """The distinct offers of all workers.
 
-    While no leader has told any, nothing is refused, and jobs wait for a worker as they do without an offer.
+    Until a leader reports any, nothing is refused, and jobs wait for a worker as they do without an offer.
     """
 
     def __init__(self, default_java: int = 0) -> None:
@@ -41,23 +41,23 @@ class Inventory:
 
     @property
     def is_known(self) -> bool:
-        """Whether a leader has told the offers, so that programs can be completed."""
+        """Whether a leader has reported the offers, so that programs can be completed."""
         return self._known_until > -inf
 
     def tell(self, offers: Iterable[Offer], now: float) -> None:
-        """Take the offers that the present leader tells; those that it leaves out count for a while."""
+        """Take the offers that the present leader reports; those that it leaves out count for a while."""
         self.leader_lost(now)
         self._known_until = inf
         self._until.update(dict.fromkeys(offers, inf))
         self._learn()
 
     def leader_lost(self, now: float) -> None:
-        """Note that nobody tells the offers any longer; they count for a while."""
+        """Note that nobody reports the offers any longer; they count for a while."""
         self._known_until = min(self._known_until, now + KEPT_S)
         self._until = {offer: min(until, now + KEPT_S) for offer, until in self._until.items()}
 
     def lapse(self, now: float) -> None:
-        """Forget what was told too long ago."""
+        """Forget what was reported too long ago."""
         if self._known_until <= now:
             self._known_until = -inf
         self._until = {offer: until for offer, until in self._until.items() if until > now}
@@ -123,15 +123,15 @@ class Inventory:
     def _with_runners(self, libraries: set[str], sources: Collection[Source]) -> set[str]:
         """Add what runs the unit tests in the sources, if none of the libraries does."""
         completed = set(libraries)
-        for package, usual in runners(sources).items():
+        for package, default in runners(sources).items():
             providers = {
                 library.name
                 for offer in self._until
                 for library in offer.libraries
                 if any(f"{name}.".startswith(f"{package}.") for name in library.packages)
             }
-            if not completed & (providers or {usual}):
-                completed.add(min(providers or {usual}))
+            if not completed & (providers or {default}):
+                completed.add(min(providers or {default}))
         return completed
 
     def _covering(self, options: Options) -> list[Offer]:

@@ -156,7 +156,7 @@ class OutputAssembler:
         return True
 
     def _let_go(self) -> None:
-        """Give back the room of live output that was dropped, or replaced by the outcome's own bytes."""
+        """Give back the capacity of live output that was dropped, or replaced by the outcome's own bytes."""
         held = sum(len(data) for data in self._held.values() if isinstance(data, bytearray))
         if self._live > held:
             self._room(held - self._live)

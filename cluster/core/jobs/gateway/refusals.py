@@ -27,7 +27,7 @@ def stopping() -> Refusal:
 
 
 def crowded(requests: int) -> Refusal:
-    """Refuse because there is no room here for another request, or for another one of this tenant."""
+    """Refuse because there is no capacity for another request, or for another one of this tenant."""
     text = f"the gateway's queue is full ({requests} requests), or this tenant's part of it: try again later"
     return Refusal(Reason.OVERLOADED, text, RETRY_OVERLOADED_S)
 
@@ -64,7 +64,7 @@ def release_above(release: int, java: int, *, by_default: bool) -> Refusal:
 
 
 def unsupported(options: Options, offers: Sequence[Offer], *, by_default: bool) -> Refusal:
-    """Refuse because no worker has the JDK and the libraries that a program asks for; tell what there is.
+    """Refuse because no worker has the JDK and the libraries that a program asks for; list what there is.
 
     Where the default JDK is missing, the program asks for nothing unusual, and the client may try again.
     """

@@ -1,6 +1,6 @@
-"""The gateway's side of work: one answer to every request, whatever becomes of leaders and workers (W1, W8).
+"""The gateway's side of work: one response to every request, even if leaders or workers fail (W1, W8).
 
-The gateway owns a job until its clients have the answer: it sends the job to each leader that accepts the
+The gateway owns a job until its clients have the response: it sends the job to each leader that accepts the
 gateway, counts the workers that the job lost, and gives up by its own clock. Equal jobs in flight are run
 once and shared (C4).
 """
@@ -53,7 +53,7 @@ class Waiting:
     Attributes:
         job_id: the id of the job that it gets if it can't share this one.
         deadline: when its client stops waiting.
-        keep: the answer may be cached.
+        keep: the response may be cached.
         share: jobs of its tenant in each turn.
     """
 
@@ -65,11 +65,11 @@ class Waiting:
 
 @attrs.define
 class PendingJob:
-    """One job that this gateway owes an answer for.
+    """One job that this gateway owes a response for.
 
     Attributes:
         asked: the program as its first client sent it; `job` has the JDK and the libraries filled in.
-        incomplete: it may need libraries, and waits until a leader tells what its workers have.
+        incomplete: it may need libraries, and waits until a leader reports what its workers have.
         key: the key for sharing the job and caching its outcome; None where its first client forbade both.
         requests: the waiting requests by number, the oldest first.
         deadline: when its first client stops waiting; the cluster stops working for it then.
@@ -163,8 +163,8 @@ def with_queue_time(outcome: Outcome, seconds: float) -> Outcome:
 
 def patience_s(program: Program, deadline_s: float) -> float:
     """Return how long a client waits: longer for a program that may run longer than by default."""
-    usual, limits = Limits(), program.limits
-    more = max(limits.wall_s - usual.wall_s, 0.0) + max(limits.compile_s - usual.compile_s, 0.0)
+    default, limits = Limits(), program.limits
+    more = max(limits.wall_s - default.wall_s, 0.0) + max(limits.compile_s - default.compile_s, 0.0)
     return min(deadline_s + more, WAIT_MAX_S)
 
 
@@ -198,7 +198,7 @@ class Requests:
         self._me = me
         self._cache = Cache(cache)
         self.java = ""
-        """The workers' own JDKs, by gossip: part of each cache key while no leader tells more (C1)."""
+        """The workers' own JDKs, by gossip: part of each cache key while no leader reports more (C1)."""
         self._inventory = Inventory(default_java)
         self._epoch: Epoch = NO_EPOCH
         self._channel: ChannelId | None = None
@@ -219,7 +219,7 @@ class Requests:
     # --- clients -----------------------------------------------------------------------------------
 
     def request(self, event: RequestArrived, now: float) -> Effects:
-        """Answer a client's request from the cache, from a run in flight, or from a job of its own."""
+        """Serve a client's request from the cache, from a run in flight, or from a job of its own."""
         program = self._inventory.complete(event.program)
         if isinstance(program, Refusal):
             return self._refuse(event, program)
@@ -251,7 +251,7 @@ class Requests:
         return self._leave(request, now) if request in self._job_of else ()
 
     def drain(self, now: float) -> Effects:
-        """Refuse new requests from now on; those that wait are still answered (W10)."""
+        """Refuse new requests from now on; those that wait are still served (W10)."""
         del now
         self._draining = True
         return ()
@@ -385,7 +385,7 @@ class Requests:
     # --- time --------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Effects:
-        """Answer the clients whose time is over (W4, W11)."""
+        """Respond to the clients whose deadline has passed (W4, W11)."""
         steps: list[Effect] = []
         while (key := self._timers.pop_due(now)) is not None:
             kind, name = key
@@ -517,7 +517,7 @@ class Requests:
         return (*steps, *self._send_waiting(now))
 
     def _watch_offers(self) -> None:
-        """Set the timer for the offers that nobody tells any longer."""
+        """Set the timer for the offers that nobody reports any longer."""
         lapse = self._inventory.next_lapse()
         if lapse is None:
             self._timers.clear(_OFFERS)
@@ -584,7 +584,7 @@ class Requests:
         self._timers.set(("deadline", event.request), deadline)
 
     def _let_wait(self, pending: PendingJob) -> None:
-        """Let a job wait for a leader, or until that has read earlier jobs; tenants take turns (W11, W14)."""
+        """Let a job wait for a leader, or until that has read earlier jobs; fair queuing (W11, W14)."""
         if self._channel is not None:
             self._unsent.push(pending.job.id, pending.tenant, pending.share, self._kind(pending))
         self._timers.set(("wait", pending.job.id), pending.wait_until)
@@ -607,7 +607,7 @@ class Requests:
         return (submit,) if ping is None else (submit, self._to_leader(ping))
 
     def _answer(self, pending: PendingJob, result: Outcome | Refusal) -> Effects:
-        """Give the one answer to each client that waits for this job (W8)."""
+        """Give the one response to each client that waits for this job (W8)."""
         requests = tuple(pending.requests)
         for request in requests:
             self._forget_request(request)
@@ -622,7 +622,7 @@ class Requests:
         return (*(Answer(request, pending.job.id, result) for request in requests), log)
 
     def _expire(self, request: int, now: float) -> Effects:
-        """Answer a client that has waited long enough; others may go on waiting for the same job (W4)."""
+        """Respond to a client that has waited long enough; others may go on waiting for the same job (W4)."""
         self._expired += 1
         job = self._job_of[request]
         text = f"no outcome within {self._patience_s(self._jobs[job].job.program):g} s"
@@ -664,14 +664,14 @@ class Requests:
             pending.wait_until = now + self._work.queue_timeout_s
 
     def _kind(self, pending: PendingJob) -> Features:
-        """Needs that a leader must meet: features of its release, and perhaps that it tells the offers."""
+        """Needs that a leader must meet: features of its release, and perhaps that it reports the offers."""
         features = tuple(need for need in pending.job.needs if not is_of_host(need))
         return (*features, _INCOMPLETE) if pending.incomplete and not pending.sent else features
 
     def _leader_takes(self, kind: Features) -> bool:
         """Whether jobs of this kind can be sent: a leader drops what it does not know.
 
-        No job waits for the offers of the workers under a leader whose release does not tell them.
+        No job waits for the offers of the workers under a leader whose release does not report them.
         """
         if _INCOMPLETE in kind:
             return RUNTIMES not in self._leader_features and self._leader_features.issuperset(kind[:-1])

@@ -9,7 +9,7 @@ import attrs
 from cluster.config import WorkSettings
 from cluster.core.effects import Level, Outbox
 from cluster.core.jobs.leader.job_table import JobRequest, JobState, JobTable
-from cluster.core.jobs.leader.pools import UNKNOWN_S, prospect
+from cluster.core.jobs.leader.pools import UNKNOWN_S, estimate_wait
 from cluster.core.jobs.leader.result_delivery import Counters, ResultDelivery
 from cluster.core.jobs.leader.workers import Attempt, Connection, Worker, Workers
 from cluster.core.shared.timers import Timers
@@ -37,7 +37,7 @@ PAUSE_S = 0.1
 """Seconds without jobs for a worker that handed one back: its free slots are not yet known correctly here."""
 
 LOCATIONS_S = 0.1
-"""Seconds until gateways are told which worker has a job (W6); most jobs end before and need no message."""
+"""Seconds until gateways learn which worker has a job (W6); most jobs end before and need no message."""
 
 TimerKind = Literal[
     "collect",
@@ -68,7 +68,7 @@ class Absence:
 class Assignments:
     """Moves the jobs of one leadership between the job table and the workers.
 
-    This class does not see channels open or close: `Scheduler` tells it what that means for jobs.
+    This class does not see channels open or close: `Scheduler` reports what that means for jobs.
     """
 
     def __init__(
@@ -138,7 +138,7 @@ class Assignments:
         return 0 < owner.lease <= frame.lease and self._workers.channel_of(owner.gateway) is None
 
     def _too_much(self, frame: Submit) -> bool:
-        """Whether there is no room for this job, or it would time out in the queue anyway (W4, W11).
+        """Whether there is no capacity for this job, or it would time out in the queue anyway (W4, W11).
 
         Waiting jobs are no reason to turn away a job that an earlier leader had accepted, nor one that a
         worker can take at once: if others wait although a worker is ready, they wait for other workers.
@@ -149,7 +149,7 @@ class Assignments:
         if frame.again or self._workers.any_ready(needs):
             return False
         # Looked at only when needed, because it counts the jobs of every tenant.
-        soonest = prospect(
+        soonest = estimate_wait(
             self._workers.pools(needs), lambda fits: table.queue.ahead(tenant, frame.share, fits)
         )
         if not table.admits(tenant, soonest.suits if soonest.pools else None):
@@ -248,7 +248,7 @@ class Assignments:
         self.requeue(job, now)
 
     def returned(self, worker: Worker, key: AttemptKey, now: float) -> None:
-        """Take back a job: its cancelled run has stopped, or the worker has no room and is paused (W10)."""
+        """Take back a job: its cancelled run has stopped, or the worker is full and is paused (W10)."""
         attempt = worker.attempts.get(key.job)
         if attempt is None or attempt.key != key:
             return
@@ -279,7 +279,7 @@ class Assignments:
             self._job_table.enqueue(job, head=True)
 
     def assign(self, now: float) -> None:
-        """Give waiting jobs to ready workers, in circular order; tenants take turns (W3, W4)."""
+        """Give waiting jobs to ready workers, in circular order; fair queuing (W3, W4)."""
         queue = self._job_table.queue
         # Jobs that must wait: every worker that could take them is still stopping an earlier run of them.
         stopping: set[str] = set()
@@ -313,7 +313,7 @@ class Assignments:
             self._out.log(f"job {job[:8]} assigned to node {worker.node}, {attempt}", Level.VERBOSE)
 
     def _note_location(self, job: str, now: float) -> None:
-        """Have the job's gateway told soon which worker has it."""
+        """Schedule notifying the job's gateway of which worker has it."""
         if not self._relocated:
             self._timers.set(("locations", "", 0), now + LOCATIONS_S)
         self._relocated[job] = None
@@ -383,7 +383,7 @@ class Assignments:
             self._timers.set(("forget", job, 0), now + self._settings.absence_s)
 
     def _finish(self, job: str, outcome: Outcome, now: float) -> None:
-        """Set the outcome of a job: cancel every other attempt, and tell the gateway (W8)."""
+        """Set the outcome of a job: cancel every other attempt, and notify the gateway (W8)."""
         state = self._job_table.jobs[job]
         self._job_table.unqueue(job)
         self._timers.clear(("queue", job, 0))
@@ -398,11 +398,11 @@ class Assignments:
         for other in crowded:
             if self.delivery.waits(other):
                 self._give_up_telling(other)
-            else:  # its worker still stores the result, and its gateway has been told or will ask again
+            else:  # its worker still stores the result, and its gateway was notified or will ask again
                 self._forget(other)
 
     def _give_up_telling(self, job: str) -> None:
-        """Refuse a job whose outcome has no room here: its gateway reads too slowly for its demand (W14)."""
+        """Refuse a job whose outcome does not fit here: its gateway reads too slowly for its demand (W14)."""
         request = self._job_table.jobs[job].request
         assert request is not None
         text = "this gateway reads its results too slowly: try again later"
@@ -460,5 +460,7 @@ class Assignments:
     def _retry_after(self, needs: Features) -> float:
         """Seconds after which those will have gone that wait now for the same workers."""
         table = self._job_table
-        soonest = prospect(self._workers.pools(needs), lambda fits: table.queue.count(fits) + len(table.held))
+        soonest = estimate_wait(
+            self._workers.pools(needs), lambda fits: table.queue.count(fits) + len(table.held)
+        )
         return min(RETRY_MAX_S, 1.0 + (soonest.wait_s if soonest.pools else UNKNOWN_S * table.waiting()))

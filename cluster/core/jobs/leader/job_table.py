@@ -34,7 +34,7 @@ class JobRequest:
         queue_until: when the job has waited long enough for a slot (W4).
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
-        told_on: the channel on which the gateway was told the outcome.
+        told_on: the channel on which the outcome was sent.
         lease: see `Submit`.
         size: bytes of the job.
     """

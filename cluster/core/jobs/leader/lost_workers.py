@@ -2,7 +2,7 @@
 
 A loss counts against a job only if its worker comes back restarted, or not in time: a broken cable is not the
 job's fault. A worker may also be lost together with the leader that knew which jobs it had. So every leader
-tells the gateways which worker has their jobs, and a gateway tells the next leader.
+reports to the gateways which worker has their jobs, and a gateway informs the next leader.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from cluster.wire.messages import Place, Placed
 
 
 class LostWorkers:
-    """The workers that are away, with their jobs; also tells gateways which worker has their jobs.
+    """The workers that are away, with their jobs; also reports to gateways which worker has their jobs.
 
     Invariant: the timer `absent` of a node is set exactly while it is away.
     """
@@ -73,7 +73,7 @@ class LostWorkers:
     def was_at(self, job: str, location: Place, now: float) -> None:
         """Note a gateway's word that an earlier leader had given this job to that worker (W7).
 
-        Neither of the two can tell this leader: the earlier one is gone, and the worker is away or has
+        Neither of the two can inform this leader: the earlier one is gone, and the worker is away or has
         restarted.
         """
         state = self._job_table.jobs.get(job)
@@ -87,7 +87,7 @@ class LostWorkers:
             self._assignments.count_losses(node, absence, now)
 
     def tell_locations(self) -> None:
-        """Tell every gateway which of the jobs that came to a worker are still there, and at which."""
+        """Report to every gateway which of the jobs that came to a worker are still there, and at which."""
         locations: dict[NodeId, list[tuple[str, Place]]] = defaultdict(list)
         for job in self._assignments.take_relocated():
             state = self._job_table.jobs.get(job)

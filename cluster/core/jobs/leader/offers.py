@@ -1,4 +1,4 @@
-"""Tells gateways which distinct sets of JDKs and libraries the workers have (W15)."""
+"""Reports to gateways which distinct sets of JDKs and libraries the workers have (W15)."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ from cluster.wire.features import RUNTIMES
 from cluster.wire.messages import Offers
 
 OFFERS_S = 0.1
-"""Seconds from a change until gateways are told, together with all changes that follow meanwhile."""
+"""Seconds from a change until gateways are notified, together with all changes that follow meanwhile."""
 
 _TIMER: TimerKey = ("offers", "", 0)
 
 
 class OffersTold:
-    """The offers that gateways were told.
+    """The offers last reported to gateways.
 
-    Nothing is told while workers have still to report, nor before one of them can run programs or has said
+    Nothing is sent while workers have still to report, nor before one of them can run programs or has said
     what it has: a gateway refuses what is not offered.
     """
 
@@ -36,12 +36,12 @@ class OffersTold:
         self._told = 0
 
     def welcome(self, gateway: Connection) -> None:
-        """Tell a gateway that has just connected, if the workers have reported."""
+        """Notify a gateway that has just connected, if the workers have reported."""
         if self._workers.offers_version and not self._job_table.collecting:
             self._tell(gateway, self._frame())
 
     def look(self, now: float) -> None:
-        """Have all gateways told soon if something has changed; called after every event."""
+        """Schedule notifying all gateways if something has changed; called after every event."""
         if (
             self._workers.offers_version != self._told
             and not self._job_table.collecting
@@ -50,7 +50,7 @@ class OffersTold:
             self._timers.set(_TIMER, now + OFFERS_S)
 
     def tell_all(self) -> None:
-        """Tell every gateway."""
+        """Notify every gateway."""
         self._told = self._workers.offers_version
         frame = self._frame()
         for connection in self._workers.connections():
@@ -58,7 +58,7 @@ class OffersTold:
                 self._tell(connection, frame)
 
     def _frame(self) -> Offers:
-        """Make the message; so many distinct offers that they don't fit are told as unknown."""
+        """Make the message; so many distinct offers that they don't fit are reported as unknown."""
         offers = self._workers.distinct_offers()
         return Offers(self._epoch, offers if len(offers) <= OFFERS_MAX else ())
 

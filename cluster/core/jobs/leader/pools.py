@@ -87,7 +87,7 @@ class WaitEstimate:
         return any(pool.suits(kind) for pool in self.pools)
 
 
-def prospect(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
+def estimate_wait(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
     """Find the soonest way for a job that any of these pools suits.
 
     A long queue for the one worker with some JDK is not ahead of a job that others can run, too. So the pools

@@ -45,13 +45,13 @@ class ResultDelivery:
         self._counters = counters
 
     def to(self, gateway: NodeId, frame: Frame) -> None:
-        """Send a frame to a gateway; one that is away is told what matters when it is back (W8)."""
+        """Send a frame to a gateway; one that is away is sent what matters when it is back (W8)."""
         channel = self._workers.channel_of(gateway)
         if channel is not None:
             self._out.send(channel, frame)
 
     def refuse(self, gateway: NodeId, job: str, refusal: Refusal) -> None:
-        """Tell a gateway that the cluster gives no outcome for this job."""
+        """Notify a gateway that the cluster gives no outcome for this job."""
         self._counters.refused += 1
         self._out.log(f"job {job[:8]} refused, {refusal.reason}: {refusal.message}", Level.VERBOSE)
         self.to(gateway, Refused(self._epoch, job, refusal))
@@ -84,7 +84,7 @@ class ResultDelivery:
         self._send_outcomes(connection)
 
     def waits(self, job: str) -> bool:
-        """Whether the job's gateway is there and has not been told the outcome yet."""
+        """Whether the job's gateway is there and has not been sent the outcome yet."""
         request = self._job_table.jobs[job].request
         channel = None if request is None else self._workers.channel_of(request.gateway)
         return request is not None and channel is not None and request.told_on != channel

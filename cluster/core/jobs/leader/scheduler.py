@@ -230,7 +230,7 @@ class Scheduler:
     def _gateway_back(self, node: NodeId, boot: int, channel: ChannelId) -> None:
         """Handle a gateway's return (W8, W9).
 
-        A gateway that restarted has lost its clients, so its jobs are cancelled; one that did not is told the
+        A gateway that restarted has lost its clients, so its jobs are cancelled; one that did not is sent the
         outcomes that it missed.
         """
         self._timers.clear(("gateway", "", node))
@@ -295,7 +295,7 @@ class Scheduler:
             self._assignments.requeue(job, now)
 
     def _gateway_gone(self, node: NodeId) -> None:
-        """Cancel an absent gateway's jobs: its clients are gone, or it will ask for the answer again (W9)."""
+        """Cancel an absent gateway's jobs: its clients are gone, or it will request the result again (W9)."""
         self._timers.clear(("gateway", "", node))
         self._drop_all(node)
 

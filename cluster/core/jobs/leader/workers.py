@@ -26,7 +26,7 @@ class Attempt:
     """A job at a worker.
 
     Attributes:
-        key: the attempt that the worker answers.
+        key: the attempt that the worker reports on.
         cancelled: no longer wanted; it holds its slot until the worker says that it stopped.
         finished: the job is finished there and its stored result is under way; it holds no slot.
         since: when this leader gave it to the worker; None when it was reported.
@@ -71,7 +71,7 @@ class Worker:
 
     @property
     def names_its_jdk_in_hello(self) -> bool:
-        """Whether it has told no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
+        """Whether it has reported no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
         return self.offer == NO_OFFER and RUNTIMES not in self.features
 
     def ready(self) -> bool:
@@ -114,7 +114,7 @@ class Workers:
     none of the other workers has. So no election makes a JDK unavailable (W3).
 
     Attributes:
-        offers_version: rises when the set of distinct offers changes; 0 until a worker has slots or an offer.
+        offers_version: counts changes of the set of distinct offers; 0 until a worker has slots or an offer.
     """
 
     def __init__(self, settings: WorkSettings, *, alone: bool = False) -> None:
@@ -221,9 +221,9 @@ class Workers:
         return attempt
 
     def offers(self, worker: Worker, told: Slots) -> None:
-        """Take what a worker tells of itself: its slots, whether it is draining, its JDKs and libraries.
+        """Take what a worker reports about itself: its slots, whether it is draining, its JDKs and libraries.
 
-        One that tells no JDK has not started its Java side yet, or is of release 0.1.0: nothing has changed.
+        One that reports no JDK has not started its Java side yet, or runs release 0.1.0: nothing has changed.
         """
         if told.offer not in (NO_OFFER, worker.offer):
             self._leave_pool(worker)

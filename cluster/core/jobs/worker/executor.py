@@ -53,7 +53,7 @@ class Run:
     """One job that the runner has.
 
     Attributes:
-        key: the newest attempt that its result answers; began: the attempt that started it.
+        key: the newest attempt that its result belongs to; began: the attempt that started it.
         deadline: when it is stopped.
         inputs: with how many inputs the program is run.
         token: the write that its start waits for, or waited for; None when it did not have to wait (N4).
@@ -325,7 +325,7 @@ class Executor:
     def _assign(
         self, channel: ChannelId, leader: NodeId, leader_boot: Boot, frame: Assign, now: float
     ) -> Effects:
-        """Run a job, unless it runs already, has a stored result, was run before or finds no room (W4, W5).
+        """Run a job, unless it runs already, has a stored result, was run before or does not fit (W4, W5).
 
         Whatever becomes of the job, the order of a higher epoch raises the fence (L6).
         """

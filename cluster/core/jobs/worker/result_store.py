@@ -58,7 +58,7 @@ class ResultStore:
         return self._results.get(job)
 
     def keys(self) -> tuple[AttemptKey, ...]:
-        """The attempt that each result answers."""
+        """The attempt that each result belongs to."""
         return tuple(result.key for result in self._results.values())
 
     def is_due(self, job: str) -> bool:
