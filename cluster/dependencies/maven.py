@@ -1,0 +1,150 @@
+"""Resolves declarations to jars with the user's Maven, and caches the result.
+
+Maven sees only a generated POM in an empty folder, so a project's plugins, extensions, repositories and
+`.mvn` have no effect. The user's own `settings.xml` applies: mirrors, proxies and credentials.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import attrs
+
+from cluster.dependencies.declarations import PARENTS_MAX, Declarations, DependencyError
+from cluster.dependencies.maven_errors import explain_failure
+from cluster.dependencies.pom import read_pom, write_pom
+from cluster.dependencies.project import find_jars, read_text
+
+COMMAND_VARIABLE = "JAVACLUSTER_MAVEN"
+"""The environment variable with Maven's command line, if it is not plain `mvn`."""
+
+TIMEOUT_S = 600
+
+_GOAL = "org.apache.maven.plugins:maven-dependency-plugin:build-classpath"
+"""Without a version, Maven takes the one that its own release was tested with."""
+
+_CHANGING_VERSION = re.compile(r"^[\[(]|SNAPSHOT$|^LATEST$|^RELEASE$")
+
+
+def resolve(declarations: Declarations) -> tuple[Path, ...]:
+    """Return the jars of all scopes, with their transitive dependencies, in class path order.
+
+    Raises:
+        DependencyError: Maven or an artifact is missing, or a declaration is invalid.
+    """
+    declarations = _inherit_parents(declarations).expand()
+    own = find_jars(declarations)
+    if not declarations.dependencies:
+        return own
+    _check_versions(declarations)
+    files = [file for file in _resolve_cached(declarations) if file.suffix != ".pom"]
+    if other := [file.name for file in files if file.suffix != ".jar"]:
+        raise DependencyError(f"{other[0]} is not a jar: remove or exclude that dependency")
+    return tuple(dict.fromkeys((*own, *files)))
+
+
+def _inherit_parents(declarations: Declarations) -> Declarations:
+    """Fetch parent POMs as data. As real parents, they would make Maven load their build extensions."""
+    for _ in range(PARENTS_MAX):
+        if declarations.parent is None:
+            return declarations
+        parent = attrs.evolve(declarations.expand_dependency(declarations.parent), exclusions=(("*", "*"),))
+        files = _resolve_cached(Declarations((parent,), repositories=declarations.repositories))
+        if len(files) != 1:
+            raise DependencyError(f"Maven did not return the parent POM {parent}: check its coordinate")
+        declarations = declarations.inherit(read_pom(read_text(files[0])))
+    raise DependencyError(f"pom.xml has a circular <parent> or over {PARENTS_MAX} ancestors: correct it")
+
+
+def _check_versions(declarations: Declarations) -> None:
+    if any(entry.scope == "import" for entry in declarations.managed):
+        return
+    managed = {entry.key for entry in declarations.managed}
+    for entry in declarations.dependencies:
+        if not entry.version and entry.key not in managed:
+            raise DependencyError(f"{entry} has no version: add one, or import a BOM that manages it")
+
+
+def _resolve_cached(declarations: Declarations) -> list[Path]:
+    pom = write_pom(declarations)
+    command = os.environ.get(COMMAND_VARIABLE, "").strip() or "mvn"
+    entry = _cache_entry(pom, command)
+    with contextlib.suppress(OSError, ValueError, TypeError):
+        cached = [Path(name) for name in json.loads(entry.read_bytes())]
+        if cached and all(file.is_file() for file in cached):
+            return cached
+    files = _run_maven(command, pom, declarations)
+    versions = (dependency.version for dependency in declarations.dependencies + declarations.managed)
+    if not any(map(_CHANGING_VERSION.search, versions)):
+        # The cache is optional, and a partly written entry is invalid JSON, which counts as a miss.
+        with contextlib.suppress(OSError):
+            entry.parent.mkdir(parents=True, exist_ok=True)
+            entry.write_text(json.dumps([str(file) for file in files]))
+    return files
+
+
+def _cache_entry(pom: str, command: str) -> Path:
+    home = Path(os.path.expanduser("~"))
+    digest = hashlib.sha256(json.dumps([pom, command, os.environ.get("MAVEN_ARGS")]).encode())
+    with contextlib.suppress(OSError):
+        digest.update((home / ".m2" / "settings.xml").read_bytes())
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or home / ".cache")
+    return cache / "javacluster" / "dependencies" / f"{digest.hexdigest()}.json"
+
+
+def _find_maven(command: str, declarations: Declarations) -> list[str]:
+    try:
+        name, *options = shlex.split(command, posix=os.name != "nt")
+    except ValueError as error:
+        raise DependencyError(f"{COMMAND_VARIABLE} is not a command line ({error}): correct it") from error
+    program = shutil.which(name.strip('"'))
+    if program is None:
+        raise DependencyError(
+            f"Maven is needed to resolve {declarations.dependencies[0]}, but `{name}` was not found: install "
+            f"it (`apt install maven`, `brew install maven`), set {COMMAND_VARIABLE} to its path, or supply "
+            "the jars themselves"
+        )
+    return [os.path.abspath(program), *options]
+
+
+def _run_maven(command: str, pom: str, declarations: Declarations) -> list[Path]:
+    arguments = [*_find_maven(command, declarations), "--batch-mode", _GOAL]
+    arguments += ["-Dmdep.outputFile=classpath.txt", "-DoutputEncoding=UTF-8"]
+    with tempfile.TemporaryDirectory(prefix="javacluster-maven-") as name:
+        folder = Path(name)
+        (folder / "pom.xml").write_text(pom, encoding="utf-8")
+        (folder / ".mvn").mkdir()  # or Maven searches the folders above, where others can write
+        environment = {**os.environ, "MAVEN_BASEDIR": name}
+        environment["MAVEN_OPTS"] = f"-XX:TieredStopAtLevel=1 {environment.get('MAVEN_OPTS', '')}"
+        try:
+            done = subprocess.run(
+                arguments,
+                cwd=folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                timeout=TIMEOUT_S,
+                check=False,
+            )
+        except subprocess.TimeoutExpired as error:
+            raise DependencyError(
+                f"Maven did not finish within {TIMEOUT_S} s: check the network, and the proxy in "
+                "~/.m2/settings.xml"
+            ) from error
+        except OSError as error:
+            raise DependencyError(f"cannot start {arguments[0]} ({error.strerror}): reinstall it") from error
+        output, result = done.stdout.decode(errors="replace"), folder / "classpath.txt"
+        # With an invalid POM, Maven succeeds but omits that artifact's dependencies.
+        if done.returncode or not result.is_file() or "is invalid, transitive dependencies" in output:
+            raise DependencyError(explain_failure(output, declarations.repositories))
+        return [Path(path) for path in os.fsdecode(result.read_bytes()).strip().split(os.pathsep) if path]
