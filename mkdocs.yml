@@ -43,9 +43,9 @@ exclude_docs: |
 
 nav:
   - Home: index.md
+  - Compared with others: explanation/comparison.md
   - Tutorial: tutorial.md
   - For teachers: teachers.md
-  - Troubleshooting: troubleshooting.md
   - How to:
       - Run programs: how-to/run-programs.md
       - Grade a course: how-to/course.md
@@ -60,7 +60,7 @@ nav:
       - Jobe, for Moodle's CodeRunner: drop-in/jobe.md
       - Judge0: drop-in/judge0.md
       - Piston: drop-in/piston.md
-      - SandboxFusion, for training runs: drop-in/sandboxfusion.md
+      - SandboxFusion, for reinforcement learning: drop-in/sandboxfusion.md
   - Operate:
       - For operators: operators.md
       - Supported hosts: hosts.md
@@ -70,14 +70,16 @@ nav:
       - Maintain hosts: maintenance.md
       - Alerts: alerts.md
       - Uninstall: uninstalling.md
+  - Troubleshooting: troubleshooting.md
   - Reference:
-      - HTTP interface: http.md
+      - Glossary: glossary.md
+      - HTTP API: http.md
       - Run a program: http/run.md
       - Tests by input and output: http/tests.md
       - JUnit tests: http/unit-tests.md
-      - Jobs: http/jobs.md
+      - Asynchronous jobs: http/jobs.md
       - Uploaded files: http/files.md
-      - Callbacks: http/call-backs.md
+      - Callbacks (webhooks): http/call-backs.md
       - Calls from web pages: http/web-pages.md
       - Errors and limits: http/errors.md
       - Every request and field: reference/http-api.md
@@ -94,28 +96,25 @@ nav:
       - Sandbox: sandbox.md
       - Security: security.md
       - Attacks: attacks.md
-      - Compared with others: explanation/comparison.md
   - Evidence:
       - How it is tested: testing.md
       - Drills: drills/README.md
       - The Java engine: benchmarks/java.md
-      - Processor time: benchmarks/processor-time.md
       - JDKs and libraries: benchmarks/jdks.md
       - Unit tests: benchmarks/unit-tests.md
-      - Calls of a training run: benchmarks/calls.md
+      - Reinforcement learning: benchmarks/calls.md
       - Gossip at scale: benchmarks/gossip.md
-      - Deliberate errors: benchmarks/canaries.md
-      - First and cached answers: benchmarks/survival.md
+      - Mutation testing: benchmarks/canaries.md
       - Failover: benchmarks/failover.md
-      - Load: benchmarks/load.md
+      - Throughput, overload and startup: benchmarks/load.md
   - Decisions:
-      - Decisions without input and output: decisions/0001-pure-cores.md
+      - A core without I/O: decisions/0001-pure-cores.md
       - Twisted uses the monotonic clock: decisions/0002-monotonic-reactor.md
       - MessagePack for messages between nodes: decisions/0003-messagepack-frames.md
       - Klein is used in one module only: decisions/0004-klein-behind-one-module.md
       - Own certificate authority, encrypted datagrams: decisions/0005-own-authority-sealed-datagrams.md
-      - A program may run twice, but has one answer: decisions/0006-at-least-once-exactly-one-answer.md
-      - Jobs without a waiting client are on the gateway's disk: decisions/0007-jobs-on-disk.md
+      - A program may run twice, but has one response: decisions/0006-at-least-once-exactly-one-answer.md
+      - Asynchronous jobs are on the gateway's disk: decisions/0007-jobs-on-disk.md
       - Live output may be lost on the way: decisions/0008-progress-decides-nothing.md
       - A node without free resources keeps its vote: decisions/0009-short-of-resources.md
       - A limit on unread bytes in each channel: decisions/0010-a-window-of-unread-bytes.md

@@ -20,7 +20,7 @@ Command: `make bench` (`javacluster bench --output docs/benchmarks`)"""
 _ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
 `javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""
 _MANY = """Programs a second and, in brackets, the 99th percentile of the times in ms. *Possible* is the
-highest rate that the [CPU time](processor-time.md) of the cluster's programs allows."""
+highest rate that the [CPU time](load.md#cpu-time-of-a-program) of the cluster's programs allows."""
 _CPU = "CPU milliseconds for each program, one after another."
 
 _LEFT, _WIDTH, _BAR, _GAP, _TOP = 190, 640, 15, 26, 64
