@@ -149,7 +149,7 @@ def as_text(found: list[Found]) -> str:
     """The page, in Markdown; a file beside it has the number of each mutation."""
     seeds = sorted(result.seeds for result in found if result.seeds) or [0]
     lines = [
-        "# Deliberate errors found by the simulator",
+        "# Mutation testing",
         "",
         "Each error is a change of the code that breaks a [rule of the protocol](../protocol.md). The",
         f"simulator finds {sum(result.seeds > 0 for result in found)} of {len(found)} errors: half of them",

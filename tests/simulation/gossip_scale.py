@@ -271,7 +271,7 @@ def as_text(rows: list[Row], stood: list[tuple[int, int, int]]) -> str:
         "| kB/s | sent by each node, with all headers |",
         "| joined | until all nodes know the metadata of a node that came back |",
         "| leaving | until all nodes know that a node is going to stop |",
-        "| healed | until all nodes see each other as ALIVE, after a split of 14 rounds |",
+        "| healed | until all nodes see each other as ALIVE, after a network partition of 14 rounds |",
         "",
         f"| nodes | loss | {' | '.join(COLUMNS)} |",
         "| ---: " * (2 + len(COLUMNS)) + "|",

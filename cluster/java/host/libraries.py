@@ -99,7 +99,7 @@ def install_advice(configured: Collection[str] = ()) -> str:
     Empty if none is lacking, or if the names of this distribution's packages are not known.
 
     Args:
-        configured: names in `java.host.libraries`, which need no package.
+        configured: names in `java.libraries`, which need no package.
     """
     lacking = [
         provided.package
@@ -115,7 +115,7 @@ def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Librari
     Blocks for a tenth of a second, or for some more at a first start.
 
     Args:
-        configured: `java.host.libraries`; it comes before what packages provide.
+        configured: `java.libraries`; it comes before what packages provide.
         directory: the artifact cache.
     """
     found: dict[str, _Found] = {}
