@@ -1,46 +1,73 @@
-"""Room for bytes in memory, for which others wait until it is given back."""
+"""Weighted semaphores whose waiters are cancellable Deferreds."""
 
 from __future__ import annotations
 
-from collections import OrderedDict
+import itertools
+from collections.abc import Callable
 
 from twisted.internet.defer import Deferred, succeed
 
+from cluster.core.shared.fair_queue import FairQueue
 
-class Room:
-    """A number of bytes; who needs more than is left waits, the first one first."""
 
-    def __init__(self, size: int) -> None:
-        """Start with `size` free bytes."""
-        self._free = size
-        self._size = size
-        self._waiting: OrderedDict[Deferred[None], int] = OrderedDict()
+class _WeightedSemaphore:
+    """Admits waiters in fair-queue order; none overtakes the head, so that a heavy one does not starve.
 
-    def take(self, size: int) -> Deferred[None]:
-        """Return a Deferred that fires once the bytes are the caller's; cancel it to stop waiting.
+    Invariant: a waiter is in `_queue` exactly while it is in `_waiters`.
+    """
 
-        More than there are at all are as many as there are.
-        """
-        if not self._waiting and self._fits(size):
-            self._free -= min(size, self._size)
+    def __init__(self, capacity: Callable[[], int]) -> None:
+        self._capacity = capacity
+        self._queue = FairQueue()
+        self._waiters: dict[str, tuple[Deferred[None], int]] = {}
+        self._ids = itertools.count()
+        self.held = 0
+
+    def _acquire(self, weight: int, tenant: str = "", share: int = 1) -> Deferred[None]:
+        if not self._waiters and self.held + weight <= self._capacity():
+            self.held += weight
             return succeed(None)
-        turn: Deferred[None] = Deferred(self._leave)
-        self._waiting[turn] = size
-        return turn
+        key = str(next(self._ids))
+        waiter: Deferred[None] = Deferred(lambda _waiter: self._cancel(key))
+        self._waiters[key] = waiter, weight
+        self._queue.push(key, tenant, share)
+        return waiter
 
-    def give_back(self, size: int) -> None:
-        """Free bytes that were taken."""
-        self._free += min(size, self._size)
-        while self._waiting:
-            turn, wanted = next(iter(self._waiting.items()))
-            if not self._fits(wanted):
+    def _cancel(self, key: str) -> None:
+        self._queue.discard(key)
+        del self._waiters[key]
+        self._release(0)  # the waiter behind a cancelled head may fit
+
+    def _release(self, weight: int) -> None:
+        self.held -= weight
+        while (key := self._queue.head()) is not None:
+            waiter, needed = self._waiters[key]
+            if self.held + needed > self._capacity():
                 return
-            del self._waiting[turn]
-            self._free -= min(wanted, self._size)
-            turn.callback(None)
+            self._queue.take(key)
+            del self._waiters[key]
+            self.held += needed
+            waiter.callback(None)
 
-    def _leave(self, turn: Deferred[None]) -> None:
-        del self._waiting[turn]
 
-    def _fits(self, size: int) -> bool:
-        return min(size, self._size) <= self._free
+class ByteSemaphore(_WeightedSemaphore):
+    """A budget of bytes, granted in FIFO order. Requests above the capacity are clamped to it."""
+
+    def __init__(self, capacity: int) -> None:
+        super().__init__(lambda: capacity)
+
+    def acquire(self, size: int) -> Deferred[None]:
+        return self._acquire(min(size, self._capacity()))
+
+    def release(self, size: int) -> None:
+        self._release(min(size, self._capacity()))
+
+
+class FairSemaphore(_WeightedSemaphore):
+    """A varying number of permits, granted by weighted fair queuing between tenants."""
+
+    def acquire(self, tenant: str, share: int) -> Deferred[None]:
+        return self._acquire(1, tenant, share)
+
+    def release(self) -> None:
+        self._release(1)

@@ -24,6 +24,7 @@ from twisted.python.failure import Failure
 
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
+from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.storage.records import ClaimedJob
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
@@ -36,9 +37,6 @@ from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
 TENANT = "@jobs"
 """The tenant of all these jobs at the leader; no client's name has an `@`."""
 
-FOR_EACH_SLOT = 2
-SLOTS_S = 1.0
-"""Seconds for which the number of the cluster's slots is cached."""
 
 BYTES_MAX = 64 * MIB
 """Bytes of programs that the core has at once."""
@@ -141,8 +139,7 @@ class Dispatcher:
         self._writer = writer
         self._clock = clock
         self._utc = utc
-        self._read_slots = slots
-        self._slots, self._slots_until = 1, -math.inf
+        self._count_slots = SlotCount(slots, clock)
         self._wait_s = wait_s
         self._job_of = job_of
         self._finish = finish
@@ -187,7 +184,7 @@ class Dispatcher:
         if now < self._paused_until:
             self._call_at(self._paused_until)
             return
-        capacity = FOR_EACH_SLOT * self._count_slots()
+        capacity = JOBS_PER_SLOT * self._count_slots()
         full = [kind for kind, number in self._kinds.items() if number >= capacity]
         # A kind at capacity leaves as much to the others, in case no worker accepts it.
         free = capacity * (2 if full else 1) - len(self._sent)
@@ -213,13 +210,6 @@ class Dispatcher:
         held_s = compiled + sum(run.wall_s for run in outcome.runs)
         before = held_s if self._held_s is None else self._held_s
         self._held_s = before + WEIGHT * (held_s - before)
-
-    def _count_slots(self) -> int:
-        """Return the slots of the cluster, at least one: a job that finds none comes back with the reason."""
-        now = self._clock.seconds()
-        if now >= self._slots_until:
-            self._slots, self._slots_until = max(1, self._read_slots()), now + SLOTS_S
-        return self._slots
 
     # --- to the core --------------------------------------------------------------------------------------
 

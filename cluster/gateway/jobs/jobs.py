@@ -281,7 +281,7 @@ class Jobs:
             key,
             digest,
             self._utc(),
-            msgspec.structs.replace(request.spec, slots=self._requests.slots),
+            msgspec.structs.replace(request.spec, slots=self._requests.slots()),
             request.note,
             request.label,
             request.callback,

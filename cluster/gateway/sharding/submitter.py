@@ -21,8 +21,9 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.core.jobs.gateway.requests import patience_s
+from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse
-from cluster.gateway.semaphore import Room
+from cluster.gateway.semaphore import ByteSemaphore
 from cluster.gateway.sharding.progress import JoinedProgress
 from cluster.gateway.sharding.shards import (
     cut,
@@ -42,8 +43,6 @@ from cluster.wire.messages import Progressed
 BUSY_FACTOR = 2
 """Programs under way for each slot above which none is cut."""
 
-SLOTS_S = 1.0
-"""Seconds for which the number of the cluster's slots is taken for the same."""
 
 CUTS_KEPT = 4096
 """Programs of which it is remembered into how many parts they were cut."""
@@ -103,9 +102,8 @@ class ShardingSubmitter:
         self.clock = clock
         self.contents = contents
         self.deadline_s = deadline_s
-        self.room = Room(CONTENTS_BYTES)
-        self._read_slots = slots
-        self._slots, self._slots_until = 0, 0.0
+        self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
+        self.slots = SlotCount(slots, clock)
         self._cuts: OrderedDict[int, int] = OrderedDict()
         """How many parts programs had, by their hash.
 
@@ -115,14 +113,6 @@ class ShardingSubmitter:
     def new_job_id(self) -> str:
         """Make a job id."""
         return self.core.new_job_id()
-
-    @property
-    def slots(self) -> int:
-        """The slots of the cluster."""
-        now = self.clock.seconds()
-        if now >= self._slots_until:
-            self._slots, self._slots_until = max(1, self._read_slots()), now + SLOTS_S
-        return self._slots
 
     def submit(
         self,
@@ -168,7 +158,7 @@ class ShardingSubmitter:
         name = hash((program, request.tenant)) if shares else 0
         parts = self._cuts.get(name, 0) if request.use_cache else 0
         if not parts:
-            slots = slots or self.slots
+            slots = slots or self.slots()
             parts = slots if self.core.pending < BUSY_FACTOR * slots else 1
         tests = cut(program, parts)
         if shares:
@@ -327,7 +317,7 @@ class _Submission:
                 text = f"an uploaded file can't be read: {failure.getErrorMessage()}"
                 self._finish(Outcome(Verdict.INTERNAL_ERROR, text))
 
-        turn = self._owner.room.take(size)
+        turn = self._owner.upload_budget.acquire(size)
         part.abandon = turn.cancel
         turn.addCallback(read).addCallbacks(found, lost)
 
@@ -335,7 +325,7 @@ class _Submission:
         """Give back the room of a part's uploads, as the core does not have them any longer."""
         held, part.held = part.held, 0
         if held:
-            self._owner.room.give_back(held)
+            self._owner.upload_budget.release(held)
 
     # --- the whole ----------------------------------------------------------------------------------------
 

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from twisted.internet.defer import CancelledError, Deferred
+from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 from twisted.web.client import ResponseNeverReceived
 
@@ -21,7 +21,6 @@ from cluster.gateway.compat.sandboxfusion import detached_calls as kept
 from cluster.gateway.compat.sandboxfusion.console import console_text
 from cluster.gateway.compat.sandboxfusion.detached_calls import KEPT_S
 from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
-from cluster.gateway.compat.sandboxfusion.turns import Turns
 from cluster.gateway.core_bridge import JobResponse
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import (
@@ -440,23 +439,3 @@ def test_results_that_nobody_fetches_have_a_bounded_room(monkeypatch: pytest.Mon
                 begun[-1].callback(JobResponse("", GOOD))
             assert again.called
             begun.clear()
-
-
-def test_tenants_take_turns() -> None:
-    turns = Turns(lambda: 0)
-    order: list[str] = []
-    for tenant in ("ann", "ann", "ann", "ann", "bob"):
-        turns.take(tenant, 1).addCallback(lambda _none, tenant=tenant: order.append(tenant))
-    while len(order) < 5:
-        turns.give_back()
-    assert order == ["ann", "ann", "ann", "bob", "ann"]
-    assert len(turns) == 0
-
-
-def test_a_turn_that_is_given_up_is_nobodys() -> None:
-    turns = Turns(lambda: 0)
-    waiting = [turns.take("", 1) for _ in range(4)]
-    waiting[2].cancel()
-    failure_result_of(waiting[2], CancelledError)
-    turns.give_back()
-    assert waiting[3].called

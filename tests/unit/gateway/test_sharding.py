@@ -425,4 +425,4 @@ def test_uploads_wait_until_there_is_room_for_them_in_memory(monkeypatch: pytest
     assert [part.program.contents for part in scene.parts[4:]] == [(b"0",), (b"1",), (b"2",)]
     answer.cancel()
     failure_result_of(answer).trap(CancelledError)
-    assert (scene.core.pending, scene.submissions.room._free) == (0, 25)
+    assert (scene.core.pending, scene.submissions.upload_budget.held) == (0, 0)

@@ -18,17 +18,18 @@ from twisted.web.server import Request
 
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.sandboxfusion.detached_calls import KeptCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
-from cluster.gateway.compat.sandboxfusion.turns import Turns
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.gateway.problems import JSON, HttpProblem, Reply
 from cluster.gateway.routes.helpers import Endpoint, integer
 from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.semaphore import FairSemaphore
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
@@ -56,7 +57,8 @@ class SandboxFusion:
         """Serve requests with `dependencies`."""
         self._dependencies = dependencies
         self._kept = KeptCalls(dependencies.clock)
-        self._turns = Turns(lambda: dependencies.jobs.requests.slots)
+        self._permits = FairSemaphore(lambda: JOBS_PER_SLOT * dependencies.jobs.requests.slots())
+        """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
     def entrances(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
@@ -105,11 +107,11 @@ class SandboxFusion:
         """Run a program when its turn comes."""
         clock = self._dependencies.clock
         began = clock.seconds()
-        await self._turns.take(caller.name or "", caller.share)
+        await self._permits.acquire(caller.name or "", caller.share)
         try:
             answered = await self._run(call, caller)
         finally:
-            self._turns.give_back()
+            self._permits.release()
         self._dependencies.answered(answered, clock.seconds() - began)
         return answered
 
