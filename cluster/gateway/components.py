@@ -6,14 +6,12 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import attrs
-
 from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
 
-from cluster.config import GatewaySettings, NodeConfig
+from cluster.config import NodeConfig
 from cluster.gateway.auth.tokens_and_rates import Access
-from cluster.gateway.callbacks.delivery import Callbacks, callbacks_of
+from cluster.gateway.callbacks.delivery import callbacks_of
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner
 from cluster.gateway.jobs.jobs import Jobs
@@ -23,35 +21,10 @@ from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.gateway.jobs.storage.sqlite import FILE, SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import StoreThread
+from cluster.gateway.routes.dependencies import GatewayDependencies
 from cluster.gateway.routes.peer_logs import PeerLogs
-from cluster.limits import Limits
 
 PEER_LOGS_CONNECT_S = 2.0
-
-
-@attrs.frozen
-class GatewayDependencies:
-    """The additional dependencies of a gateway.
-
-    Attributes:
-        requests: the bridge to the core, through which programs are sent.
-        access: decides which clients may send programs.
-        limits: the limits of a program whose request asks for none.
-        limits_max: the highest limits that a request may ask for.
-        utc: returns seconds since 1970; only for display.
-        jobs: the jobs that clients come back to.
-        callbacks: delivers the call-backs that the drop-in interfaces promise.
-    """
-
-    requests: CoreBridge
-    access: Access
-    peer_logs: PeerLogs
-    settings: GatewaySettings
-    limits: Limits
-    limits_max: Limits
-    utc: Callable[[], float]
-    callbacks: Callbacks
-    jobs: Jobs
 
 
 def stored_jobs(

@@ -12,7 +12,8 @@ from collections.abc import Callable
 
 import attrs
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import CancelledError, Deferred
+from twisted.python.failure import Failure
 
 from cluster.core.effects import Answer, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
@@ -33,6 +34,35 @@ class JobResponse:
     result: Outcome | Refusal
     cached: bool = False
     age_s: float = 0.0
+
+
+@attrs.frozen(kw_only=True)
+class SubmitOptions:
+    """How a program is run; for the last three attributes see `RequestArrived`.
+
+    Attributes:
+        read_cache, write_cache: whether a cached or in-flight result is acceptable (C3, C4), and whether the
+            result may be cached.
+        tenant, share: the fair queue that the job waits in, and its weight.
+        job_id: the id to use if this becomes a job of its own; empty: a random one.
+        watch: receives the job's live progress until the response (W13).
+        shards_max: 0: as many as the cluster has slots. The same number gives the same shard ids again.
+    """
+
+    read_cache: bool = True
+    write_cache: bool = True
+    tenant: str = ""
+    share: int = 1
+    job_id: str = ""
+    watch: Callable[[Progressed], None] | None = None
+    shards_max: int = 0
+    queue_s: float = 0.0
+    run_s: float = 0.0
+    lease: int = 0
+
+
+def ignore_cancellation(failure: Failure) -> None:
+    failure.trap(CancelledError)
 
 
 class CoreBridge:
@@ -58,61 +88,34 @@ class CoreBridge:
         """Number of requests that wait for an answer now."""
         return len(self._waiters)
 
-    def submit(
-        self,
-        program: Program,
-        use_cache: bool,
-        keep: bool,
-        job_id: str = "",
-        tenant: str = "",
-        share: int = 1,
-        watch: Callable[[Progressed], None] | None = None,
-        *,
-        queue_s: float = 0.0,
-        run_s: float = 0.0,
-        lease: int = 0,
-    ) -> tuple[Deferred[JobResponse], Callable[[], None]]:
-        """Request a program's outcome; call the second value, or cancel the Deferred, to abandon it (W9).
-
-        Args:
-            program: what to run.
-            use_cache: see `RequestArrived`.
-            keep: see `RequestArrived`.
-            job_id: the id to use if this becomes a job of its own; empty: a random one.
-            tenant: the tenant, which takes turns with others when jobs wait; empty: none in particular.
-            share: how many of that tenant's jobs are started in each of its turns.
-            watch: called with the job's live progress until the answer (W13); None: no progress is wanted.
-            queue_s: see `RequestArrived`.
-            run_s: see `RequestArrived`.
-            lease: see `RequestArrived`.
-        """
+    def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
+        """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
         number = next(self._numbers)
         waiter: Deferred[JobResponse] = Deferred(lambda _waiter: self._abandon(number))
         self._waiters[number] = waiter
-        if watch is not None:
-            self._watchers[number] = watch
-        job_id = job_id or self.new_job_id()
+        if options.watch is not None:
+            self._watchers[number] = options.watch
         try:
             self._feed(
                 RequestArrived(
                     number,
-                    job_id,
+                    options.job_id or self.new_job_id(),
                     program,
-                    use_cache,
-                    keep,
-                    tenant,
-                    share,
-                    progress=watch is not None,
-                    queue_s=queue_s,
-                    run_s=run_s,
-                    lease=lease,
+                    options.read_cache,
+                    options.write_cache,
+                    options.tenant,
+                    options.share,
+                    progress=options.watch is not None,
+                    queue_s=options.queue_s,
+                    run_s=options.run_s,
+                    lease=options.lease,
                 )
             )
         except BaseException:
             self._waiters.pop(number, None)
             self._watchers.pop(number, None)
             raise
-        return waiter, waiter.cancel
+        return waiter
 
     def answered(self, effect: Answer) -> None:
         """Perform an `Answer`; one that nobody waits for is counted and dropped."""

@@ -36,6 +36,13 @@ class Reply:
     chunks: BodyChunks | None = None
 
 
+def encode_reply(
+    value: object, status: int = HTTPStatus.OK, headers: Mapping[str, str] | None = None
+) -> Reply:
+    """Return a reply whose body is `value` as JSON."""
+    return Reply(status, msgspec.json.encode(value), JSON, headers or {})
+
+
 class HttpProblem(ClusterError):
     """An error that answers a request; `detail` says what to do about it.
 

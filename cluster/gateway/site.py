@@ -10,18 +10,17 @@ from collections.abc import Iterable
 from http import HTTPStatus
 from types import MappingProxyType
 
+import attrs
+
 from twisted.web.server import Request
 
 from cluster.core.effects import Level
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.auth.token_headers import authorization_of
 from cluster.gateway.auth.tokens_and_rates import Caller, Header
-from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.openapi import SCHEMES, compat_paths
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
-from cluster.gateway.components import GatewayDependencies
-from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.lost_line_ends import hint_for
@@ -29,13 +28,16 @@ from cluster.gateway.parsing.source_request import read_source
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
+from cluster.gateway.routes.dependencies import GatewayDependencies, RouteDependencies
 from cluster.gateway.routes.files import FILE
 from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.interfaces import WithSlashes
 from cluster.gateway.routes.openapi import Description, document
 from cluster.gateway.routes.responses import job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
+from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.routes.v1 import Api
-from cluster.gateway.server.requests import address_of, caller_of, sender_of
+from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.ids import Role
 from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
 
@@ -62,45 +64,24 @@ class GatewaySite(NodeSite):
     )
 
     def __init__(self, dependencies: NodeDependencies, gateway: GatewayDependencies) -> None:
-        self._gateway = gateway
-        self._api = Api(
-            gateway.jobs.requests,
-            gateway.access,
-            gateway.settings,
-            gateway.limits,
-            gateway.limits_max,
-            dependencies.view,
-            dependencies.clock,
-            self.answered,
-            dependencies.observer.responded,
-            self.holder,
-            gateway.jobs,
-            gateway.callbacks.refusal,
+        self._gateway = RouteDependencies(
+            **attrs.asdict(gateway, recurse=False), node=dependencies, stats=RollingStats()
         )
-        gateway.jobs.answered = self.answered
-        gateway.callbacks.describe.append(self._api.describe)
+        self._api = Api(self._gateway)
+        gateway.jobs.answered = self._gateway.record_response
         self._page = Page()
-        compat = CompatDependencies(
-            gateway.requests,
-            gateway.access,
-            gateway.settings,
-            gateway.limits,
-            gateway.limits_max,
-            dependencies.view,
-            dependencies.clock,
-            gateway.jobs,
-            self.answered,
-            gateway.utc,
-            gateway.callbacks,
-        )
-        self._compat = compat_interfaces(compat)
+        self._interfaces = compat_interfaces(self._gateway)
+        if gateway.settings.mcp:
+            from cluster.gateway.mcp.endpoint import Mcp  # starts a thread and an event loop
+
+            self._interfaces["mcp"] = WithSlashes(Mcp(self._gateway))
         gateway.callbacks.serve(gateway.jobs)
-        entrances = (one for interface in self._compat.values() for one in interface.entrances())
+        entrances = (one for interface in self._interfaces.values() for one in interface.entrances())
         self._early_check = EarlyCheck(gateway.access, (*OUR_OWN, *entrances))
         open_paths = (
             path
-            for name in OPEN_TO_PAGES & self._compat.keys()
-            for path, _method, _endpoint in self._compat[name].endpoints()
+            for name in OPEN_TO_PAGES & self._interfaces.keys()
+            for path, _method, _endpoint in self._interfaces[name].endpoints()
         )
         self.origins = Origins(
             gateway.settings.cors_origins,
@@ -116,7 +97,7 @@ class GatewaySite(NodeSite):
             *super().endpoints(),
             *self._api.endpoints(),
             (COMPILE_AND_RUN, "POST", self.compile_and_run),
-            *(endpoint for interface in self._compat.values() for endpoint in interface.endpoints()),
+            *(endpoint for interface in self._interfaces.values() for endpoint in interface.endpoints()),
             *Description(self._describe).endpoints(),
             *self._page.endpoints(),
         )
@@ -127,41 +108,31 @@ class GatewaySite(NodeSite):
             gateway.limits_max,
             gateway.settings,
             tokens_needed=gateway.access.needed,
-            more=compat_paths(self._compat),
-            more_schemes=SCHEMES if self._compat else {},
+            more=compat_paths(self._interfaces),
+            more_schemes=SCHEMES if self._interfaces else {},
         )
 
     async def compile_and_run(self, request: Request) -> Reply:
         """Compile and run bare source: the original's interface."""
-        began = self._dependencies.clock.seconds()
         caller = sender_of(request, self._gateway.access)
-        assert request.content is not None  # noqa: S101 (for the type checker: set before any handler runs)
         program = read_source(
-            request.content.read(),
+            body_of(request),
             request.getHeader("Content-Type"),
             request.getHeader("Content-Encoding"),
             self._gateway.settings.source_bytes,
             self._gateway.limits,
         )
-        use_cache, keep = parse_cache_control(request.getHeader("Cache-Control"))
-        answer, _abandon = self._gateway.requests.submit(
-            program, use_cache, keep, tenant=caller.name or "", share=caller.share
+        read, write = parse_cache_control(request.getHeader("Cache-Control"))
+        options = SubmitOptions(
+            read_cache=read, write_cache=write, tenant=caller.name or "", share=caller.share
         )
-        answered = await answer
-        self.answered(answered, self._dependencies.clock.seconds() - began)
+        answered = await self._gateway.run(program, options)
         return job_reply(answered, self._hint(program, answered.result))
 
     @staticmethod
     def _hint(program: Program, result: Outcome | Refusal) -> str:
         failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
         return hint_for(program.sources[0].text) if failed else ""
-
-    def answered(self, answered: JobResponse, seconds: float) -> None:
-        """Count an answer, `seconds` after its request came in."""
-        result = answered.result
-        ok = isinstance(result, Outcome) and result.verdict is Verdict.OK
-        self._api.recent.add(self._dependencies.clock.seconds(), seconds, ok, answered.cached)
-        self._dependencies.observer.answered(result, answered.cached, seconds)
 
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
         """Read programs only of senders that may send them, and no faster than they may."""
@@ -177,13 +148,7 @@ class GatewaySite(NodeSite):
         access.read(caller_of(request, access))
 
     def holder(self, request: Request) -> str:
-        """Return the tenant whose token is sent, or else the client's address."""
-        caller: Caller | None = getattr(request, "caller", None)
-        if caller is not None:
-            return caller.name or address_of(request)
-        access = self._gateway.access
-        name = access.name_of(authorization_of(request.getHeader)) if len(access) else None
-        return name or address_of(request)
+        return self._gateway.holder(request)
 
     async def peer_log(self, node: int, kind: Level, lines: int, authorization: str | None) -> Reply:
         """Fetch another node's log from that node; another gateway asks for the same token."""

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+import attrs
+
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe.routes import Jobe
 from cluster.gateway.compat.judge0.routes import Judge0
 from cluster.gateway.compat.piston.routes import Piston
 from cluster.gateway.compat.sandboxfusion.routes import SandboxFusion
+from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.interfaces import Interface, WithSlashes
 
 INTERFACES: Mapping[str, Callable[[CompatDependencies], Interface]] = {
@@ -22,12 +25,7 @@ OPEN_TO_PAGES = frozenset({"jobe", "judge0"})
 """Interfaces that any web page may call where a token is needed, as the other system answers every page."""
 
 
-def compat_interfaces(dependencies: CompatDependencies) -> Mapping[str, Interface]:
-    """Make the interfaces that are switched on, by their names."""
-    names = dependencies.settings.compat.interfaces
-    served: dict[str, Interface] = {name: WithSlashes(INTERFACES[name](dependencies)) for name in names}
-    if dependencies.settings.mcp:
-        from cluster.gateway.mcp.endpoint import Mcp  # starts a thread and an event loop
-
-        served["mcp"] = WithSlashes(Mcp(dependencies))
-    return served
+def compat_interfaces(shared: RouteDependencies) -> dict[str, Interface]:
+    """Create the enabled interfaces, by name."""
+    dependencies = CompatDependencies(**attrs.asdict(shared, recurse=False))
+    return {name: WithSlashes(INTERFACES[name](dependencies)) for name in shared.settings.compat.interfaces}

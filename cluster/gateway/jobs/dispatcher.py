@@ -25,7 +25,7 @@ from twisted.python.failure import Failure
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
-from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.jobs.storage.records import ClaimedJob
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
@@ -243,18 +243,19 @@ class Dispatcher:
             text = "the stored program is damaged: send it again"
             self._end(sent, JobResponse(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
             return
-        answer, job.abandon = self._requests.submit(
-            spec.program,
-            spec.use_cache,
-            spec.keep,
-            job.id,
-            TENANT,
+        options = SubmitOptions(
+            read_cache=spec.use_cache,
+            write_cache=spec.keep,
+            tenant=TENANT,
+            job_id=job.id,
             watch=job.log.take if spec.progress else None,
+            shards_max=spec.slots,
             queue_s=QUEUE_S,
             run_s=min(run_s, RUN_MAX_S),
             lease=job.lease,
-            slots=spec.slots,
         )
+        answer = self._requests.submit(spec.program, options)
+        job.abandon = answer.cancel
         answer.addCallbacks(
             lambda answered: self._answered(sent, answered), lambda failure: self._abandoned(sent, failure)
         )

@@ -17,7 +17,6 @@ from typing import TypeVar
 from weakref import WeakValueDictionary
 
 import attrs
-import msgspec
 
 from twisted.internet.defer import CancelledError, Deferred, DeferredLock, succeed
 from twisted.internet.interfaces import IReactorTime
@@ -28,7 +27,7 @@ from cluster.core.jobs.gateway.output_assembler import OutputAssembler
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import program_bytes
 from cluster.errors import StorageError, Unavailable
-from cluster.gateway.core_bridge import CoreBridge, JobResponse
+from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions, ignore_cancellation
 from cluster.gateway.jobs.dispatcher import Dispatcher
 from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.storage.records import (
@@ -81,17 +80,16 @@ class JobRequest:
     """A client's request for a job.
 
     Attributes:
-        spec: the program, and how it is run.
-        tenant: the job's owner; share: its weight in the fair queue.
+        progress: the client wants live output (W13).
         key: the client's `Idempotency-Key`, or empty.
         note: data to keep with the job.
         label: the client's own name for this job and others, or empty.
         callback: the URL to notify when the job ends, or empty.
     """
 
-    spec: JobSpec
-    tenant: str = ""
-    share: int = 1
+    program: Program
+    options: SubmitOptions = attrs.field(factory=SubmitOptions)
+    progress: bool = False
     key: str = ""
     note: bytes = b""
     label: str = ""
@@ -210,11 +208,11 @@ class Jobs:
     def follow(self, request: JobRequest) -> StoredJob:
         """Give a job to the core at once and keep it in memory alone, until `delete`."""
         job = StoredJob(
-            self._requests.new_job_id(),
-            digest_of(request.spec.program),
-            request.tenant,
+            self._requests.core.new_job_id(),
+            digest_of(request.program),
+            request.options.tenant,
             self._utc(),
-            program_bytes(request.spec.program),
+            program_bytes(request.program),
             EventLog(OutputAssembler(0, 0)),
             stored=False,
         )
@@ -262,26 +260,28 @@ class Jobs:
 
     def check(self, request: JobRequest) -> None:
         """Raise `Unsupported` if no worker has what the program needs."""
-        if (refusal := self.unsupported(request.spec.program)) is not None:
+        if (refusal := self.unsupported(request.program)) is not None:
             raise Unsupported(refusal)
 
     def new_job(self, request: JobRequest) -> NewJob:
         """Return what the database keeps of a new job."""
-        program = request.spec.program
+        program, options = request.program, request.options
         digest = digest_of(program)
-        key = f"{request.tenant}\n{request.key}" if request.key else ""
-        job_id = self._requests.new_job_id()
+        key = f"{options.tenant}\n{request.key}" if request.key else ""
+        job_id = self._requests.core.new_job_id()
         if key:
             text = f"{self._me}\n{digest}\n{key}"
             job_id = hashlib.sha256(text.encode()).hexdigest()[:ID_DIGITS]
         return NewJob(
             job_id,
-            request.tenant,
-            request.share,
+            options.tenant,
+            options.share,
             key,
             digest,
             self._utc(),
-            msgspec.structs.replace(request.spec, slots=self._requests.slots()),
+            JobSpec(
+                program, options.read_cache, options.write_cache, request.progress, self._requests.slots()
+            ),
             request.note,
             request.label,
             request.callback,
@@ -329,7 +329,7 @@ class Jobs:
                 return self._load_whole(record)
             job = self._job(record)
             if record.new and at_once:
-                self._submit(job, attrs.evolve(request, spec=new.spec))
+                self._submit(job, request, new.spec.slots)
             elif not at_once:
                 self._dispatcher.wake()
             return job
@@ -344,23 +344,16 @@ class Jobs:
                 lambda failure: self._log.failure("a job without a client is not deleted", failure)
             )
 
-    def _submit(self, job: StoredJob, request: JobRequest) -> None:
+    def _submit(self, job: StoredJob, request: JobRequest, shards_max: int = 0) -> None:
         """Give a job to the core for a client that waits."""
-        spec = request.spec
-        self._make_log(job, spec)
-        watch = job.log.take if spec.progress else None
-        answer, job.abandon = self._requests.submit(
-            spec.program,
-            spec.use_cache,
-            spec.keep,
-            job.id,
-            request.tenant,
-            request.share,
-            watch,
-            lease=job.lease,
-            slots=spec.slots,
+        self._make_log(job, request.program)
+        watch = job.log.take if request.progress else None
+        options = attrs.evolve(
+            request.options, job_id=job.id, watch=watch, lease=job.lease, shards_max=shards_max
         )
-        answer.addCallbacks(lambda answered: self._answered(job, answered), _ignore_cancel)
+        answer = self._requests.submit(request.program, options)
+        job.abandon = answer.cancel
+        answer.addCallbacks(lambda answered: self._answered(job, answered), ignore_cancellation)
 
     def _answered(self, job: StoredJob, answered: JobResponse) -> None:
         result = answered.result
@@ -433,15 +426,15 @@ class Jobs:
         """Return the object of a job that the dispatcher sends now."""
         job = self._job(claimed.record)
         if claimed.spec is not None:
-            self._make_log(job, claimed.spec)
+            self._make_log(job, claimed.spec.program)
         return job
 
-    def _make_log(self, job: StoredJob, spec: JobSpec) -> None:
+    def _make_log(self, job: StoredJob, program: Program) -> None:
         """Prepare a job's log for live output."""
         if job.output_quota is None:
             job.output_quota = LiveOutputQuota(self._live, job.tenant)
-            most = int(spec.program.limits.output_bytes)
-            job.log.output = OutputAssembler(len(spec.program.inputs), most, job.output_quota)
+            most = int(program.limits.output_bytes)
+            job.log.output = OutputAssembler(len(program.inputs), most, job.output_quota)
 
     def _finish(self, job: StoredJob, answered: JobResponse, then: Callable[[], None]) -> None:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
@@ -500,10 +493,6 @@ def unavailable(failure: Failure) -> Failure:
     if isinstance(failure.value, StorageError):
         return Failure(Unavailable(f"jobs can't be stored now: {failure.value}", RETRY_DISK_S))
     return failure
-
-
-def _ignore_cancel(failure: Failure) -> None:
-    failure.trap(CancelledError)
 
 
 def shielded(inner: Deferred[T]) -> Deferred[T]:

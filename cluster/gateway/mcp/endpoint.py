@@ -25,12 +25,12 @@ from cluster.api.schemas import Problem, ProgramResult, Runtimes
 from cluster.errors import JobError, Unavailable
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.compat.dependencies import CompatDependencies
-from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.mcp.asgi import Application, Bridge
 from cluster.gateway.parsing.run_request import program_of, read_request
-from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply
+from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, encode_reply
+from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.helpers import Endpoint
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
@@ -57,7 +57,7 @@ class Mcp:
 
     _log = Logger()
 
-    def __init__(self, dependencies: CompatDependencies) -> None:
+    def __init__(self, dependencies: RouteDependencies) -> None:
         """Start the SDK's application, if the SDK is installed."""
         self._dependencies = dependencies
         # The protocol asks for this check of every request; the gateway's own leaves some to browsers.
@@ -66,7 +66,7 @@ class Mcp:
         if importlib.util.find_spec("mcp") is None:
             self._log.warn("/mcp is not available: {why}", why=MISSING)
         else:
-            self._bridge = Bridge(dependencies.clock, self._application)
+            self._bridge = Bridge(dependencies.node.clock, self._application)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, the method and the handler of each endpoint."""
@@ -135,19 +135,10 @@ class Mcp:
         except HttpProblem as problem:
             raise JobError(problem.detail) from problem
 
-        def submit() -> Deferred[JobResponse]:
-            began = known.clock.seconds()
-            answer, _abandon = known.jobs.requests.submit(
-                program, True, True, tenant=caller.name or "", share=caller.share
-            )
-
-            def count(answered: JobResponse) -> JobResponse:
-                known.answered(answered, known.clock.seconds() - began)
-                return answered
-
-            return answer.addCallback(count)
-
-        answered: JobResponse = await self._bridge.in_reactor(submit)
+        options = SubmitOptions(tenant=caller.name or "", share=caller.share)
+        answered: JobResponse = await self._bridge.in_reactor(
+            lambda: Deferred.fromCoroutine(known.run(program, options))
+        )
         result = result_of(answered)
         if isinstance(result, Problem):
             if isinstance(answered.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:
@@ -161,11 +152,11 @@ class Mcp:
         """Return what programs may use; called in the thread of the bridge."""
         known = self._dependencies
         assert self._bridge is not None  # noqa: S101 (as above)
-        view = await self._bridge.in_reactor(known.view)
+        view = await self._bridge.in_reactor(known.node.view)
         return runtimes_of(view, known.settings, known.limits, known.limits_max)
 
 
 def refused(problem: HttpProblem) -> Reply:
     """Return a refusal as the protocol's clients read it."""
     error = {"jsonrpc": "2.0", "id": None, "error": {"code": _REFUSED, "message": problem.detail}}
-    return Reply(problem.status, msgspec.json.encode(error), JSON, problem.headers)
+    return encode_reply(error, problem.status, problem.headers)

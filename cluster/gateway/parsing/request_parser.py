@@ -17,30 +17,19 @@ from twisted.web.server import Request
 from cluster.api.schemas import KEY_CHARACTERS_MAX, BatchedJob, JobAsked, RunRequest
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens_and_rates import Access, Caller
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import Limits
-from cluster.wire.jobs import Program
 
 
 @attrs.frozen
-class ParsedRequest:
-    """A decoded request to run a program, and the tenant that sent it.
+class ParsedRequest(JobRequest):
+    """A decoded request; `has_tests` is whether it has `tests`, for the JSON paths in error messages."""
 
-    `has_tests` tells whether the request has `tests`, for the paths in messages about them.
-    """
-
-    program: Program
-    use_cache: bool
-    keep: bool
-    key: str
-    tenant: str
-    share: int
-    progress: bool
-    label: str = ""
-    callback: str = ""
     has_tests: bool = False
 
 
@@ -102,15 +91,15 @@ class RequestParser:
 
     def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> ParsedRequest:
         program = program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)
-        use_cache, keep = parse_cache_control(request.getHeader("Cache-Control"))
+        read, write = parse_cache_control(request.getHeader("Cache-Control"))
         tenant = caller.name
         if tenant is None:
             # If the gateway has tokens, all clients without one share a queue: otherwise a client could get
             # more queues by inventing tenant names.
             tenant = "" if len(self._access) else asked.tenant
+        options = SubmitOptions(read_cache=read, write_cache=write, tenant=tenant, share=caller.share)
         return ParsedRequest(
-            *(program, use_cache, keep, key, tenant, caller.share, asked.progress, asked.label),
-            has_tests=asked.tests is not UNSET,
+            program, options, asked.progress, key, label=asked.label, has_tests=asked.tests is not UNSET
         )
 
 

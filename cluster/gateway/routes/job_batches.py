@@ -17,7 +17,6 @@ from typing import Annotated
 
 import msgspec
 
-from twisted.internet.interfaces import IReactorTime
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
@@ -33,16 +32,15 @@ from cluster.api.schemas import (
     Problem,
     Status,
 )
-from cluster.config import GatewaySettings
 from cluster.errors import ClusterError, Unavailable
-from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.batches import JobBatches
-from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
+from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
-from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, NewJob
+from cluster.gateway.jobs.storage.records import JobRecord, NewJob
 from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.problems import JSON, HttpProblem, Reply, problem_document, problem_of
+from cluster.gateway.problems import HttpProblem, Reply, encode_reply, problem_document, problem_of
+from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.helpers import argument, integer
 from cluster.gateway.routes.responses import OURS, result_of
 from cluster.gateway.server.requests import caller_of
@@ -79,21 +77,18 @@ class ManyJobRoutes:
 
     def __init__(
         self,
-        jobs: Jobs,
+        dependencies: RouteDependencies,
         read: Callable[[Request, bytes], ParsedRequest],
         complete: Complete,
-        access: Access,
-        settings: GatewaySettings,
-        clock: IReactorTime,
     ) -> None:
         """`read` decodes one program of a batch, and `complete` adds its uploads."""
-        self._jobs = jobs
-        self._many = JobBatches(jobs)
+        self._jobs = dependencies.jobs
+        self._many = JobBatches(dependencies.jobs)
         self._read = read
         self._complete = complete
-        self._access = access
-        self._clock = clock
-        self._open = not settings.tokens_file and not settings.allow_anonymous
+        self._access = dependencies.access
+        self._clock = dependencies.node.clock
+        self._open = not (dependencies.settings.tokens_file or dependencies.settings.allow_anonymous)
         """Whether everybody here may list all jobs: such a gateway listens on loopback alone."""
 
     # --- batches --------------------------------------------------------------------------------------
@@ -118,12 +113,12 @@ class ManyJobRoutes:
                 answers.append(_refused(error))
         accepted = iter(await self._many.send(new))
         every = [answer or _answer_of(next(accepted)) for answer in answers]
-        return Reply(HTTPStatus.ACCEPTED, msgspec.json.encode(every), JSON)
+        return encode_reply(every, HTTPStatus.ACCEPTED)
 
     async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
         if number:  # the first was counted with the request
             self._access.spend(caller_of(request, self._access))
-        asked = request_of(await self._complete(request, self._read(request, bytes(program))))
+        asked = await self._complete(request, self._read(request, bytes(program)))
         self._jobs.check(asked)
         return self._jobs.new_job(asked)
 
@@ -136,15 +131,14 @@ class ManyJobRoutes:
         number = max(1, integer(request, b"limit", PAGE, PAGE_MAX))
         page = await self._many.page(wanted, START if after is None else _mark_of(after), number)
         told = JobList(tuple(map(_row, page.jobs)), None if page.next is None else _cursor(page.next))
-        return Reply(HTTPStatus.OK, msgspec.json.encode(told), JSON)
+        return encode_reply(told)
 
     async def delete(self, request: Request) -> Reply:
         """Delete all jobs of the caller that have a label."""
         wanted = self._wanted(request)
         if wanted.label is None:
             raise HttpProblem(HTTPStatus.BAD_REQUEST, "label=: say which jobs are to be deleted")
-        number = await self._many.delete(wanted)
-        return Reply(HTTPStatus.OK, msgspec.json.encode(DeletedJobs(number)), JSON)
+        return encode_reply(DeletedJobs(await self._many.delete(wanted)))
 
     def _wanted(self, request: Request, *others: str) -> JobFilter:
         """Return which jobs a request is about; `others` are parameters that it may have, too.
@@ -170,12 +164,6 @@ class ManyJobRoutes:
             _moment(request, b"created_before", math.inf),
             _verdicts(request),
         )
-
-
-def request_of(sent: ParsedRequest) -> JobRequest:
-    """Return a decoded request as `Jobs` takes it."""
-    order = JobSpec(sent.program, sent.use_cache, sent.keep, sent.progress)
-    return JobRequest(order, sent.tenant, sent.share, sent.key, label=sent.label, callback=sent.callback)
 
 
 def _programs(body: bytes) -> Sequence[msgspec.Raw]:

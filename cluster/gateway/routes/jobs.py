@@ -17,22 +17,20 @@ import msgspec
 from msgspec import UNSET
 
 from twisted.internet.defer import TimeoutError as DeferredTimeout
-from twisted.internet.interfaces import IReactorTime
 from twisted.web.server import Request
 
 from cluster.api.schemas import JobDocument, Problem
-from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import outcome_bytes
-from cluster.gateway.auth.tokens_and_rates import Access
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict, Unsupported
+from cluster.gateway.jobs.jobs import JobRequest, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply
+from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.helpers import Endpoint, begin_stream, integer, within_quota
-from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes, request_of
+from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes
 from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
 from cluster.gateway.server.body_stream import with_runs
 from cluster.gateway.server.requests import caller_of
@@ -55,28 +53,17 @@ _EVENTS = f"{_JOB}/events"
 class JobRoutes:
     """The endpoints."""
 
-    def __init__(
-        self,
-        jobs: Jobs,
-        reader: RequestParser,
-        complete: Complete,
-        access: Access,
-        settings: GatewaySettings,
-        clock: IReactorTime,
-        responded: Callable[[str, int], None],
-        holder: Callable[[Request], str],
-    ) -> None:
-        """`reader` decodes requests, `complete` adds uploads; for the last two see `v1.Api`."""
-        self._jobs = jobs
+    def __init__(self, dependencies: RouteDependencies, reader: RequestParser, complete: Complete) -> None:
+        self._jobs = dependencies.jobs
         self._reader = reader
         self._complete = complete
-        self._many = ManyJobRoutes(jobs, reader.read_batched, complete, access, settings, clock)
-        self._access = access
-        self._clock = clock
-        self._responded = responded
-        self._holder = holder
+        self._many = ManyJobRoutes(dependencies, reader.read_batched, complete)
+        self._access = dependencies.access
+        self._clock = dependencies.node.clock
+        self._responded = dependencies.node.observer.responded
+        self._holder = dependencies.holder
         self._streams = Quota(STREAMS_MAX)
-        self._waits = Quota(max(2, settings.connections_max // 2))
+        self._waits = Quota(max(2, dependencies.settings.connections_max // 2))
         """Requests that wait for a job that exists already: nothing else bounds their number."""
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
@@ -106,7 +93,7 @@ class JobRoutes:
 
     async def run_streaming(self, request: Request, sent: ParsedRequest) -> Reply | None:
         """Stream the events of the request's job; without a key the job is forgotten at the end."""
-        job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(request_of(sent))
+        job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(sent)
         try:
             if job.answered is not None and isinstance(result_of(job.answered), Problem):
                 return json_reply(job.answered)
@@ -184,7 +171,7 @@ class JobRoutes:
     @staticmethod
     async def _open(send: Callable[[JobRequest], Awaitable[StoredJob]], sent: ParsedRequest) -> StoredJob:
         try:
-            return await send(request_of(sent))
+            return await send(sent)
         except KeyConflict as conflict:
             raise HttpProblem(HTTPStatus.CONFLICT, str(conflict)) from None
 

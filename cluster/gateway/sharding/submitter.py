@@ -16,13 +16,13 @@ from collections.abc import Callable, Sequence
 import attrs
 import msgspec
 
-from twisted.internet.defer import CancelledError, Deferred
+from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.core.jobs.gateway.requests import patience_s
 from cluster.gateway.capacity import SlotCount
-from cluster.gateway.core_bridge import CoreBridge, JobResponse
+from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions, ignore_cancellation
 from cluster.gateway.semaphore import ByteSemaphore
 from cluster.gateway.sharding.progress import JoinedProgress
 from cluster.gateway.sharding.shards import (
@@ -38,7 +38,6 @@ from cluster.gateway.sharding.shards import (
 )
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict, deterministic, varies
-from cluster.wire.messages import Progressed
 
 BUSY_FACTOR = 2
 """Programs under way for each slot above which none is cut."""
@@ -61,21 +60,6 @@ _FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
 
 Contents = Callable[[Sequence[str]], Deferred[Sequence[bytes]]]
 """Returns the bytes of uploads, by their hashes; fails with `StorageError`."""
-
-
-@attrs.frozen
-class _Request:
-    """The arguments of a call of `submit`, but for the program."""
-
-    use_cache: bool
-    keep: bool
-    job_id: str
-    tenant: str
-    share: int
-    watch: Callable[[Progressed], None] | None
-    queue_s: float
-    run_s: float
-    lease: int
 
 
 class ShardingSubmitter:
@@ -110,55 +94,27 @@ class ShardingSubmitter:
         An equal program is cut in the same way, so that its parts are found in the cache or under way (C4).
         """
 
-    def new_job_id(self) -> str:
-        """Make a job id."""
-        return self.core.new_job_id()
-
-    def submit(
-        self,
-        program: Program,
-        use_cache: bool,
-        keep: bool,
-        job_id: str = "",
-        tenant: str = "",
-        share: int = 1,
-        watch: Callable[[Progressed], None] | None = None,
-        *,
-        queue_s: float = 0.0,
-        run_s: float = 0.0,
-        lease: int = 0,
-        slots: int = 0,
-    ) -> tuple[Deferred[JobResponse], Callable[[], None]]:
-        """Request a program's outcome; for all but the last argument see `CoreBridge.submit`.
-
-        `slots` is how many parts there are to be, at most; 0: as many as the cluster has slots. With the
-        number of an earlier call the parts have the same ids.
-        """
-        job_id = job_id or self.new_job_id()
-        request = _Request(use_cache, keep, job_id, tenant, share, watch, queue_s, run_s, lease)
+    def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
+        """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
         divisible = is_divisible(program)
-        tests = self._cut(program, request, slots) if divisible else (range(len(program.inputs)),)
+        tests = self._cut(program, options) if divisible else (range(len(program.inputs)),)
         if len(tests) > 1 or program.uploads:
-            submission = _Submission(self, program, tests, request)
-            answer, abandon = submission.answer, submission.answer.cancel
+            options = attrs.evolve(options, job_id=options.job_id or self.core.new_job_id())
+            submission = _Submission(self, program, tests, options)
+            answer = submission.answer
             submission.begin()
         else:
-            answer, abandon = self.core.submit(
-                *(program, use_cache, keep, job_id, tenant, share, watch),
-                queue_s=queue_s,
-                run_s=run_s,
-                lease=lease,
-            )
+            answer = self.core.submit(program, options)
         if divisible or program.judging is not None:
-            answer.addCallback(lambda answered: self._ended(program, request, answered))
-        return answer, abandon
+            answer.addCallback(lambda answered: self._ended(program, options, answered))
+        return answer
 
-    def _cut(self, program: Program, request: _Request, slots: int) -> tuple[range, ...]:
-        shares = request.use_cache or request.keep
-        name = hash((program, request.tenant)) if shares else 0
-        parts = self._cuts.get(name, 0) if request.use_cache else 0
+    def _cut(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
+        shares = options.read_cache or options.write_cache
+        name = hash((program, options.tenant)) if shares else 0
+        parts = self._cuts.get(name, 0) if options.read_cache else 0
         if not parts:
-            slots = slots or self.slots()
+            slots = options.shards_max or self.slots()
             parts = slots if self.core.pending < BUSY_FACTOR * slots else 1
         tests = cut(program, parts)
         if shares:
@@ -168,11 +124,11 @@ class ShardingSubmitter:
                 self._cuts.popitem(last=False)
         return tests
 
-    def _ended(self, program: Program, request: _Request, answered: JobResponse) -> JobResponse:
+    def _ended(self, program: Program, options: SubmitOptions, answered: JobResponse) -> JobResponse:
         """Add what only the whole tells, and forget how it was cut if its outcome is not kept (C2)."""
         result = answered.result
         if isinstance(result, Refusal) or not deterministic(result) or varies(result):
-            self._cuts.pop(hash((program, request.tenant)), None)
+            self._cuts.pop(hash((program, options.tenant)), None)
         if isinstance(result, Refusal):
             return answered
         return attrs.evolve(answered, result=with_points(program, result))
@@ -210,17 +166,17 @@ class _Submission:
     """
 
     def __init__(
-        self, owner: ShardingSubmitter, program: Program, tests: Sequence[range], request: _Request
+        self, owner: ShardingSubmitter, program: Program, tests: Sequence[range], options: SubmitOptions
     ) -> None:
         self.answer: Deferred[JobResponse] = Deferred(lambda _answer: self._cancel())
         self._owner = owner
         self._program = program
-        self._request = request
+        self._options = options
         self._parts = [_Part(one, part_of(program, one) if len(tests) > 1 else program) for one in tests]
         self._began = owner.clock.seconds()
         self._over = False
-        watch = request.watch
-        self._progress = None if watch is None else JoinedProgress(request.job_id, watch)
+        watch = options.watch
+        self._progress = None if watch is None else JoinedProgress(options.job_id, watch)
 
     def begin(self) -> None:
         """Send all parts, unless the first ones have decided the answer already."""
@@ -232,36 +188,33 @@ class _Submission:
 
     def _send(self, part: _Part) -> None:
         part.retry = None
-        request, progress = self._request, self._progress
+        options, progress = self._options, self._progress
         queue_s, run_s = self._times()
-        answer, part.abandon = self._owner.core.submit(
-            part.program,
-            request.use_cache,
-            request.keep,
-            id_of(request.job_id, part.tests, len(self._parts), part.again),
-            request.tenant,
-            request.share,
-            None if progress is None else lambda told: progress.take(part.tests, told),
+        options = attrs.evolve(
+            options,
+            job_id=id_of(options.job_id, part.tests, len(self._parts), part.again),
+            watch=None if progress is None else lambda told: progress.take(part.tests, told),
             queue_s=queue_s,
             run_s=run_s,
-            lease=request.lease,
         )
-        answer.addCallbacks(lambda answered: self._answered(part, answered), _left)
+        answer = self._owner.core.submit(part.program, options)
+        part.abandon = answer.cancel
+        answer.addCallbacks(lambda answered: self._answered(part, answered), ignore_cancellation)
 
     def _times(self) -> tuple[float, float]:
         """Return how long a part that is sent now may wait and run: the whole has one deadline."""
-        request = self._request
+        options = self._options
         spent = self._owner.clock.seconds() - self._began
         if not spent:
-            return request.queue_s, request.run_s
-        if request.queue_s:
-            return max(AGAIN_LEAST_S, request.queue_s - spent), request.run_s
+            return options.queue_s, options.run_s
+        if options.queue_s:
+            return max(AGAIN_LEAST_S, options.queue_s - spent), options.run_s
         return 0.0, max(AGAIN_LEAST_S, patience_s(self._program, self._owner.deadline_s) - spent)
 
     def _is_late(self) -> bool:
         """Whether no part may be sent any longer."""
-        request = self._request
-        most = request.queue_s or patience_s(self._program, self._owner.deadline_s)
+        options = self._options
+        most = options.queue_s or patience_s(self._program, self._owner.deadline_s)
         return self._owner.clock.seconds() - self._began >= most
 
     def _answered(self, part: _Part, answered: JobResponse) -> None:
@@ -351,7 +304,7 @@ class _Submission:
         cached = isinstance(result, Outcome) and bool(told) and all(one.cached for one in told)
         self._drop(self._parts)
         age_s = max((one.age_s for one in told), default=0.0) if cached else 0.0
-        self.answer.callback(JobResponse(self._request.job_id, result, cached, age_s))
+        self.answer.callback(JobResponse(self._options.job_id, result, cached, age_s))
 
     def _cancel(self) -> None:
         self._over = True
@@ -376,7 +329,3 @@ def _outcome_of(part: _Part) -> Outcome | None:
     result = None if part.answered is None else part.answered.result
     assert not isinstance(result, Refusal)  # noqa: S101 (for the type checker: `_answered` keeps none)
     return result
-
-
-def _left(failure: Failure) -> None:
-    failure.trap(CancelledError)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.node_process import Node
 from cluster.tools.capacity.outcome import PROGRAM
 from cluster.wire.jobs import Outcome
@@ -23,7 +23,7 @@ class SimulatedNode(Node):
             self._reactor.callLater(0, self._ask)
 
     def _ask(self) -> None:
-        waiter, _disconnect = self._requests.submit(PROGRAM, False, False)
+        waiter = self._requests.submit(PROGRAM, SubmitOptions(read_cache=False, write_cache=False))
         waiter.addCallback(self._answered)
 
     def _answered(self, answered: JobResponse) -> None:

@@ -21,7 +21,6 @@ from cluster.core.events import Event, RequestArrived
 from cluster.gateway.auth.tokens_and_rates import open_to_all
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
-from cluster.gateway.components import GatewayDependencies
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.jobs.dispatcher import TENANT
@@ -31,6 +30,7 @@ from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.gateway.routes.app import node_resource
+from cluster.gateway.routes.dependencies import GatewayDependencies
 from cluster.gateway.routes.peer_logs import PeerLogs
 from cluster.gateway.site import gateway_resource
 from cluster.ids import Role, State, Status

@@ -79,7 +79,9 @@ def test_a_gateway_that_lost_its_tokens_lets_nobody_in() -> None:
 @pytest.mark.parametrize("name", INTERFACES)
 def test_a_slash_at_the_end_of_a_path_changes_nothing(name: str) -> None:
     gateway = a_gateway()
-    paths = {(path, method) for path, method, _endpoint in gateway.resource.site._compat[name].endpoints()}
+    paths = {
+        (path, method) for path, method, _endpoint in gateway.resource.site._interfaces[name].endpoints()
+    }
     plain = {(path, method) for path, method in paths if not path.endswith("/")}
     assert plain
     assert paths - plain == {(f"{path}/", method) for path, method in plain}

@@ -16,7 +16,6 @@ from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Source, Verdict
 from tests.support.deferreds import failure_result_of
 from tests.unit.gateway.fakes import Gateway, header, returned
@@ -249,8 +248,8 @@ def test_a_client_that_leaves_before_its_batch_is_stored_leaves_only_jobs_with_k
         return works[-1][1]
 
     gateway.store.do = later  # type: ignore[method-assign]
-    order = JobSpec(Program((Source("", "class A {}"),)))
-    new = [gateway.jobs.new_job(JobRequest(order, key=key, label=key)) for key in ("", "k")]
+    program = Program((Source("", "class A {}"),))
+    new = [gateway.jobs.new_job(JobRequest(program, key=key, label=key)) for key in ("", "k")]
     sent = Deferred.fromCoroutine(JobBatches(gateway.jobs).send(new))
     sent.cancel()
     failure_result_of(sent, CancelledError)

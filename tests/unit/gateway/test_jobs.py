@@ -18,10 +18,10 @@ from cluster.config import GatewaySettings
 from cluster.core.effects import Answer
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import Unavailable
-from cluster.gateway.core_bridge import CoreBridge, JobResponse
+from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.jobs.dispatcher import TENANT
 from cluster.gateway.jobs.jobs import JobRequest, Jobs, KeyConflict
-from cluster.gateway.jobs.storage.records import JobRecord, JobSpec
+from cluster.gateway.jobs.storage.records import JobRecord
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.stored_job import StoredJob, digest_of
@@ -80,7 +80,7 @@ class Scene:
 
 
 def request(text: str = "class A {}", key: str = "", tenant: str = "") -> JobRequest:
-    return JobRequest(JobSpec(program(text)), tenant, key=key)
+    return JobRequest(program(text), SubmitOptions(tenant=tenant), key=key)
 
 
 @pytest.fixture

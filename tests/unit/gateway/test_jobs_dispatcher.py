@@ -12,7 +12,6 @@ from cluster.core.events import RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.storage.retries import RETRY_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.limits import Limits
@@ -33,7 +32,7 @@ from tests.unit.gateway.test_jobs import Scene, result
 
 def send(scene: Scene, java: int = 0) -> StoredJob:
     program = Program((Source("", "class A {}"),), options=Options(java=java))
-    return result(scene.jobs.send(JobRequest(JobSpec(program))))
+    return result(scene.jobs.send(JobRequest(program)))
 
 
 def sent(scene: Scene) -> list[str]:
@@ -76,7 +75,7 @@ def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
     scene = Scene()
     limits = Limits(compile_s=10, wall_s=100)
     program = Program((Source("", "class A {}"),), inputs=(Input(),) * 9, limits=limits)
-    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
+    job = result(scene.jobs.send(JobRequest(program)))
     arrived = scene.arrived(job.id)
     assert (arrived.tenant, arrived.queue_s, arrived.run_s) == (TENANT, QUEUE_S, 940)
 
@@ -89,7 +88,7 @@ def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
     scene = Scene()
     source = Source("ATest.java", f"class ATest {{ {' '.join(method % number for number in range(12))} }}")
     program = Program((Source("", "class A {}"),), unit_tests=UnitTests((source,)))
-    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
+    job = result(scene.jobs.send(JobRequest(program)))
     assert scene.arrived(job.id).run_s == 10 + 12 * 10 + SPARE_S
 
 
@@ -159,7 +158,7 @@ def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> No
     if uploaded:
         scene.store.do(lambda database: database.put_file("", name, b"data", 0))
     program = Program((Source("", "class A {}"),), uploads=(Upload("stdin", name, size=4),))
-    job = result(scene.jobs.send(JobRequest(JobSpec(program))))
+    job = result(scene.jobs.send(JobRequest(program)))
     with patch.object(scene.store, "do", lambda _work: fail(StorageError("unreachable"))):
         scene.end(job, Outcome(Verdict.INTERNAL_ERROR, missing=(name,)))
         scene.clock.advance(RETRY_S)

@@ -14,7 +14,7 @@ from twisted.internet.task import Clock
 from cluster.core.effects import Answer, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
-from cluster.gateway.core_bridge import CoreBridge, JobResponse
+from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.sharding.shards import PART_BYTES_MAX, cut, id_of, part_of
 from cluster.gateway.sharding.submitter import BUSY_FACTOR, ShardingSubmitter
 from cluster.wire.jobs import (
@@ -73,7 +73,7 @@ class Scene:
             return fail(StorageError("gone"))
 
     def submit(self, what: Program, job: str = JOB) -> Deferred[JobResponse]:
-        return self.submissions.submit(what, True, True, job, "ann", 2)[0]
+        return self.submissions.submit(what, SubmitOptions(job_id=job, tenant="ann", share=2))
 
     @property
     def parts(self) -> list[RequestArrived]:
@@ -163,7 +163,7 @@ def test_the_parts_have_the_same_ids_after_a_restart() -> None:
     ids = []
     for slots in (4, 1):  # a gateway that has just started knows no workers yet
         scene = Scene(slots)
-        scene.submissions.submit(program(), True, True, JOB, slots=4)
+        scene.submissions.submit(program(), SubmitOptions(job_id=JOB, shards_max=4))
         ids.append([part.job_id for part in scene.parts])
     assert ids[0] == ids[1]
     assert len(set(ids[0])) == 4
@@ -340,7 +340,7 @@ def test_a_program_whose_outcome_is_not_kept_is_cut_anew() -> None:
 def test_live_output_has_the_numbers_of_the_whole() -> None:
     scene = Scene(slots=2)
     told: list[Progressed] = []
-    scene.submissions.submit(program(5), True, True, JOB, watch=told.append)
+    scene.submissions.submit(program(5), SubmitOptions(job_id=JOB, watch=told.append))
     for part, attempt in zip((*scene.parts, scene.parts[1]), (3, 1, 2), strict=True):
         progress = Progressed(
             9, 4, AttemptKey(part.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)

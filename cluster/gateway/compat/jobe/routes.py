@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import binascii
 from collections import OrderedDict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from http import HTTPStatus
 
 import msgspec
@@ -19,7 +19,7 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
-from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.problems import HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.helpers import Endpoint
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.server.requests import body_of
@@ -109,7 +109,7 @@ class Jobe:
 
     async def languages(self, _request: Request) -> Reply:
         """List the languages, each with its version."""
-        return _json(jobe.languages(self._dependencies.usual_version, self._dependencies.releases()))
+        return encode_reply(jobe.languages(self._dependencies.usual_version, self._dependencies.releases()))
 
     async def runs(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
@@ -127,12 +127,12 @@ class Jobe:
                 ignored.append,
             )
             headers = self._dependencies.ignored.report(ignored)
-            answered = await self._dependencies.run(program, caller)
-            return _json(jobe.result_of(answered), headers=headers | cache_headers(answered))
+            answered = await self._dependencies.run_for(program, caller)
+            return encode_reply(jobe.result_of(answered), headers=headers | cache_headers(answered))
         except jobe.Overload:
-            return _json(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
+            return encode_reply(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
         except JobeError as error:
-            return _json(error.text, error.status)
+            return encode_reply(error.text, error.status)
         except HttpProblem as problem:
             return _refused(problem)
 
@@ -143,19 +143,21 @@ class Jobe:
         except HttpProblem as problem:
             return _refused(problem)
         if not jobe.valid_file_id(file):
-            return _json("put: the file id must be 8 to 128 letters and digits", HTTPStatus.BAD_REQUEST)
+            return encode_reply(
+                "put: the file id must be 8 to 128 letters and digits", HTTPStatus.BAD_REQUEST
+            )
         try:
             sent = msgspec.json.decode(json_of(body_of(request)), type=_Upload)
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
-            return _json("put: missing file_contents parameter", HTTPStatus.BAD_REQUEST)
+            return encode_reply("put: missing file_contents parameter", HTTPStatus.BAD_REQUEST)
         try:
             data = binascii.a2b_base64(sent.file_contents, strict_mode=True)
         except (binascii.Error, ValueError):
             text = f"put: contents of file {file} are not valid base-64"
-            return _json(text, HTTPStatus.BAD_REQUEST)
+            return encode_reply(text, HTTPStatus.BAD_REQUEST)
         if not self._files.put(caller.name, file, data):
             text = f"put: file {file} is larger than {self._dependencies.settings.compat.files_bytes} bytes"
-            return _json(text, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+            return encode_reply(text, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         return Reply(HTTPStatus.NO_CONTENT)
 
     async def has_file(self, request: Request, file: str) -> Reply:
@@ -165,7 +167,7 @@ class Jobe:
         except HttpProblem as problem:
             return _refused(problem)
         if self._files.get(caller.name, file) is None:
-            return _json("head: file not found", HTTPStatus.NOT_FOUND)
+            return encode_reply("head: file not found", HTTPStatus.NOT_FOUND)
         return Reply(HTTPStatus.NO_CONTENT)
 
 
@@ -177,10 +179,4 @@ def _refused(problem: HttpProblem) -> Reply:
     """Make a refusal as CodeRunner expects it: 403 for a bad key, and 401 for too many submissions."""
     unknown = problem.status == HTTPStatus.UNAUTHORIZED
     status = HTTPStatus.FORBIDDEN if unknown else HTTPStatus.UNAUTHORIZED
-    return _json(problem.detail, status, {} if unknown else problem.headers)
-
-
-def _json(
-    value: object, status: HTTPStatus = HTTPStatus.OK, headers: Mapping[str, str] | None = None
-) -> Reply:
-    return Reply(status, msgspec.json.encode(value), JSON, headers or {})
+    return encode_reply(problem.detail, status, {} if unknown else problem.headers)

@@ -5,15 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from http import HTTPStatus
 
-import msgspec
-
 from twisted.web.server import Request
 
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.statistics import Statistics
-from cluster.gateway.problems import JSON, TEXT, Reply
+from cluster.gateway.problems import TEXT, Reply, encode_reply
 from cluster.gateway.routes.helpers import Endpoint
 from cluster.version import __version__
 
@@ -57,22 +55,22 @@ class Judge0About:
         number = int(language) if language.isascii() and language.isdigit() and len(language) < 10 else 0
         releases = self._dependencies.releases()
         if judge0.release_of(number, releases) is None:
-            return _json(UNKNOWN, HTTPStatus.NOT_FOUND)
+            return encode_reply(UNKNOWN, HTTPStatus.NOT_FOUND)
         version = judge0_info.version_of(number, self._dependencies.usual_version, releases)
-        return _json(judge0_info.language(number, version))
+        return encode_reply(judge0_info.language(number, version))
 
     async def statuses(self, _request: Request) -> Reply:
         """List the fourteen statuses."""
-        return _json(judge0_info.statuses())
+        return encode_reply(judge0_info.statuses())
 
     async def config_info(self, _request: Request) -> Reply:
         """Tell the gateway's limits, as Judge0's configuration."""
         known = self._dependencies
-        return _json(judge0_info.config_info(known.limits, known.limits_max, known.settings.compat))
+        return encode_reply(judge0_info.config_info(known.limits, known.limits_max, known.settings.compat))
 
     async def about(self, _request: Request) -> Reply:
         """Describe the service, with the version of Judge0 whose interface this is."""
-        return _json(judge0_info.about(__version__))
+        return encode_reply(judge0_info.about(__version__))
 
     async def version(self, _request: Request) -> Reply:
         """Return the version of Judge0 whose interface this is, as text."""
@@ -80,7 +78,7 @@ class Judge0About:
 
     async def isolate(self, _request: Request) -> Reply:
         """Name the sandbox that programs run in."""
-        levels = sorted({node.sandbox for node in self._dependencies.view().nodes if node.sandbox})
+        levels = sorted({node.sandbox for node in self._dependencies.node.view().nodes if node.sandbox})
         return Reply(HTTPStatus.OK, f"javacluster {__version__}: {', '.join(levels)}\n".encode(), TEXT)
 
     async def license(self, _request: Request) -> Reply:
@@ -89,22 +87,18 @@ class Judge0About:
 
     async def workers(self, _request: Request) -> Reply:
         """Tell how many slots the living nodes have, and how many are in use."""
-        return _json(judge0_info.workers(self._dependencies.view()))
+        return encode_reply(judge0_info.workers(self._dependencies.node.view()))
 
     async def system_info(self, _request: Request) -> Reply:
         """Tell how much the cluster can run at once, as if it were one machine."""
-        return _json(judge0_info.system_info(self._dependencies.view()))
+        return encode_reply(judge0_info.system_info(self._dependencies.node.view()))
 
     async def statistics(self, _request: Request) -> Reply:
         """Count this gateway's submissions."""
         known = self._dependencies
         size = known.jobs.totals().size
-        return _json(self._statistics.document(known.utc(), known.usual_version, size))
+        return encode_reply(self._statistics.document(known.utc(), known.usual_version, size))
 
     def _languages(self, *, archived: bool) -> Reply:
         known = self._dependencies
-        return _json(judge0_info.languages(known.usual_version, known.releases(), archived=archived))
-
-
-def _json(value: object, status: HTTPStatus = HTTPStatus.OK) -> Reply:
-    return Reply(status, msgspec.json.encode(value), JSON)
+        return encode_reply(judge0_info.languages(known.usual_version, known.releases(), archived=archived))

@@ -30,10 +30,9 @@ from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
-from cluster.gateway.jobs.storage.records import JobSpec
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
-from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply
+from cluster.gateway.problems import TEXT, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.helpers import Endpoint, argument
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.server.requests import body_of
@@ -66,7 +65,7 @@ class Refused(Exception):
         headers: Mapping[str, str] | None = None,
     ) -> None:
         super().__init__(str(value))
-        self.reply = _json(value, status, headers)
+        self.reply = encode_reply(value, status, headers)
 
 
 class _Note(msgspec.Struct, frozen=True, tag="judge0"):
@@ -130,19 +129,19 @@ class Judge0:
         except Refused as refused:
             return refused.reply
         except Rejected as rejected:
-            return _json(rejected.errors, HTTPStatus.UNPROCESSABLE_ENTITY)
+            return encode_reply(rejected.errors, HTTPStatus.UNPROCESSABLE_ENTITY)
         token = _token(job)
         if not wait:
-            return _json({"token": token}, HTTPStatus.CREATED, _headers([job]))
+            return encode_reply({"token": token}, HTTPStatus.CREATED, _headers([job]))
         await job.wait()
         if _overloaded(job):
-            return _json(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
+            return encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
         try:
             told = self._document(job, fields, base64=encoded)
         except NotText:
             error = judge0_answers.NOT_TEXT.format(what="this submission")
-            return _json({"error": error, "token": token}, HTTPStatus.CREATED)
-        return _json(told, HTTPStatus.CREATED, _headers([job]))
+            return encode_reply({"error": error, "token": token}, HTTPStatus.CREATED)
+        return encode_reply(told, HTTPStatus.CREATED, _headers([job]))
 
     async def create_batch(self, request: Request) -> Reply:
         """Accept up to twenty submissions, or none; the answers are in their order, errors included."""
@@ -167,7 +166,9 @@ class Judge0:
             for job in jobs:  # the client never gets their tokens
                 await self._dependencies.jobs.delete(job)
             return refused.reply
-        return _json(answers, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs))
+        return encode_reply(
+            answers, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs)
+        )
 
     async def index(self, request: Request) -> Reply:
         """Return the caller's own submissions, in pages."""
@@ -186,8 +187,8 @@ class Judge0:
         except Refused as refused:
             return refused.reply
         except ValueError as error:
-            return _json({"error": str(error)}, HTTPStatus.BAD_REQUEST)
-        return _json({"submissions": told, "meta": page.meta}, headers=_headers(found))
+            return encode_reply({"error": str(error)}, HTTPStatus.BAD_REQUEST)
+        return encode_reply({"submissions": told, "meta": page.meta}, headers=_headers(found))
 
     async def show(self, request: Request, token: str) -> Reply:
         """Return the present state of a submission."""
@@ -196,11 +197,11 @@ class Judge0:
             fields = _fields(given)
             job = await self._find(request, token)
             told = self._document(job, fields, base64=_flag(given, "base64_encoded"))
-            return _json(told, headers=_headers([job]))
+            return encode_reply(told, headers=_headers([job]))
         except Refused as refused:
             return refused.reply
         except NotText:
-            return _json(
+            return encode_reply(
                 {"error": judge0_answers.NOT_TEXT.format(what="this submission")}, HTTPStatus.BAD_REQUEST
             )
 
@@ -217,7 +218,7 @@ class Judge0:
             told = self._documents(jobs, fields, base64=base64)
         except Refused as refused:
             return refused.reply
-        return _json({"submissions": told}, headers=_headers(jobs))
+        return encode_reply({"submissions": told}, headers=_headers(jobs))
 
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
@@ -231,10 +232,10 @@ class Judge0:
             error = (
                 f"submission cannot be deleted because its status is {state} ({judge0_info.STATUSES[state]})"
             )
-            return _json({"error": error}, HTTPStatus.BAD_REQUEST)
+            return encode_reply({"error": error}, HTTPStatus.BAD_REQUEST)
         told = self._document(job, fields, base64=True)
         await self._dependencies.jobs.delete(job)
-        return _json(told, headers=_headers([job]))
+        return encode_reply(told, headers=_headers([job]))
 
     async def authenticate(self, request: Request) -> Reply:
         """Tell whether a token is good, which some clients ask first, with the token in the address."""
@@ -278,13 +279,9 @@ class Judge0:
         )
         dependencies.ignored.log(ignored)
         note = _Note(msgspec.structs.replace(submission, program=Program(())), bounded_items(ignored))
-        cache = dependencies.settings.compat.cache
-        program = runnable(submission.program, dependencies.jobs.unsupported)
-        order = JobSpec(program, use_cache=cache, keep=cache)
         request = JobRequest(
-            order,
-            caller.name or "",
-            caller.share,
+            runnable(submission.program, dependencies.jobs.unsupported),
+            dependencies.options_for(caller),
             note=msgspec.msgpack.encode(note),
             label=label_of(caller.name),
             callback=submission.callback_url,
@@ -448,8 +445,4 @@ def _as_user(known: CompatDependencies, sent: Header) -> str | None:
 
 
 def _refused(problem: HttpProblem) -> Reply:
-    return _json({"error": problem.detail}, problem.status, problem.headers)
-
-
-def _json(value: object, status: int = HTTPStatus.OK, headers: Mapping[str, str] | None = None) -> Reply:
-    return Reply(status, msgspec.json.encode(value), JSON, headers or {})
+    return encode_reply({"error": problem.detail}, problem.status, problem.headers)

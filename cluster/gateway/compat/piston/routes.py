@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from http import HTTPStatus
-
-import msgspec
 
 from twisted.web.server import Request
 
@@ -16,7 +14,7 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
-from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.helpers import Endpoint
 from cluster.gateway.routes.responses import cache_headers, job_headers, status_of
 from cluster.gateway.server.requests import body_of
@@ -55,7 +53,7 @@ class Piston:
 
     async def runtimes(self, _request: Request) -> Reply:
         """List the runtimes: one for each JDK in the cluster."""
-        return _json(
+        return encode_reply(
             [
                 {"language": piston.LANGUAGE, "version": version, "aliases": list(piston.ALIASES)}
                 for version in self._dependencies.versions()
@@ -64,7 +62,7 @@ class Piston:
 
     async def packages(self, _request: Request) -> Reply:
         """List the JDKs as packages, all installed."""
-        return _json(
+        return encode_reply(
             [
                 {"language": piston.LANGUAGE, "language_version": version, "installed": True}
                 for version in self._dependencies.versions()
@@ -76,10 +74,10 @@ class Piston:
         try:
             version = piston.package_of(body_of(request), self._dependencies.versions())
         except PistonError as error:
-            return _json({"message": str(error)}, HTTPStatus.BAD_REQUEST)
+            return encode_reply({"message": str(error)}, HTTPStatus.BAD_REQUEST)
         if version is None:
-            return _json({"message": "Requested package does not exist"}, HTTPStatus.NOT_FOUND)
-        return _json({"language": piston.LANGUAGE, "version": version})
+            return encode_reply({"message": "Requested package does not exist"}, HTTPStatus.NOT_FOUND)
+        return encode_reply({"language": piston.LANGUAGE, "version": version})
 
     async def execute(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
@@ -88,7 +86,7 @@ class Piston:
         try:
             caller = dependencies.sender(request)
             if not (request.getHeader("Content-Type") or "").lower().startswith(JSON):
-                return _json({"message": "requests must be of type application/json"}, 415)
+                return encode_reply({"message": "requests must be of type application/json"}, 415)
             program, version = piston.program_of(
                 body_of(request),
                 dependencies.versions(),
@@ -99,23 +97,19 @@ class Piston:
                 ignored.append,
             )
             headers = dependencies.ignored.report(ignored)
-            answered = await dependencies.run(program, caller)
+            answered = await dependencies.run_for(program, caller)
         except PistonError as error:
-            return _json({"message": str(error)}, HTTPStatus.BAD_REQUEST)
+            return encode_reply({"message": str(error)}, HTTPStatus.BAD_REQUEST)
         except HttpProblem as problem:
             return _refused(problem)
         result = answered.result
         if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
-            return _json({"message": result.message}, HTTPStatus.BAD_REQUEST)
+            return encode_reply({"message": result.message}, HTTPStatus.BAD_REQUEST)
         if isinstance(result, Refusal) or result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}:
             message = {"message": result.message or "the cluster could not run it: try again"}
-            return _json(message, status_of(result), job_headers(answered))
-        return _json(piston.execution_of(answered, version), headers=headers | cache_headers(answered))
+            return encode_reply(message, status_of(result), job_headers(answered))
+        return encode_reply(piston.execution_of(answered, version), headers=headers | cache_headers(answered))
 
 
 def _refused(problem: HttpProblem) -> Reply:
-    return _json({"message": problem.detail}, problem.status, problem.headers)
-
-
-def _json(value: object, status: int = HTTPStatus.OK, headers: Mapping[str, str] | None = None) -> Reply:
-    return Reply(status, msgspec.json.encode(value), JSON, headers or {})
+    return encode_reply({"message": problem.detail}, problem.status, problem.headers)

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import base64
 import binascii
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from http import HTTPStatus
 
-import msgspec
+import attrs
 
 from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
@@ -26,7 +26,7 @@ from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.parsing.ignored_input import ignored_headers
-from cluster.gateway.problems import JSON, HttpProblem, Reply
+from cluster.gateway.problems import HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.helpers import Endpoint, integer
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.semaphore import FairSemaphore
@@ -56,7 +56,7 @@ class SandboxFusion:
     def __init__(self, dependencies: CompatDependencies) -> None:
         """Serve requests with `dependencies`."""
         self._dependencies = dependencies
-        self._kept = KeptCalls(dependencies.clock)
+        self._kept = KeptCalls(dependencies.node.clock)
         self._permits = FairSemaphore(lambda: JOBS_PER_SLOT * dependencies.jobs.requests.slots())
         """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
@@ -70,7 +70,7 @@ class SandboxFusion:
 
     async def ping(self, _request: Request) -> Reply:
         """Confirm that the service answers."""
-        return _json("pong")
+        return encode_reply("pong")
 
     async def run_code(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result, if it has one within `wait` seconds."""
@@ -88,49 +88,40 @@ class SandboxFusion:
                 ignored.append,
             )
         except Unprocessable as error:
-            return _json({"detail": error.detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
+            return encode_reply({"detail": error.detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
         except HttpProblem as problem:
             return _refused(problem)
         dependencies.ignored.log(ignored)
+
+        async def run() -> JobResponse:
+            return await dependencies.measure(lambda: self._perform(call, caller))
+
         if not wait_s:
-            return _answer(await self._perform(call, caller), ignored)
-        key = caller.name or "", body
+            return _answer(await run(), ignored)
         answered = await self._kept.answer(
-            key, wait_s, lambda: Deferred.fromCoroutine(self._perform(call, caller))
+            (caller.name or "", body), wait_s, lambda: Deferred.fromCoroutine(run())
         )
         if answered is None:
             told = fusion.error_of("there is no result yet: send the same call again")
-            return _json(told, HTTPStatus.GATEWAY_TIMEOUT)
+            return encode_reply(told, HTTPStatus.GATEWAY_TIMEOUT)
         return _answer(answered, ignored)
 
     async def _perform(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program when its turn comes."""
-        clock = self._dependencies.clock
-        began = clock.seconds()
         await self._permits.acquire(caller.name or "", caller.share)
         try:
-            answered = await self._run(call, caller)
+            return await self._run(call, caller)
         finally:
             self._permits.release()
-        self._dependencies.answered(answered, clock.seconds() - began)
-        return answered
 
     async def _run(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program, again if its end was not its own fault."""
         dependencies, core = self._dependencies, self._dependencies.requests
-        cache, clock = dependencies.settings.compat.cache, dependencies.clock
+        options, clock = dependencies.options_for(caller), dependencies.node.clock
         until, faults = clock.seconds() + OUTAGE_S, 0
         while True:
-            answer, _abandon = core.submit(
-                call.program,
-                cache,
-                cache,
-                tenant=caller.name or "",
-                share=caller.share,
-                queue_s=QUEUE_S,
-                run_s=min(longest_s(call.program) + SPARE_S, RUN_MAX_S),
-            )
-            answered = await answer
+            run_s = min(longest_s(call.program) + SPARE_S, RUN_MAX_S)
+            answered = await core.submit(call.program, attrs.evolve(options, queue_s=QUEUE_S, run_s=run_s))
             result = answered.result
             if isinstance(result, Refusal):
                 if result.reason in _FINAL or clock.seconds() >= until:
@@ -170,15 +161,13 @@ def _answer(answered: JobResponse, ignored: Iterable[str]) -> Reply:
     """
     result = answered.result
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
-        return _json({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
+        return encode_reply({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
     headers = cache_headers(answered) | ignored_headers([*ignored, *fusion.skipped_classes(answered)])
-    return _json(fusion.answer_of(answered), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers)
+    return encode_reply(
+        fusion.answer_of(answered), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers
+    )
 
 
 def _refused(problem: HttpProblem) -> Reply:
-    return _json({"detail": problem.detail}, problem.status, problem.headers)
-
-
-def _json(value: object, status: int = HTTPStatus.OK, headers: Mapping[str, str] | None = None) -> Reply:
-    return Reply(status, msgspec.json.encode(value), JSON, headers or {})
+    return encode_reply({"detail": problem.detail}, problem.status, problem.headers)

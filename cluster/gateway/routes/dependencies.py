@@ -1,0 +1,90 @@
+"""What the routes of a gateway share, and how they run a program for a waiting client."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+
+import attrs
+
+from twisted.web.server import Request
+
+from cluster.config import GatewaySettings
+from cluster.gateway.auth.token_headers import authorization_of
+from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header
+from cluster.gateway.callbacks.delivery import Callbacks
+from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
+from cluster.gateway.dependencies import NodeDependencies
+from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.routes.peer_logs import PeerLogs
+from cluster.gateway.routes.stats import RollingStats
+from cluster.gateway.server.requests import address_of, caller_of, sender_of
+from cluster.limits import Limits
+from cluster.wire.jobs import Outcome, Program, Verdict
+
+
+@attrs.frozen
+class GatewayDependencies:
+    """The components that only a gateway has.
+
+    Attributes:
+        limits, limits_max: the default limits of a program, and the maximums that a request may ask for.
+        utc: returns Unix time; only for display.
+    """
+
+    requests: CoreBridge
+    access: Access
+    peer_logs: PeerLogs
+    settings: GatewaySettings
+    limits: Limits
+    limits_max: Limits
+    utc: Callable[[], float]
+    callbacks: Callbacks
+    jobs: Jobs
+
+
+@attrs.frozen
+class RouteDependencies(GatewayDependencies):
+    """A gateway's components together with its node's."""
+
+    node: NodeDependencies
+    stats: RollingStats
+
+    async def run(self, program: Program, options: SubmitOptions) -> JobResponse:
+        """Run a program and record its response; if the client disconnects, the program is cancelled."""
+        return await self.measure(lambda: self.jobs.requests.submit(program, options))
+
+    async def measure(self, start: Callable[[], Awaitable[JobResponse]]) -> JobResponse:
+        """Await a response, and record it with its latency."""
+        began = self.node.clock.seconds()
+        response = await start()
+        self.record_response(response, self.node.clock.seconds() - began)
+        return response
+
+    def record_response(self, response: JobResponse, latency_s: float) -> None:
+        """Count a response in `/v1/stats` and in the metrics."""
+        ok = isinstance(response.result, Outcome) and response.result.verdict is Verdict.OK
+        self.stats.add(self.node.clock.seconds(), latency_s, ok, response.cached)
+        self.node.observer.answered(response.result, response.cached, latency_s)
+
+    def holder(self, request: Request) -> str:
+        """Return the name under which quotas count a request: its tenant, or else the client's address."""
+        caller: Caller | None = getattr(request, "caller", None)
+        if caller is not None:
+            return caller.name or address_of(request)
+        name = self.access.name_of(authorization_of(request.getHeader)) if len(self.access) else None
+        return name or address_of(request)
+
+    def authorization(self, header: Header) -> str | None:
+        """Return the token of a request to an optional API; None at a gateway that has no tokens.
+
+        The other systems ignore a key where they need none, and some clients send one by default.
+        """
+        return authorization_of(header) if self.access.needed or len(self.access) else None
+
+    def caller(self, request: Request) -> Caller:
+        """`caller_of` for an optional API."""
+        return caller_of(request, self.access, self.authorization)
+
+    def sender(self, request: Request) -> Caller:
+        """`sender_of` for an optional API: the request counts towards the rate before it is parsed."""
+        return sender_of(request, self.access, self.authorization)
