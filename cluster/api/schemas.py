@@ -12,6 +12,7 @@ from typing import Annotated, Literal
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api.jars import JARS_MAX
 from cluster.limits import LIBRARIES_MAX, MIB
 from cluster.wire.jobs import LINTS, Comparison, Diagnostic, TestVerdict, Verdict
 
@@ -66,6 +67,7 @@ FILE_NAME = rf"^({NAME_CHARACTER}+(\.{NAME_CHARACTER}+)*/)*{NAME_CHARACTER}+\.ja
 _PATH_SEGMENT = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u009f/:\\]*"
 """The name of a data file or of its folder: not only dots, no drive, no control character."""
 DATA_NAME = rf"^(\.[/\\])*({_PATH_SEGMENT}[/\\])*{_PATH_SEGMENT}$"
+JAR_NAME = rf"^({_PATH_SEGMENT}[/\\])*{_PATH_SEGMENT}\.jar$"
 FILE_NAME_CHARACTERS_MAX = 255
 FileName = Annotated[
     str,
@@ -226,6 +228,13 @@ class DataAsked(Asked, frozen=True):
 
 
 Files = Annotated[dict[FileName, str | DataAsked], Meta(min_length=1, max_length=FILES_MAX)]
+JarName = Annotated[
+    str,
+    # The pattern is published, and not matched by the decoder: `jars_request` has the better message.
+    Meta(
+        max_length=FILE_NAME_CHARACTERS_MAX, examples=["algs4.jar"], extra_json_schema={"pattern": JAR_NAME}
+    ),
+]
 
 
 class CompareAsked(Asked, frozen=True):
@@ -294,6 +303,7 @@ class RunRequest(Asked, frozen=True):
         limits: limits of each run.
         java: the JDK, and options of its compiler and its JVM.
         libraries: libraries on the class path. Those that the sources import need not be named.
+        jars: jars for the program and its unit tests, by file name, in class path order.
         progress: send the job's events while it runs, not at its end.
         tenant: name of the client, if the gateway has no tokens. Queuing is fair between tenants.
     """
@@ -313,6 +323,7 @@ class RunRequest(Asked, frozen=True):
     limits: LimitsAsked = LimitsAsked()
     java: JavaAsked = JavaAsked()
     libraries: Annotated[tuple[LibraryName, ...], Meta(max_length=LIBRARIES_MAX)] = ()
+    jars: Annotated[dict[JarName, DataAsked], Meta(max_length=JARS_MAX)] | UnsetType = UNSET
     progress: bool = False
     tenant: Annotated[str, Meta(max_length=64, pattern=rf"^[A-Za-z0-9._-]*{END}")] = ""
     label: Label = ""

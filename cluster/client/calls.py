@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import Generic, Literal, TypedDict, TypeVar
+from typing import Generic, Literal, TypedDict, TypeVar, cast
 from urllib.parse import quote, urlencode
 
 import msgspec
@@ -28,11 +28,13 @@ from cluster.client.encoding import (
     new_key,
 )
 from cluster.client.errors import Unfinished
+from cluster.client.jars import LocalJar, hash_jars
 from cluster.client.retry import Search
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import Verdict
 
 T = TypeVar("T")
+Parts = TypeVar("Parts", bound=ProgramParts)
 
 PATIENCE_S = 270.0
 """Default read timeout: above a gateway's deadline (`work.deadline_s`) for its longest default program."""
@@ -49,6 +51,7 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
 
     Attributes:
         response_type: the type that the response is decoded to.
+        jars: the jars that the body names, by hash; they are uploaded if the gateway lacks them.
     """
 
     method: str
@@ -57,6 +60,7 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
     headers: Mapping[str, str]
     body: bytes = b""
     search: Search = "one"
+    jars: Mapping[str, LocalJar] = {}
 
 
 class Calls(msgspec.Struct, frozen=True):
@@ -71,12 +75,16 @@ class Calls(msgspec.Struct, frozen=True):
     def run(self, source: str, parts: ProgramParts, key: str, *, fresh: bool) -> Call[ProgramResult]:
         """Build the request to run a program and wait for it; without a `key` it gets a new one."""
         headers = build_headers(self.token, key or new_key(), fresh=fresh)
-        return Call("POST", "/v1/run", ProgramResult, headers, encode_request(source, parts))
+        jars: dict[str, LocalJar] = {}
+        body = encode_request(source, _hash_jars(parts, jars))
+        return Call("POST", "/v1/run", ProgramResult, headers, body, jars=jars)
 
     def submit(self, source: str, parts: ProgramParts, key: str) -> Call[JobDocument]:
         """Build the request to submit a program; without a `key` it gets a new one."""
         headers = build_headers(self.token, key or new_key())
-        return Call("POST", "/v1/jobs", JobDocument, headers, encode_request(source, parts))
+        jars: dict[str, LocalJar] = {}
+        body = encode_request(source, _hash_jars(parts, jars))
+        return Call("POST", "/v1/jobs", JobDocument, headers, body, jars=jars)
 
     def job(self, job: str, wait_s: int) -> Call[JobDocument]:
         """Build the request for a job's state: now, or once it has ended or `wait_s` seconds have passed."""
@@ -96,8 +104,9 @@ class Calls(msgspec.Struct, frozen=True):
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Call[tuple[BatchAnswer, ...]]:
         """Build the request to submit several programs; each has a key, so that it is accepted once."""
-        body = encode_batch(programs)
-        return Call("POST", "/v1/jobs", tuple[BatchAnswer, ...], build_headers(self.token), body)
+        jars: dict[str, LocalJar] = {}
+        body = encode_batch([_hash_jars(program, jars) for program in programs])
+        return Call("POST", "/v1/jobs", tuple[BatchAnswer, ...], build_headers(self.token), body, jars=jars)
 
     def jobs(self, filters: JobFilter, after: str) -> Call[JobList]:
         """Build the request for a page of jobs."""
@@ -126,6 +135,12 @@ class JobFilter(TypedDict, total=False):
     verdict: Verdict
     created_after: datetime
     created_before: datetime
+
+
+def _hash_jars(parts: Parts, local: dict[str, LocalJar]) -> Parts:
+    if not parts.get("jars"):
+        return parts
+    return cast(Parts, {**parts, "jars": hash_jars(parts["jars"], local)})
 
 
 def _encode_filters(filters: JobFilter) -> dict[str, str]:

@@ -25,6 +25,7 @@ from cluster.api.schemas import (
     Uploaded,
 )
 from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
+from cluster.client.jars import Jars
 from cluster.errors import JobError, RemoteProtocolError
 from cluster.text_files import NotText, text_of
 
@@ -82,6 +83,7 @@ class ProgramParts(TypedDict, total=False):
 
     Attributes:
         files: sources and data files by relative name, as text or bytes.
+        jars: paths of jars in class path order; each is uploaded once.
         java: the JDK, such as `21`, or a `JavaAsked`.
         callback: the URL that is notified when the job ends; only for `submit` and `submit_all`.
     """
@@ -99,6 +101,7 @@ class ProgramParts(TypedDict, total=False):
     unit_tests: bool | UnitTestsAsked
     limits: LimitsAsked
     libraries: Sequence[str]
+    jars: Jars
     progress: bool
     tenant: str
     label: str
@@ -158,6 +161,8 @@ def _build_request(keywords: Mapping[str, Any]) -> dict[str, Any]:
         fields.pop("source", None)
     if isinstance(fields.get("stdin"), str) and "stdin_base64" not in fields:
         fields["stdin"] = fields["stdin"].encode()
+    if not fields.get("jars"):  # gateways of earlier releases reject the field
+        fields.pop("jars", None)
     options = {name: fields.pop(name) for name in keywords if name in _JAVA_OPTIONS}
     if options or "java" in fields:
         java = _encode_value("java", fields.get("java", {}))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Coroutine, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, Unpack
+from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
 
 from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
@@ -31,7 +31,8 @@ from twisted.web.http_headers import Headers
 from cluster.api.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
-from cluster.client.errors import Response, Unreachable
+from cluster.client.errors import Rejected, Response, Unreachable
+from cluster.client.jars import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
@@ -255,6 +256,20 @@ class TwistedClient:
         return JobList(tuple(rows), None)
 
     async def _send(self, call: Call[T], is_cancelled: IsCancelled, retry: Retry | None = None) -> T:
+        steps = steps_with_jars(call)
+        step = next(steps)
+        try:
+            while True:
+                try:
+                    response = await self._send_one(step, is_cancelled, retry)
+                except Rejected as error:
+                    step = steps.throw(error)
+                else:
+                    step = steps.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    async def _send_one(self, call: Call[T], is_cancelled: IsCancelled, retry: Retry | None) -> T:
         attempts = Attempts(self._gateways, retry or self._retry, call.search)
         while True:
             try:

@@ -9,11 +9,13 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar, Unpack
+from typing import TYPE_CHECKING, TypeVar, Unpack, cast
 
 from cluster.api.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
+from cluster.client.errors import Rejected
+from cluster.client.jars import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import ClusterError
 
@@ -180,6 +182,20 @@ class Client:
                 error = raised
 
     def _send(self, call: Call[T], retry: Retry | None = None) -> T:
+        steps = steps_with_jars(call)
+        step = next(steps)
+        try:
+            while True:
+                try:
+                    response = self._send_one(step, retry)
+                except Rejected as error:
+                    step = steps.throw(error)
+                else:
+                    step = steps.send(response)
+        except StopIteration as end:
+            return cast(T, end.value)
+
+    def _send_one(self, call: Call[T], retry: Retry | None) -> T:
         from cluster.client.transport import send  # urllib3 is slow to import
 
         attempts = Attempts(self._gateways, retry or self._retry, call.search)

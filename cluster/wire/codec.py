@@ -1,7 +1,7 @@
 """Encodes messages to bytes and decodes them; random bytes raise nothing but `RemoteProtocolError` (X3).
 
-A datagram's payload has at most `DATAGRAM_PAYLOAD_MAX` bytes, a frame at most `FRAME_MAX`. If a message of
-this node does not fit, that is a bug of this node: `LocalProtocolError` is raised and nothing is sent.
+A datagram's payload has at most `DATAGRAM_PAYLOAD_MAX` bytes, a frame at most `FRAME_MAX` and its jars. If a
+message of this node does not fit, that is a bug: `LocalProtocolError` is raised and nothing is sent.
 """
 
 from __future__ import annotations
@@ -12,6 +12,9 @@ import msgspec
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import DATAGRAM_PAYLOAD_MAX, FRAME_MAX
+from cluster.wire.features import JARS
+from cluster.wire.framing import FRAME_WITH_JARS_MAX
+from cluster.wire.jobs import Job
 from cluster.wire.messages import Datagram, Frame, Gossip, PlainDatagram
 from cluster.wire.rows import PackedGossip, pack, unpack
 
@@ -57,7 +60,9 @@ def encode_frame(message: Frame) -> bytes:
     Raises:
         LocalProtocolError: the body is larger than a frame may be.
     """
-    return _encode(message, FRAME_MAX)
+    job = getattr(message, "job", None)
+    has_jars = isinstance(job, Job) and JARS in job.needs
+    return _encode(message, FRAME_WITH_JARS_MAX if has_jars else FRAME_MAX)
 
 
 def decode_frame(body: bytes) -> Frame:
@@ -66,7 +71,7 @@ def decode_frame(body: bytes) -> Frame:
     Raises:
         RemoteProtocolError: the body is too long, or no message.
     """
-    return _decode(_frames, body, FRAME_MAX)
+    return _decode(_frames, body, FRAME_WITH_JARS_MAX)
 
 
 def _encode(message: PlainDatagram | PackedGossip | Frame, most: int) -> bytes:

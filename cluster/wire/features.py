@@ -37,6 +37,9 @@ WERROR = "werror"
 PROPERTIES = "properties"
 """Support for `Program.options.properties`."""
 
+JARS = "jars"
+"""Support for `Upload.jar`, and for the larger frames that carry jars."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -47,6 +50,7 @@ FEATURES = (
     SUPPORT_FILES,
     WERROR,
     PROPERTIES,
+    JARS,
 )
 """All features of this release."""
 
@@ -74,6 +78,8 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         needs.append(JUDGING)
     if program.uploads:
         needs.append(UPLOADS)
+    if any(upload.jar for upload in program.uploads):
+        needs.append(JARS)
     if program.support is not None:
         needs.append(SUPPORT_FILES)
     asked = (options, *_options_of_helpers(program))

@@ -6,6 +6,10 @@ import struct
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import FRAME_MAX, MIB
+from cluster.wire.jobs import JARS_BYTES_MAX
+
+FRAME_WITH_JARS_MAX = FRAME_MAX + JARS_BYTES_MAX
+"""Bytes of a frame. Only a job that carries jars exceeds `FRAME_MAX`, and no old node receives one."""
 
 FIRST_FRAME_MAX = MIB
 """Bytes of a channel's first frame: a HELLO, which lists its sender's running jobs and stored results."""
@@ -19,8 +23,8 @@ def prefix(body: bytes) -> bytes:
     Raises:
         LocalProtocolError: the body is larger than a frame may be.
     """
-    if len(body) > FRAME_MAX:
-        raise LocalProtocolError(f"a frame of {len(body)} bytes; at most {FRAME_MAX} may be sent")
+    if len(body) > FRAME_WITH_JARS_MAX:
+        raise LocalProtocolError(f"a frame of {len(body)} bytes; at most {FRAME_WITH_JARS_MAX} may be sent")
     return _LENGTH.pack(len(body))
 
 
@@ -34,7 +38,7 @@ class FrameDecoder:
     After an error the frame boundaries are lost: every later call of `feed` raises again.
     """
 
-    def __init__(self, *, first_max: int = FIRST_FRAME_MAX, frame_max: int = FRAME_MAX) -> None:
+    def __init__(self, *, first_max: int = FIRST_FRAME_MAX, frame_max: int = FRAME_WITH_JARS_MAX) -> None:
         """Set the bounds, in bytes of a body without its prefix."""
         self._bound = first_max
         self._frame_max = frame_max

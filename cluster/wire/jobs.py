@@ -10,7 +10,10 @@ from typing import Annotated
 
 import msgspec
 
-from cluster.limits import RUNS_MAX, Limits
+from cluster.limits import MIB, RUNS_MAX, Limits
+
+JARS_BYTES_MAX = 64 * MIB
+"""Size of all jars of one program."""
 
 OR_NAME_IT = ", or name it as the main class"
 """End of the message about several classes that could be started. An interface whose requests can't name one
@@ -175,6 +178,8 @@ class Upload(msgspec.Struct, frozen=True, omit_defaults=True):
         place: `stdin` or `expected`, for the test of this `number`; `files` for a data file of this `name`.
         sha256: of the bytes, in hexadecimal.
         size: how many bytes there are.
+        jar: this entry of `files` is a jar on the class path, not a data file. Jars are listed in class path
+            order.
     """
 
     place: str
@@ -182,6 +187,7 @@ class Upload(msgspec.Struct, frozen=True, omit_defaults=True):
     number: int = 0
     name: str = ""
     size: int = 0
+    jar: bool = False
 
 
 class Support(msgspec.Struct, frozen=True, omit_defaults=True):

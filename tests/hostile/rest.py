@@ -40,7 +40,7 @@ class Adopting(JavaDriver):
 
 
 ARTIFACTS = re.compile(
-    r"harness-lock|(harness|image|jdk|libraries|root)-[0-9a-f]{16}(-bare|-[0-9a-f]{16})?(\.[a-z]+)?"
+    r"harness-lock|(harness|image|jars|jdk|libraries|root)-[0-9a-f]{16}(-bare|-[0-9a-f]{16})?(\.[a-z]+)?"
 )
 """Names of the files that a node keeps for its next start."""
 

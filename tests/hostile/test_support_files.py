@@ -118,7 +118,7 @@ def test_of_two_jars_with_one_class_the_first_counts(java: JavaDriver, tmp_path:
     ("data", "why"),
     [
         (b"PK", "x.jar: this is no jar, or a damaged one"),
-        (b"PK\5\6" + b"\xff" * 18, "x.jar: a jar has at most 30000 files"),
+        (b"PK\5\6" + b"\xff" * 18, "x.jar: a jar has at most 65534 files"),
         (b"PK\5\6" + b"\x01" * 18, "x.jar: this jar is damaged"),
     ],
 )

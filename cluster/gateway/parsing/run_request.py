@@ -14,6 +14,7 @@ from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.gateway.parsing.data_files import total_disk_usage
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
+from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import program_files
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
@@ -103,6 +104,7 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         *tests.uploads,
         *(Upload(UploadTarget.FILES, sha256, name=name) for name, sha256 in found.uploaded),
     )
+    jars, inline_jars = parse_jars(request.jars)
     program = Program(
         found.sources,
         request.main_class,
@@ -112,7 +114,8 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         options,
         tests.unit_tests,
         tests.judging,
-        uploads,
+        (*uploads, *jars),
+        inline_jars,
     )
     return detect_unit_tests(program)
 

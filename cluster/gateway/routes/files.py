@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from http import HTTPStatus
 from typing import TypeVar
 
@@ -29,6 +30,7 @@ from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
 from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import FRAME_MAX, MIB, Limits
 from cluster.wire.jobs import DataFile, Helper, Program, Upload
@@ -57,6 +59,7 @@ class FileRoutes:
         self._jobs = jobs
         self._access = access
         self._limits_max = limits_max
+        self._jars = JarValidator(self._read)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, method and handler of each endpoint."""
@@ -125,6 +128,11 @@ class FileRoutes:
         if not uploads:
             return parsed
         tenant, now = caller_of(request, self._access).name or "", self._jobs.now()
+        for data in parsed.program.contents:  # inline jars: as uploads they reach each worker only once
+            if await self._do(partial(_store, tenant, data, now)) is None:
+                raise Unavailable(
+                    "your quota for uploads on this gateway is used up: try again later", RETRY_FULL_S
+                )
         hashes = [upload.sha256 for upload in uploads]
         sizes = await self._do(lambda database: database.file_sizes(tenant, hashes, now))
         for upload in uploads:
@@ -147,9 +155,14 @@ class FileRoutes:
             for upload in uploads
             if upload.place not in _INLINED
         )
-        self._check(program, sized, parsed.has_tests)
+        await self._jars.validate([upload for upload in sized if upload.jar])
+        data_uploads = [upload for upload in sized if not upload.jar]
+        program = msgspec.structs.replace(program, contents=())
+        self._check(program, data_uploads, parsed.has_tests)
         usage = sum(
-            disk_usage(upload.name, upload.size) for upload in sized if upload.place == UploadTarget.FILES
+            disk_usage(upload.name, upload.size)
+            for upload in data_uploads
+            if upload.place == UploadTarget.FILES
         )
         usage += sum(disk_usage(file.name, len(file.data)) for file in program.files)
         if usage > self._limits_max.tmp_bytes:
@@ -183,10 +196,16 @@ class FileRoutes:
         return shielded(self._jobs.store.do(work).addErrback(unavailable))
 
 
+def _store(tenant: str, data: bytes, now: float, database: JobStore) -> bool | None:
+    return database.put_file(tenant, hashlib.sha256(data).hexdigest(), data, now)
+
+
 def _path_of(upload: Upload, has_tests: bool) -> str:
     """Return the JSON path at which the request references an upload."""
     if upload.place in {UploadTarget.STDIN, UploadTarget.EXPECTED}:
         return f"$.tests[{upload.number}].{upload.place}" if has_tests else f"$.{upload.place}"
+    if upload.jar:
+        return f"$.jars[{quoted(upload.name)}]"
     where = "" if upload.place == UploadTarget.FILES else f".{upload.place}"
     return f"${where}.files[{quoted(upload.name)}]"
 

@@ -14,7 +14,7 @@ from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.java.vm.protocol import CRASHED, Answer
+from cluster.java.vm.protocol import CRASHED, Answer, CompilerOptions, SupportWithJars
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 
@@ -166,6 +166,10 @@ def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> byt
     compiled_with = msgspec.structs.replace(
         options, assertions=False, stack_bytes=0, properties=(), expected_class=""
     )
+    if isinstance(options, CompilerOptions) and isinstance(options.support, SupportWithJars):
+        jars = tuple(msgspec.structs.replace(jar, path="") for jar in options.support.jars)
+        support = msgspec.structs.replace(options.support, jars=jars)
+        compiled_with = msgspec.structs.replace(compiled_with, support=support)
     digest = hashlib.sha256(msgspec.msgpack.encode(compiled_with))
     for source in sources:
         for part in (source.name, source.text):

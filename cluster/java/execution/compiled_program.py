@@ -11,6 +11,7 @@ import msgspec
 from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
+from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import compiler_options, jars_of, may_vary, provides, with_binaries
 from cluster.java.vm.one_shot import Task
@@ -40,6 +41,8 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
     Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     program = work.program
+    if refusal := refuse_lombok(program.sources):
+        return refusal
     compiled = yield work.compile(program.sources, compiler_options(program))
     if isinstance(compiled, Outcome):
         return compiled
@@ -48,7 +51,8 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
         compilation = msgspec.structs.replace(compilation, crashed=True)
         return Outcome(Verdict.COMPILE_ERROR, answer.crash, compilation)
     if answer.status == FAILED:
-        return Outcome(Verdict.COMPILE_ERROR, first_error(answer), compilation)
+        compilation, message = add_jar_hint(program, compilation, first_error(answer))
+        return Outcome(Verdict.COMPILE_ERROR, message, compilation)
     files = [source.name for source in program.sources]
     wanted, expected = program.main_class, program.options.expected_class
     if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):

@@ -7,7 +7,7 @@ import zipfile
 
 import msgspec
 
-from cluster.java.vm.protocol import Answer, CompilerOptions
+from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
 
 _JAR = ".jar"
@@ -21,9 +21,10 @@ def compiler_options(program: Program) -> Options:
 
 
 def jars_of(program: Program) -> tuple[str, ...]:
-    """Return the names of the jars that are on a program's class path, in its working directory."""
+    """Return the paths of the jars on a program's class path; relative ones are in its working directory."""
     binaries = program.support.binaries if program.support is not None else ()
-    return tuple(file.name for file in binaries if file.name.endswith(_JAR))
+    names = (file.name for file in binaries if file.name.endswith(_JAR))
+    return (*names, *(jar.path for jar in jar_files(program.support)))
 
 
 def may_vary(program: Program, answer: Answer) -> bool:

@@ -16,7 +16,7 @@ import java.util.zip.Inflater;
  * everything, of which a program needs a few classes.
  */
 final class Jar {
-    private static final int ENTRIES_MAX = 30_000;
+    private static final int ENTRIES_MAX = 65_534;
 
     /** Bytes of one class; those that compilers make have a tenth at most. */
     private static final int CLASS_MAX = 8 << 20;
@@ -33,8 +33,8 @@ final class Jar {
 
     private final ByteBuffer bytes;
 
-    private Jar(byte[] bytes) {
-        this.bytes = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    private Jar(ByteBuffer bytes) {
+        this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
@@ -43,7 +43,7 @@ final class Jar {
      * @param file its name, for the message
      * @throws Support.Damaged if it is none, or has too many
      */
-    static List<Entry> entries(String file, byte[] bytes) throws Support.Damaged {
+    static List<Entry> entries(String file, ByteBuffer bytes) throws Support.Damaged {
         try {
             return new Jar(bytes).entries(file);
         } catch (IndexOutOfBoundsException damaged) {
@@ -96,6 +96,10 @@ final class Jar {
      * @param length its length
      */
     record Entry(Jar jar, String name, int method, int at, int packed, int length) implements Support.Bytes {
+        boolean isClass() {
+            return name.endsWith(".class") && !name.startsWith("META-INF/");
+        }
+
         @Override
         public byte[] get() throws IOException {
             try {

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -30,6 +31,9 @@ final class Support {
     /** Bytes that a context may hold for as long as it is kept. */
     private static final int STAYING_MAX = 8 << 20;
 
+    /** What a class of a jar on disk counts in {@link #size}: about the length of its name. */
+    private static final int CLASS_SIZE = 40;
+
     /** By package, and there in the order in which the compiler prefers them. */
     private final Map<String, List<Named>> packages = new LinkedHashMap<>();
 
@@ -38,10 +42,19 @@ final class Support {
     /** Of the files that are no sources, with their names. */
     private final Map<String, byte[]> binaries = new LinkedHashMap<>();
 
+    /** Jars on disk, in class path order; they follow all other files. */
+    private final List<DiskJar> jars = new ArrayList<>();
+
     private boolean hasSourcesInPackages;
     private long size;
 
     private Support() {}
+
+    private record DiskJar(String name, String key, JarIndex index) {
+        boolean isSameAs(DiskJar other) {
+            return name.equals(other.name) && key.equals(other.key);
+        }
+    }
 
     /** A class, in a file that the compiler may read. */
     interface Named extends JavaFileObject {
@@ -81,15 +94,24 @@ final class Support {
         if (damaged != null) {
             throw damaged;
         }
+        for (int count = in.readInt(); count > 0; count--) {
+            String name = Compiler.text(in);
+            String key = Compiler.text(in);
+            JarIndex index = JarIndex.load(name, key, Compiler.text(in));
+            support.jars.add(new DiskJar(name, key, index));
+            support.size += (long) CLASS_SIZE * index.classes();
+            for (String packageName : index.packages.keySet()) {
+                support.packages.putIfAbsent(packageName, List.of());
+            }
+        }
         return support.packages.isEmpty() ? NONE : support;
     }
 
     private void add(String name, byte[] bytes) throws Damaged {
         if (name.endsWith(JAR)) {
-            for (Jar.Entry entry : Jar.entries(name, bytes)) {
-                if (entry.name().endsWith(CLASS) && !entry.name().startsWith("META-INF/")) {
-                    String internal = entry.name().substring(0, entry.name().length() - CLASS.length());
-                    add(new ClassFile(internal, name + "(" + entry.name() + ")", entry));
+            for (Jar.Entry entry : Jar.entries(name, ByteBuffer.wrap(bytes))) {
+                if (entry.isClass()) {
+                    add(classIn(name, entry));
                 }
             }
             return;
@@ -98,6 +120,11 @@ final class Support {
         if (classes.putIfAbsent(internal, bytes) == null) {
             add(new ClassFile(internal, name, () -> bytes));
         }
+    }
+
+    private static ClassFile classIn(String jar, Jar.Entry entry) {
+        String internal = entry.name().substring(0, entry.name().length() - CLASS.length());
+        return new ClassFile(internal, jar + "(" + entry.name() + ")", entry);
     }
 
     private void add(Named file) {
@@ -127,6 +154,14 @@ final class Support {
 
     /** In the same order, too: of two classes with one name the first counts. */
     boolean hasSameClasses(Support other) {
+        if (jars.size() != other.jars.size()) {
+            return false;
+        }
+        for (int at = 0; at < jars.size(); at++) {
+            if (!jars.get(at).isSameAs(other.jars.get(at))) {
+                return false;
+            }
+        }
         if (!List.copyOf(binaries.keySet()).equals(List.copyOf(other.binaries.keySet()))) {
             return false;
         }
@@ -144,6 +179,13 @@ final class Support {
         for (JavaFileObject file : packages.getOrDefault(packageName, List.of())) {
             if (kinds.contains(file.getKind())) {
                 found.add(file);
+            }
+        }
+        if (kinds.contains(JavaFileObject.Kind.CLASS)) {
+            for (DiskJar jar : jars) {
+                for (Jar.Entry entry : jar.index.packages.getOrDefault(packageName, List.of())) {
+                    found.add(classIn(jar.name, entry));
+                }
             }
         }
         return found;

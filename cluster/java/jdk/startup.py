@@ -11,10 +11,11 @@ from cluster.java.jdk import modules_image as image
 from cluster.java.jdk.artifact_cache import Artifact, discard, locked, states
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import LIBRARIES
+from cluster.java.uploads.jar_cache import INSIDE_JARS, JarCache
 
 _INSIDE_JAR = "/run/harness.jar"
 _INSIDE_ARCHIVE = "/run/harness.jsa"
-INSIDE_FILES = (_INSIDE_JAR, _INSIDE_ARCHIVE)
+INSIDE_FILES = (_INSIDE_JAR, _INSIDE_ARCHIVE, f"{INSIDE_JARS}/mount-point")
 INSIDE_LIBRARIES = "/run/libraries"
 """Where the libraries for programs are, in the sandbox: a directory for each."""
 INSIDE_CLASSES = "/app"
@@ -48,6 +49,7 @@ class Launch:
         self._libraries: tuple[str, ...] = ()
         if libraries is not None:
             self._libraries = (f"-D{LIBRARIES}={INSIDE_LIBRARIES if confined else libraries}",)
+        self.jars = JarCache(jar.parent, libraries, INSIDE_LIBRARIES if confined else "")
         self._for_compiler = self._compiler_archive()
         self._archive: Artifact | None = None
         self._image: Artifact | None = None
@@ -65,7 +67,7 @@ class Launch:
         Args:
             for_program: whether this is for a program's JVM, not for the compiler's.
         """
-        mounts = {}
+        mounts = self.jars.mounts
         if for_program and self._image:
             mounts[str(self._image.path)] = str(image.modules_of(self._jdk))
         else:
@@ -156,6 +158,7 @@ class Launch:
 
     def release(self) -> None:
         """Stop holding image and archives; no JVM may still run from them."""
+        self.jars.close()
         if self._for_compiler:
             self._for_compiler.release()
             self._for_compiler = None

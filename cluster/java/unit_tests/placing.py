@@ -10,6 +10,7 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
+from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import may_vary, with_binaries
 from cluster.java.unit_tests.precedence import Chosen, choose, place, without_foreign_services
@@ -53,6 +54,8 @@ def compiled_with_tests(
     program = work.program
     tests = program.unit_tests or UnitTests()
     chosen: Chosen = yield work.in_thread(choose, program, tests)  # it reads all sources
+    if refusal := refuse_lombok((*tests.sources, *chosen.sources)):
+        return refusal
     asked = msgspec.structs.asdict(program.options)
     options = CompilerOptions(**asked, own=len(tests.sources), support=program.support)
     compiled = yield work.compile((*tests.sources, *chosen.sources), options)
@@ -64,12 +67,12 @@ def compiled_with_tests(
     left_out = (*chosen.left_out, *answer.replaced)
     if answer.status in {CRASHED, FAILED}:
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
-        why = answer.crash or first_error(answer)
+        compilation, why = add_jar_hint(program, compilation, answer.crash or first_error(answer))
         return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
     found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
-    error = first_error(answer) if has_errors else ""
+    compilation, error = add_jar_hint(program, compilation, first_error(answer) if has_errors else "")
     names = [name.replace("/", ".") for name in answer.classes]
     wanted = tuple(_resolved(name, names) for name in tests.classes) or found
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:

@@ -13,9 +13,11 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
+from cluster.api.jars import InvalidJar
 from cluster.java.execution.job_run import JobRun
+from cluster.java.uploads.class_path import ClassPath
 from cluster.java.uploads.store import UploadStore
-from cluster.wire.jobs import DataFile, Input, Outcome, TestCase, Verdict
+from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, TestCase, Verdict
 
 STDIN, EXPECTED, FILES = "stdin", "expected", "files"
 """Places of `Upload`."""
@@ -68,9 +70,16 @@ class Parts:
         """Return the program's data files with those that were left out; fails with Missing."""
         files = list(self._work.program.files)
         for part in self._work.program.uploads:
-            if part.place == FILES:
+            if part.place == FILES and not part.jar:
                 files.append(DataFile(part.name, (yield self.read(part.sha256))))
         return tuple(files)
+
+    def read_blocking(self, sha256: str) -> bytes:
+        """Return the bytes with this hash, in a thread; raises Missing."""
+        data = self._sent[sha256] if sha256 in self._sent else self._store.read(sha256)
+        if data is None:
+            raise Missing(sha256)
+        return data
 
 
 @inlineCallbacks
@@ -98,11 +107,33 @@ def with_uploads(
         if work.cancelled:
             return Outcome(Verdict.CANCELLED, "cancelled")
         work.program = msgspec.structs.replace(program, files=files)
-        outcome = yield perform(work)
+        has_jars = any(part.jar for part in program.uploads)
+        outcome = yield _perform_with_jars(work, parts, perform) if has_jars else perform(work)
     except Missing as error:  # it was damaged on disk
         return _lacking(error.args)
     finally:
         store.release(needed)
+    return outcome
+
+
+@inlineCallbacks
+def _perform_with_jars(
+    work: JobRun, parts: Parts, perform: Perform
+) -> Generator[Deferred[Any], Any, Outcome]:
+    class_path = ClassPath(work._toolchain.sandbox._launch.jars)
+    try:
+        try:
+            work.program = yield work.in_thread(class_path.link, work.program, parts.read_blocking)
+        except InvalidJar as error:
+            return Outcome(Verdict.COMPILE_ERROR, str(error), Compilation(text=f"error: {error}\n"))
+        except OSError as error:
+            return Outcome(Verdict.INTERNAL_ERROR, f"this worker can't store the jars: {error}")
+        if work.cancelled:
+            return Outcome(Verdict.CANCELLED, "cancelled")
+        work.options = msgspec.structs.replace(work.options, libraries=work.program.options.libraries)
+        outcome: Outcome = yield perform(work)
+    finally:
+        class_path.release()
     return outcome
 
 

@@ -11,6 +11,7 @@ import struct
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 import attrs
+import msgspec
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.entry_point import Entry, NoEntry
@@ -58,6 +59,31 @@ class _Cursor:
 
     def text(self) -> str:
         return self.take(self.number()).decode("utf-8", "replace")
+
+
+class JarFile(msgspec.Struct, frozen=True):
+    """A jar that JVMs read from disk.
+
+    Attributes:
+        name: for messages.
+        key: identifies its contents.
+        path: valid while its job runs.
+    """
+
+    name: str
+    key: str
+    path: str
+
+
+class SupportWithJars(Support, frozen=True):
+    """Support files, and the jars that follow them on the class path."""
+
+    jars: tuple[JarFile, ...] = ()
+
+
+def jar_files(support: Support | None) -> tuple[JarFile, ...]:
+    """Return the jars on disk among the support files."""
+    return support.jars if isinstance(support, SupportWithJars) else ()
 
 
 class CompilerOptions(Options, frozen=True):
@@ -150,6 +176,8 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = DE
     parts.extend(map(_source, beside.sources))
     parts.append(struct.pack(">I", len(beside.binaries)))
     parts.extend(_text(file.name) + _packed(file.data) for file in beside.binaries)
+    parts.append(struct.pack(">I", len(jar_files(support))))
+    parts.extend(_text(jar.name) + _text(jar.key) + _text(jar.path) for jar in jar_files(support))
     return _packed(b"".join(parts))
 
 

@@ -9,8 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
-from cluster.limits import FRAME_MAX
-from cluster.wire.framing import FrameDecoder, prefix
+from cluster.wire.framing import FRAME_WITH_JARS_MAX, FrameDecoder, prefix
 
 
 def framed(*bodies: bytes) -> bytes:
@@ -51,4 +50,4 @@ def test_only_the_first_frame_has_the_smaller_bound() -> None:
 
 def test_a_frame_larger_than_a_frame_may_be_never_leaves() -> None:
     with pytest.raises(LocalProtocolError):
-        prefix(bytes(FRAME_MAX + 1))
+        prefix(bytes(FRAME_WITH_JARS_MAX + 1))

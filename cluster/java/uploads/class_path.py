@@ -1,0 +1,74 @@
+"""Puts the jars of a request on the class path of its job."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable
+from functools import partial
+
+import msgspec
+
+from cluster.api.jars import InvalidJar
+from cluster.java.uploads.jar_cache import CachedJar, JarCache
+from cluster.java.uploads.jar_contents import MOCKITO_SETTINGS
+from cluster.java.vm.protocol import JarFile, SupportWithJars
+from cluster.wire.jobs import Program, Support
+
+_MOCKITO_SETTINGS_HASH = hashlib.sha256(MOCKITO_SETTINGS).hexdigest()
+
+
+class ClassPath:
+    """The jars that one job has acquired."""
+
+    def __init__(self, cache: JarCache) -> None:
+        self._cache = cache
+        self._acquired: list[CachedJar] = []
+
+    def link(self, program: Program, read: Callable[[str], bytes]) -> Program:
+        """Return the program with its jars as support files; blocks.
+
+        The worker's libraries move behind the jars, so that the request's version of a library wins. JUnit
+        stays in front if it runs the unit tests.
+
+        Args:
+            read: returns an upload by its hash.
+
+        Raises:
+            InvalidJar: a jar is corrupt.
+            OSError: a jar can't be stored.
+        """
+        for_tests = program.unit_tests is not None
+        jars = [
+            self._acquire(upload.name, upload.sha256, partial(read, upload.sha256), for_tests=for_tests)
+            for upload in program.uploads
+            if upload.jar
+        ]
+        if any(jar.has_mockito for jar in self._acquired):
+            settings = self._acquire("", _MOCKITO_SETTINGS_HASH, lambda: MOCKITO_SETTINGS, for_tests=False)
+            jars.insert(0, settings)
+        in_front = []
+        for name in program.options.libraries:
+            library = self._cache.find_library(name)
+            if for_tests and library.has_junit:
+                in_front.append(name)
+            else:
+                jars += [JarFile(path, path, path) for path in library.paths]
+        support = program.support or Support()
+        return msgspec.structs.replace(
+            program,
+            options=msgspec.structs.replace(program.options, libraries=tuple(in_front)),
+            support=SupportWithJars(support.sources, support.binaries, tuple(jars)),
+        )
+
+    def _acquire(self, name: str, sha256: str, read: Callable[[], bytes], *, for_tests: bool) -> JarFile:
+        try:
+            jar = self._cache.acquire(sha256, read, for_tests=for_tests)
+        except InvalidJar as error:
+            raise InvalidJar(f"{name}: {error}") from error
+        self._acquired.append(jar)
+        return JarFile(name, jar.key, self._cache.path_of(jar))
+
+    def release(self) -> None:
+        """Release all jars, also after `link` has failed."""
+        while self._acquired:
+            self._cache.release(self._acquired.pop())

@@ -1,0 +1,216 @@
+"""Caches the jars of requests in a directory that every sandbox mounts, so that no run has to copy them.
+
+Sandboxes start before their program is known, so all of them get the same directory. It can't be listed. A
+jar is linked into it only while jobs use it, under a random name that only those jobs' JVMs receive.
+
+Everything but `release` may block, and is called in threads.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import secrets
+import shutil
+import zipfile
+from collections import OrderedDict
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from threading import Lock
+
+import attrs
+
+from cluster.java.uploads.jar_contents import prepare_jar
+from cluster.limits import MIB
+
+INSIDE_JARS = "/run/jars"
+CACHE_BYTES = 512 * MIB
+"""Size of the cache; jars that jobs use are not evicted."""
+
+_PREFIX = "jars-"
+_MOUNTED = "mounted"
+_CACHED = "cached"
+_NOT_LISTABLE = 0o311
+"""Also for the owner: programs run as this user unless the node is root, and their mount is read-only."""
+_MIN_BYTES = 64 * 1024
+"""What a small jar counts as, which bounds their number."""
+
+
+@attrs.define
+class CachedJar:
+    """A verified jar.
+
+    Attributes:
+        key: identifies its contents.
+        link: its name in the mounted directory, while it has users.
+    """
+
+    key: str
+    size: int
+    has_mockito: bool
+    users: int = 0
+    link: str = ""
+
+
+@attrs.frozen
+class LibraryJars:
+    """The jars of one of the worker's libraries, as JVMs see them."""
+
+    paths: tuple[str, ...]
+    has_junit: bool
+
+
+class JarCache:
+    """The jars that the JVMs of one JDK can open.
+
+    Args:
+        parent: the artifact cache, which the programs' user can enter.
+        libraries: the directory with the worker's libraries, if any.
+        inside_libraries: where sandboxes have that directory; empty without a sandbox.
+    """
+
+    def __init__(
+        self, parent: Path, libraries: Path | None, inside_libraries: str, capacity: int = CACHE_BYTES
+    ) -> None:
+        self._directory = parent / f"{_PREFIX}{secrets.token_hex(8)}"
+        self._libraries = libraries
+        self._inside_libraries = inside_libraries
+        self._capacity = capacity
+        self._descriptor = -1
+        self._jars: OrderedDict[str, CachedJar] = OrderedDict()
+        self._library_jars: dict[str, LibraryJars] = {}
+        self._lock = Lock()
+        self._adding = Lock()  # concurrent jobs verify a new jar once
+        if inside_libraries:
+            with suppress(OSError):  # only programs with jars fail
+                self._create()
+
+    @property
+    def mounts(self) -> dict[str, str]:
+        """What sandboxes mount, and where."""
+        return {str(self._directory / _MOUNTED): INSIDE_JARS} if self._descriptor >= 0 else {}
+
+    def _create(self) -> None:
+        for other in self._directory.parent.glob(f"{_PREFIX}*"):
+            _remove_abandoned(other)
+        # Locked before it gets its name: other nodes remove unlocked directories.
+        new = self._directory.with_name(f"build-{self._directory.name}")
+        for path, mode in ((new, 0o711), (new / _MOUNTED, _NOT_LISTABLE), (new / _CACHED, 0o700)):
+            path.mkdir()
+            path.chmod(mode)
+        descriptor = os.open(new, os.O_RDONLY | os.O_CLOEXEC)
+        fcntl.flock(descriptor, fcntl.LOCK_SH)
+        new.rename(self._directory)
+        self._descriptor = descriptor
+
+    def acquire(self, sha256: str, read: Callable[[], bytes], *, for_tests: bool) -> CachedJar:
+        """Make a jar available until `release`; `read` is called only if it is not cached.
+
+        Raises:
+            InvalidJar: it is corrupt.
+            OSError: it can't be stored.
+        """
+        key = f"{sha256}-tests" if for_tests else sha256
+        if jar := self._use(key):
+            return jar
+        with self._adding:
+            if jar := self._use(key):
+                return jar
+            if self._descriptor < 0:
+                if self._inside_libraries:
+                    raise OSError(f"{self._directory} could not be created when the node started")
+                self._create()
+            data, has_mockito = prepare_jar(read(), for_tests=for_tests)
+            jar = CachedJar(key, max(len(data), _MIN_BYTES), has_mockito)
+            self._evict(jar.size)
+            path = self._directory / _CACHED / key
+            try:
+                path.write_bytes(data)
+                path.chmod(0o444)
+                with self._lock:
+                    self._link(jar)
+                    self._jars[key] = jar
+            except OSError:
+                path.unlink(missing_ok=True)
+                raise
+            return jar
+
+    def _use(self, key: str) -> CachedJar | None:
+        with self._lock:
+            if jar := self._jars.get(key):
+                self._link(jar)
+                self._jars.move_to_end(key)
+            return jar
+
+    def _link(self, jar: CachedJar) -> None:
+        if not jar.users:
+            jar.link = f"{secrets.token_hex(16)}.jar"
+            (self._directory / _MOUNTED / jar.link).hardlink_to(self._directory / _CACHED / jar.key)
+        jar.users += 1
+
+    def release(self, jar: CachedJar) -> None:
+        """End one use of a jar; after the last, no sandbox can open it."""
+        with self._lock:
+            jar.users -= 1
+            if not jar.users:
+                with suppress(OSError):  # the cache is closed
+                    (self._directory / _MOUNTED / jar.link).unlink()
+
+    def _evict(self, needed: int) -> None:
+        evicted = []
+        with self._lock:
+            excess = sum(jar.size for jar in self._jars.values()) + needed - self._capacity
+            for jar in tuple(self._jars.values()):
+                if excess > 0 and not jar.users:
+                    excess -= jar.size
+                    evicted.append(self._jars.pop(jar.key))
+        for jar in evicted:
+            (self._directory / _CACHED / jar.key).unlink(missing_ok=True)
+
+    def path_of(self, jar: CachedJar) -> str:
+        """Return the path at which JVMs find an acquired jar."""
+        return f"{INSIDE_JARS if self._inside_libraries else self._directory / _MOUNTED}/{jar.link}"
+
+    def find_library(self, name: str) -> LibraryJars:
+        """Return the jars of a library of this worker.
+
+        Raises:
+            OSError: there is no such library.
+        """
+        if name not in self._library_jars:
+            if self._libraries is None:
+                raise FileNotFoundError(f"no library {name}")
+            jars = sorted((self._libraries / name).iterdir())
+            paths = (f"{self._inside_libraries or self._libraries}/{name}/{jar.name}" for jar in jars)
+            self._library_jars[name] = LibraryJars(tuple(paths), any(map(_has_junit, jars)))
+        return self._library_jars[name]
+
+    def close(self) -> None:
+        """Delete all jars; no JVM may be started afterwards."""
+        if self._descriptor >= 0:
+            _remove(self._directory)
+            os.close(self._descriptor)
+            self._descriptor = -1
+
+
+def _has_junit(jar: Path) -> bool:
+    with zipfile.ZipFile(jar) as archive:
+        return any(name.startswith(("org/junit/", "junit/")) for name in archive.namelist())
+
+
+def _remove_abandoned(directory: Path) -> None:
+    """Remove the directory of a killed node; that of a running node is locked."""
+    with suppress(OSError):
+        descriptor = os.open(directory, os.O_RDONLY | os.O_CLOEXEC | os.O_NOFOLLOW)
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            _remove(directory)
+        finally:
+            os.close(descriptor)
+
+
+def _remove(directory: Path) -> None:
+    with suppress(OSError):
+        (directory / _MOUNTED).chmod(0o700)
+    shutil.rmtree(directory, ignore_errors=True)

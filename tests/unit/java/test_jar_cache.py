@@ -1,0 +1,65 @@
+"""A worker's cache of jars."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+
+from cluster.java.uploads.jar_cache import JarCache
+from cluster.java.uploads.jar_contents import prepare_jar
+from tests.support.jars import make_jar, read_jar
+
+JAR = make_jar({"A.class": "a"})
+
+
+def not_read() -> bytes:
+    pytest.fail("a cached jar was read again")
+
+
+def test_a_jar_is_read_once_and_has_a_path_only_while_it_is_used(tmp_path: Path) -> None:
+    cache = JarCache(tmp_path, None, "")
+    jar = cache.acquire("a", lambda: JAR, for_tests=False)
+    path = Path(cache.path_of(jar))
+    cache.release(cache.acquire("a", not_read, for_tests=False))
+    assert path.read_bytes() == JAR
+    cache.release(jar)
+    assert Path(cache.path_of(cache.acquire("a", not_read, for_tests=False))).exists()
+    assert not path.exists()
+    cache.close()
+    assert list(tmp_path.iterdir()) == []
+
+
+def test_only_unused_jars_are_evicted(tmp_path: Path) -> None:
+    cache = JarCache(tmp_path, None, "", capacity=1)
+    cache.acquire("used", lambda: JAR, for_tests=False)
+    for name in ("old", "new"):
+        cache.release(cache.acquire(name, lambda: JAR, for_tests=False))
+    assert sorted(path.name for path in tmp_path.glob("*/cached/*")) == ["new", "used"]
+    cache.close()
+
+
+def test_the_directory_of_a_killed_node_is_removed(tmp_path: Path) -> None:
+    running, killed = (JarCache(tmp_path, None, "/run/libraries") for _ in range(2))
+    os.close(killed._descriptor)
+    new = JarCache(tmp_path, None, "/run/libraries")
+    assert [Path(*cache.mounts).exists() for cache in (running, killed, new)] == [True, False, True]
+    running.close()
+    new.close()
+
+
+def test_junit_5_is_removed_for_unit_tests_only() -> None:
+    engines = "META-INF/services/org.junit.platform.engine.TestEngine"
+    jar = make_jar(
+        {
+            "org/junit/jupiter/api/Test.class": "",
+            "org/junitpioneer/Extension.class": "",
+            engines: "org.junit.vintage.engine.VintageTestEngine\nnet.jqwik.Engine\n",
+        }
+    )
+    assert prepare_jar(jar, for_tests=False) == (jar, False)
+    assert read_jar(prepare_jar(jar, for_tests=True)[0]) == {
+        "org/junitpioneer/Extension.class": b"",
+        engines: b"\nnet.jqwik.Engine\n",
+    }
