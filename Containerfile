@@ -34,9 +34,10 @@ USER javacluster
 WORKDIR /etc/javacluster
 
 # A node serves about itself on its HTTP port, which is 8888 for every node in a container. On a slow machine the first
-# start prepares the JDK for minutes; `docker compose up --wait` fails once a node is called unhealthy.
+# start prepares the JDK for minutes; `docker compose up --wait` fails once a node is called unhealthy. Unlike urllib,
+# http.client ignores `http_proxy`, which container engines pass in.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=30m \
-    CMD ["python3", "-c", "import urllib.request; urllib.request.urlopen('http://127.0.0.1:8888/readyz', timeout=4)"]
+    CMD ["python3", "-c", "import http.client, sys; c = http.client.HTTPConnection('127.0.0.1', 8888, timeout=4); c.request('GET', '/readyz'); sys.exit(c.getresponse().status != 200)"]
 
 # `exec` makes the node the container's first process, which SIGTERM reaches: it drains, then ends.
 CMD ["sh", "-c", "javacluster init --record-only && exec javacluster node"]
