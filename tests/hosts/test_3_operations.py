@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from tests.hosts.fleet import HELLO, ROOT, Fleet, eventually
+from tests.hosts.fleet import HELLO, ROOT, Fleet, ansible, eventually
 
 PROMETHEUS = "http://127.0.0.1:9090/api/v1"
 
@@ -288,6 +288,69 @@ def test_a_rolling_update_from_the_first_release_loses_no_request(fleet: Fleet, 
     fleet.playbook("deploy", "--limit", fleet.group("gateways")[0], *told)
     assert fleet.submit(HELLO.format("with another"), second).text == "Hello world! with another"
     assert fleet.lives() == life, "a further token needs no restart"
+
+
+INSTALL = "DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends"
+BASE_ON_A_VM = """
+- hosts: gateways[0]
+  become: true
+  pre_tasks:
+    - ansible.builtin.set_fact: {virtualization_type: kvm, cacheable: true}
+  roles: [base]
+"""
+
+
+def test_a_time_daemon_is_installed_only_where_there_is_none(fleet: Fleet, tmp_path: Path) -> None:
+    """The role is told that the container is a virtual machine. No daemon runs: it would ask time servers."""
+    gateway, playbook = fleet.group("gateways")[0], tmp_path / "base.yml"
+    host = fleet.on(gateway)
+    if "time-daemon" in fleet.run(gateway, "dpkg-query --show --showformat='${Provides} '"):
+        pytest.skip("the test would replace the host's own time daemon")
+    playbook.write_text(BASE_ON_A_VM)
+    fleet.run(gateway, "systemctl mask chrony systemd-timesyncd")
+    try:
+        ansible("ansible-playbook", str(playbook))
+        assert host.package("systemd-timesyncd").is_installed
+        fleet.run(gateway, f"{INSTALL} chrony")
+        assert changes(ansible("ansible-playbook", str(playbook))) == []
+        assert host.package("chrony").is_installed
+    finally:
+        fleet.run(gateway, "dpkg --purge chrony systemd-timesyncd; systemctl unmask chrony systemd-timesyncd")
+
+
+def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(
+    fleet: Fleet, tmp_path: Path
+) -> None:
+    """A gateway with `callback_allow` starts only if it can use the key. No output shows a secret."""
+    gateway, peer = fleet.group("gateways")[0], fleet.peers[0]
+    database_password, key = "password-of-the-database", "the-key-that-signs-callbacks"
+    secrets = {
+        "javacluster_jobs_database": f"host=127.0.0.1 dbname=jobs user=jobs password={database_password}",
+        "javacluster_callback_key": key,
+    }
+    vault, password = tmp_path / "vault.yml", tmp_path / "password"
+    vault.write_text(json.dumps(secrets))
+    password.write_text("of the vault")
+    ansible("ansible-vault", "encrypt", f"--vault-password-file={password}", str(vault), inventories=())
+    psql = "runuser -u postgres -- psql --no-align --tuples-only"
+    fleet.run(gateway, f"{INSTALL} postgresql && systemctl start postgresql")
+    create = f"CREATE USER jobs PASSWORD '{database_password}'"
+    fleet.run(gateway, f"{psql} -c \"{create}\" -c 'CREATE DATABASE jobs OWNER jobs'")
+
+    settings = {"gateway": {"allow_anonymous": True, "compat": {"callback_allow": ["grader.example.org"]}}}
+    extra = json.dumps({"all": {"hosts": {gateway: {"javacluster_role_settings": settings}}}})
+    options = (f"--vault-password-file={password}", "-e", f"@{vault}", "--diff", "-v")
+    output = fleet.playbook("deploy", "--limit", f"{gateway},{peer}", *options, extra=extra)
+    assert database_password not in output
+    assert key not in output
+    for name, secret in zip(("jobs-database", "callback.key"), secrets.values(), strict=True):
+        file = fleet.on(gateway).file(f"/etc/javacluster/{name}")
+        assert (file.user, file.group, file.mode) == ("root", "javacluster", 0o640)
+        assert file.content_string == secret
+        assert not fleet.on(peer).file(f"/etc/javacluster/{name}").exists
+    fleet.healthy()
+    tables = f"{psql} jobs -c \"SELECT tablename FROM pg_tables WHERE tableowner = 'jobs'\""
+    eventually(lambda: fleet.run(gateway, tables).strip(), "the gateway creates its tables")
 
 
 def test_reset_leaves_nothing(fleet: Fleet) -> None:

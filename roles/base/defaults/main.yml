@@ -3,11 +3,9 @@
 base_packages: [ca-certificates, procps]
 # Packages of other roles that are installed with these, in one run of apt.
 base_packages_ahead: []
-# Keeps the clock, since certificates are valid between two dates only. Empty: something else does, as in a
-# container, which has its host's clock.
-base_time_package: >-
-  {{ '' if ansible_facts['virtualization_type'] in ['lxc', 'docker', 'podman', 'container']
-     else 'systemd-timesyncd' }}
+# Keeps the clock, since certificates are valid between two dates only. Empty: something else does. A container
+# has its host's clock, and apt would remove an installed time daemon, such as chrony, to install another.
+base_time_package: "{{ '' if __base_has_clock else 'systemd-timesyncd' }}"
 # The service's own user and group.
 base_user: javacluster
 # Where its configuration and secrets are: readable for that group only.

@@ -18,8 +18,7 @@ argument_specs:
       base_time_package:
         type: str
         description: Keeps the clock, by which certificates end. Empty where something else does.
-        default: "{{ '' if ansible_facts['virtualization_type'] in ['lxc', 'docker', 'podman', 'container']\n\
-          \   else 'systemd-timesyncd' }}"
+        default: "{{ '' if __base_has_clock else 'systemd-timesyncd' }}"
       base_user:
         type: str
         description: The service's own user and group.

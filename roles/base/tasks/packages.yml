@@ -3,7 +3,7 @@
 # which describes each package; the names are enough.
 - name: Packages | List them
   ansible.builtin.command:
-    argv: [dpkg-query, --show, "--showformat=${db:Status-Status} ${Package}\\n"]
+    argv: [dpkg-query, --show, "--showformat=${db:Status-Status} ${Package} ${Provides}\\n"]
   register: __base_listed
   changed_when: false
   check_mode: false
@@ -11,5 +11,6 @@
 - name: Packages | Keep the names of those that are installed
   ansible.builtin.set_fact:
     __base_packages_there: >-
-      {{ __base_listed.stdout_lines | select('match', 'installed ')
-         | map('regex_replace', '^installed ', '') }}
+      {{ __base_listed.stdout_lines | select('match', 'installed ') | map('split') | map(attribute=1) }}
+    __base_has_time_daemon: >-
+      {{ __base_listed.stdout_lines | select('match', 'installed .* time-daemon(,| |$)') | length > 0 }}

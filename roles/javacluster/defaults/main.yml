@@ -15,6 +15,11 @@ javacluster_tokens_file: ""
 # The token that verify.yml and drill.yml send their program with. Where a gateway asks for one and there is
 # none here, they send no program.
 javacluster_token: ""
+# Secrets from the vault, which only gateways get. Each is written to a file that node.yml names. Empty: none.
+# The libpq connection string of the job database (docs/how-to/several-gateways.md).
+javacluster_jobs_database: ""
+# The key that signs callbacks (docs/http/call-backs.md), 16 characters or more.
+javacluster_callback_key: ""
 
 # The source tree that the wheel is built from, on the controller.
 javacluster_source: "{{ playbook_dir | dirname }}"

@@ -54,6 +54,16 @@ argument_specs:
         description: The token that verify.yml and drill.yml send their program with.
         no_log: true
         default: ""
+      javacluster_jobs_database:
+        type: str
+        description: The libpq connection string of the gateways' job database. Empty means none.
+        no_log: true
+        default: ""
+      javacluster_callback_key:
+        type: str
+        description: The key with which gateways sign callbacks, 16 characters or more. Empty means none.
+        no_log: true
+        default: ""
       javacluster_source:
         type: str
         description: The source tree that the wheel is built from, on the controller.

@@ -35,6 +35,9 @@
     - not ansible_check_mode
   notify: Reload javacluster
 
+- name: Configure | Write the secrets
+  ansible.builtin.include_tasks: secrets.yml
+
 - name: Configure | Leave out what the release does not know yet
   ansible.builtin.command:
     argv:

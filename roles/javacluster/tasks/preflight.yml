@@ -14,6 +14,16 @@
     fail_msg: put a passphrase of your own into the inventory's vault.yml, and encrypt it with ansible-vault
     quiet: true
 
+- name: Preflight | Check the callback key
+  ansible.builtin.assert:
+    that: >-
+      javacluster_callback_key is string
+      and (javacluster_callback_key | length == 0 or javacluster_callback_key | trim | length >= 16)
+    fail_msg: >-
+      javacluster_callback_key must be a string of 16 characters or more: put the output of
+      `openssl rand -hex 32` into the inventory's vault.yml, in quotes
+    quiet: true
+
 - name: Preflight | Check that the tokens are there
   ansible.builtin.assert:
     that: javacluster_tokens_file | length == 0 or javacluster_tokens_file is file

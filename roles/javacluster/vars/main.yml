@@ -67,9 +67,19 @@ __javacluster_node:
 # What is added to it where tokens are asked for.
 __javacluster_tokens:
   gateway: {tokens_file: "{{ javacluster_directory }}/tokens.yml"}
+# A gateway's secrets by file name; an empty one is not written.
+__javacluster_secrets:
+  jobs-database: "{{ javacluster_jobs_database if javacluster_role == 'gateway' else '' }}"
+  callback.key: "{{ javacluster_callback_key if javacluster_role == 'gateway' else '' }}"
+__javacluster_jobs_database:
+  gateway: {jobs_store_file: "{{ javacluster_directory }}/jobs-database"}
+__javacluster_callback_key:
+  gateway: {compat: {callback_key_file: "{{ javacluster_directory }}/callback.key"}}
 # The whole of it with the inventory's settings.
 __javacluster_document: >-
   {{ __javacluster_node | combine(__javacluster_tokens if javacluster_tokens_file else {},
+     __javacluster_jobs_database if __javacluster_secrets['jobs-database'] else {},
+     __javacluster_callback_key if __javacluster_secrets['callback.key'] else {},
      javacluster_settings, javacluster_role_settings, recursive=true) }}
 # Settings that have come since release 0.1.0: an earlier release gets a node.yml without them.
 __javacluster_newer_settings:
