@@ -17,6 +17,10 @@ HOSTS_PACKAGES := vagrant vagrant-lxc lxc mmdebstrap dnsmasq-base nftables iprou
 # What makes and emulates a machine with a kernel of its own.
 MACHINE_PACKAGES := qemu-system-x86 mmdebstrap e2fsprogs
 
+# What runs libvirt's machines under emulation, and builds their image.
+LIBVIRT_PACKAGES := vagrant vagrant-libvirt libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils xorriso \
+  dnsmasq-base iptables iproute2 openssh-client mmdebstrap e2fsprogs fdisk xz-utils curl git
+
 # On all processors, as clusters leave them idle for much of the time; each has its share of memory.
 PYTEST := PYTHONDONTWRITEBYTECODE= $(BIN)/pytest --numprocesses=auto --maxprocesses=4 --dist=loadgroup --no-loadscope-reorder
 
@@ -31,6 +35,9 @@ up: $(VENV)/.runtime system ## start a cluster on this machine and run an exampl
 .PHONY: down
 down: ## stop the cluster
 	@if [ -x $(BIN)/javacluster ]; then $(BIN)/javacluster down; else echo 'nothing to stop'; fi
+
+.PHONY: ansible
+ansible: $(VENV)/.ansible ## install Ansible into .venv, for `vagrant up` and for real hosts
 
 .PHONY: bench
 bench: $(VENV)/.runtime system ## measure plain java, our engine, a cluster, and a leader killed 20 times
@@ -79,6 +86,14 @@ test-hosts: $(VENV)/.hosts ## Vagrant, Ansible and testinfra on machines with sy
 	  $(APT) update; $(APT) install -y --no-install-recommends $(HOSTS_PACKAGES); fi
 	@$(if $(ALL),HOSTS_TESTS='by_hand or not by_hand') tests/hosts/run
 	@tests/containers/run
+
+.PHONY: test-libvirt
+test-libvirt: $(VENV)/.ansible system ## `vagrant up` with libvirt under software emulation, and one program (root, Debian 12)
+	@if [ "$$(id -u)" != 0 ]; then echo 'test-libvirt needs root: it builds a disk image and runs libvirt' >&2; exit 69; fi
+	@if ! command -v apt-get >/dev/null; then echo 'test-libvirt builds its image on Debian only' >&2; exit 69; fi
+	@if ! dpkg -s $(LIBVIRT_PACKAGES) >/dev/null 2>&1; then echo 'installing $(LIBVIRT_PACKAGES)'; \
+	  $(APT) update; $(APT) install -y --no-install-recommends $(LIBVIRT_PACKAGES); fi
+	@tests/hosts/emulated/run
 
 .PHONY: hostile
 hostile: $(VENV)/.development system ## hostile programs, the whole catalogue; ROWS=exhaustive for what `make test` leaves out
@@ -149,6 +164,11 @@ $(VENV)/.fuzz: $(VENV)/.development
 $(VENV)/.release: $(VENV)/.runtime
 	@echo 'installing build into $(VENV)'
 	@$(PIP) --group release
+	@touch $@
+
+$(VENV)/.ansible: $(VENV)/.runtime
+	@echo 'installing Ansible into $(VENV)'
+	@$(PIP) ansible
 	@touch $@
 
 $(VENV)/.hosts: $(VENV)/.development

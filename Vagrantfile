@@ -2,9 +2,16 @@
 
 # `vagrant up` makes the machines of inventory/vagrant/hosts.yml and has Ansible bring up the cluster on them.
 # PEERS=5 vagrant up makes more of them; what was asked for is remembered until `vagrant destroy` or another number.
+# docs/vagrant.md describes the providers and where their boxes come from.
+
+OLDEST_VAGRANT = "2.3.4"
+if Gem::Version.new(Vagrant::VERSION) < Gem::Version.new(OLDEST_VAGRANT)
+  abort "Vagrant #{Vagrant::VERSION} is too old: install #{OLDEST_VAGRANT} or newer"
+end
 
 require "fileutils"
 require "yaml"
+require_relative "boxes/boxes"
 
 INVENTORY = File.join(__dir__, "inventory", "vagrant")
 CURRENT = File.join(INVENTORY, "current.yml")
@@ -16,11 +23,15 @@ WANTED = LISTED["hosts"].select do |_, machine|
   { "gateway" => true, "peer" => machine["number"] - 10 <= PEERS, "worker" => machine["number"] - 20 <= WORKERS }[machine["kind"]]
 end
 CPUS = 1
-MEMORY_MIB = 1024
+# A node with one slot needs 1.6 GiB, and its service gets nine tenths of the machine's memory (docs/sizing.md).
+MEMORY_MIB = { "gateway" => 1024, "peer" => 2048, "worker" => 2048 }.freeze
+# UEFI, by which Debian's arm64 image boots: where Debian and Fedora have it.
+ARM_FIRMWARE = %w[/usr/share/AAVMF/AAVMF_CODE.fd /usr/share/edk2/aarch64/QEMU_EFI-pflash.raw].find { |path| File.exist?(path) }
+ANSIBLE_PLAYBOOK = Boxes.find_tool("ansible-playbook")
 STATE = ENV["VAGRANT_DOTFILE_PATH"] || File.join(__dir__, ".vagrant")
-BOXES = ENV["HOSTS_BOXES"] || STATE
 
 abort "PEERS must be from 1 to 7, WORKERS from 0 to 2" unless (1..7).cover?(PEERS) && (0..2).cover?(WORKERS)
+abort "set JAVACLUSTER_BOX or JAVACLUSTER_IMAGE, not both" unless Boxes::OWN_BOX.empty? || Boxes::OWN_IMAGE.empty?
 
 # The provider is known only now; Ansible, run by hand later, must find the same machines.
 def remember(provider)
@@ -33,26 +44,46 @@ def debian(name)
   LISTED["hosts"][name]["debian"] || LISTED["vars"]["debian"]
 end
 
-def lxc_box(name)
-  File.join(BOXES, "javacluster-lxc-#{debian(name)}.box")
-end
-
-# The machines come up at the same time; what all of them need, or all with the same box, is done by the first.
-def alone(lock)
+# The machines come up in parallel; the first one does what all of them need.
+def exclusively
   FileUtils.mkdir_p(STATE)
-  File.open(File.join(STATE, lock), "w") do |file|
+  File.open(File.join(STATE, "lock"), "w") do |file|
     file.flock(File::LOCK_EX)
     yield
   end
 end
 
-# What the lxc provider lacks: a box, made from Debian's packages, and a plugin that starts a machine twice (run by
-# root it appends its settings to the container's configuration each time, and the second start then fails).
-def prepare_lxc(name)
-  box = lxc_box(name)
-  alone("#{File.basename(box)}.lock") do
-    system(File.join(__dir__, "tests", "hosts", "build-box"), box, debian(name).to_s, exception: true) unless File.exist?(box)
+def created?(name, provider)
+  File.exist?(File.join(STATE, "machines", name, provider.to_s, "id"))
+end
+
+def check_controller(provider)
+  providers = LISTED["vars"]["networks"].keys
+  unless providers.include?(provider.to_s)
+    raise Boxes::Error, "the provider #{provider} is not supported: pass --provider with one of #{providers.join(', ')}"
   end
+  unless ANSIBLE_PLAYBOOK || ARGV.include?("--no-provision")
+    raise Boxes::Error, "ansible-playbook is missing: install it with `make ansible`"
+  end
+  return unless provider == :libvirt && Boxes.architecture == "arm64" && ARM_FIRMWARE.nil?
+
+  raise Boxes::Error, "UEFI firmware is missing: install the package qemu-efi-aarch64 (Debian, Ubuntu) or edk2-aarch64 (Fedora)"
+end
+
+# The boxes of all new machines are built before the first one is created, so a failure interrupts no creation.
+def prepare_new_machine(machine)
+  provider = machine.provider_name
+  check_controller(provider)
+  return unless Boxes::OWN_BOX.empty?
+
+  others = WANTED.keys.reject { |name| created?(name, provider) }
+  others.map { |name| debian(name) }.uniq.each { |release| Boxes.provide(machine.env, provider, release, machine.ui) }
+  machine.box = Boxes.provide(machine.env, provider, debian(machine.name.to_s), machine.ui)
+end
+
+# vagrant-lxc can't start a machine twice: run by root, it appends its settings to the container's configuration
+# each time, and the second start then fails.
+def remove_appended_lxc_settings(name)
   id = File.join(STATE, "machines", name, "lxc", "id")
   return unless File.exist?(id)
 
@@ -62,28 +93,42 @@ def prepare_lxc(name)
   File.write(config, File.read(config).gsub(/^# VAGRANT-BEGIN$.*^# VAGRANT-END\n/m, ""))
 end
 
-def define(config, name, number)
+# vagrant-libvirt's defaults are those of a PC.
+def configure_arm(libvirt, name)
+  libvirt.machine_arch = "aarch64"
+  libvirt.machine_type = "virt"
+  libvirt.cpu_mode = "host-passthrough"
+  libvirt.features = ["acpi"]
+  libvirt.inputs = []
+  libvirt.graphics_type = "none"
+  return unless ARM_FIRMWARE
+
+  libvirt.loader = ARM_FIRMWARE
+  libvirt.nvram = "/var/lib/libvirt/qemu/nvram/#{File.basename(__dir__)}_#{name}.fd"
+end
+
+def define(config, name, number, memory_mib)
   wanted = WANTED.key?(name)
   config.vm.define name, autostart: wanted do |node|
-    # This box is the cloud image that Debian publishes, for VirtualBox and libvirt, on amd64 and arm64.
-    node.vm.box = "cloud-image/debian-#{debian(name)}"
+    # Not in a provider's override, which would hide the box that an existing machine was created from.
+    Boxes.configure(node.vm, nil, debian(name))
     node.vm.provider :virtualbox do |virtualbox, override|
       virtualbox.linked_clone = true
       virtualbox.cpus = CPUS
-      virtualbox.memory = MEMORY_MIB
+      virtualbox.memory = memory_mib
       override.vm.hostname = name
       override.vm.network :private_network, ip: "#{LISTED['vars']['networks']['virtualbox']}.#{number}"
     end
     node.vm.provider :libvirt do |libvirt, override|
       libvirt.cpus = CPUS
-      libvirt.memory = MEMORY_MIB
+      libvirt.memory = memory_mib
+      configure_arm(libvirt, name) if Boxes.architecture == "arm64"
       override.vm.hostname = name
       override.vm.network :private_network, ip: "#{LISTED['vars']['networks']['libvirt']}.#{number}"
     end
     node.vm.provider :lxc do |lxc, override|
       network = LISTED["vars"]["networks"]["lxc"]
-      override.vm.box = "javacluster/lxc-#{debian(name)}"
-      override.vm.box_url = "file://#{lxc_box(name)}"
+      Boxes.configure(override.vm, :lxc, debian(name))
       override.vm.network :forwarded_port, guest: 22, host: 2222, id: "ssh", disabled: true
       lxc.container_name = "javacluster-#{name}"
       lxc.ssh_ip_addr = "#{network}.#{number}"
@@ -96,8 +141,7 @@ def define(config, name, number)
 
     # Once, over all hosts, after the last of them is up.
     node.vm.provision :ansible do |ansible|
-      own = File.join(__dir__, ".venv", "bin", "ansible-playbook")
-      ansible.playbook_command = own if File.executable?(own)
+      ansible.playbook_command = ANSIBLE_PLAYBOOK if ANSIBLE_PLAYBOOK
       ansible.playbook = "site.yml"
       ansible.inventory_path = INVENTORY
       ansible.limit = "all"
@@ -111,12 +155,19 @@ Vagrant.configure("2") do |config|
   config.vm.synced_folder ".", "/vagrant", disabled: true
   config.trigger.before :up, :reload do |trigger|
     trigger.ruby do |_, machine|
-      alone("lock") { remember(machine.provider_name.to_s) }
-      prepare_lxc(machine.name.to_s) if machine.provider_name == :lxc
+      exclusively do
+        prepare_new_machine(machine) unless machine.id
+        remember(machine.provider_name.to_s)
+      rescue Boxes::Error => e
+        # An exception would be printed for each machine, inside Vagrant's own text, and each would retry the build.
+        $stderr.puts e.message # Vagrant silences `warn`
+        exit!(1)
+      end
+      remove_appended_lxc_settings(machine.name.to_s) if machine.provider_name == :lxc
     end
   end
   config.trigger.after :destroy do |trigger|
     trigger.ruby { |_, _| FileUtils.rm_f(CURRENT) if Dir[File.join(STATE, "machines", "*", "*", "id")].empty? }
   end
-  LISTED["hosts"].each { |name, machine| define(config, name, machine["number"]) }
+  LISTED["hosts"].each { |name, machine| define(config, name, machine["number"], MEMORY_MIB.fetch(machine["kind"])) }
 end
