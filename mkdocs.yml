@@ -66,6 +66,7 @@ nav:
       - Supported hosts: hosts.md
       - Sizing: sizing.md
       - Install on hosts: deployment.md
+      - Virtual machines with Vagrant: vagrant.md
       - Run in containers: containers.md
       - Maintain hosts: maintenance.md
       - Alerts: alerts.md
