@@ -116,6 +116,10 @@ def define(config, name, number, memory_mib)
       virtualbox.linked_clone = true
       virtualbox.cpus = CPUS
       virtualbox.memory = memory_mib
+      if Boxes.architecture == "amd64"
+        # The image's console is the serial port. Without one, the kernel panics while the disk grows at the first boot.
+        virtualbox.customize ["modifyvm", :id, "--uart1", "0x3F8", "4", "--uartmode1", "file", File::NULL]
+      end
       override.vm.hostname = name
       override.vm.network :private_network, ip: "#{LISTED['vars']['networks']['virtualbox']}.#{number}"
     end

@@ -1,5 +1,5 @@
 ---
-# A file whose variable is empty is left alone: the operator may have put it there, and named it in the settings.
+# A file whose variable is empty is left alone: the operator may have put it there by hand.
 - name: Secrets | Write them
   ansible.builtin.copy:
     content: "{{ __javacluster_secrets[item] }}"

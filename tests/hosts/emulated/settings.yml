@@ -1,6 +1,7 @@
 ---
 # Emulated machines are ten to thirty times slower than real ones.
 ansible_timeout: 300
+java_library_packages: []  # the image does not have them
 javacluster_ready_s: 1800
 javacluster_poll_s: 5
 javacluster_watchdog_s: 600
