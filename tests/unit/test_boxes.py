@@ -263,6 +263,24 @@ def test_a_libvirt_box_has_the_grown_image_and_a_seed_with_the_key(tmp_path, mir
     assert (user["name"], user["ssh_authorized_keys"]) == ("vagrant", [KEY])
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root builds this box")
+@pytest.mark.parametrize("installed", [False, True])
+def test_the_lxc_box_needs_a_working_mmdebstrap(tmp_path, tools, installed):
+    need("apt-get")
+    for name in ("dirname", "grep", "id", "mktemp", "rm", "sed", "sort"):
+        (tools / name).symlink_to(shutil.which(name))
+    write_script(tools / "apt-get", "echo deb file:///packages bookworm main")
+    write_script(tools / "apt-config", "")
+    if installed:
+        write_script(tools / "mmdebstrap", "printf 'W: slow\\nE: no such package\\nE: failed\\n' >&2; exit 1")
+    (tmp_path / "out").mkdir()
+    command = [ROOT / "boxes" / "build-lxc", tmp_path / "out" / "debian.box", "12", "key.pub"]
+    environment = {"PATH": str(tools), "TMPDIR": str(tmp_path / "out")}
+    done = subprocess.run(command, env=environment, capture_output=True, text=True)
+    pattern = "no such package.*then retry" if installed else "^mmdebstrap is missing: install"
+    assert_refused(tmp_path, done, pattern)
+
+
 def test_an_old_vagrant_is_refused():
     need("ruby")
     script = 'module Vagrant; VERSION = "2.2.19"; end; load "./Vagrantfile"'
@@ -315,6 +333,16 @@ def test_vagrant_up_reports_a_failure_once_for_all_machines(tmp_path, mirror, va
     assert_one_line(vagrant("up", "--no-provision"), "does not match its SHA-512 checksum")
     assert mirror.requests == [SUMS, IMAGE]
     assert [*(tmp_path / "home" / "boxes").iterdir(), *(tmp_path / "home" / "tmp").iterdir()] == []
+
+
+@pytest.mark.exhaustive
+def test_missing_ansible_is_reported_before_any_download(mirror, vagrant):
+    path = [each for each in os.get_exec_path() if not shutil.which("ansible-playbook", path=each)]
+    if not shutil.which("vagrant", path=os.pathsep.join(path)):
+        pytest.skip("Ansible is installed beside Vagrant")
+    mirror.files.clear()
+    assert_one_line(vagrant("up", PATH=os.pathsep.join(path)), "^ansible-playbook is missing: .*make ansible")
+    assert mirror.requests == []
 
 
 WRONG_FORMAT = "Wrong image format specified for box"
