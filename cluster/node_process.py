@@ -44,7 +44,7 @@ from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, initial_metadata
 from cluster.errors import ClusterError, EnvironmentFault
-from cluster.gateway.auth.tokens_and_rates import access_of
+from cluster.gateway.auth.tokens_and_rate_limits import access_of
 from cluster.gateway.cluster_view import ClusterView, view_of
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.dependencies import NodeDependencies

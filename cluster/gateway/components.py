@@ -10,7 +10,7 @@ from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
 
 from cluster.config import NodeConfig
-from cluster.gateway.auth.tokens_and_rates import Access
+from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import callbacks_of
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner

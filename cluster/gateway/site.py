@@ -17,8 +17,7 @@ from twisted.web.server import Request
 from cluster.core.effects import Level
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.auth.tokens_and_rates import Caller, Header
-from cluster.gateway.compat.openapi import SCHEMES, compat_paths
+from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.dependencies import NodeDependencies
@@ -29,9 +28,10 @@ from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.dependencies import GatewayDependencies, RouteDependencies
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FILE
-from cluster.gateway.routes.helpers import Endpoint
 from cluster.gateway.routes.interfaces import WithSlashes
+from cluster.gateway.routes.interfaces_openapi import SCHEMES, compat_paths
 from cluster.gateway.routes.openapi import Description, document
 from cluster.gateway.routes.responses import job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource

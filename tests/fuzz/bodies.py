@@ -16,7 +16,7 @@ from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.parameters import NO_JSON, UNEVEN, parameters_of
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
-from cluster.gateway.compat.uploads import sort_contents, unpack
+from cluster.gateway.compat.submitted_files import sort_contents, unpack
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import HttpProblem

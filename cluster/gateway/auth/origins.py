@@ -19,7 +19,7 @@ from urllib.parse import unquote_to_bytes
 
 from twisted.logger import Logger
 
-from cluster.gateway.auth.tokens_and_rates import Header
+from cluster.gateway.auth.tokens_and_rate_limits import Header
 from cluster.gateway.problems import HttpProblem
 
 ANY = "*"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import attrs
 
-from cluster.gateway.auth.tokens_and_rates import Caller
+from cluster.gateway.auth.tokens_and_rate_limits import Caller
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.compat.support_files import runnable

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 import msgspec
 
 from cluster.api.schemas import FILES_MAX
-from cluster.gateway.compat.uploads import is_source_name, support_of
+from cluster.gateway.compat.submitted_files import is_source_name, support_of
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.wire.jobs import Program, Refusal
 

@@ -31,7 +31,7 @@ from cluster.gateway.mcp.asgi import Application, Bridge
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.dependencies import RouteDependencies
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.gateway.server.requests import body_of

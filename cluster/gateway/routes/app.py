@@ -29,7 +29,7 @@ from cluster.core.effects import Level
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
-from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.logs import (
     FOLLOWERS_MAX,
@@ -41,15 +41,8 @@ from cluster.gateway.logs import (
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, problem_of, problem_reply
 from cluster.gateway.routes import cluster_info
-from cluster.gateway.routes.helpers import (
-    Endpoint,
-    argument,
-    begin,
-    begin_stream,
-    integer,
-    preferred,
-    within_quota,
-)
+from cluster.gateway.routes.endpoint import Endpoint, begin, begin_stream, within_quota
+from cluster.gateway.routes.query_parameters import argument, integer, preferred
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER

@@ -13,7 +13,7 @@ from werkzeug.http import parse_accept_header
 from twisted.web.server import Request
 
 from cluster.gateway.problems import TEXT, HttpProblem, Reply
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 
 POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; "

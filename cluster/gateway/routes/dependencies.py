@@ -10,7 +10,7 @@ from twisted.web.server import Request
 
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.token_headers import authorization_of
-from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header
+from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.dependencies import NodeDependencies

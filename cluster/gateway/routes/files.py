@@ -22,14 +22,14 @@ from cluster.api.schema_errors import quoted
 from cluster.api.schemas import STDIN_MAX, FileInfo
 from cluster.core.shared.sizes import program_bytes
 from cluster.errors import Unavailable
-from cluster.gateway.auth.tokens_and_rates import Access
+from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import FRAME_MAX, MIB, Limits

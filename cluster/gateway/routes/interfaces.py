@@ -8,7 +8,7 @@ from typing import Protocol
 import attrs
 
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 
 
 class Interface(Protocol):

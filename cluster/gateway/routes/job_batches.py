@@ -41,7 +41,7 @@ from cluster.gateway.jobs.storage.records import JobRecord, NewJob
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply, problem_document, problem_of
 from cluster.gateway.routes.dependencies import RouteDependencies
-from cluster.gateway.routes.helpers import argument, integer
+from cluster.gateway.routes.query_parameters import argument, integer
 from cluster.gateway.routes.responses import OURS, result_of
 from cluster.gateway.server.requests import caller_of
 from cluster.wire.jobs import Verdict

@@ -29,8 +29,9 @@ from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply
 from cluster.gateway.routes.dependencies import RouteDependencies
-from cluster.gateway.routes.helpers import Endpoint, begin_stream, integer, within_quota
+from cluster.gateway.routes.endpoint import Endpoint, begin_stream, within_quota
 from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes
+from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
 from cluster.gateway.server.body_stream import with_runs
 from cluster.gateway.server.requests import caller_of

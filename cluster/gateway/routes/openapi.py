@@ -40,7 +40,7 @@ from cluster.gateway.logs import LINES_MAX
 from cluster.gateway.parsing.tests_request import NOT_FOR_UNIT_TESTS
 from cluster.gateway.problems import JSON, PROBLEM, Reply
 from cluster.gateway.routes.cluster_info import ClusterInfo
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.job_batches import CURSOR, PAGE_MAX
 from cluster.limits import Limits
 from cluster.version import __version__

@@ -40,7 +40,7 @@ from cluster.gateway.server.body_stream import (
     unit_test_result,
     with_runs,
 )
-from cluster.gateway.tests_result import points_of, tests_text
+from cluster.gateway.suite_results import points_of, tests_text
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 
 OUTPUT_HEADING = b"Standard output:\n"

@@ -18,9 +18,10 @@ from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import JSON, Reply, encode_reply
 from cluster.gateway.routes.dependencies import RouteDependencies
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FileRoutes
-from cluster.gateway.routes.helpers import Endpoint, preferred
 from cluster.gateway.routes.jobs import RUN, JobRoutes
+from cluster.gateway.routes.query_parameters import preferred
 from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.runtimes import runtimes_of
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from twisted.internet.interfaces import IAddress
 from twisted.web.server import Request
 
-from cluster.gateway.auth.tokens_and_rates import Access, Caller, Header, bearer
+from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, bearer
 
 
 def from_address(address: IAddress | None) -> str:

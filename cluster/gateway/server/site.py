@@ -23,7 +23,7 @@ from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.proxies import Proxies
-from cluster.gateway.auth.tokens_and_rates import Header
+from cluster.gateway.auth.tokens_and_rate_limits import Header
 from cluster.gateway.server.connection import OTHER, CheckEarly, CountResponse, HttpConnection, RefuseBody
 from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.requests import from_address

@@ -18,7 +18,7 @@ from twisted.web.resource import IResource
 from cluster.config import GatewaySettings, WorkSettings
 from cluster.core.effects import Answer, Level, ShowProgress
 from cluster.core.events import Event, RequestArrived
-from cluster.gateway.auth.tokens_and_rates import open_to_all
+from cluster.gateway.auth.tokens_and_rate_limits import open_to_all
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.core_bridge import CoreBridge

@@ -16,7 +16,7 @@ from twisted.web.client import ResponseNeverReceived
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.core.effects import Answer
 from cluster.core.events import RequestAbandoned, RequestArrived
-from cluster.gateway.auth.tokens_and_rates import Access
+from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.compat.sandboxfusion import detached_calls as kept
 from cluster.gateway.compat.sandboxfusion.console import console_text
 from cluster.gateway.compat.sandboxfusion.detached_calls import KEPT_S

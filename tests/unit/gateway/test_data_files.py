@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from cluster.gateway.compat.uploads import sort_contents
+from cluster.gateway.compat.submitted_files import sort_contents
 from cluster.gateway.parsing.data_files import (
     PAGE,
     InvalidFiles,

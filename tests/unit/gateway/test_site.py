@@ -15,7 +15,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
 from cluster.core.events import RequestAbandoned
-from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.logs import FOLLOW_BACKLOG_MAX
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.connection import (

@@ -13,7 +13,7 @@ import pytest
 from cluster.api.points import DEFAULT_POINTS, points_of
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
-from cluster.gateway.tests_result import as_run
+from cluster.gateway.suite_results import as_run
 from cluster.java.unit_tests.events import Ended, Found, Listed, RunFinished, decode
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.results import LEAST_OUTPUT, TESTS_MAX, Results

@@ -20,7 +20,7 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.server.requests import body_of
 from cluster.text_files import json_of

@@ -18,11 +18,11 @@ from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.jobe.runargs import split_runargs
 from cluster.gateway.compat.output import printed_output
-from cluster.gateway.compat.uploads import is_source_name, size_error, support_of
+from cluster.gateway.compat.submitted_files import is_source_name, size_error, support_of
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
-from cluster.gateway.tests_result import as_run
+from cluster.gateway.suite_results import as_run
 from cluster.java_source import read_declarations
 from cluster.limits import Limits
 from cluster.text_files import json_of

@@ -12,7 +12,7 @@ from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.problems import TEXT, Reply, encode_reply
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.version import __version__
 
 UNKNOWN = {"status": 404, "error": "Not Found"}

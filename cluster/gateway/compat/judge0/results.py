@@ -28,7 +28,7 @@ from cluster.gateway.compat.judge0.about import (
 from cluster.gateway.compat.judge0.translate import KB, Submission, encoded
 from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.tests_result import as_run
+from cluster.gateway.suite_results import as_run
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 
 _BY_SIGNAL: Mapping[int, int] = {11: SIGSEGV, 25: SIGXFSZ, 8: SIGFPE, 6: SIGABRT}

@@ -17,7 +17,7 @@ from twisted.web.server import Request
 
 from cluster.errors import Unavailable
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import results as judge0_answers
@@ -33,7 +33,8 @@ from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
 from cluster.gateway.problems import TEXT, HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.helpers import Endpoint, argument
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.server.requests import body_of
 from cluster.limits import MIB

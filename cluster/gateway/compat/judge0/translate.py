@@ -15,8 +15,8 @@ from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
+from cluster.gateway.compat.submitted_files import as_text, size_error, sort_contents, support_of, unpack
 from cluster.gateway.compat.support_files import with_files
-from cluster.gateway.compat.uploads import as_text, size_error, sort_contents, support_of, unpack
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown

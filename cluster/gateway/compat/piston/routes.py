@@ -15,7 +15,7 @@ from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.helpers import Endpoint
+from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers, job_headers, status_of
 from cluster.gateway.server.requests import body_of
 from cluster.wire.jobs import Reason, Refusal, Verdict

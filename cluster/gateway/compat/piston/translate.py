@@ -14,14 +14,14 @@ from msgspec import UNSET, UnsetType
 from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.output import merged_output, printed_output
+from cluster.gateway.compat.submitted_files import as_text, size_error
 from cluster.gateway.compat.support_files import with_files
-from cluster.gateway.compat.uploads import as_text, size_error
 from cluster.gateway.compat.versions import is_any, newest_matching, release_to_ask
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
-from cluster.gateway.tests_result import as_run
+from cluster.gateway.suite_results import as_run
 from cluster.java_source import read_declarations
 from cluster.limits import Limits, written
 from cluster.text_files import json_of

@@ -17,7 +17,7 @@ from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
 from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.auth.tokens_and_rates import Caller, Header
+from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.sandboxfusion import translate as fusion
@@ -27,7 +27,8 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.helpers import Endpoint, integer
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.semaphore import FairSemaphore
 from cluster.gateway.server.requests import body_of, sender_of

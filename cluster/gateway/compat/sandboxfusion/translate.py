@@ -11,7 +11,7 @@ import msgspec
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
-from cluster.gateway.compat.uploads import size_error, sort_contents
+from cluster.gateway.compat.submitted_files import size_error, sort_contents
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown

@@ -17,8 +17,8 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of, new_token, parse, render
 from cluster.core.shared.quota import Quota
 from cluster.errors import ConfigError
-from cluster.gateway.auth import tokens_and_rates
-from cluster.gateway.auth.tokens_and_rates import Access, Caller, access_of
+from cluster.gateway.auth import tokens_and_rate_limits as tokens_and_rates
+from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, access_of
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.problems import HttpProblem
 from cluster.ids import Role, Status
