@@ -16,7 +16,7 @@ from cluster.wire.runtimes import Offer, in_order
 
 
 class ShownState(enum.StrEnum):
-    """The state of a node as others show it: one that was told to stop is `STOPPING`, then has `LEFT`."""
+    """The state of a node as others show it: one that was asked to stop is `STOPPING`, then has `LEFT`."""
 
     LOOKING = "LOOKING"
     FOLLOWING = "FOLLOWING"
@@ -104,7 +104,7 @@ class ClusterView:
     default_java: int = 0
 
     def jdks(self) -> dict[str, list[NodeView]]:
-        """Return the living nodes that run programs, by the versions of their JDKs, the oldest first."""
+        """Return the live nodes that run programs, by the versions of their JDKs, the oldest first."""
         found: dict[str, list[NodeView]] = {}
         for node in self.nodes:
             if node.role is Role.GATEWAY or node.status not in {Status.ALIVE, Status.SUSPECT}:
@@ -208,7 +208,7 @@ def _with_step(trouble: str, step: str) -> str:
 def _state_of(
     node: int, facts: NodeFacts | None, status: Status, snapshot: NodeSnapshot
 ) -> ShownState | None:
-    """Return a node's state; of itself and its leader this node knows more than gossip has told (I11)."""
+    """Return a node's state; of itself and its leader this node knows more than gossip has reported (I11)."""
     if node == snapshot.me:
         return ShownState(snapshot.state)
     if node == snapshot.leader:

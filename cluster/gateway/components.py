@@ -71,7 +71,7 @@ def gateway_dependencies(
 ) -> GatewayDependencies:
     """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
 
-    `slots` returns the slots of the cluster, `utc` seconds since 1970. For `read_secret` see
+    `slots` returns the slots of the cluster, `utc` Unix time. For `read_secret` see
     `net.disk.atomic_write`.
 
     Raises:

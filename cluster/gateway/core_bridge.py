@@ -1,4 +1,4 @@
-"""Bridge between HTTP handlers that await an answer and the core's events.
+"""Bridge between HTTP handlers that await a response and the core's events.
 
 Each waiter has its own number and its own Deferred. The framework cancels a handler's Deferred when its
 client disconnects; that abandons only this waiter's request (C4, W9), and the core decides whether the job
@@ -23,7 +23,7 @@ from cluster.wire.messages import Progressed
 
 @attrs.frozen
 class JobResponse:
-    """The answer that a waiter gets.
+    """The response that a waiter gets.
 
     Attributes:
         job: the job's id; empty when the request never became a job.
@@ -66,14 +66,14 @@ def ignore_cancellation(failure: Failure) -> None:
 
 
 class CoreBridge:
-    """The requests that wait for an answer.
+    """The requests that wait for a response.
 
     Invariant: a number is in `_waiters` exactly while its Deferred has not fired; each fires once. Only a
     request in `_waiters` may have an entry in `_watchers`.
     """
 
     def __init__(self, feed: Callable[[Event], None], new_job_id: Callable[[], str]) -> None:
-        """Hand events to `feed`. The core limits how many may wait: it answers `OVERLOADED` (W4)."""
+        """Hand events to `feed`. The core limits how many may wait: it returns `OVERLOADED` (W4)."""
         self._feed = feed
         self.new_job_id = new_job_id
         """Makes a job id: 128 random bits in hexadecimal (W1)."""
@@ -81,11 +81,11 @@ class CoreBridge:
         self._waiters: dict[int, Deferred[JobResponse]] = {}
         self._watchers: dict[int, Callable[[Progressed], None]] = {}
         self.late = 0
-        """Number of answers that came when nobody waited for them any longer (W8)."""
+        """Number of responses that came when nobody waited for them any longer (W8)."""
 
     @property
     def pending(self) -> int:
-        """Number of requests that wait for an answer now."""
+        """Number of requests that wait for a response now."""
         return len(self._waiters)
 
     def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:

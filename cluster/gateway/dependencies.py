@@ -15,14 +15,14 @@ from cluster.wire.jobs import Outcome, Refusal
 
 
 class Observer(Protocol):
-    """Counts requests and answers for the metrics."""
+    """Counts requests and responses for the metrics."""
 
     def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
-        """A job's answer went out, `seconds` after its request came in."""
+        """A job's response went out, `seconds` after its request came in."""
         ...
 
     def responded(self, endpoint: str, status: int) -> None:
-        """Any answer went out, or has begun if it is a stream."""
+        """Any response went out, or has begun if it is a stream."""
         ...
 
     def opened(self, endpoint: str) -> None:

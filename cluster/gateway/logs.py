@@ -21,7 +21,7 @@ LINES_MAX = 50_000
 FOLLOWERS_MAX = 64
 """Streams open at once on one node; one client may have half of them (`core.shared.quota`)."""
 FOLLOW_BACKLOG_MAX = 256 * 1024
-"""Bytes kept for a reader that does not read; past it the stream is cut."""
+"""Bytes kept for a reader that does not read; past it the stream is disconnected."""
 
 
 class LogSource(Protocol):
@@ -38,7 +38,8 @@ class LogSource(Protocol):
 
 @implementer(IPushProducer)
 class LogStream:
-    """The answer to `?follow=1`: lines go to the client as they come; a reader that falls behind is cut."""
+    """The response to `?follow=1`: lines go to the client as they come; a reader that falls behind is
+    disconnected."""
 
     def __init__(self, request: Request, logs: LogSource, kind: Level) -> None:
         self._request = request

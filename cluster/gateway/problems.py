@@ -27,7 +27,7 @@ STATUS_OF_ERROR: tuple[tuple[type[ClusterError], HTTPStatus], ...] = (
 
 @attrs.frozen
 class Reply:
-    """One HTTP answer; its `Content-Length` is that of `body`, unless it is sent in `chunks`."""
+    """One HTTP response; its `Content-Length` is that of `body`, unless it is sent in `chunks`."""
 
     status: int
     body: bytes = b""
@@ -44,11 +44,11 @@ def encode_reply(
 
 
 class HttpProblem(ClusterError):
-    """An error that answers a request; `detail` says what to do about it.
+    """An error that ends a request; `detail` says what to do about it.
 
     Attributes:
         status: the HTTP status.
-        headers: further headers of the answer, such as `Allow`.
+        headers: further headers of the response, such as `Allow`.
         path: the place of the error in the request's JSON, or empty.
     """
 
@@ -68,7 +68,7 @@ def invalid(path: str, message: str) -> HttpProblem:
 
 
 def problem_of(error: ClusterError) -> HttpProblem:
-    """Turn one of our errors into an answer; clients do not see the text of an unexpected error."""
+    """Turn one of our errors into a response; clients do not see the text of an unexpected error."""
     if isinstance(error, HttpProblem):
         return error
     status = next(status for kind, status in STATUS_OF_ERROR if isinstance(error, kind))
@@ -82,7 +82,7 @@ def problem_of(error: ClusterError) -> HttpProblem:
 
 
 def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
-    """Encode an error: if `plain`, as a line of text for the original's interface, else as problem JSON."""
+    """Encode an error: if `plain`, as a line of text for `/compileandrun`, else as problem JSON."""
     if plain:
         return Reply(problem.status, f"{problem.detail}\n".encode(), TEXT, problem.headers)
     return Reply(problem.status, msgspec.json.encode(problem_document(problem)), PROBLEM, problem.headers)

@@ -68,7 +68,7 @@ class GatewaySite(NodeSite):
             **attrs.asdict(gateway, recurse=False), node=dependencies, stats=RollingStats()
         )
         self._api = Api(self._gateway)
-        gateway.jobs.answered = self._gateway.record_response
+        gateway.jobs.on_response = self._gateway.record_response
         self._page = Page()
         self._interfaces = compat_interfaces(self._gateway)
         if gateway.settings.mcp:
@@ -76,8 +76,10 @@ class GatewaySite(NodeSite):
 
             self._interfaces["mcp"] = WithSlashes(Mcp(self._gateway))
         gateway.callbacks.serve(gateway.jobs)
-        entrances = (one for interface in self._interfaces.values() for one in interface.entrances())
-        self._early_check = EarlyCheck(gateway.access, (*OUR_OWN, *entrances))
+        guarded_routes = (
+            one for interface in self._interfaces.values() for one in interface.guarded_routes()
+        )
+        self._early_check = EarlyCheck(gateway.access, (*OUR_OWN, *guarded_routes))
         open_paths = (
             path
             for name in OPEN_TO_PAGES & self._interfaces.keys()
@@ -113,7 +115,7 @@ class GatewaySite(NodeSite):
         )
 
     async def compile_and_run(self, request: Request) -> Reply:
-        """Compile and run bare source: the original's interface."""
+        """Compile and run bare source."""
         caller = sender_of(request, self._gateway.access)
         program = read_source(
             body_of(request),
@@ -126,8 +128,8 @@ class GatewaySite(NodeSite):
         options = SubmitOptions(
             read_cache=read, write_cache=write, tenant=caller.name or "", share=caller.share
         )
-        answered = await self._gateway.run(program, options)
-        return job_reply(answered, self._hint(program, answered.result))
+        response = await self._gateway.run(program, options)
+        return job_reply(response, self._hint(program, response.result))
 
     @staticmethod
     def _hint(program: Program, result: Outcome | Refusal) -> str:
@@ -139,7 +141,7 @@ class GatewaySite(NodeSite):
         return self._early_check.sender(path, header, address)
 
     def takes_bodies(self, path: bytes) -> bool:
-        """Tell whether this path takes programs, or files that go with them."""
+        """Return whether this path takes programs, or files that go with them."""
         return self._early_check.takes_bodies(path)
 
     def guard(self, request: Request) -> None:

@@ -1,8 +1,8 @@
 """Reject unauthorised or rate-limited requests before reading the body, in their interface's error format.
 
 A body is read only from a client that may send programs and is not over its rate; any other client gets its
-answer while the body is still on its way, so that the body costs neither memory nor parsing. Paths that take
-no bodies ask for no token; so no body is held there that is large enough to keep those of others out.
+response while the body is still on its way, so that the body costs neither memory nor parsing. Paths that
+take no bodies ask for no token; so no body is held there that is large enough to keep those of others out.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header, 
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 
 IGNORED_BODY_BYTES = 1024
-"""Bytes read of a body at a path that takes none: so the request gets the usual answer."""
+"""Bytes read of a body at a path that takes none: so the request gets the default response."""
 
 
 @attrs.frozen
@@ -26,7 +26,7 @@ class GuardedRoute:
     Attributes:
         path: the whole path; or with a `/` at its end, the beginning of several.
         authorization: gives the client's token in the form of an `Authorization` header.
-        refusal: makes an answer that clients of this interface understand.
+        refusal: makes a response that clients of this interface understand.
     """
 
     path: str
@@ -46,11 +46,11 @@ OUR_OWN = (
 class EarlyCheck:
     """Checks headers before bodies are read."""
 
-    def __init__(self, access: Access, entrances: Iterable[GuardedRoute]) -> None:
-        """Check requests to `entrances` against the tokens and rates of `access`."""
+    def __init__(self, access: Access, guarded_routes: Iterable[GuardedRoute]) -> None:
+        """Check requests to `guarded_routes` against the tokens and rates of `access`."""
         self._access = access
-        every = tuple(entrances)
-        self._paths = {entrance.path.encode(): entrance for entrance in every}
+        every = tuple(guarded_routes)
+        self._paths = {route.path.encode(): route for route in every}
         self._beginnings = tuple(one for one in every if one.path.endswith("/"))
 
     def sender(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
@@ -58,24 +58,24 @@ class EarlyCheck:
 
         `path` is as the client sent it.
 
-        Returns the answer instead, if the sender may not send now. The request counts towards the sender's
+        Returns the response instead, if the sender may not send now. The request counts towards the sender's
         rate when its body begins, even if the rest never arrives, as receiving a body costs something, too.
         """
-        entrance = self._entrance(path)
-        if entrance is None:
+        route = self._find_route(path)
+        if route is None:
             return None
         try:
-            caller = self._access.caller(entrance.authorization(header), address)
+            caller = self._access.caller(route.authorization(header), address)
             self._access.spend(caller)
         except HttpProblem as problem:
-            return entrance.refusal(problem)
+            return route.refusal(problem)
         return caller
 
     def takes_bodies(self, path: bytes) -> bool:
         """Whether more than `IGNORED_BODY_BYTES` are to be read at this path, given as it was sent."""
-        return self._entrance(path) is not None
+        return self._find_route(path) is not None
 
-    def _entrance(self, sent: bytes) -> GuardedRoute | None:
+    def _find_route(self, sent: bytes) -> GuardedRoute | None:
         if (found := self._paths.get(sent)) is not None:  # nearly all requests spell it like this
             return found
         path = unquote_to_bytes(sent.partition(b"?")[0])

@@ -1,8 +1,8 @@
-"""Which web pages may call a gateway, by the origin that their browsers tell.
+"""Which web pages may call a gateway, by the origin that their browsers report.
 
 A browser lets any page send a form or plain text to any address that it reaches, the visitor's own machine
-included, and only keeps the page from reading the answer. For everything else it asks first (a *preflight*).
-So the requests that come without a question are checked here, and the questions are answered.
+included, and only keeps the page from reading the response. For everything else it asks first (a
+*preflight*). So the requests that come without a question are checked here, and the questions are answered.
 
 Where a token is needed, a page can do nothing without one, and browsers add none by themselves. Where none is
 needed, a page may also have given its own name the address of this machine (*DNS rebinding*); then the
@@ -47,7 +47,7 @@ EXPOSED = (
     b"Age, Allow, Cached-Response, Location, Retry-After, Server-Timing, WWW-Authenticate, X-Job-Id, "
     b"X-Job-Verdict, X-Output-Truncated, X-Ignored"
 )
-"""Headers of answers that a page may read, beside those that every page may."""
+"""Headers of responses that a page may read, beside those that every page may."""
 
 WITHOUT_QUESTION = frozenset({"application/x-www-form-urlencoded", "multipart/form-data", "text/plain"})
 """Types of bodies that a browser sends to other sites without a preflight, beside those without a type."""
@@ -130,7 +130,7 @@ class Origins:
         return None
 
     def headers(self, origin: str, path: bytes) -> PageHeaders:
-        """Return the headers by which a page of this origin may read an answer; none if it may not."""
+        """Return the headers by which a page of this origin may read a response; none if it may not."""
         if not self.permits(origin, path):
             return ()
         if ANY in self._listed or not self._listed:
@@ -142,7 +142,8 @@ class Origins:
         )
 
     def preflight(self, origin: str, path: bytes, header: Header) -> PageHeaders:
-        """Return the further headers of the answer to a preflight; none, and a line in the log, to refuse."""
+        """Return the further headers of the response to a preflight; none, and a line in the log, to
+        refuse."""
         if not self.permits(origin, path):
             self._refused(origin)
             return ()
@@ -155,7 +156,7 @@ class Origins:
 
     @property
     def full_headers(self) -> bytes:
-        """Lines for an answer that is sent before any request is read, so that pages can read it, too."""
+        """Lines for a response that is sent before any request is read, so that pages can read it, too."""
         some = self._listed or (self._open and self._token_needed())
         return b"Access-Control-Allow-Origin: *\r\n" if some else b""
 

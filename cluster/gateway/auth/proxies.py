@@ -58,7 +58,7 @@ class Proxies:
 def address_of(text: str) -> Address | None:
     """Read an address, with or without brackets, a port and quotation marks; None if it is none.
 
-    An IPv4 address that a socket for both families tells as one of IPv6 is that IPv4 address.
+    An IPv4 address that a socket for both families reports as one of IPv6 is that IPv4 address.
     """
     text = text.strip().strip('"')
     try:

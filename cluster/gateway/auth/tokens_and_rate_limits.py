@@ -249,11 +249,6 @@ def access_of(settings: GatewaySettings, clock: Callable[[], float]) -> Access:
     )
 
 
-def open_to_all() -> Access:
-    """Make the `Access` of a gateway that asks for no token."""
-    return Access((), lambda: 0.0, anonymous=True)
-
-
 def _subscriber(address: str) -> str:
     """Return an IPv4 address, or the network of an IPv6 address that one subscriber has."""
     try:

@@ -1,4 +1,4 @@
-"""Call-backs: signed PUT requests, sent in the background so that no client waits for them.
+"""Callbacks: signed PUT requests, sent in the background so that no client waits for them.
 
 They are sent a few at a time and tried a few times, also after a restart of the gateway. One that still fails
 is given up and counted, as its client can still ask for the result. A host's name is resolved here, and the
@@ -62,17 +62,18 @@ PAUSE_S = 1.0
 """Before the second try; four times as long before each further one, which is a day for ten tries."""
 PAUSE_FACTOR = 4
 EVERY_S = 60.0
-"""How often the database is asked, for call-backs of another gateway that died."""
+"""How often the database is asked, for callbacks of another gateway that died."""
 SPARE_S = 10.0
-"""Seconds beyond the time of one try after which a call-back is due again, as its gateway may have died."""
+"""Seconds beyond the time of one try after which a callback is due again, as its gateway may have died."""
 
 AWAY_S = 1.0
 AWAY_MAX_S = 60.0
-"""Seconds in which nothing is sent to a host that did not answer: doubled each time, up to the second one."""
+"""Seconds in which nothing is sent to a host that did not respond: doubled each time, up to the second
+one."""
 AWAY_HOSTS = 1000
 
 LOGGED_MAX = 100
-"""Refused call-backs that a gateway logs."""
+"""Refused callbacks that a gateway logs."""
 
 _OK = range(200, 300)
 
@@ -80,14 +81,14 @@ Put = Callable[[str, bytes, Mapping[str, str]], Deferred[int]]
 """Puts a body to a URL and gives the status."""
 
 Describe = Callable[[StoredJob], bytes | None]
-"""Returns what is told of an ended job; None if it came through another interface."""
+"""Returns the callback body for an ended job; None if it came through another interface."""
 
 
 class Callbacks:
-    """Tells the ends of jobs; the database has those that are still to be told.
+    """Delivers the callbacks of ended jobs; the pending ones are in the database.
 
     Attributes:
-        sent, failed, dropped: delivered; given up after the last try; not told, as the job was deleted.
+        sent, failed, dropped: delivered; given up after the last try; dropped, as the job was deleted.
         describe: for each interface its `Describe`; the last one that returns something counts.
     """
 
@@ -102,14 +103,14 @@ class Callbacks:
         self._jobs: Jobs | None = None
         self._running: dict[str, Deferred[None]] = {}
         self._large = DeferredLock()
-        """Held for a call-back whose job is large, so that few of these are in memory."""
+        """Held for a callback whose job is large, so that few of these are in memory."""
         self._looking = self._look_again = False
         """The database is being asked; and a job has ended since."""
         self._timer: IDelayedCall | None = None
         self._away: dict[str, tuple[float, float]] = {}
-        """Hosts that did not answer: until when nothing is sent there, and how long that pause is.
+        """Hosts that did not respond: until when nothing is sent there, and how long that pause is.
 
-        Otherwise the call-backs to a host that is gone would hold up those to all others.
+        Otherwise the callbacks to a host that is gone would hold up those to all others.
         """
         self._policy = Policy(settings.callback_allow)
         self._refused: set[str] = set()
@@ -117,7 +118,7 @@ class Callbacks:
         self.sent = self.failed = self.dropped = 0
 
     def refusal(self, url: str) -> str:
-        """Return why no call-back may go to this URL; empty when one may.
+        """Return why no callback may go to this URL; empty when one may.
 
         The operator reads of each host once, as only he can allow it.
         """
@@ -130,11 +131,11 @@ class Callbacks:
 
     @property
     def results(self) -> Mapping[str, int]:
-        """Number of call-backs that were delivered, given up, and not told."""
+        """Number of callbacks that were delivered, given up, and dropped."""
         return {"sent": self.sent, "failed": self.failed, "dropped": self.dropped}
 
     def serve(self, jobs: Jobs) -> None:
-        """Tell the ends of these jobs from now on, those first that were not told before a restart."""
+        """Start delivering the callbacks of these jobs, first those left over from before a restart."""
         self._jobs = jobs
         jobs.on_end.append(lambda job: None if job.callback_state is None else self.wake())
         self.wake()
@@ -148,14 +149,14 @@ class Callbacks:
             running.cancel()
 
     def wake(self) -> None:
-        """Send what is due, as far as there is room."""
-        room = CONCURRENCY_MAX - len(self._running)
+        """Send what is due, as far as there is capacity."""
+        capacity = CONCURRENCY_MAX - len(self._running)
         self._look_again = self._looking
-        if self._jobs is None or self._looking or room <= 0:
+        if self._jobs is None or self._looking or capacity <= 0:
             return
         self._looking = True
         now, hold_s = self._jobs.now(), self._settings.callback_timeout_s + SPARE_S
-        due = self._jobs.store.do(lambda database: database.claim_callbacks(room, now, hold_s))
+        due = self._jobs.store.do(lambda database: database.claim_callbacks(capacity, now, hold_s))
         due.addCallbacks(self._send, self._failed)
 
     def _send(self, calls: DueCallbacks) -> None:
@@ -164,7 +165,7 @@ class Callbacks:
             return
         for call in calls.due:
             if call.job not in self._running:
-                running = self._running[call.job] = Deferred.fromCoroutine(self._tell(self._jobs, call))
+                running = self._running[call.job] = Deferred.fromCoroutine(self._attempt(self._jobs, call))
                 running.addBoth(self._ended, call.job)
         if self._look_again:
             self.wake()
@@ -192,8 +193,8 @@ class Callbacks:
             self._log.failure("internal error in a callback", result)
         self.wake()
 
-    async def _tell(self, jobs: Jobs, call: CallbackAttempt) -> None:
-        """Try a call-back once, and note how that went."""
+    async def _attempt(self, jobs: Jobs, call: CallbackAttempt) -> None:
+        """Try a callback once, and note how that went."""
         if self._away.get(_host(call), (0.0, 0.0))[0] > self._clock.seconds():
             return  # it is due again soon
         if call.size > LARGE:
@@ -217,7 +218,7 @@ class Callbacks:
         await jobs.store.do(lambda database: database.record_callback(call.job, state, now, again_s))
 
     async def _deliver(self, jobs: Jobs, call: CallbackAttempt) -> str | None:
-        """Return why a call-back failed; empty if it did not, None if its job is gone."""
+        """Return why a callback failed; empty if it did not, None if its job is gone."""
         if why := self.refusal(call.url):  # the operator may have changed the list since
             return why
         if (job := await jobs.get(call.job)) is None:
@@ -227,10 +228,10 @@ class Callbacks:
         signature = hmac.new(self._key, body, hashlib.sha256).hexdigest()
         headers = {"Content-Type": "application/json", SIGNATURE: f"sha256={signature}"}
         try:
-            answer = self._put(call.url, body, headers)
-            status = await answer.addTimeout(self._settings.callback_timeout_s, self._clock)
+            response = self._put(call.url, body, headers)
+            status = await response.addTimeout(self._settings.callback_timeout_s, self._clock)
         except CancelledError:
-            raise  # told to stop
+            raise  # shutting down
         except Exception as error:  # whatever the remote server did: try again, or give up
             self._miss(_host(call))
             return f"{type(error).__name__}: {error}"
@@ -286,14 +287,14 @@ def guarded_put(reactor: Any, allowed: Sequence[str]) -> Put:
     steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
 
     def put(url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[int]:
-        answer = client.put(
+        response = client.put(
             url,
             data=FileBodyProducer(BytesIO(body), steps),
             headers=Headers({name: [value] for name, value in headers.items()}),
             allow_redirects=False,
             unbuffered=True,
         )
-        return cast("Deferred[int]", answer.addCallback(_status))
+        return cast("Deferred[int]", response.addCallback(_status))
 
     return put
 

@@ -1,4 +1,4 @@
-"""Policy for call-backs: the operator's list of hosts, checked against the URL and again the address. Pure.
+"""Policy for callbacks: the operator's list of hosts, checked against the URL and again the address. Pure.
 
 The URL comes from a client; unchecked, it would let strangers reach whatever this machine can reach.
 """
@@ -14,7 +14,7 @@ from cluster.config.gateway import ANYBODY, is_network
 
 LISTS = "`gateway.compat.callback_allow` lists the permitted hosts"
 NOT_ALLOWED = f"setting callback is not allowed: {LISTS}"
-"""Judge0's own words where call-backs are off, and what its operator can do."""
+"""Judge0's own words where callbacks are off, and what its operator can do."""
 NOT_LISTED = f"is not a host that callbacks may go to: {LISTS}"
 
 Address = ipaddress.IPv4Address | ipaddress.IPv6Address
@@ -31,7 +31,7 @@ class Policy:
         self._names = [entry.lower() for entry in entries if not is_network(entry)]
 
     def refusal(self, url: str) -> str:
-        """Return why no call-back may go to this URL; empty when one may."""
+        """Return why no callback may go to this URL; empty when one may."""
         if not self._public and not self._networks and not self._names:
             return NOT_ALLOWED
         try:

@@ -30,7 +30,7 @@ class CompatDependencies(RouteDependencies):
         return await self.run(runnable(program, self.jobs.unsupported), self.options_for(caller))
 
     @property
-    def usual_version(self) -> str:
+    def default_version(self) -> str:
         """The version of the JDK for programs that ask for none; empty where there is no JDK."""
         view = self.node.view()
         if view.default_java:
@@ -38,7 +38,7 @@ class CompatDependencies(RouteDependencies):
         return next((version for version in reversed(self.versions()) if _is_own(view, version)), "")
 
     def versions(self) -> list[str]:
-        """Return the versions of the JDKs of the living nodes, the oldest first."""
+        """Return the versions of the JDKs of the live nodes, the oldest first."""
         return list(self.node.view().jdks())
 
     def releases(self) -> dict[int, str]:

@@ -27,7 +27,7 @@ LOGGED_MAX = 100
 _SHOWN = 80
 """Characters of one that are logged."""
 TEXT_MAX = 8192
-"""Characters of options that are read: a request has room for millions of them."""
+"""Characters of options that are read: a request has capacity for millions of them."""
 
 _RELEASE = frozenset({"--release", "--source", "-source"})
 _FLAGS: dict[str, tuple[str, Any]] = {
@@ -85,7 +85,7 @@ class IgnoredOptions:
 
 
 def read_options(
-    text: str, options: Options, limits: Limits, highest: Limits, ignored: Ignored
+    text: str, options: Options, limits: Limits, maximum: Limits, ignored: Ignored
 ) -> tuple[Options, Limits]:
     """Return a program's options and limits, changed by the options in a text.
 
@@ -94,8 +94,8 @@ def read_options(
             last one counts, as for `java`.
         options: what the program has without them.
         limits: its limits without them.
-        highest: the highest limits: a larger stack or heap counts as these.
-        ignored: is told each word that has no effect.
+        maximum: the maximum limits: a larger stack or heap counts as these.
+        ignored: receives each word that has no effect.
     """
     chosen: dict[str, Any] = {}
     lint = list(options.lint)
@@ -117,7 +117,7 @@ def read_options(
                 chosen["release"] = release
         elif size:
             kind, digits, unit = size.groups()
-            amount = min(int(digits) * _UNITS[unit.lower()], highest.memory_bytes)
+            amount = min(int(digits) * _UNITS[unit.lower()], maximum.memory_bytes)
             if kind.lower() == "xss":
                 chosen["stack_bytes"] = amount
             elif amount:

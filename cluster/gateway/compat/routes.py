@@ -22,7 +22,8 @@ INTERFACES: Mapping[str, Callable[[CompatDependencies], Interface]] = {
 }
 
 OPEN_TO_PAGES = frozenset({"jobe", "judge0"})
-"""Interfaces that any web page may call where a token is needed, as the other system answers every page."""
+"""Interfaces that any web page may call where a token is needed, as the other system responds to every
+page."""
 
 
 def compat_interfaces(shared: RouteDependencies) -> dict[str, Interface]:

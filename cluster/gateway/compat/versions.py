@@ -17,12 +17,12 @@ SELECTOR_MAX = 200
 """Characters of a selector with several parts."""
 
 
-def newest_matching(versions: Sequence[str], selector: str, usual: str = "") -> str | None:
+def newest_matching(versions: Sequence[str], selector: str, default: str = "") -> str | None:
     """Return the newest of `versions` that the selector allows.
 
     An exact version that is missing is met by another update of the same release, or else by a newer JDK: a
     program for an older one runs there, and clients have the version of their former server in their
-    settings. `usual`, the JDK for programs that ask for none, goes before even newer ones, so that no node
+    settings. `default`, the JDK for programs that ask for none, goes before even newer ones, so that no node
     that joins changes what runs.
     """
     found = _SELECTOR.fullmatch(selector.strip())
@@ -39,7 +39,7 @@ def newest_matching(versions: Sequence[str], selector: str, usual: str = "") -> 
         return None
     same = [version for version, numbers in known if numbers[:1] == fixed[:1]]
     newer = [version for version, numbers in known if numbers > fixed]
-    return same[-1] if same else usual if usual in newer else newer[-1] if newer else None
+    return same[-1] if same else default if default in newer else newer[-1] if newer else None
 
 
 def _parts(found: re.Match[str]) -> tuple[str, Numbers, bool]:

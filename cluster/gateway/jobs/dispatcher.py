@@ -254,10 +254,10 @@ class Dispatcher:
             run_s=min(run_s, RUN_MAX_S),
             lease=job.lease,
         )
-        answer = self._requests.submit(spec.program, options)
-        job.abandon = answer.cancel
-        answer.addCallbacks(
-            lambda answered: self._answered(sent, answered), lambda failure: self._abandoned(sent, failure)
+        pending = self._requests.submit(spec.program, options)
+        job.abandon = pending.cancel
+        pending.addCallbacks(
+            lambda response: self._on_response(sent, response), lambda failure: self._abandoned(sent, failure)
         )
 
     def _release(self, sent: _Sent) -> None:
@@ -271,8 +271,8 @@ class Dispatcher:
 
     # --- and back -----------------------------------------------------------------------------------------
 
-    def _answered(self, sent: _Sent, answered: JobResponse) -> None:
-        job, result = sent.job, answered.result
+    def _on_response(self, sent: _Sent, response: JobResponse) -> None:
+        job, result = sent.job, response.result
         if isinstance(result, Refusal):
             self._refused(sent, result)
             return
@@ -280,12 +280,12 @@ class Dispatcher:
         if result.verdict is Verdict.EXPIRED and sent.in_time and self._attempts[job.id] + 1 < ATTEMPTS_MAX:
             self._requeue(sent)
             return
-        if not answered.cached:
+        if not response.cached:
             self.record_slot_time(result)
             result = with_queue_time(result, self._utc() - job.created)
             if result.queue_s < sent.waited_s:  # several of its tests were run at once
                 result = msgspec.structs.replace(result, queue_s=sent.waited_s)
-        self._end(sent, attrs.evolve(answered, result=result))
+        self._end(sent, attrs.evolve(response, result=result))
 
     def _refused(self, sent: _Sent, refusal: Refusal) -> None:
         """Requeue a refused job, because it was accepted.
@@ -314,10 +314,10 @@ class Dispatcher:
         done = self._writer.do(lambda database: database.requeue(job, behind))
         done.addCallback(lambda _done: self._forget(sent))
 
-    def _end(self, sent: _Sent, answered: JobResponse) -> None:
+    def _end(self, sent: _Sent, response: JobResponse) -> None:
         self._attempts.pop(sent.job.id, None)
         self._release(sent)
-        self._finish(sent.job, answered, lambda: self._forget(sent))
+        self._finish(sent.job, response, lambda: self._forget(sent))
 
     def _abandoned(self, sent: _Sent, failure: Failure) -> None:
         """Forget a job that its client deleted (W9)."""

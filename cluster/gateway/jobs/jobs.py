@@ -161,7 +161,7 @@ class Jobs:
         """Called with each stored job that has ended, also if it was accepted before a restart."""
         self.unsupported: Callable[[Program], Refusal | None] = lambda _program: None
         """Returns why no worker could run a program, or None."""
-        self.answered: Callable[[JobResponse, float], None] = lambda _answered, _seconds: None
+        self.on_response: Callable[[JobResponse, float], None] = lambda _on_response, _seconds: None
         """Called with each job's response and the seconds since it was sent."""
 
     def start(self) -> None:
@@ -223,7 +223,7 @@ class Jobs:
     async def get(self, job: str) -> StoredJob | None:
         """Return the job with that id, if it is still kept; the caller must check which tenant owns it."""
         active = self._active.get(job)
-        if active is not None and (active.answered is None or not active.stored):
+        if active is not None and (active.response is None or not active.stored):
             return active
         now = self._utc()
         found = await self._do(lambda database: database.find(job, now))
@@ -305,10 +305,10 @@ class Jobs:
     def _deleted(self, job: StoredJob, now: float) -> None:
         self._active.pop(job.id, None)
         job.abandon()
-        if job.answered is None:
-            answered = JobResponse(job.id, Outcome(Verdict.CANCELLED, "cancelled by its client"))
-            job.end(answered, now)
-            self.answered(answered, self.age_s(job))
+        if job.response is None:
+            response = JobResponse(job.id, Outcome(Verdict.CANCELLED, "cancelled by its client"))
+            job.end(response, now)
+            self.on_response(response, self.age_s(job))
 
     def expires_s(self, job: StoredJob) -> float | None:
         """Seconds until an ended job expires; None while the job is pending."""
@@ -351,32 +351,32 @@ class Jobs:
         options = attrs.evolve(
             request.options, job_id=job.id, watch=watch, lease=job.lease, shards_max=shards_max
         )
-        answer = self._requests.submit(request.program, options)
-        job.abandon = answer.cancel
-        answer.addCallbacks(lambda answered: self._answered(job, answered), ignore_cancellation)
+        pending = self._requests.submit(request.program, options)
+        job.abandon = pending.cancel
+        pending.addCallbacks(lambda response: self._on_response(job, response), ignore_cancellation)
 
-    def _answered(self, job: StoredJob, answered: JobResponse) -> None:
-        result = answered.result
+    def _on_response(self, job: StoredJob, response: JobResponse) -> None:
+        result = response.result
         if not job.stored:
-            job.end(answered, self._utc())
-            self.answered(answered, self.age_s(job))
+            job.end(response, self._utc())
+            self.on_response(response, self.age_s(job))
         elif isinstance(result, Refusal):
             refused = self._writer.do(lambda database: database.refuse(job.id))
-            refused.addCallback(lambda forgotten: self._refused(job, answered, forgotten=forgotten))
+            refused.addCallback(lambda forgotten: self._refused(job, response, forgotten=forgotten))
         else:
-            if not answered.cached:
+            if not response.cached:
                 self._dispatcher.record_slot_time(result)
-            self._finish(job, answered, lambda: None)
+            self._finish(job, response, lambda: None)
 
-    def _refused(self, job: StoredJob, answered: JobResponse, *, forgotten: bool) -> None:
+    def _refused(self, job: StoredJob, response: JobResponse, *, forgotten: bool) -> None:
         """Return a refusal, unless the job was accepted meanwhile to be run later: then it waits."""
         if not forgotten:
             self._dispatcher.wake()
             return
         if self._active.get(job.id) is job:
             del self._active[job.id]
-        job.end(answered, self._utc())
-        self.answered(answered, self.age_s(job))
+        job.end(response, self._utc())
+        self.on_response(response, self.age_s(job))
 
     # --- all jobs -----------------------------------------------------------------------------------------
 
@@ -405,7 +405,7 @@ class Jobs:
         The Deferred fails with KeyConflict if the job was deleted meanwhile.
         """
         job = self._active.get(record.id)
-        if record.whole or (job is not None and (job.answered is not None or record.ended is None)):
+        if record.whole or (job is not None and (job.response is not None or record.ended is None)):
             return succeed(self._job(record))
 
         def loaded(found: JobRecord | None) -> StoredJob:
@@ -436,17 +436,17 @@ class Jobs:
             most = int(program.limits.output_bytes)
             job.log.output = OutputAssembler(len(program.inputs), most, job.output_quota)
 
-    def _finish(self, job: StoredJob, answered: JobResponse, then: Callable[[], None]) -> None:
+    def _finish(self, job: StoredJob, response: JobResponse, then: Callable[[], None]) -> None:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
-        outcome, now = answered.result, self._utc()
+        outcome, now = response.result, self._utc()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
-        stored = StoredResult(outcome, answered.cached, answered.age_s)
+        stored = StoredResult(outcome, response.cached, response.age_s)
 
         def done(is_new: bool) -> None:
             if is_new:
                 job.size = size_of(stored, len(job.note))
-                job.end(answered, now)
-                self.answered(answered, self.age_s(job))
+                job.end(response, now)
+                self.on_response(response, self.age_s(job))
                 for call in self.on_end:
                     try:
                         call(job)
@@ -456,7 +456,7 @@ class Jobs:
 
         self._writer.do(
             lambda database: database.end(job.id, stored, now),
-            lambda: job.end(answered, now) if self._returns_unstored else None,
+            lambda: job.end(response, now) if self._returns_unstored else None,
         ).addCallback(done)
 
     def _do(self, work: Callable[..., T]) -> Deferred[T]:

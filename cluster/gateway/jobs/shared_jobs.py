@@ -44,13 +44,13 @@ class SharedJobs(Jobs):
 
     def pending(self) -> list[str]:
         """Return the stored jobs that are in use here and have no result yet."""
-        return [job.id for job in self._active.values() if job.stored and job.answered is None]
+        return [job.id for job in self._active.values() if job.stored and job.response is None]
 
     def update_ownership(self, owners: Mapping[str, Ownership]) -> None:
         """Abandon the jobs that this gateway no longer owns, and load the results of those that ended."""
         for name, owner in owners.items():
             job = self._active.get(name)
-            if job is None or job.answered is not None:
+            if job is None or job.response is not None:
                 continue
             if owner is Ownership.ELSEWHERE:
                 job.abandon()

@@ -71,7 +71,7 @@ class EventLog:
     """The events of one job so far; `queued` comes before all others and needs no entry.
 
     A log is lost with the process, and made anew from the outcome once nobody needs it in memory. Readers
-    that know earlier events of the job are told `restarted` then, and get all events again.
+    that know earlier events of the job receive `restarted` then, and get all events again.
 
     Invariant: the entries' numbers rise; they are the events' ids, and none is used twice.
     """

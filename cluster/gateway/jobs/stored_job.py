@@ -70,7 +70,7 @@ class StoredJob:
     lease: int = 0
     output_quota: LiveOutputQuota | None = None
     abandon: Callable[[], None] = lambda: None
-    answered: JobResponse | None = None
+    response: JobResponse | None = None
     ended: float | None = None
     waiters: list[Deferred[None]] = attrs.field(factory=list)
     label: str = ""
@@ -78,20 +78,20 @@ class StoredJob:
 
     def wait(self) -> Deferred[None]:
         """Return a Deferred that fires once the job has ended; cancel it to stop waiting."""
-        if self.answered is not None:
+        if self.response is not None:
             return succeed(None)
         waiter: Deferred[None] = Deferred(self.waiters.remove)
         self.waiters.append(waiter)
         return waiter
 
-    def end(self, answered: JobResponse, at: float) -> None:
+    def end(self, response: JobResponse, at: float) -> None:
         """Set the response and notify the waiters; only the first one counts."""
-        if self.answered is not None:
+        if self.response is not None:
             return
         # A shared response carries the id of the job that ran; this job's client knows only this job's id.
-        self.answered = attrs.evolve(answered, job=self.id)
+        self.response = attrs.evolve(response, job=self.id)
         self.ended = at
-        result = answered.result
+        result = response.result
         self.log.end(result if isinstance(result, Outcome) else None)
         if self.output_quota is not None:
             self.output_quota.close()

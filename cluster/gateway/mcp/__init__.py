@@ -1,6 +1,6 @@
 """The Model Context Protocol, by which assistants run what they wrote.
 
-`arguments`, `results` and `tools` say what the tools take and answer; they load neither Twisted nor the
+`arguments`, `results` and `tools` say what the tools take and respond; they load neither Twisted nor the
 protocol's SDK, which `server` loads. `javacluster mcp` serves them on standard input and output, and
 `endpoint` at `/mcp` of a gateway.
 """

@@ -1,7 +1,7 @@
 """Runs the SDK's web application on an event loop in a thread of its own, beside the reactor.
 
-The reactor hands over a request and gets its answer; neither waits for the other. What the application has to
-ask the node goes back to the reactor.
+The reactor hands over a request and gets its response; neither waits for the other. What the application has
+to ask the node goes back to the reactor.
 """
 
 # mypy: allow-untyped-calls
@@ -32,7 +32,7 @@ Application = Callable[
 
 @attrs.define
 class Response:
-    """An application's answer."""
+    """An application's response."""
 
     status: int = 500
     headers: Mapping[str, str] = attrs.field(factory=dict)

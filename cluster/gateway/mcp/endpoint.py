@@ -43,7 +43,7 @@ _CALLER = "javacluster.caller"
 """The key under which the application's scope has the sender."""
 
 _REFUSED = -32000
-"""The JSON-RPC code of errors that belong to no method; the message tells more."""
+"""The JSON-RPC code of errors that belong to no method; the message reports more."""
 
 
 class Mcp:
@@ -72,12 +72,12 @@ class Mcp:
         """Return the path, the method and the handler of each endpoint."""
         return ((PATH, "POST", self.message),)
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies."""
         return (GuardedRoute(PATH, self._dependencies.authorization, refused),)
 
     async def message(self, request: Request) -> Reply:
-        """Answer a message of the Model Context Protocol."""
+        """Respond to a message of the Model Context Protocol."""
         try:
             if not self._origins.may_call(PATH.encode(), request.getHeader):
                 text = (
@@ -102,8 +102,8 @@ class Mcp:
             ],
             _CALLER: caller,
         }
-        answer = await self._bridge.answer(scope, body_of(request))
-        return Reply(answer.status, answer.body, answer.headers.get("content-type", TEXT))
+        response = await self._bridge.answer(scope, body_of(request))
+        return Reply(response.status, response.body, response.headers.get("content-type", TEXT))
 
     @asynccontextmanager
     async def _application(self) -> AsyncIterator[Application]:
@@ -136,13 +136,13 @@ class Mcp:
             raise JobError(problem.detail) from problem
 
         options = SubmitOptions(tenant=caller.name or "", share=caller.share)
-        answered: JobResponse = await self._bridge.in_reactor(
+        response: JobResponse = await self._bridge.in_reactor(
             lambda: Deferred.fromCoroutine(known.run(program, options))
         )
-        result = result_of(answered)
+        result = result_of(response)
         if isinstance(result, Problem):
-            if isinstance(answered.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:
-                raise NotTaken(result.detail, answered.result.retry_after_s)
+            if isinstance(response.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:
+                raise NotTaken(result.detail, response.result.retry_after_s)
             if result.status == HTTPStatus.UNPROCESSABLE_ENTITY:
                 raise JobError(result.detail)
             raise Unavailable(f"{result.detail}; try again")

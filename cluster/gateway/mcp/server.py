@@ -76,13 +76,13 @@ def server_of(cluster: Cluster) -> Server[Any]:
         try:
             if params.name == ENVIRONMENT:
                 read(params.arguments, Nothing)
-                return _answered(format_environment(await cluster.runtimes()))
+                return _on_response(format_environment(await cluster.runtimes()))
             if (tool := tools.get(params.name)) is None:
                 known = ", ".join((*tools, ENVIRONMENT))
                 return _failed(f"There is no tool `{params.name[:80]}`, only {known}.")
             arguments = read(params.arguments, tool.arguments)
             result = await _insisted(cluster, arguments.request(), context.request)
-            return _answered(tool.read(result, arguments.texts()))
+            return _on_response(tool.read(result, arguments.texts()))
         except Unavailable as error:
             return _failed(f"The program was not run, and this is not its fault: {error}")
         except (JobError, RemoteProtocolError) as error:
@@ -111,10 +111,10 @@ async def _insisted(cluster: Cluster, request: Mapping[str, Any], context: Any) 
     return await cluster.run(request, context)
 
 
-def _answered(answer: Answer | JUnitAnswer | Environment) -> CallToolResult:
+def _on_response(response: Answer | JUnitAnswer | Environment) -> CallToolResult:
     return CallToolResult(
-        content=[TextContent(type="text", text=answer.text())],
-        structured_content=msgspec.to_builtins(answer),
+        content=[TextContent(type="text", text=response.text())],
+        structured_content=msgspec.to_builtins(response),
     )
 
 

@@ -29,8 +29,8 @@ class RunTool:
 
     Attributes:
         arguments: the type that its arguments are decoded to.
-        answer: the type of what it answers.
-        read: makes the answer from a result and the sender's sources.
+        answer: the type of its result.
+        read: makes the response from a result and the sender's sources.
     """
 
     name: str

@@ -41,7 +41,7 @@ _BATCHED = msgspec.json.Decoder(BatchedJob)
 class RequestParser:
     """Decodes requests; `limits` are for those that ask for none, `limits_max` bound what they ask for.
 
-    `refusal` returns why no call-back may go to a URL, or an empty text.
+    `refusal` returns why no callback may go to a URL, or an empty text.
     """
 
     _access: Access

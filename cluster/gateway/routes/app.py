@@ -61,8 +61,8 @@ class NodeSite:
 
     Attributes:
         klein: the router that finds the endpoint for any path.
-        variables: patterns for the ids in paths, and what replaces them: answers are counted by route, not by
-            job.
+        variables: patterns for the ids in paths, and what replaces them: responses are counted by route, not
+            by job.
         query_parameters: by method and path, the parameters that an endpoint reads; others are reported.
     """
 
@@ -114,11 +114,11 @@ class NodeSite:
         return await self._log_reply(request, Level.VERBOSE)
 
     async def livez(self, _request: Request) -> Reply:
-        """Confirm that the process answers."""
+        """Confirm that the process responds."""
         return Reply(HTTPStatus.OK, b"alive\n")
 
     async def readyz(self, _request: Request) -> Reply:
-        """Confirm that the node can do the work of its role; otherwise answer 503 with the reason."""
+        """Confirm that the node can do the work of its role; otherwise respond 503 with the reason."""
         view = self._dependencies.view()
         if not view.ready:
             raise Unavailable(view.not_ready_reason or "not ready yet")
@@ -136,11 +136,11 @@ class NodeSite:
         return None
 
     def takes_bodies(self, _path: bytes) -> bool:
-        """Tell whether bodies are read at this path: here, at none."""
+        """Return whether bodies are read at this path: here, at none."""
         return False
 
     def refuse_body(self, path: bytes) -> Reply | None:
-        """Return the answer to a body above `IGNORED_BODY_BYTES` at a path that takes none, else None.
+        """Return the response to a body above `IGNORED_BODY_BYTES` at a path that takes none, else None.
 
         `path` is as the client sent it.
         """
@@ -191,7 +191,7 @@ class NodeSite:
         observer, clock = self._dependencies.observer, self._dependencies.clock
         known = self.query_parameters.get((min(methods), path))
 
-        async def answer(request: IRequest, **variables: str) -> bytes | None:
+        async def handle(request: IRequest, **variables: str) -> bytes | None:
             observer.opened(path)
             began = clock.seconds()
             if known is not None and request.args:
@@ -207,7 +207,7 @@ class NodeSite:
             return await self._send_in_chunks(cast(Request, request), path, reply)
 
         self._methods.setdefault(path, set()).update(methods)
-        self.klein.route(path, methods=sorted(methods), endpoint=f"{min(methods)} {path}")(answer)
+        self.klein.route(path, methods=sorted(methods), endpoint=f"{min(methods)} {path}")(handle)
 
     async def _send_in_chunks(self, request: Request, route: str, reply: Reply) -> bytes | None:
         """Send a large reply as fast as its client reads; refuse a client with too much unread already."""
@@ -235,7 +235,7 @@ class NodeSite:
         return self._send(request, route if route in self._methods else OTHER, reply)
 
     def failed(self, request: IRequest, failure: Failure) -> bytes:
-        """Turn every error of every endpoint into an answer."""
+        """Turn every error of every endpoint into a response."""
         known = cast(Request, request)
         path = path_of(known)
         error = failure.value

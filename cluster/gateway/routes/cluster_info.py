@@ -1,4 +1,4 @@
-"""The answer of `/cluster-info`: the state of the cluster, as JSON or in the original's lines.
+"""The response of `/cluster-info`: the state of the cluster, as JSON or as one line of text per node.
 
 States that may be out of date are left out. A failed node shows no state, one that was stopped `LEFT`.
 `LEADING` is shown only for the leader that this node itself follows, or for this node while it holds its
@@ -15,11 +15,11 @@ from cluster.ids import Role, State, Status
 _LIVE = frozenset({Status.ALIVE, Status.SUSPECT})
 
 _WORDS = {ShownState.FOLLOWING: "FOLLOWER", ShownState.OBSERVING: "OBSERVER"}
-"""The original's words for states; each other state is its own word."""
+"""The text format's words for states; each other state is its own word."""
 
 
 class NodeInfo(msgspec.Struct, frozen=True):
-    """A node, as the answering node sees it.
+    """A node, as the responding node sees it.
 
     Attributes:
         status: whether the node is alive.
@@ -60,7 +60,7 @@ class NodeInfo(msgspec.Struct, frozen=True):
 
 
 class ClusterInfo(msgspec.Struct, frozen=True):
-    """The nodes, and the answering node itself."""
+    """The nodes, and the responding node itself."""
 
     cluster: str
     leader: int | None
@@ -108,7 +108,7 @@ def as_json(view: ClusterView) -> bytes:
 
 
 def as_text(view: ClusterView) -> bytes:
-    """Return a line such as `Server 3 - LEADER` for each live node; like the original, omit all others."""
+    """Return a line such as `Server 3 - LEADER` for each live node; omit all others."""
     lines = [
         f"Server {node.id} - {_word(view, node)}\n"
         for node in _in_order(view)

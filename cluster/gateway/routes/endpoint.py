@@ -18,7 +18,7 @@ from cluster.gateway.problems import Reply
 Endpoint = Callable[..., Awaitable[Reply | None]]
 """An endpoint takes the request and, by name, the variable parts of its path.
 
-It returns None when it has written the answer itself.
+It returns None when it has written the response itself.
 """
 
 
@@ -26,7 +26,7 @@ RETRY_S = 2.0
 
 
 def begin(request: Request, status: int, content_type: str) -> None:
-    """Set the status and the headers that every answer has."""
+    """Set the status and the headers that every response has."""
     request.setResponseCode(status, HTTPStatus(status).phrase.encode())  # Twisted knows not all of them
     if status != HTTPStatus.NO_CONTENT:
         request.setHeader("Content-Type", content_type)
@@ -34,7 +34,7 @@ def begin(request: Request, status: int, content_type: str) -> None:
 
 
 def begin_stream(request: Request, content_type: str) -> None:
-    """Begin an answer that grows while its client reads. nginx holds back parts of all others."""
+    """Begin a response that grows while its client reads. nginx holds back parts of all others."""
     begin(request, HTTPStatus.OK, content_type)
     request.setHeader("X-Accel-Buffering", "no")
 

@@ -24,13 +24,14 @@ class Interface(Protocol):
         """Return the path, the method and the handler of each endpoint."""
         ...
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies."""
         ...
 
 
 class WithSlashes:
-    """An interface whose paths may have a slash at the end: the other systems answer with and without one."""
+    """An interface whose paths may have a slash at the end: the other systems respond with and without
+    one."""
 
     def __init__(self, interface: Interface) -> None:
         """Serve the paths of `interface`, none of which ends in a slash."""
@@ -43,11 +44,11 @@ class WithSlashes:
             for spelling in _spellings(path):
                 yield spelling, method, endpoint
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies, in both spellings."""
-        for entrance in self._interface.entrances():
-            for spelling in _spellings(entrance.path):
-                yield attrs.evolve(entrance, path=spelling)
+        for route in self._interface.guarded_routes():
+            for spelling in _spellings(route.path):
+                yield attrs.evolve(route, path=spelling)
 
 
 def _spellings(path: str) -> tuple[str, ...]:

@@ -1,6 +1,6 @@
 """Description of the drop-in interfaces in `/openapi.json`: their paths, and the tokens that they need.
 
-Their requests and answers are defined by the systems whose clients they serve; docs/drop-in has
+Their requests and responses are defined by the systems whose clients they serve; docs/drop-in has
 a page for each.
 """
 

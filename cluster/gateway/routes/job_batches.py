@@ -94,12 +94,12 @@ class ManyJobRoutes:
     # --- batches --------------------------------------------------------------------------------------
 
     async def send(self, request: Request, body: bytes) -> Reply:
-        """Accept the programs of a list; each has an answer of its own, in the same order."""
+        """Accept the programs of a list; each has a response of its own, in the same order."""
         if request.getHeader("Idempotency-Key") is not None:
             text = "Idempotency-Key: give each program of the list its own `idempotency_key`"
             raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
         programs = _programs(body)
-        answers: list[BatchAnswer | None] = []
+        responses: list[BatchAnswer | None] = []
         new: list[NewJob] = []
         began = self._clock.seconds()
         for number, program in enumerate(programs):
@@ -108,11 +108,11 @@ class ManyJobRoutes:
                 began = self._clock.seconds()
             try:
                 new.append(await self._new_job(request, program, number))
-                answers.append(None)
+                responses.append(None)
             except (ClusterError, Unsupported) as error:
-                answers.append(_refused(error))
+                responses.append(_refused(error))
         accepted = iter(await self._many.send(new))
-        every = [answer or _answer_of(next(accepted)) for answer in answers]
+        every = [response or _batch_entry(next(accepted)) for response in responses]
         return encode_reply(every, HTTPStatus.ACCEPTED)
 
     async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
@@ -130,8 +130,8 @@ class ManyJobRoutes:
         after = argument(request, b"after")
         number = max(1, integer(request, b"limit", PAGE, PAGE_MAX))
         page = await self._many.page(wanted, START if after is None else _mark_of(after), number)
-        told = JobList(tuple(map(_row, page.jobs)), None if page.next is None else _cursor(page.next))
-        return encode_reply(told)
+        document = JobList(tuple(map(_row, page.jobs)), None if page.next is None else _cursor(page.next))
+        return encode_reply(document)
 
     async def delete(self, request: Request) -> Reply:
         """Delete all jobs of the caller that have a label."""
@@ -177,16 +177,16 @@ def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     return programs
 
 
-def _answer_of(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
+def _batch_entry(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
     return BatchAnswer(job=result.id) if isinstance(result, JobRecord) else _refused(result)
 
 
 def _refused(error: Exception) -> BatchAnswer:
-    """Return the answer to a program that was not accepted."""
+    """Return the response to a program that was not accepted."""
     if isinstance(error, Unsupported):
-        told = result_of(JobResponse("", error.refusal))
-        assert isinstance(told, Problem)  # noqa: S101 (for the type checker: a refusal is always one)
-        return BatchAnswer(problem=told)
+        document = result_of(JobResponse("", error.refusal))
+        assert isinstance(document, Problem)  # noqa: S101 (for the type checker: a refusal is always one)
+        return BatchAnswer(problem=document)
     if isinstance(error, KeyConflict):
         error = HttpProblem(HTTPStatus.CONFLICT, str(error))
     assert isinstance(error, ClusterError)  # noqa: S101 (for the type checker: there is no other)

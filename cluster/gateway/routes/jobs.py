@@ -1,6 +1,6 @@
 """The endpoints for jobs that clients come back to: `/v1/jobs` and what is below it.
 
-`POST /v1/run` with an `Idempotency-Key`, or with events as its answer, has such a job, too.
+`POST /v1/run` with an `Idempotency-Key`, or with events as its response, has such a job, too.
 """
 
 # mypy: allow-untyped-calls
@@ -41,8 +41,8 @@ from cluster.wire.jobs import Outcome, Verdict
 WAIT_MAX_S = 60
 """The longest long poll, in seconds; a client that wants to wait longer asks again."""
 
-TOLD_BYTES = MIB
-"""Bytes of a job above which its call-back has no runs, as it is made in one step."""
+CALLBACK_BYTES_MAX = MIB
+"""Bytes of a job above which its callback has no runs, as it is made in one step."""
 
 LAST_ID_DIGITS = 9
 
@@ -79,25 +79,25 @@ class JobRoutes:
         )
 
     async def run(self, request: Request, sent: ParsedRequest) -> Reply:
-        """Run a program whose client gave an `Idempotency-Key`, or answer with the job that has it."""
+        """Run a program whose client gave an `Idempotency-Key`, or respond with the job that has it."""
         job = await self._open(self._jobs.run, sent)
         with self._waiting(request):  # any number of requests may wait for one job
-            # A job that waits for its turn may do so for longer than any client waits for an answer.
+            # A job that waits for its turn may do so for longer than any client waits for a response.
             ended = job.wait().addTimeout(WAIT_MAX_S, self._clock) if job.accepted else job.wait()
             try:
                 await ended
             except DeferredTimeout:
                 text = f"the job with this key is still in the queue: GET /v1/jobs/{job.id} later"
                 return json_reply(JobResponse(job.id, Outcome(Verdict.EXPIRED, text)))
-        assert job.answered is not None  # noqa: S101 (for the type checker: it was waited for)
-        return json_reply(job.answered)
+        assert job.response is not None  # noqa: S101 (for the type checker: it was waited for)
+        return json_reply(job.response)
 
     async def run_streaming(self, request: Request, sent: ParsedRequest) -> Reply | None:
         """Stream the events of the request's job; without a key the job is forgotten at the end."""
         job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(sent)
         try:
-            if job.answered is not None and isinstance(result_of(job.answered), Problem):
-                return json_reply(job.answered)
+            if job.response is not None and isinstance(result_of(job.response), Problem):
+                return json_reply(job.response)
             await self._stream(request, RUN, job, 0)
         finally:
             if not sent.key:
@@ -105,7 +105,7 @@ class JobRoutes:
         return None
 
     async def send_job(self, request: Request) -> Reply:
-        """Accept a job, or a list of them, and answer at once."""
+        """Accept a job, or a list of them, and respond at once."""
         sent = self._reader.read_job(request)
         if isinstance(sent, bytes):
             return await self._many.send(request, sent)
@@ -120,7 +120,7 @@ class JobRoutes:
         """A job as it is now, or as it is once it has ended or `wait` seconds have passed."""
         known = await self._find(request, job)
         wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
-        if wait_s and known.answered is None:
+        if wait_s and known.response is None:
             with self._waiting(request), contextlib.suppress(DeferredTimeout):
                 await known.wait().addTimeout(wait_s, self._clock)
         return self._job_reply(known, HTTPStatus.OK)
@@ -162,8 +162,8 @@ class JobRoutes:
             await stream.done
 
     def describe(self, job: StoredJob) -> bytes:
-        """Return what a call-back tells of a job: its document, without the runs if they are large."""
-        if job.size <= TOLD_BYTES:
+        """Return what a callback reports about a job: its document, without the runs if they are large."""
+        if job.size <= CALLBACK_BYTES_MAX:
             return b"".join(self._document_chunks(job))
         return msgspec.json.encode(self._document(job))
 
@@ -196,8 +196,8 @@ class JobRoutes:
 
     def _document(self, job: StoredJob) -> JobDocument:
         """Return a job's document, without the runs if its outcome is large."""
-        large = large_outcome(job.answered)
-        known = None if job.answered is None else result_of(job.answered, runs=large is None)
+        large = large_outcome(job.response)
+        known = None if job.response is None else result_of(job.response, runs=large is None)
         problem = known if isinstance(known, Problem) else None
         return JobDocument(
             job=job.id,
@@ -216,22 +216,22 @@ class JobRoutes:
         The job is held until the last of them, so that all who read it meanwhile share its outcome in memory.
         """
         body = msgspec.json.encode(self._document(job))
-        if (large := large_outcome(job.answered)) is None:
+        if (large := large_outcome(job.response)) is None:
             yield body
         else:
             yield from with_runs(body, large)
 
     def _job_reply(self, job: StoredJob, status: HTTPStatus) -> Reply:
         headers = {"Location": f"/v1/jobs/{job.id}", **self._headers(job)}
-        if (large := large_outcome(job.answered)) is not None:
+        if (large := large_outcome(job.response)) is not None:
             chunks = BodyChunks(self._document_chunks(job), large, outcome_bytes(large))
             return Reply(status, b"", JSON, headers, chunks)
         return Reply(status, msgspec.json.encode(self._document(job)), JSON, headers)
 
     @staticmethod
     def _headers(job: StoredJob) -> dict[str, str]:
-        if job.answered is None:
+        if job.response is None:
             return {"X-Job-Id": job.id, "X-Job-Verdict": "pending", "Cached-Response": "false"}
-        headers = job_headers(job.answered)
-        headers.pop("Retry-After", None)  # the job failed, this answer did not
+        headers = job_headers(job.response)
+        headers.pop("Retry-After", None)  # the job failed, this response did not
         return headers

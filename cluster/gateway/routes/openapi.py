@@ -370,8 +370,8 @@ def _result_or_events() -> dict[str, Any]:
 
 
 def _events_text() -> str:
-    told = ", ".join(f"`{name}`: {kind.__name__}" for name, kind in _EVENT_TYPES.items())
-    return f"Server-sent events. Their data has these types: {told}."
+    types = ", ".join(f"`{name}`: {kind.__name__}" for name, kind in _EVENT_TYPES.items())
+    return f"Server-sent events. Their data has these types: {types}."
 
 
 def _events_schema() -> dict[str, Any]:

@@ -40,7 +40,7 @@ class PeerLogs:
         """The last lines of that node's log, asked for with that `Authorization`.
 
         Raises:
-            HttpProblem: 502, the node can't be reached, or its answer is an error, late or too large.
+            HttpProblem: 502, the node can't be reached, or its response is an error, late or too large.
         """
         if not node.http or not node.host:
             raise HttpProblem(_BAD_GATEWAY, f"node {node.id} has no HTTP port: read its log on its host")
@@ -50,10 +50,10 @@ class PeerLogs:
             )
         host = f"[{node.host}]" if ":" in node.host else node.host
         url = f"http://{host}:{node.http}/logs/{kind.value}?lines={lines}"
-        answer = Deferred.fromCoroutine(self._get(url, authorization))
-        answer.addTimeout(PEER_TIMEOUT_S, self._clock)
+        response = Deferred.fromCoroutine(self._get(url, authorization))
+        response.addTimeout(PEER_TIMEOUT_S, self._clock)
         try:
-            return await answer
+            return await response
         except CancelledError:
             raise
         except DeferredTimeout as error:

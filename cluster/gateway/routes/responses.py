@@ -71,19 +71,19 @@ STATUS_OF_REASON: Mapping[Reason, HTTPStatus] = {
 }
 
 
-def cache_headers(answered: JobResponse) -> dict[str, str]:
+def cache_headers(response: JobResponse) -> dict[str, str]:
     """Return the headers that say whether a result, with its times, is from the cache."""
-    if not answered.cached:
+    if not response.cached:
         return {"Cached-Response": "false"}
-    return {"Cached-Response": "true", "Age": str(max(0, int(answered.age_s)))}
+    return {"Cached-Response": "true", "Age": str(max(0, int(response.age_s)))}
 
 
-def job_headers(answered: JobResponse) -> dict[str, str]:
-    """Return the headers of every answer that concerns a job."""
-    result = answered.result
-    headers = cache_headers(answered)
-    if answered.job:
-        headers["X-Job-Id"] = answered.job
+def job_headers(response: JobResponse) -> dict[str, str]:
+    """Return the headers of every response that concerns a job."""
+    result = response.result
+    headers = cache_headers(response)
+    if response.job:
+        headers["X-Job-Id"] = response.job
     if isinstance(result, Refusal):
         headers["X-Job-Verdict"] = result.reason.value
         headers["Server-Timing"] = _timing(0.0, 0.0, 0.0)
@@ -91,7 +91,7 @@ def job_headers(answered: JobResponse) -> dict[str, str]:
         compile_s = result.compilation.seconds if result.compilation else 0.0
         headers["X-Job-Verdict"] = result.verdict.value
         headers["Server-Timing"] = _timing(result.queue_s, compile_s, sum(r.wall_s for r in result.runs))
-        if answered.cached:
+        if response.cached:
             headers["Server-Timing"] += ", cache;desc=hit"
     if status_of(result) == HTTPStatus.SERVICE_UNAVAILABLE:
         headers["Retry-After"] = format_retry_after(
@@ -107,9 +107,9 @@ def status_of(result: Outcome | Refusal) -> HTTPStatus:
     return STATUS_OF_VERDICT[result.verdict]
 
 
-def job_reply(answered: JobResponse, hint: str = "") -> Reply:
-    """The answer of `POST /compileandrun`; `hint` is its last line."""
-    headers, result = job_headers(answered), answered.result
+def job_reply(response: JobResponse, hint: str = "") -> Reply:
+    """The response of `POST /compileandrun`; `hint` is its last line."""
+    headers, result = job_headers(response), response.result
     status = status_of(result)
     if isinstance(result, Refusal):
         if result.reason is Reason.UNSUPPORTED:
@@ -117,7 +117,7 @@ def job_reply(answered: JobResponse, hint: str = "") -> Reply:
         return Reply(status, f"{result.reason.value}: {result.message}\n".encode(), TEXT, headers)
     if result.unit_tests:
         return Reply(status, tests_text(result.unit_tests).encode(errors="replace"), TEXT, headers)
-    run = _telling_run(result)
+    run = _decisive_run(result)
     if truncated := _truncated(run):
         headers["X-Output-Truncated"] = truncated
     text = _result(result, run) if result.verdict is Verdict.OK else _failure_text(result, run, hint)
@@ -126,7 +126,7 @@ def job_reply(answered: JobResponse, hint: str = "") -> Reply:
     return Reply(status, b"".join(text), TEXT, headers)
 
 
-def _telling_run(outcome: Outcome) -> Run:
+def _decisive_run(outcome: Outcome) -> Run:
     """The run that gave the outcome its verdict; an empty one where nothing ran."""
     for run in outcome.runs:
         if run.verdict is outcome.verdict:
@@ -180,7 +180,7 @@ def _on_lines_of_their_own(*parts: Iterable[bytes]) -> Iterator[bytes]:
 
 def _truncated(run: Run) -> str:
     streams = (("stdout", run.stdout_truncated), ("stderr", run.stderr_truncated))
-    return ", ".join(name for name, cut in streams if cut)
+    return ", ".join(name for name, truncated in streams if truncated)
 
 
 def _timing(queue_s: float, compile_s: float, run_s: float) -> str:
@@ -197,9 +197,9 @@ OURS = frozenset(
 """Verdicts that the program did not cause: they are answered as problems, all others as results."""
 
 
-def large_outcome(answered: JobResponse | None) -> Outcome | None:
+def large_outcome(response: JobResponse | None) -> Outcome | None:
     """Return the outcome if it is so large that it is sent in chunks, else None."""
-    result = None if answered is None else answered.result
+    result = None if response is None else response.result
     if not isinstance(result, Outcome) or outcome_bytes(result) <= LARGE:
         return None
     if result.verdict in OURS and not (result.runs or result.unit_tests):
@@ -207,30 +207,30 @@ def large_outcome(answered: JobResponse | None) -> Outcome | None:
     return result
 
 
-def result_of(answered: JobResponse, *, runs: bool = True) -> ProgramResult | Problem:
+def result_of(response: JobResponse, *, runs: bool = True) -> ProgramResult | Problem:
     """Return the program's result; or, if it was the cluster that failed, the problem.
 
     Without `runs` the result has an empty list of them: large ones are sent in chunks.
     """
-    result = answered.result
+    result = response.result
     if isinstance(result, Refusal):
-        return _problem(answered.job, result)
+        return _problem(response.job, result)
     if result.verdict in OURS:
-        told = result.runs or result.unit_tests
-        partial = _program_result(answered, result, runs=runs) if told else None
-        return msgspec.structs.replace(_problem(answered.job, result), result=partial)
-    return _program_result(answered, result, runs=runs)
+        has_results = result.runs or result.unit_tests
+        partial = _program_result(response, result, runs=runs) if has_results else None
+        return msgspec.structs.replace(_problem(response.job, result), result=partial)
+    return _program_result(response, result, runs=runs)
 
 
-def _program_result(answered: JobResponse, result: Outcome, *, runs: bool) -> ProgramResult:
+def _program_result(response: JobResponse, result: Outcome, *, runs: bool) -> ProgramResult:
     compilation = result.compilation
     points, points_max = points_of(result)
     return ProgramResult(
-        job=answered.job,
+        job=response.job,
         verdict=result.verdict,
         message=result.message,
-        cached=answered.cached,
-        age_s=answered.age_s,
+        cached=response.cached,
+        age_s=response.age_s,
         worker=result.worker if result.worker >= 0 else None,
         queue_s=result.queue_s,
         java=(compilation.java or None) if compilation else None,
@@ -253,18 +253,18 @@ def _program_result(answered: JobResponse, result: Outcome, *, runs: bool) -> Pr
     )
 
 
-def json_reply(answered: JobResponse) -> Reply:
-    """The answer of `POST /v1/run`: 200 whatever the verdict of the program."""
-    large = large_outcome(answered)
-    result = result_of(answered, runs=large is None)
+def json_reply(response: JobResponse) -> Reply:
+    """The response of `POST /v1/run`: 200 whatever the verdict of the program."""
+    large = large_outcome(response)
+    result = result_of(response, runs=large is None)
     body = msgspec.json.encode(result)
     status, kind = HTTPStatus.OK, JSON
     if isinstance(result, Problem):
-        status, kind = status_of(answered.result), PROBLEM
+        status, kind = status_of(response.result), PROBLEM
     if large is not None:
         chunks = BodyChunks(with_runs(body, large), large, outcome_bytes(large))
-        return Reply(status, b"", kind, job_headers(answered), chunks)
-    return Reply(status, body, kind, job_headers(answered))
+        return Reply(status, b"", kind, job_headers(response), chunks)
+    return Reply(status, body, kind, job_headers(response))
 
 
 def _problem(job: str, result: Outcome | Refusal) -> Problem:

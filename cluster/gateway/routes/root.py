@@ -1,4 +1,4 @@
-"""The root resource: it sets the headers of every answer and refuses what Klein can't route."""
+"""The root resource: it sets the headers of every response and refuses what Klein can't route."""
 
 # mypy: allow-untyped-calls
 # Twisted's web requests and resources are not annotated.
@@ -30,13 +30,13 @@ class Endpoints(Protocol):
     """The interface of the endpoints that are served; `app.NodeSite` implements it."""
 
     def failed(self, request: IRequest, failure: Failure) -> bytes:
-        """Turn an error into an answer."""
+        """Turn an error into a response."""
 
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
         """Check a request before its body is read: return a refusal, or the sender of a program."""
 
     def refuse_body(self, path: bytes) -> Reply | None:
-        """Return the answer to a large body at a path that takes none; None if it takes bodies."""
+        """Return the response to a large body at a path that takes none; None if it takes bodies."""
 
 
 S_co = TypeVar("S_co", bound=Endpoints, covariant=True)
@@ -44,18 +44,18 @@ S_co = TypeVar("S_co", bound=Endpoints, covariant=True)
 
 @implementer(IResource)
 class RootResource(Resource, Generic[S_co]):
-    """The resource in front of Klein: sets defaults for every answer, and refuses what Klein can't route.
+    """The resource in front of Klein: sets defaults for every response, and refuses what Klein can't route.
 
     Attributes:
         site: the endpoints.
         check_early: checks a request before its body is read; for `server.site.make_site`.
-        refuse_body: gives the answer to a large body at a path that takes none; for the same.
+        refuse_body: gives the response to a large body at a path that takes none; for the same.
     """
 
     isLeaf = True
 
     def __init__(self, site: S_co, klein: IResource) -> None:
-        """Route by `klein`; errors become answers by `site`."""
+        """Route by `klein`; errors become responses by `site`."""
         super().__init__()
         self.site = site
         self._klein = klein
@@ -80,7 +80,7 @@ class RootResource(Resource, Generic[S_co]):
 
 
 def _is_clean(request: Request) -> bool:
-    """Tell whether Klein can decode method and URL, endpoints the headers, and the host name is valid."""
+    """Return whether Klein can decode method and URL, endpoints the headers, and the host name is valid."""
     try:
         b"/".join(request.postpath or ()).decode("utf-8")
         request.method.decode("ascii")
@@ -93,7 +93,7 @@ def _is_clean(request: Request) -> bool:
 
 @lru_cache(maxsize=HOSTS_KEPT)
 def _is_host(name: bytes) -> bool:
-    """Tell whether `name` is a valid domain name, also an internationalised one, or an address."""
+    """Return whether `name` is a valid domain name, also an internationalised one, or an address."""
     try:
         name.decode("ascii").encode("idna")
     except UnicodeError:

@@ -1,4 +1,4 @@
-"""The answer of `/v1/runtimes`: what programs may ask for."""
+"""The response of `/v1/runtimes`: what programs may ask for."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from cluster.limits import Limits
 from cluster.wire.runtimes import Offer, in_order
 
 
-def runtimes_of(view: ClusterView, settings: GatewaySettings, usual: Limits, highest: Limits) -> Runtimes:
-    """Return the JDKs of the living nodes, the libraries that workers have, and the limits."""
+def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, maximum: Limits) -> Runtimes:
+    """Return the JDKs of the live nodes, the libraries that workers have, and the limits."""
     return Runtimes(
         runtimes=tuple(
             Runtime(
@@ -26,9 +26,9 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, usual: Limits, hig
             )
             for version, nodes in view.jdks().items()
         ),
-        limits=LimitsInfo(**msgspec.structs.asdict(usual)),
+        limits=LimitsInfo(**msgspec.structs.asdict(default)),
         request=RequestLimits(settings.request_bytes, settings.source_bytes),
-        limits_max=LimitsInfo(**msgspec.structs.asdict(highest)),
+        limits_max=LimitsInfo(**msgspec.structs.asdict(maximum)),
         default_java=view.default_java or None,
         libraries=tuple(_libraries(view.offers)),
     )

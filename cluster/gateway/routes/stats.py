@@ -29,13 +29,13 @@ class _Interval:
 
 
 class RollingStats:
-    """Counts answers by the interval in which they went out."""
+    """Counts responses by the interval in which they went out."""
 
     def __init__(self) -> None:
         self._intervals: deque[_Interval] = deque(maxlen=INTERVALS)
 
     def add(self, now: float, seconds: float, ok: bool, cached: bool) -> None:
-        """Count an answer that went out `seconds` after its request came in."""
+        """Count a response that went out `seconds` after its request came in."""
         number = math.floor(now / INTERVAL_S)
         if not self._intervals or self._intervals[-1].number != number:
             self._intervals.append(_Interval(number))
@@ -46,7 +46,7 @@ class RollingStats:
         interval.classes[_class_of(seconds)] += 1
 
     def snapshot(self, now: float) -> Stats:
-        """Return the intervals that had answers; those without any are left out."""
+        """Return the intervals that had responses; those without any are left out."""
         first = math.floor(now / INTERVAL_S) - INTERVALS + 1
         return Stats(
             INTERVAL_S,
@@ -72,7 +72,7 @@ def _class_of(seconds: float) -> int:
 
 
 def _percentile(classes: Counter[int], share: float) -> float:
-    """Return the upper end of the latency class in which that share of all answers is reached."""
+    """Return the upper end of the latency class in which that share of all responses is reached."""
     wanted = math.ceil(share * classes.total())
     reached = 0
     for number in sorted(classes):

@@ -63,7 +63,7 @@ class Api:
         return json_reply(await self._dependencies.run(sent.program, sent.options))
 
     async def runtimes(self, _request: Request) -> Reply:
-        """The JDKs of the living nodes, the libraries, and the limits."""
+        """The JDKs of the live nodes, the libraries, and the limits."""
         known = self._dependencies
         return encode_reply(runtimes_of(known.node.view(), known.settings, known.limits, known.limits_max))
 

@@ -1,1 +1,1 @@
-"""The HTTP server: connections, bounded requests, and answers to slow clients."""
+"""The HTTP server: connections, bounded requests, and responses to slow clients."""

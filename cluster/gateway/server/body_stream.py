@@ -1,7 +1,7 @@
-"""Large answers in chunks, each of them made when its client has room for it.
+"""Large responses in chunks, each of them made when its client has capacity for it.
 
-A program may write megabytes, and as JSON they are several times as many. If each answer were made whole, it
-would delay all other clients, and fill the memory with data that its client does not read. So only the
+A program may write megabytes, and as JSON they are several times as many. If each response were made whole,
+it would delay all other clients, and fill the memory with data that its client does not read. So only the
 outcome is held, which the gateway has anyway, and one chunk of its JSON at a time. The chunks put together
 are, byte for byte, what `msgspec` makes of the whole document.
 """
@@ -34,12 +34,12 @@ from cluster.gateway.server.time_budget import TimeBudget
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Run, UnitTest
 
-ANSWERS_MAX = 256
-"""Large answers being sent at once; one client may have half of them (`core.shared.quota`)."""
-ANSWER_BYTES_MAX = 256 * MIB
-"""Total bytes of the data that these answers are made from."""
+RESPONSES_MAX = 256
+"""Large responses being sent at once; one client may have half of them (`core.shared.quota`)."""
+RESPONSE_BYTES_MAX = 256 * MIB
+"""Total bytes of the data that these responses are made from."""
 PACE_BYTES = 2 * MIB
-"""Bytes of a large answer that a client must take in each `PACE_S` (280 kbit/s), or all that is left of it.
+"""Bytes of a large response that a client must take in each `PACE_S` (280 kbit/s), or all that is left of it.
 
 A slower client is disconnected.
 """
@@ -48,50 +48,50 @@ RETRY_S = 2.0
 
 
 class Outgoing:
-    """The large answers that are being sent to clients now."""
+    """The large responses that are being sent to clients now."""
 
-    def __init__(self, clock: IReactorTime, bytes_max: int = ANSWER_BYTES_MAX) -> None:
+    def __init__(self, clock: IReactorTime, bytes_max: int = RESPONSE_BYTES_MAX) -> None:
         self._clock = clock
         self._time_budget = TimeBudget(clock)
-        self._answers = Quota(ANSWERS_MAX)
+        self._responses = Quota(RESPONSES_MAX)
         self._bytes = Quota(bytes_max)
         self._readers: Counter[tuple[str, int]] = Counter()
-        """Answers being sent, by client and by the `id` of the data that they are made from.
+        """Responses being sent, by client and by the `id` of the data that they are made from.
 
-        That data counts once for a client, however many of its answers are made from it.
+        That data counts once for a client, however many of its responses are made from it.
         """
 
     @property
     def held(self) -> int:
-        """Total bytes of the data that the answers are made from."""
+        """Total bytes of the data that the responses are made from."""
         return self._bytes.held
 
     @contextlib.contextmanager
     def counted(self, holder: str, chunks: BodyChunks) -> Iterator[None]:
-        """Count an answer towards this client's quota until the client has taken it.
+        """Count a response towards this client's quota until the client has taken it.
 
         Raises:
-            Unavailable: there are too many large answers that the client has not taken yet.
+            Unavailable: there are too many large responses that the client has not taken yet.
         """
         key = (holder, id(chunks.source))
         first = not self._readers[key]
-        if not self._answers.admits(holder) or (first and not self._bytes.admits(holder, chunks.size)):
+        if not self._responses.admits(holder) or (first and not self._bytes.admits(holder, chunks.size)):
             raise Unavailable("you have too many unfinished large answers: read them first", RETRY_S)
-        self._answers.take(holder)
+        self._responses.take(holder)
         if first:
             self._bytes.take(holder, chunks.size)
         self._readers[key] += 1
         try:
             yield
         finally:
-            self._answers.give_back(holder)
+            self._responses.give_back(holder)
             self._readers[key] -= 1
             if not self._readers[key]:
                 del self._readers[key]
                 self._bytes.give_back(holder, chunks.size)
 
     def write(self, request: Request, chunks: BodyChunks) -> Deferred[None]:
-        """Write an answer as its client takes it.
+        """Write a response as its client takes it.
 
         The returned Deferred fires once all is written; cancel it when the client is gone.
         """
@@ -129,7 +129,7 @@ class BodyStream:
         self._paused = True
 
     def resumeProducing(self) -> None:
-        """Continue writing, as the client has room for more."""
+        """Continue writing, as the client has capacity for more."""
         self._paused = False
         if not self._queued and not self._over:
             self._queued = True
@@ -174,7 +174,7 @@ class BodyStream:
 CHUNK_BYTES = 48 * 1024
 """Bytes of output that become one chunk: a multiple of three, for base64."""
 LARGE = 64 * 1024
-"""An answer with more bytes than this is sent in chunks."""
+"""A response with more bytes than this is sent in chunks."""
 
 _NO_RUNS = b'"runs":[]'
 _NO_UNIT_TESTS = b'"unit_tests":[]'

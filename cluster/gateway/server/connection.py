@@ -1,10 +1,10 @@
-"""One HTTP/1.1 connection: bounded headers, a bounded time for each request, an answer to any input.
+"""One HTTP/1.1 connection: bounded headers, a bounded time for each request, a response to any input.
 
 Input that can't be parsed is answered here, as no handler ever receives it. A client that closes its sending
-side after its request (`nc -N`, `socat`) gets its answer; but the same end of stream comes from a client that
-is gone, and whose job is to be cancelled at once (W9). To tell them apart, the server sends something that
-every client accepts: an interim `100 Continue`, or a comment in a stream of events. A host that has closed
-the connection for good answers that with a reset.
+side after its request (`nc -N`, `socat`) gets its response; but the same end of stream comes from a client
+that is gone, and whose job is to be cancelled at once (W9). To tell them apart, the server sends something
+that every client accepts: an interim `100 Continue`, or a comment in a stream of events. A host that has
+closed the connection for good responds to that with a reset.
 """
 
 # Overridden methods and attributes keep Twisted's spelling.
@@ -54,12 +54,12 @@ LINGER_S = 2.0
 """How long the rest of a refused request is read and thrown away before the connection is closed."""
 
 STALLED_S = 60.0
-"""A client that takes nothing of its answer for so long is disconnected; one that takes a little is not."""
+"""A client that takes nothing of its response for so long is disconnected; one that takes a little is not."""
 STALL_LOOKS = 6
 """Number of checks in that time whether the client took something."""
 
 INTERIM = b"HTTP/1.1 100 Continue\r\n\r\n"
-"""Not 102: some clients, Python's `http.client` among them, skip no other interim answer than 100."""
+"""Not 102: some clients, Python's `http.client` among them, skip no other interim response than 100."""
 LOOKS_S = (0.005, 0.02, 0.05, 0.1, 0.25, 1.0)
 """Pauses before each check for a reset, after something was sent into a half-closed connection."""
 LOOK_AGAIN_S = 5.0
@@ -89,12 +89,12 @@ CountResponse = Callable[[str, int], None]
 CheckEarly = Callable[[bytes, Header, str], Reply | Caller | None]
 """Takes a path as it was sent, the headers and the client's address.
 
-Gives the answer to a request whose body need not be read. If the body is to be read, gives its sender, whose
-rate has counted it; None where no sender is asked for.
+Gives the response to a request whose body need not be read. If the body is to be read, gives its sender,
+whose rate has counted it; None where no sender is asked for.
 """
 
 RefuseBody = Callable[[bytes], Reply | None]
-"""Takes a path as it was sent; gives the answer to a body of more than `IGNORED_BODY_BYTES` there.
+"""Takes a path as it was sent; gives the response to a body of more than `IGNORED_BODY_BYTES` there.
 
 None: the path accepts bodies.
 """
@@ -105,7 +105,7 @@ class Server(Protocol):
 
     Attributes:
         table: the open connections.
-        bodies: bytes of the bodies that are arriving or wait for their answers, by tenant or address.
+        bodies: bytes of the bodies that are arriving or wait for their responses, by tenant or address.
         time_budget: the time that requests may take in each turn of the reactor.
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
@@ -144,9 +144,9 @@ class HttpConnection(HTTPChannel):
         self.address = address
         self.factory = site
         self.requestFactory = BoundedRequest  # type: ignore[assignment]  # Twisted types it as its own class
-        self._answering = False
+        self._responding = False
         self._refused = False
-        self._answered_early = False
+        self._responded_early = False
         self._lost = False
         self.proxied = site.proxies.trusts(address.removeprefix("@"))
         self._host: IAddress | None = None
@@ -241,18 +241,18 @@ class HttpConnection(HTTPChannel):
         return persistent
 
     def last(self) -> None:
-        """Make the present request, if there is one, the last one, and tell its client so."""
+        """Make the present request, if there is one, the last one, and notify its client so."""
         if self.requests and self.persistent:
             self.persistent = False
             if not self.requests[0].startedWriting:
                 _say_close(self.requests[0])
 
     def allContentReceived(self) -> None:
-        """Handle a request that has arrived completely; there is no time limit for its answer."""
+        """Handle a request that has arrived completely; there is no time limit for its response."""
         if self._refused:
             return
         self._stop_request_timer()
-        self._answering = True
+        self._responding = True
         self.site.table.busy(self)
         # Data behind this request is buffered until the request's turn comes, as it is while one is handled.
         self._handlingRequest = True
@@ -264,18 +264,18 @@ class HttpConnection(HTTPChannel):
             super().allContentReceived()
 
     def requestDone(self, request: Request) -> None:
-        """Begin the next request, once the client has taken the present answer.
+        """Begin the next request, once the client has taken the present response.
 
-        Pipelined requests are small, but their answers are not: a client that reads none of them gets no
+        Pipelined requests are small, but their responses are not: a client that reads none of them gets no
         more of them.
         """
-        self._answering = False
+        self._responding = False
         self.site.table.idle(self)
         if self._waitingForTransport and self.persistent:
             self._untaken = request
             return
         super().requestDone(request)
-        if self._half_closed and not self._answering:
+        if self._half_closed and not self._responding:
             self.loseConnection()
 
     def pauseProducing(self) -> None:
@@ -303,7 +303,7 @@ class HttpConnection(HTTPChannel):
         self._stall_timer = self.site.reactor.callLater(STALLED_S / STALL_LOOKS, self._check_progress)
 
     def _check_progress(self) -> None:
-        """Disconnect a client that took nothing for `STALLED_S`; a whole large answer may take an hour."""
+        """Disconnect a client that took nothing for `STALLED_S`; a whole large response may take an hour."""
         self._stall_timer = None
         taken = self._acknowledged()
         self._checks_left = STALL_LOOKS if taken != self._taken else self._checks_left - 1
@@ -311,7 +311,7 @@ class HttpConnection(HTTPChannel):
         if self._checks_left:
             self._watch()
         else:
-            self.cut()
+            self.disconnect()
 
     def _acknowledged(self) -> int:
         return acknowledged(cast(Any, self.transport).getHandle())
@@ -331,8 +331,8 @@ class HttpConnection(HTTPChannel):
         """Refuse a request that no handler will receive; close once the client has had time to read that."""
         if self._refused:
             return
-        if self._answered_early:
-            self.cut()
+        if self._responded_early:
+            self.disconnect()
             return
         self._refused = True
         self._stop_request_timer()
@@ -342,8 +342,8 @@ class HttpConnection(HTTPChannel):
             f"Content-Type: {reply.content_type}\r\nContent-Length: {len(reply.body)}\r\n"
         )
         page_headers = b"".join(b"%b: %b\r\n" % header for header in self._page_headers())
-        answer = b"%b%b\r\n%b" % (head.encode(), page_headers, reply.body)
-        cast(ITCPTransport, self.transport).write(answer)
+        response = b"%b%b\r\n%b" % (head.encode(), page_headers, reply.body)
+        cast(ITCPTransport, self.transport).write(response)
         self.site.count_response(OTHER, status)
         self.setTimeout(None)
         self._request_timer = self.site.reactor.callLater(LINGER_S, self._give_up)
@@ -351,15 +351,15 @@ class HttpConnection(HTTPChannel):
     def _page_headers(self) -> PageHeaders:
         """Return the headers by which the page that sends this request may read a refusal of it."""
         request = cast("BoundedRequest | None", self.requests[-1] if self.requests else None)
-        origin = None if request is None or self._answering else request.header("Origin")
+        origin = None if request is None or self._responding else request.header("Origin")
         return () if origin is None else self.site.origins.headers(origin, self._path)
 
-    def answered_early(self) -> None:
+    def responded_early(self) -> None:
         """Note that the arriving request is answered already: its time limit and syntax no longer matter."""
-        self._answered_early = True
+        self._responded_early = True
         self._stop_request_timer()
 
-    def cut(self) -> None:
+    def disconnect(self) -> None:
         """Close the connection now, even if data is still to be sent."""
         cast(ITCPTransport, self.transport).abortConnection()
 
@@ -368,7 +368,7 @@ class HttpConnection(HTTPChannel):
         if (
             self._begun
             and self._request_timer is None
-            and not (self._answering or self._answered_early or self._lost)
+            and not (self._responding or self._responded_early or self._lost)
         ):
             self._request_timer = self.site.reactor.callLater(RECEIVE_S, self._request_late)
 
@@ -384,14 +384,14 @@ class HttpConnection(HTTPChannel):
 
     def _give_up(self) -> None:
         self._request_timer = None
-        self.cut()
+        self.disconnect()
 
     # --- the client has sent all that it will -------------------------------------------------------
 
     def readConnectionLost(self) -> None:
-        """Handle the end of the client's data: the client is gone, or it waits for its answer."""
+        """Handle the end of the client's data: the client is gone, or it waits for its response."""
         self._half_closed = True
-        if not self._answering:
+        if not self._responding:
             cast(ITCPTransport, self.transport).loseConnection()
         else:
             self._send_something()
@@ -400,7 +400,7 @@ class HttpConnection(HTTPChannel):
         """Do nothing: the server never closes its sending side alone."""
 
     def _send_something(self) -> None:
-        """Send something that every client accepts; the host of one that is gone answers with a reset."""
+        """Send something that every client accepts; the host of one that is gone responds with a reset."""
         self._reset_timer = None
         request: Any = self.requests[0]
         something = request.probe if request.startedWriting else INTERIM
@@ -409,7 +409,7 @@ class HttpConnection(HTTPChannel):
         if request.in_chunks:  # taking the chunks shows that the client is there
             self._check_reset_later(0)
         elif not something or (not request.startedWriting and version != b"HTTP/1.1"):
-            self.cut()
+            self.disconnect()
         else:
             (request.write if request.startedWriting else cast(ITCPTransport, self.transport).write)(
                 something
@@ -424,8 +424,8 @@ class HttpConnection(HTTPChannel):
     def _check_reset(self, number: int, *, last: bool) -> None:
         self._reset_timer = None
         if cast(Any, self.transport).getHandle().getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
-            self.cut()
-        elif self._answering:
+            self.disconnect()
+        elif self._responding:
             if last:
                 self._send_something()
             else:
@@ -436,10 +436,10 @@ class BoundedRequest(Request):
     """A request whose body is counted as it arrives, against its own limit and the limit for all bodies.
 
     Attributes:
-        probe: bytes that may be sent at any time within an answer that has begun, to find out whether its
+        probe: bytes that may be sent at any time within a response that has begun, to find out whether its
             client is still there; empty: nothing may be sent.
         caller: the sender, where it was asked for and counted towards its rate before the body was read.
-        in_chunks: the answer is written in chunks, as its client takes them, and nothing fits in between.
+        in_chunks: the response is written in chunks, as its client takes them, and nothing fits in between.
         added_bytes: bytes of uploaded files that were put into the request's programs.
         address: the client's address, as the name of a holder in a quota.
     """
@@ -463,7 +463,7 @@ class BoundedRequest(Request):
         self._takes_json = False
         self._body_refusal: Reply | None = None
         self._refused = False
-        """All of the answer is known, whatever else arrives of the request."""
+        """All of the response is known, whatever else arrives of the request."""
         self._linger: IDelayedCall | None = None
 
     def gotLength(self, length: int | None) -> None:
@@ -474,7 +474,7 @@ class BoundedRequest(Request):
         self._takes_json = (unquote_to_bytes(path) if b"%" in path else path).startswith(JSON_PATHS)
         if self.channel.proxied:
             self._find_client()
-        if any(map(self.requestHeaders.hasHeader, OF_BROWSERS)) and self._answer_page(path, length):
+        if any(map(self.requestHeaders.hasHeader, OF_BROWSERS)) and self._respond_to_origin(path, length):
             return
         settings = self._server.settings
         self._limit = settings.request_bytes if self._takes_json else settings.source_bytes
@@ -485,7 +485,7 @@ class BoundedRequest(Request):
         elif length != 0:
             checked = self._server.check_early(path, self.header, self.address)
             if isinstance(checked, Reply):
-                self._answer_early(checked)
+                self._respond_early(checked)
             else:
                 self.caller = checked
                 self._holder = (checked and checked.name) or self.address
@@ -519,13 +519,13 @@ class BoundedRequest(Request):
         super().connectionLost(reason)
 
     def finish(self) -> None:
-        """End the answer, which is written, and give the body's bytes back to the quota."""
+        """End the response, which is written, and give the body's bytes back to the quota."""
         self._release()
         super().finish()
 
     def _refuse_large(self) -> None:
         if self._body_refusal is not None:
-            self._answer_early(self._body_refusal)
+            self._respond_early(self._body_refusal)
             return
         text = f"the body is larger than {self._limit} bytes"
         self._refuse(HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text))
@@ -542,10 +542,10 @@ class BoundedRequest(Request):
         self._client = (IPv6Address if ":" in host else IPv4Address)("TCP", host, 0)
         self.address = from_address(self._client)
 
-    def _answer_page(self, path: bytes, length: int | None) -> bool:
-        """Answer a page that may not call, or that asks whether it may; return whether that was all.
+    def _respond_to_origin(self, path: bytes, length: int | None) -> bool:
+        """Respond to a page that may not call, or that asks whether it may; return whether that was all.
 
-        Any other page gets the headers by which it can read whatever the answer will be.
+        Any other page gets the headers by which it can read whatever the response will be.
         """
         origins, method = self._server.origins, self.channel._command
         here: Any = self.channel.getHost()
@@ -571,11 +571,11 @@ class BoundedRequest(Request):
         return None if not sent else sent[-1].decode("utf-8", "replace")
 
     def _refuse(self, problem: HttpProblem) -> None:
-        self._answer_early(problem_reply(problem, plain=not self._takes_json))
+        self._respond_early(problem_reply(problem, plain=not self._takes_json))
 
-    def _answer_early(self, reply: Reply) -> None:
-        """Answer now, even if the rest of the request is still arriving."""
-        self.channel.answered_early()
+    def _respond_early(self, reply: Reply) -> None:
+        """Respond now, even if the rest of the request is still arriving."""
+        self.channel.responded_early()
         self._refused = True
         self._release()
         self.content = self._body = BytesIO()
@@ -602,7 +602,7 @@ class BoundedRequest(Request):
 
     def _abort(self) -> None:
         self._linger = None
-        self.channel.cut()
+        self.channel.disconnect()
 
     def _stop_lingering(self) -> None:
         if self._linger is not None:

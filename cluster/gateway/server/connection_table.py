@@ -13,7 +13,7 @@ from cluster.core.shared.quota import Quota
 LEAVING_S = 1.0
 """Once the port is closed: how long a connection that is open may still begin a request."""
 FLUSH_S = 2.0
-"""How long clients have at shutdown to take the last of their answers."""
+"""How long clients have at shutdown to take the last of their responses."""
 
 
 class Connection(Protocol):
@@ -34,15 +34,15 @@ class Connection(Protocol):
     def loseConnection(self) -> None:
         """Close once everything is written."""
 
-    def cut(self) -> None:
-        """Close now."""
+    def disconnect(self) -> None:
+        """Close immediately, discarding unsent data."""
 
 
 class ConnectionTable:
     """The open connections of a server, never more than `most`.
 
     Attributes:
-        evicted: connections closed so far to make room for new ones.
+        evicted: connections closed so far to admit new ones.
         leaving: no connection serves another request after the present or the next one.
     """
 
@@ -53,7 +53,7 @@ class ConnectionTable:
         self.leaving = False
         self._open: dict[Connection, None] = {}
         self._idle: dict[Connection, None] = {}
-        """Connections that wait for no answer, the longest idle first."""
+        """Connections that wait for no response, the longest idle first."""
         self._from = Quota(most)
         """Number of connections, by the address that they come from."""
         self._awaited: list[tuple[Mapping[Connection, None], Deferred[None]]] = []
@@ -77,19 +77,19 @@ class ConnectionTable:
         self.busy(channel)
 
     def busy(self, channel: Connection) -> None:
-        """Mark a connection as not idle: it has sent a request and waits for the answer."""
+        """Mark a connection as not idle: it has sent a request and waits for the response."""
         self._idle.pop(channel, None)
         for channels, fires in tuple(self._awaited):
             if not channels and not fires.called:
                 fires.callback(None)
 
     def idle(self, channel: Connection) -> None:
-        """Mark a connection as idle: it has its answer."""
+        """Mark a connection as idle: it has its response."""
         if channel in self._open and not self.leaving:
             self._idle[channel] = None
 
     def leave(self) -> Deferred[None]:
-        """Begin the shutdown, after the port was closed: each open connection gets one more answer at most.
+        """Begin the shutdown, after the port was closed: each open connection gets one more response at most.
 
         A client that connected in time, or that sends its next request on a connection which it could not
         know to be closing, is still served. The returned Deferred fires once no connection may send a request
@@ -101,7 +101,7 @@ class ConnectionTable:
         return self._emptied(self._idle, LEAVING_S)
 
     def flush(self) -> Deferred[None]:
-        """Close each connection once its client has taken its answer; every answer is written already.
+        """Close each connection once its client has taken its response; every response is written already.
 
         The returned Deferred fires when all are closed, or `FLUSH_S` has passed.
         """
@@ -120,12 +120,12 @@ class ConnectionTable:
             fires.callback(None)
         return fires
 
-    def make_room(self, address: str) -> bool:
-        """Make room for a connection from this address: close the one that has been idle for longest.
+    def evict_idle(self, address: str) -> bool:
+        """Free capacity for a connection from this address: close the one that has been idle for longest.
 
         So connections that are held open, or whose requests arrive slowly, keep no client out. When every
-        connection waits for an answer, the oldest one of the address that has most is closed, if this
-        address has clearly fewer; otherwise there is no room.
+        connection waits for a response, the oldest one of the address that has most is closed, if this
+        address has clearly fewer; otherwise there is no capacity.
         """
         if len(self) < self._most:
             return True
@@ -134,7 +134,7 @@ class ConnectionTable:
             return False
         self.left(oldest)
         self.evicted += 1
-        oldest.cut()
+        oldest.disconnect()
         return True
 
     def _to_evict_for(self, address: str) -> Connection | None:

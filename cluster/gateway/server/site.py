@@ -56,7 +56,7 @@ class BoundedSite(Site):
 
     Attributes:
         table: the open connections.
-        bodies: bytes of the bodies that are arriving or wait for their answers, by tenant or address.
+        bodies: bytes of the bodies that are arriving or wait for their responses, by tenant or address.
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
     """
@@ -106,7 +106,7 @@ class BoundedSite(Site):
     def buildProtocol(self, addr: IAddress | None) -> IProtocol:  # type: ignore[override]
         """Accept a connection; if there are too many, close another one for it or refuse it."""
         address = from_address(addr)
-        if not self.table.make_room(address):
+        if not self.table.evict_idle(address):
             self.count_response(OTHER, HTTPStatus.SERVICE_UNAVAILABLE)
             return _Full(self.origins.full_headers)
         channel = HttpConnection(self, address)

@@ -2,7 +2,7 @@
 
 The number of bytes that a transport has handed to the kernel says little: the kernel buffers megabytes, and
 the buffer is emptied in steps of a third. The number of acknowledged bytes rises with every packet that the
-other side had room for.
+other side had capacity for.
 """
 
 from __future__ import annotations

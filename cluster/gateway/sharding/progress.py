@@ -1,4 +1,4 @@
-"""The live output of a program's parts as that of one program (W13)."""
+"""Merges the live output of a program's shards (W13)."""
 
 from __future__ import annotations
 
@@ -10,27 +10,26 @@ from cluster.wire.messages import AttemptKey, Progressed
 
 
 class JoinedProgress:
-    """Takes the live output of all parts, and passes it on with the numbers that the tests have.
+    """Takes the live output of all shards, and passes it on with the numbers that the tests have.
 
-    Where a part begins anew, all that was told is void. What the other parts wrote until then comes with the
+    When a shard restarts, all earlier output is void. What the other shards wrote until then comes with the
     outcome.
     """
 
     def __init__(self, job: str, watch: Callable[[Progressed], None]) -> None:
-        """Tell `watch` what is written, as the output of `job`."""
         self._job = job
         self._watch = watch
         self._attempts: dict[int, AttemptKey] = {}
-        """The latest attempt of each part, by its first test."""
+        """The latest attempt of each shard, by its first test."""
         self._epoch = 0
-        self._begun = 1
-        """How often the whole began."""
+        self._attempt = 1
+        """The attempt number of the whole program."""
 
-    def take(self, tests: range, progress: Progressed) -> None:
-        """Pass on the live output of the part with these tests."""
+    def forward(self, tests: range, progress: Progressed) -> None:
+        """Pass on the live output of the shard with these tests."""
         before = self._attempts.get(tests.start)
         if before is not None and before != progress.key:
-            self._begun += 1
+            self._attempt += 1
         self._attempts[tests.start] = progress.key
         self._epoch = self._epoch or progress.key.epoch
         pieces = tuple(
@@ -38,5 +37,5 @@ class JoinedProgress:
             for piece in progress.pieces
             if piece.run < len(tests)
         )
-        key = AttemptKey(self._job, self._epoch, self._begun)
+        key = AttemptKey(self._job, self._epoch, self._attempt)
         self._watch(msgspec.structs.replace(progress, key=key, pieces=pieces))

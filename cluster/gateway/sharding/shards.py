@@ -1,8 +1,8 @@
-"""A program with several tests as several programs, and their outcomes as one.
+"""Splits a program's tests into shards, and merges the shards' outcomes.
 
-The tests of a part are a `range` of their numbers. Usually the tests take turns between the parts, as a
-contest's tests tend to grow: so all parts take about as long. Where the first failure ends the program, each
-part has tests that follow each other, so that those behind the failure can be cancelled.
+The tests of a shard are a `range` of their numbers. Usually the tests are dealt round-robin, as a
+contest's tests tend to grow: so all shards take about as long. Where the first failure ends the program, each
+shard has consecutive tests, so that those behind the failure can be cancelled.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Run, Upload, Verdict
 
-PART_BYTES_MAX = 16 * MIB
-"""Bytes of a part's uploads: a worker that has none of them gets all in one frame."""
+SHARD_BYTES_MAX = 16 * MIB
+"""Bytes of a shard's uploads: a worker that has none of them gets all in one frame."""
 
 COPIES_BYTES_MAX = 16 * MIB
-"""Bytes that all parts may have together of what each of them has: sources, data files, a checker."""
+"""Bytes that all shards may have together of what each of them has: sources, data files, a checker."""
 
 OF_ALL_TESTS = frozenset({"files"})
 """Places of uploads that belong to no test alone."""
@@ -39,8 +39,8 @@ def is_divisible(program: Program) -> bool:
     return bool(program.uploads) or len(set(program.inputs)) > 1
 
 
-def cut(program: Program, parts: int) -> tuple[range, ...]:
-    """Return the tests of each part, for as many parts as that, or fewer if the parts would be too large.
+def split_tests(program: Program, shards: int) -> tuple[range, ...]:
+    """Return the tests of each shard, for as many shards as that, or fewer if the shards would be too large.
 
     There are more of them where the uploads of one would not fit a frame.
     """
@@ -49,21 +49,21 @@ def cut(program: Program, parts: int) -> tuple[range, ...]:
     shared = program_bytes(program) - sum(tests)
     if program.judging is not None:
         shared -= sum(len(case.expected or b"") for case in program.judging.cases)
-    parts = max(1, min(number, parts, COPIES_BYTES_MAX // max(1, shared)))
+    shards = max(1, min(number, shards, COPIES_BYTES_MAX // max(1, shared)))
     of_all, of_tests = _upload_bytes(program)
-    while parts < number and any(
-        of_all + sum(of_tests[test] for test in one) > PART_BYTES_MAX for one in _cut(program, parts)
+    while shards < number and any(
+        of_all + sum(of_tests[test] for test in one) > SHARD_BYTES_MAX for one in _deal(program, shards)
     ):
-        parts += 1
-    return _cut(program, parts)
+        shards += 1
+    return _deal(program, shards)
 
 
-def _cut(program: Program, parts: int) -> tuple[range, ...]:
+def _deal(program: Program, shards: int) -> tuple[range, ...]:
     number = len(program.inputs)
     if program.judging is not None and program.judging.stop:
-        bounds = [number * part // parts for part in range(parts + 1)]
+        bounds = [number * shard // shards for shard in range(shards + 1)]
         return tuple(map(range, bounds, bounds[1:]))
-    return tuple(range(part, number, parts) for part in range(parts))
+    return tuple(range(shard, number, shards) for shard in range(shards))
 
 
 def _upload_bytes(program: Program) -> tuple[int, list[int]]:
@@ -77,7 +77,7 @@ def _upload_bytes(program: Program) -> tuple[int, list[int]]:
     return of_all, of_tests
 
 
-def part_of(program: Program, tests: range) -> Program:
+def shard_program(program: Program, tests: range) -> Program:
     """Return the program with some of its tests."""
     judging = program.judging
     if judging is not None:
@@ -97,23 +97,19 @@ def _renumbered(upload: Upload, tests: range) -> Upload:
     return msgspec.structs.replace(upload, number=tests.index(upload.number))
 
 
-def id_of(job: str, tests: range, parts: int, again: int = 0) -> str:
-    """Return the id of a part: the job's, but for its last digits, so that its log entries are found.
+def shard_id(job: str, tests: range, shards: int, resends: int = 0) -> str:
+    """Return the id of a shard: the job's, but for its last digits, so that its log entries are found.
 
-    Args:
-        job: the id of the whole job.
-        tests: those of the part.
-        parts: how many parts there are; a job that is cut in another way has other ids.
-        again: how often the part was sent before with other contents.
+    It depends on the number of `shards`, and on how often this one was resent with other contents.
     """
-    if parts == 1 and not again:
+    if shards == 1 and not resends:
         return job
-    mark = (again << 16) + (parts << 8) + tests.start + 1
+    mark = (resends << 16) + (shards << 8) + tests.start + 1
     return f"{int(job, 16) ^ mark:0{len(job)}x}"
 
 
 def is_whole(outcome: Outcome) -> bool:
-    """Whether the outcome of one part is that of the whole program, because it does not compile."""
+    """Whether the outcome of one shard is that of the whole program, because it does not compile."""
     ran = any(run.detail != "compile" for run in outcome.runs)
     return not ran and outcome.verdict not in _OF_CLUSTER
 
@@ -124,42 +120,43 @@ def first_failure(runs: Sequence[Run | None]) -> int:
     return next(failed, len(runs))
 
 
-def runs_of(program: Program, parts: Sequence[tuple[range, Outcome | None]]) -> list[Run | None]:
-    """Return the run of each test, as far as the parts have told them."""
+def runs_of(program: Program, shards: Sequence[tuple[range, Outcome | None]]) -> list[Run | None]:
+    """Return the run of each test, as far as the shards have reported them."""
     runs: list[Run | None] = [None] * len(program.inputs)
-    for tests, outcome in parts:
+    for tests, outcome in shards:
         for number, run in zip(tests, outcome.runs if outcome is not None else (), strict=False):
             runs[number] = run
     return runs
 
 
-def joined(program: Program, parts: Sequence[tuple[range, Outcome | None]]) -> Outcome:
-    """Return the outcome of a program whose parts have ended; None for parts that did not matter any longer.
+def merge_outcomes(program: Program, shards: Sequence[tuple[range, Outcome | None]]) -> Outcome:
+    """Return the outcome of a program whose shards have ended; None for shards that did not matter any
+    longer.
 
     It has the runs in the order of the tests. A test that was not run, though a later one was, has a run with
     the reason.
     """
-    runs = runs_of(program, parts)
+    runs = runs_of(program, shards)
     if program.judging is not None and program.judging.stop:
         end = first_failure(runs) + 1
         runs = runs[:end]
-        parts = [(tests, outcome) for tests, outcome in parts if tests.start < end]
-    told = [(tests, outcome) for tests, outcome in parts if outcome is not None]
-    first = told[0][1]
-    reasons = {number: outcome for tests, outcome in told for number in tests}
+        shards = [(tests, outcome) for tests, outcome in shards if tests.start < end]
+    reported = [(tests, outcome) for tests, outcome in shards if outcome is not None]
+    first = reported[0][1]
+    reasons = {number: outcome for tests, outcome in reported for number in tests}
     while runs and runs[-1] is None:
         runs.pop()
     every = [run or _not_run(program, number, reasons[number]) for number, run in enumerate(runs)]
-    telling: Outcome | Run | None = next(
-        (outcome for _tests, outcome in told if outcome.verdict in _OF_CLUSTER), None
+    decisive: Outcome | Run | None = next(
+        (outcome for _tests, outcome in reported if outcome.verdict in _OF_CLUSTER), None
     ) or next((run for run in every if run.verdict is not Verdict.OK), None)
     whole = msgspec.structs.replace(
         first,
-        verdict=Verdict.OK if telling is None else telling.verdict,
-        message="" if telling is None else telling.message,
-        compilation=next((outcome.compilation for _tests, outcome in told if outcome.compilation), None),
+        verdict=Verdict.OK if decisive is None else decisive.verdict,
+        message="" if decisive is None else decisive.message,
+        compilation=next((outcome.compilation for _tests, outcome in reported if outcome.compilation), None),
         runs=tuple(every),
-        queue_s=min(outcome.queue_s for _tests, outcome in told),
+        queue_s=min(outcome.queue_s for _tests, outcome in reported),
     )
     return at_deadline(whole, len(program.inputs)) if whole.verdict is Verdict.EXPIRED else whole
 

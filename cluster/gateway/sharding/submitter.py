@@ -1,11 +1,11 @@
-"""Stands between the core and those who have programs run: one with several tests uses the whole cluster.
+"""Submits programs to the core, and shards those with several tests across the cluster.
 
-Such a program is cut into parts (`parts`), each of which is a job of its own to the core, the leader and the
-workers. To its client they are one job: one answer, one deadline, one request towards the rate. Cancelling it
-cancels all of them. In the core each part takes a place; one that finds none waits for that of another part.
+Each shard is a separate job to the core, the leader and the workers. To the client they are one job: one
+response, one deadline, one request towards the rate limit. Cancelling it cancels all shards. Each shard takes
+capacity in the core; one that is refused waits for another shard to finish.
 
-A program is cut only while the cluster has little else to do. Otherwise its parts would wait for each other's
-slots, and each worker would compile it for nothing.
+A program is sharded only while the cluster is lightly loaded. Otherwise its shards would wait for each
+other's slots, and each worker would compile it for nothing.
 """
 
 from __future__ import annotations
@@ -26,44 +26,44 @@ from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions, 
 from cluster.gateway.semaphore import ByteSemaphore
 from cluster.gateway.sharding.progress import JoinedProgress
 from cluster.gateway.sharding.shards import (
-    cut,
     first_failure,
-    id_of,
     is_divisible,
     is_whole,
-    joined,
-    part_of,
+    merge_outcomes,
     runs_of,
+    shard_id,
+    shard_program,
+    split_tests,
     with_points,
 )
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict, deterministic, varies
 
 BUSY_FACTOR = 2
-"""Programs under way for each slot above which none is cut."""
+"""Programs in flight per slot above which none is sharded."""
 
 
-CUTS_KEPT = 4096
-"""Programs of which it is remembered into how many parts they were cut."""
+SHARD_COUNTS_MAX = 4096
+"""Programs whose shard count is remembered."""
 
 CONTENTS_BYTES = 128 * MIB
-"""Bytes of uploads that parts have with them at once; further ones wait."""
+"""Bytes of uploads that shards carry at once; further ones wait."""
 
-AGAIN_MAX = 2
-"""How often a part is sent again because its worker lacks uploads."""
+RESENDS_MAX = 2
+"""How often a shard is sent again because its worker lacks uploads."""
 
-AGAIN_LEAST_S = 0.1
-"""The shortest pause before a part that was refused is sent again."""
+BACKOFF_MIN_S = 0.1
+"""The minimum backoff before a refused shard is retried."""
 
 _FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
-"""Reasons for which no part is sent again."""
+"""Reasons for which no shard is retried."""
 
 Contents = Callable[[Sequence[str]], Deferred[Sequence[bytes]]]
 """Returns the bytes of uploads, by their hashes; fails with `StorageError`."""
 
 
 class ShardingSubmitter:
-    """Has programs run, as `CoreBridge` does, and those with several tests in parts."""
+    """Submits programs as `CoreBridge` does, sharding those with several tests."""
 
     def __init__(
         self,
@@ -73,259 +73,249 @@ class ShardingSubmitter:
         deadline_s: float,
         contents: Contents,
     ) -> None:
-        """Hand jobs to `core`.
-
-        Args:
-            core: the bridge to the core.
-            clock: the node's clock.
-            slots: returns the slots of the cluster.
-            deadline_s: how long a client waits for a program (`work.deadline_s`).
-            contents: returns the bytes of uploads.
-        """
+        """`deadline_s` is how long a client waits for a program (`work.deadline_s`)."""
         self.core = core
         self.clock = clock
         self.contents = contents
         self.deadline_s = deadline_s
         self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
         self.slots = SlotCount(slots, clock)
-        self._cuts: OrderedDict[int, int] = OrderedDict()
-        """How many parts programs had, by their hash.
+        self._shard_counts: OrderedDict[int, int] = OrderedDict()
+        """How many shards programs had, by their hash.
 
-        An equal program is cut in the same way, so that its parts are found in the cache or under way (C4).
+        An equal program is sharded in the same way, so that its shards are found in the cache or under way
+        (C4).
         """
 
     def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
         """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
         divisible = is_divisible(program)
-        tests = self._cut(program, options) if divisible else (range(len(program.inputs)),)
+        tests = self._split(program, options) if divisible else (range(len(program.inputs)),)
         if len(tests) > 1 or program.uploads:
             options = attrs.evolve(options, job_id=options.job_id or self.core.new_job_id())
             submission = _Submission(self, program, tests, options)
-            answer = submission.answer
+            done = submission.done
             submission.begin()
         else:
-            answer = self.core.submit(program, options)
+            done = self.core.submit(program, options)
         if divisible or program.judging is not None:
-            answer.addCallback(lambda answered: self._ended(program, options, answered))
-        return answer
+            done.addCallback(lambda response: self._ended(program, options, response))
+        return done
 
-    def _cut(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
+    def _split(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
         shares = options.read_cache or options.write_cache
         name = hash((program, options.tenant)) if shares else 0
-        parts = self._cuts.get(name, 0) if options.read_cache else 0
-        if not parts:
+        shards = self._shard_counts.get(name, 0) if options.read_cache else 0
+        if not shards:
             slots = options.shards_max or self.slots()
-            parts = slots if self.core.pending < BUSY_FACTOR * slots else 1
-        tests = cut(program, parts)
+            shards = slots if self.core.pending < BUSY_FACTOR * slots else 1
+        tests = split_tests(program, shards)
         if shares:
-            self._cuts[name] = len(tests)
-            self._cuts.move_to_end(name)
-            if len(self._cuts) > CUTS_KEPT:
-                self._cuts.popitem(last=False)
+            self._shard_counts[name] = len(tests)
+            self._shard_counts.move_to_end(name)
+            if len(self._shard_counts) > SHARD_COUNTS_MAX:
+                self._shard_counts.popitem(last=False)
         return tests
 
-    def _ended(self, program: Program, options: SubmitOptions, answered: JobResponse) -> JobResponse:
-        """Add what only the whole tells, and forget how it was cut if its outcome is not kept (C2)."""
-        result = answered.result
+    def _ended(self, program: Program, options: SubmitOptions, response: JobResponse) -> JobResponse:
+        """Add the total points, and forget the shard count if the outcome is not cached (C2)."""
+        result = response.result
         if isinstance(result, Refusal) or not deterministic(result) or varies(result):
-            self._cuts.pop(hash((program, options.tenant)), None)
+            self._shard_counts.pop(hash((program, options.tenant)), None)
         if isinstance(result, Refusal):
-            return answered
-        return attrs.evolve(answered, result=with_points(program, result))
+            return response
+        return attrs.evolve(response, result=with_points(program, result))
 
 
 @attrs.define(eq=False)
-class _Part:
-    """A part of a submission.
+class _Shard:
+    """A shard of a submission.
 
     Attributes:
         tests: the numbers of its tests.
-        again: how often it was sent with other contents.
+        resends: how often it was sent with other contents.
         abandon: ends its run; None while the core does not have it.
-        retry: the next try of a part that was refused.
-        answered: its answer, once it has one.
-        dropped: nobody wants its answer any longer.
-        held: bytes of uploads that it has with it.
+        retry: the next attempt of a shard that was refused.
+        dropped: its response is no longer needed.
+        held: bytes of uploads that it carries.
     """
 
     tests: range
     program: Program
-    again: int = 0
+    resends: int = 0
     abandon: Callable[[], None] | None = None
     retry: IDelayedCall | None = None
-    answered: JobResponse | None = None
+    response: JobResponse | None = None
     dropped: bool = False
     held: int = 0
 
 
 class _Submission:
-    """One program while its parts are run.
-
-    Attributes:
-        answer: fires once, with the answer for the whole program.
-    """
+    """A program whose shards are running; `done` fires once, with the merged response."""
 
     def __init__(
         self, owner: ShardingSubmitter, program: Program, tests: Sequence[range], options: SubmitOptions
     ) -> None:
-        self.answer: Deferred[JobResponse] = Deferred(lambda _answer: self._cancel())
+        self.done: Deferred[JobResponse] = Deferred(lambda _done: self._cancel())
         self._owner = owner
         self._program = program
         self._options = options
-        self._parts = [_Part(one, part_of(program, one) if len(tests) > 1 else program) for one in tests]
+        self._shards = [
+            _Shard(one, shard_program(program, one) if len(tests) > 1 else program) for one in tests
+        ]
         self._began = owner.clock.seconds()
         self._over = False
         watch = options.watch
         self._progress = None if watch is None else JoinedProgress(options.job_id, watch)
 
     def begin(self) -> None:
-        """Send all parts, unless the first ones have decided the answer already."""
-        for part in self._parts:
-            if not self._over and not part.dropped:
-                self._send(part)
+        """Send all shards, unless the first ones have decided the response already."""
+        for shard in self._shards:
+            if not self._over and not shard.dropped:
+                self._send(shard)
 
-    # --- parts --------------------------------------------------------------------------------------------
+    # --- shards -------------------------------------------------------------------------------------------
 
-    def _send(self, part: _Part) -> None:
-        part.retry = None
+    def _send(self, shard: _Shard) -> None:
+        shard.retry = None
         options, progress = self._options, self._progress
         queue_s, run_s = self._times()
         options = attrs.evolve(
             options,
-            job_id=id_of(options.job_id, part.tests, len(self._parts), part.again),
-            watch=None if progress is None else lambda told: progress.take(part.tests, told),
+            job_id=shard_id(options.job_id, shard.tests, len(self._shards), shard.resends),
+            watch=None if progress is None else lambda update: progress.forward(shard.tests, update),
             queue_s=queue_s,
             run_s=run_s,
         )
-        answer = self._owner.core.submit(part.program, options)
-        part.abandon = answer.cancel
-        answer.addCallbacks(lambda answered: self._answered(part, answered), ignore_cancellation)
+        done = self._owner.core.submit(shard.program, options)
+        shard.abandon = done.cancel
+        done.addCallbacks(lambda response: self._on_response(shard, response), ignore_cancellation)
 
     def _times(self) -> tuple[float, float]:
-        """Return how long a part that is sent now may wait and run: the whole has one deadline."""
+        """Return how long a shard that is sent now may wait and run: the whole has one deadline."""
         options = self._options
         spent = self._owner.clock.seconds() - self._began
         if not spent:
             return options.queue_s, options.run_s
         if options.queue_s:
-            return max(AGAIN_LEAST_S, options.queue_s - spent), options.run_s
-        return 0.0, max(AGAIN_LEAST_S, patience_s(self._program, self._owner.deadline_s) - spent)
+            return max(BACKOFF_MIN_S, options.queue_s - spent), options.run_s
+        return 0.0, max(BACKOFF_MIN_S, patience_s(self._program, self._owner.deadline_s) - spent)
 
     def _is_late(self) -> bool:
-        """Whether no part may be sent any longer."""
+        """Whether no shard may be sent any longer."""
         options = self._options
         most = options.queue_s or patience_s(self._program, self._owner.deadline_s)
         return self._owner.clock.seconds() - self._began >= most
 
-    def _answered(self, part: _Part, answered: JobResponse) -> None:
-        part.abandon = None
-        if self._over or part.dropped:
+    def _on_response(self, shard: _Shard, response: JobResponse) -> None:
+        shard.abandon = None
+        if self._over or shard.dropped:
             return
-        result = answered.result
+        result = response.result
         if not isinstance(result, Refusal):
-            self._let_go(part)
+            self._release_uploads(shard)
         if isinstance(result, Refusal):
-            self._refused(part, result)
-        elif result.missing and part.again < AGAIN_MAX:
-            self._add_contents(part, result.missing)
+            self._refused(shard, result)
+        elif result.missing and shard.resends < RESENDS_MAX:
+            self._add_contents(shard, result.missing)
         elif is_whole(result):
-            self._finish(result, answered)
+            self._finish(result, response)
         else:
-            part.answered = answered
-            self._look(result)
+            shard.response = response
+            self._advance(result)
 
-    def _refused(self, part: _Part, refusal: Refusal) -> None:
-        """Send a part again later, if others were taken; else the whole program is refused."""
-        taken = any(one.abandon is not None or one.answered is not None for one in self._parts)
+    def _refused(self, shard: _Shard, refusal: Refusal) -> None:
+        """Retry a shard later if others were accepted; otherwise the whole program is refused."""
+        taken = any(one.abandon is not None or one.response is not None for one in self._shards)
         if refusal.reason in _FINAL or not taken or self._is_late():
             self._finish(refusal)
             return
-        pause_s = max(refusal.retry_after_s, AGAIN_LEAST_S)
-        part.retry = self._owner.clock.callLater(pause_s, self._send, part)
+        pause_s = max(refusal.retry_after_s, BACKOFF_MIN_S)
+        shard.retry = self._owner.clock.callLater(pause_s, self._send, shard)
 
-    def _add_contents(self, part: _Part, missing: Sequence[str]) -> None:
-        """Send a part again, with the uploads that its worker does not have.
+    def _add_contents(self, shard: _Shard, missing: Sequence[str]) -> None:
+        """Send a shard again, with the uploads that its worker does not have.
 
         Another worker may get it, which has others of them: then it is sent with all.
         """
-        if part.again:
-            missing = tuple({one.sha256: None for one in part.program.uploads})
-        size = sum({one.sha256: one.size for one in part.program.uploads if one.sha256 in missing}.values())
+        if shard.resends:
+            missing = tuple({one.sha256: None for one in shard.program.uploads})
+        size = sum({one.sha256: one.size for one in shard.program.uploads if one.sha256 in missing}.values())
 
         def read(_taken: None) -> Deferred[Sequence[bytes]]:
-            part.held = size
-            part.abandon = lambda: None
+            shard.held = size
+            shard.abandon = lambda: None
             return self._owner.contents(missing)
 
         def found(contents: Sequence[bytes]) -> None:
-            if self._over or part.dropped:
+            if self._over or shard.dropped:
                 return
-            part.program = msgspec.structs.replace(part.program, contents=tuple(contents))
-            part.again += 1
-            self._send(part)
+            shard.program = msgspec.structs.replace(shard.program, contents=tuple(contents))
+            shard.resends += 1
+            self._send(shard)
 
         def lost(failure: Failure) -> None:
-            if not self._over and not part.dropped:
-                self._let_go(part)
+            if not self._over and not shard.dropped:
+                self._release_uploads(shard)
                 text = f"an uploaded file can't be read: {failure.getErrorMessage()}"
                 self._finish(Outcome(Verdict.INTERNAL_ERROR, text))
 
-        turn = self._owner.upload_budget.acquire(size)
-        part.abandon = turn.cancel
-        turn.addCallback(read).addCallbacks(found, lost)
+        acquired = self._owner.upload_budget.acquire(size)
+        shard.abandon = acquired.cancel
+        acquired.addCallback(read).addCallbacks(found, lost)
 
-    def _let_go(self, part: _Part) -> None:
-        """Give back the room of a part's uploads, as the core does not have them any longer."""
-        held, part.held = part.held, 0
+    def _release_uploads(self, shard: _Shard) -> None:
+        """Release a shard's upload bytes, which the core no longer holds."""
+        held, shard.held = shard.held, 0
         if held:
             self._owner.upload_budget.release(held)
 
     # --- the whole ----------------------------------------------------------------------------------------
 
-    def _look(self, latest: Outcome) -> None:
-        """Answer if all parts that matter have ended; else use the place of the latest."""
-        told = [(part.tests, _outcome_of(part)) for part in self._parts]
+    def _advance(self, latest: Outcome) -> None:
+        """Respond if all relevant shards have ended; otherwise retry a refused one in the freed capacity."""
+        results = [(shard.tests, _outcome_of(shard)) for shard in self._shards]
         if self._program.judging is not None and self._program.judging.stop:
-            failed = first_failure(runs_of(self._program, told))
-            self._drop([part for part in self._parts if part.tests.start > failed])
-        if all(part.dropped or part.answered is not None for part in self._parts):
-            told = [(part.tests, None if part.dropped else _outcome_of(part)) for part in self._parts]
-            self._finish(joined(self._program, told) if len(told) > 1 else latest)
+            failed = first_failure(runs_of(self._program, results))
+            self._drop([shard for shard in self._shards if shard.tests.start > failed])
+        if all(shard.dropped or shard.response is not None for shard in self._shards):
+            results = [(shard.tests, None if shard.dropped else _outcome_of(shard)) for shard in self._shards]
+            self._finish(merge_outcomes(self._program, results) if len(results) > 1 else latest)
             return
-        waiting = next((part for part in self._parts if part.retry is not None), None)
+        waiting = next((shard for shard in self._shards if shard.retry is not None), None)
         if waiting is not None and waiting.retry is not None:
             waiting.retry.cancel()
             self._send(waiting)
 
     def _finish(self, result: Outcome | Refusal, only: JobResponse | None = None) -> None:
-        """Answer, and end what still runs; `only` is the answer of the part that decides alone."""
+        """Respond, and end what still runs; `only` is the response of the shard that decides alone."""
         self._over = True
-        told = [only] if only else [part.answered for part in self._parts if part.answered is not None]
-        cached = isinstance(result, Outcome) and bool(told) and all(one.cached for one in told)
-        self._drop(self._parts)
-        age_s = max((one.age_s for one in told), default=0.0) if cached else 0.0
-        self.answer.callback(JobResponse(self._options.job_id, result, cached, age_s))
+        results = [only] if only else [shard.response for shard in self._shards if shard.response is not None]
+        cached = isinstance(result, Outcome) and bool(results) and all(one.cached for one in results)
+        self._drop(self._shards)
+        age_s = max((one.age_s for one in results), default=0.0) if cached else 0.0
+        self.done.callback(JobResponse(self._options.job_id, result, cached, age_s))
 
     def _cancel(self) -> None:
         self._over = True
-        self._drop(self._parts)
+        self._drop(self._shards)
 
-    def _drop(self, parts: Sequence[_Part]) -> None:
-        """End parts whose answers nobody wants any longer (W9)."""
-        for part in parts:
-            if part.answered is not None and not self._over:
+    def _drop(self, shards: Sequence[_Shard]) -> None:
+        """End shards whose responses nobody wants any longer (W9)."""
+        for shard in shards:
+            if shard.response is not None and not self._over:
                 continue
-            part.dropped = True
-            if part.retry is not None:
-                part.retry.cancel()
-                part.retry = None
-            abandon, part.abandon = part.abandon, None
+            shard.dropped = True
+            if shard.retry is not None:
+                shard.retry.cancel()
+                shard.retry = None
+            abandon, shard.abandon = shard.abandon, None
             if abandon is not None:
                 abandon()
-            self._let_go(part)
+            self._release_uploads(shard)
 
 
-def _outcome_of(part: _Part) -> Outcome | None:
-    result = None if part.answered is None else part.answered.result
+def _outcome_of(shard: _Shard) -> Outcome | None:
+    result = None if shard.response is None else shard.response.result
     assert not isinstance(result, Refusal)  # noqa: S101 (for the type checker: `_answered` keeps none)
     return result

@@ -18,7 +18,7 @@ from twisted.web.resource import IResource
 from cluster.config import GatewaySettings, WorkSettings
 from cluster.core.effects import Answer, Level, ShowProgress
 from cluster.core.events import Event, RequestArrived
-from cluster.gateway.auth.tokens_and_rate_limits import open_to_all
+from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.core_bridge import CoreBridge
@@ -102,7 +102,7 @@ class FakeObserver:
         self.durations: list[tuple[str, float]] = []
 
     def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
-        """Record the answer to a program."""
+        """Record the response to a program."""
         self.answers.append((result, cached, seconds))
 
     def responded(self, endpoint: str, status: int) -> None:
@@ -151,7 +151,7 @@ class Gateway:
         self.callbacks = Callbacks(self.clock, self.settings.compat, b"0123456789abcdef", self._put)
         self._ids = count(1)
         self.requests = CoreBridge(self.events.append, self._new_id)
-        self.access = open_to_all()
+        self.access = Access((), lambda: 0.0, anonymous=True)
         self.node_dependencies = NodeDependencies(
             lambda: self.view, self.logs, lambda: b"metric 1\n", self.observer, self.clock
         )

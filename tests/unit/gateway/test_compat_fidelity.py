@@ -67,7 +67,7 @@ def exchange(gateway, request, outcome=RAN, **cache):
         (jobe(sourcefilename="prog.java"), "prog"),
     ],
 )
-def test_the_class_of_the_original_is_expected(gateway, request_, expected):
+def test_a_class_with_a_run_method_is_expected(gateway, request_, expected):
     program, response, _ = exchange(gateway, request_)
     assert (program.options.expected_class, program.main_class) == (expected, "")
     assert (header(response, "X-Ignored"), header(response, "Cached-Response")) == (None, "false")

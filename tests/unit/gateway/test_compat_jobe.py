@@ -91,7 +91,7 @@ def test_languages_are_pairs_and_dead_nodes_have_none(gateway: Gateway, path: st
     assert (response.code, json.loads(body)) == (200, [["java", "17.0.15"]])
 
 
-def test_a_run_becomes_a_program_that_no_cache_answers(gateway: Gateway) -> None:
+def test_a_run_becomes_a_program_that_bypasses_the_cache(gateway: Gateway) -> None:
     asked = program(gateway, sourcefilename="Test.java", input="one\n", language_id="Java")
     assert asked.sources == (Source("Test.java", SOURCE),)
     assert asked.inputs == (Input((), b"one\n"),)
@@ -200,7 +200,7 @@ def test_a_tenants_files_do_not_push_out_anothers() -> None:
     assert files.get("greedy", "00000019") == b""
 
 
-def test_empty_files_need_room_too() -> None:
+def test_empty_files_need_capacity_too() -> None:
     files = Files(100 * (FILE_OVERHEAD + 8))
     for number in range(10_000):
         assert files.put("tenant", f"{number:08}", b"")

@@ -124,7 +124,7 @@ def test_it_is_off_unless_it_is_switched_on() -> None:
     assert Gateway().fetch("GET", "/languages")[0].code == 404
 
 
-def test_a_submission_becomes_a_program_that_no_cache_answers(gateway: Gateway) -> None:
+def test_a_submission_becomes_a_program_that_bypasses_the_cache(gateway: Gateway) -> None:
     asked = create(gateway, stdin="in", command_line_arguments="a 'b c' $x;y", language_id="91")
     assert asked.sources == (Source("", SOURCE),)
     assert asked.inputs == (Input(("a", "b c", "xy"), b"in"),)
@@ -170,7 +170,7 @@ def test_a_form_may_hold_a_batch(gateway: Gateway) -> None:
     assert (response.code, json.loads(answer)) == (400, {"error": UNEVEN})
 
 
-def test_a_body_may_say_how_it_is_answered(gateway: Gateway) -> None:
+def test_a_body_may_say_how_it_gets_a_response(gateway: Gateway) -> None:
     sent = post(gateway, body(wait="true", fields="stdout"))
     gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
     assert json.loads(gateway.result(sent)[1]) == {"stdout": "x"}
@@ -202,7 +202,7 @@ def test_a_larger_stack_and_more_output_are_given(gateway: Gateway) -> None:
     assert told(gateway, "?fields=stack_limit,max_file_size") == {"stack_limit": 64000, "max_file_size": 4096}
 
 
-def test_a_small_stack_is_the_usual_one(gateway: Gateway) -> None:
+def test_a_small_stack_is_the_default_one(gateway: Gateway) -> None:
     assert create(gateway, stack_limit=100).options.stack_bytes == 0
 
 
@@ -225,7 +225,7 @@ def test_what_no_jvm_starts_with_is_raised(gateway: Gateway) -> None:
     assert (limits.memory_bytes, limits.processes) == (32 * MIB, 32)
 
 
-def test_several_runs_share_the_room_for_output(gateway: Gateway) -> None:
+def test_several_runs_share_the_capacity_for_output(gateway: Gateway) -> None:
     program = create(gateway, number_of_runs=20)
     assert len(program.inputs) == 20
     assert program.limits.output_bytes == 24 * MIB // 60
@@ -359,7 +359,7 @@ def test_an_archive_inside_an_archive_is_a_file(gateway: Gateway) -> None:
         ),
     ],
 )
-def test_mistakes_are_told_by_attribute(
+def test_mistakes_are_reported_by_attribute(
     gateway: Gateway, changes: dict[str, Any], attribute: str, words: str
 ) -> None:
     errors = wrong(gateway, **changes)
@@ -367,7 +367,7 @@ def test_mistakes_are_told_by_attribute(
     assert words in errors[attribute][0]
 
 
-def test_all_mistakes_are_told_at_once(gateway: Gateway) -> None:
+def test_all_mistakes_are_reported_at_once(gateway: Gateway) -> None:
     assert set(wrong(gateway, source_code="", language_id=1, stack_limit=-1)) == {
         "source_code",
         "language_id",
@@ -509,7 +509,7 @@ def _blank() -> Submission:
     return Submission(source_code=b"", language_id=62, program=Program(()))
 
 
-def test_averages_are_told_over_all_runs(gateway: Gateway) -> None:
+def test_averages_are_reported_over_all_runs(gateway: Gateway) -> None:
     create(gateway, number_of_runs=2, expected_output="x")
     runs = (
         Run(Verdict.OK, stdout=b"x", exit_code=0, cpu_s=0.1, peak_memory_bytes=1024),
@@ -597,7 +597,7 @@ def test_batches_keep_their_order_and_their_mistakes(gateway: Gateway) -> None:
 
 
 def test_a_batch_is_not_as_large_as_twenty_times_the_largest(gateway: Gateway) -> None:
-    """The answer is made in one step, and a client may ask for the same submission several times in it."""
+    """The response is made in one step, and a client may ask for the same submission several times in it."""
     gateway.fetch(
         "POST",
         "/submissions",
@@ -636,7 +636,7 @@ def test_a_batch_of_mistakes_alone_is_422(gateway: Gateway) -> None:
 
 
 def test_a_batch_is_taken_whole_or_not_at_all(gateway: Gateway) -> None:
-    """Submissions before the refused one are cancelled without call-backs: no client has their tokens."""
+    """Submissions before the refused one are cancelled without callbacks: no client has their tokens."""
     gateway.access.needed = True
     gateway.access.replace([Token(name="course", sha256=digest_of("secret"), rate=1.0, burst=2)])
     tokens = iter([JOB, "f" * 32])
@@ -653,7 +653,7 @@ def test_a_batch_is_taken_whole_or_not_at_all(gateway: Gateway) -> None:
     assert gateway.puts == []
 
 
-def test_a_call_back_is_signed_and_holds_the_default_attributes(gateway: Gateway) -> None:
+def test_a_callback_is_signed_and_holds_the_default_attributes(gateway: Gateway) -> None:
     create(gateway, callback_url=f"https://{HOST}/done")
     assert gateway.puts == []
     gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
@@ -667,7 +667,7 @@ def test_a_call_back_is_signed_and_holds_the_default_attributes(gateway: Gateway
     assert gateway.callbacks.sent == 1
 
 
-def test_it_tells_of_itself(gateway: Gateway) -> None:
+def test_it_reports_about_itself(gateway: Gateway) -> None:
     def get(path: str) -> Any:
         response, answer = gateway.fetch("GET", path)
         assert response.code == 200, path
@@ -699,7 +699,7 @@ def test_it_counts_what_has_ended(gateway: Gateway) -> None:
     assert numbers["database"]["size_in_bytes"] > 0
 
 
-def test_the_configuration_tells_the_gateways_limits(gateway: Gateway) -> None:
+def test_the_configuration_reports_the_gateways_limits(gateway: Gateway) -> None:
     config = json.loads(gateway.fetch("GET", "/config_info")[1])
     told = {
         "cpu_time_limit": 5,
@@ -825,7 +825,7 @@ def test_what_can_not_be_read_counts_for_the_rate_too(path: str, sent: bytes) ->
         *("/workers", "/system_info", "/statistics"),
     ],
 )
-def test_what_a_service_tells_of_itself_needs_no_token(path: str) -> None:
+def test_what_a_service_reports_about_itself_needs_no_token(path: str) -> None:
     """`/v1/runtimes` and `/cluster-info` need none either."""
     assert _guarded().fetch("GET", path)[0].code == 200
 

@@ -127,7 +127,7 @@ def test_without_a_living_jdk_no_runtime_is_known() -> None:
     assert newest_matching([], "*") is None
 
 
-def test_a_request_becomes_a_program_that_no_cache_answers(gateway: Gateway) -> None:
+def test_a_request_becomes_a_program_that_bypasses_the_cache(gateway: Gateway) -> None:
     asked = program(gateway, args=["1", "b c"], stdin="in")
     assert asked == Program(
         (Source("", SOURCE),), inputs=(Input(("1", "b c"), b"in\n"),), options=Options(expected_class="A")
@@ -142,7 +142,7 @@ def test_standard_input_ends_in_a_line_end(gateway: Gateway, stdin: str | None, 
     assert program(gateway, stdin=stdin).inputs[0].stdin == given
 
 
-def test_files_are_told_apart_by_encoding_and_name(gateway: Gateway) -> None:
+def test_files_are_distinguished_by_encoding_and_name(gateway: Gateway) -> None:
     files = [
         {"name": "raw.bin", "content": base64.b64encode(b"\x00\xff").decode(), "encoding": "base64"},
         {"content": SOURCE},
@@ -284,7 +284,7 @@ STAGE = {
 }
 
 
-def test_both_stages_are_told_whole(gateway: Gateway) -> None:
+def test_both_stages_are_reported_whole(gateway: Gateway) -> None:
     run = Run(
         Verdict.OK, stdout=b"out", stderr=b"err", exit_code=0, wall_s=0.5, cpu_s=0.25, peak_memory_bytes=7
     )

@@ -80,7 +80,7 @@ def in_base64(**files: str) -> dict[str, str]:
     return {name.replace("_", "."): base64.b64encode(text.encode()).decode() for name, text in files.items()}
 
 
-def test_it_answers_a_ping(gateway: Gateway) -> None:
+def test_it_responds_to_a_ping(gateway: Gateway) -> None:
     assert json.loads(gateway.fetch("GET", "/v1/ping")[1]) == "pong"
 
 
@@ -183,7 +183,7 @@ def test_a_token_may_be_in_the_address(gateway: Gateway, monkeypatch: pytest.Mon
     assert seen == ["Bearer jc_1"] * 3
 
 
-# --- answers -----------------------------------------------------------------------------------------
+# --- responses -----------------------------------------------------------------------------------------
 
 
 def test_a_good_end_is_a_success(gateway: Gateway) -> None:
@@ -274,7 +274,7 @@ def test_a_program_without_a_main_method_compiles_and_fails(gateway: Gateway) ->
     )
 
 
-def test_unit_tests_are_told_as_junits_console_does(gateway: Gateway) -> None:
+def test_unit_tests_are_reported_as_junits_console_does(gateway: Gateway) -> None:
     good = UnitTest("demo.ATest", "good()", "good()", TestVerdict.PASSED, stdout=b"printed\n", wall_s=0.25)
     trace = "org.opentest4j.AssertionFailedError: 3, not 2\n\tat demo.ATest.bad(ATest.java:6)"
     bad = UnitTest("demo.ATest", "bad()", "it counts", TestVerdict.FAILED, message="3, not 2", trace=trace)
@@ -298,7 +298,7 @@ def test_unit_tests_are_told_as_junits_console_does(gateway: Gateway) -> None:
 # --- ends that are not the program's -----------------------------------------------------------------
 
 
-def test_a_program_that_needs_more_than_the_usual_memory_gets_it(gateway: Gateway) -> None:
+def test_a_program_that_needs_more_than_the_default_memory_gets_it(gateway: Gateway) -> None:
     full = Run(Verdict.MEMORY_LIMIT, "heap", exit_code=1)
     sent = send(gateway)
     gateway.answer(Outcome(full.verdict, compilation=Compilation(), runs=(full,)))
@@ -311,7 +311,7 @@ def test_a_program_that_needs_more_than_the_usual_memory_gets_it(gateway: Gatewa
     ("cpu_s", "others", "again"),
     [(4.0, True, True), (4.0, False, False), (9.5, True, False), (0.1, True, False)],
 )
-def test_a_run_that_had_to_share_its_processor_gets_more_time(
+def test_a_run_that_had_to_share_its_cpu_gets_more_time(
     gateway: Gateway, cpu_s: float, others: bool, again: bool
 ) -> None:
     if others:
@@ -413,7 +413,7 @@ def test_a_client_that_waits_for_a_fixed_time_comes_back_to_its_call(gateway: Ga
     assert gateway.fetch("POST", "/run_code?wait=soon", data=data)[0].code == 400
 
 
-def test_results_that_nobody_fetches_have_a_bounded_room(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_results_that_nobody_fetches_have_a_bounded_capacity(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(kept, "KEPT_BYTES", 10_000)
     clock, begun = Clock(), list[Deferred[JobResponse]]()
 
@@ -425,9 +425,9 @@ def test_results_that_nobody_fetches_have_a_bounded_room(monkeypatch: pytest.Mon
         return Deferred.fromCoroutine(calls.answer(("ann", b"{}"), 1.0, begin))
 
     for written, runs in ((100, 1), (8000, 2)):
-        calls = kept.KeptCalls(clock)
+        calls = kept.DetachedCalls(clock)
         begun.clear()
-        for _ in range(3):  # what was fetched takes no room
+        for _ in range(3):  # what was fetched takes no capacity
             late = call()
             clock.advance(1.0)
             assert late.result is None

@@ -100,7 +100,7 @@ def test_programs_are_read_with_a_slash_too(path: str) -> None:
 
 
 @pytest.mark.parametrize("ask", [jobe, piston, judge0])
-def test_without_limits_a_program_has_the_usual_ones(ask: Callable[..., Any]) -> None:
+def test_without_limits_a_program_has_the_defaults(ask: Callable[..., Any]) -> None:
     gateway = a_gateway()
     assert arrived(gateway, *ask())
     assert gateway.arrived().program.limits == Limits()
@@ -132,7 +132,7 @@ def _file(number: int) -> dict[str, str]:
 
 
 TOO_MUCH = [
-    # A request has room for a million of everything; looking at each would hold up the gateway.
+    # A request has capacity for a million of everything; looking at each would hold up the gateway.
     (jobe, {"run_spec": {"file_list": [["0123456789", "a"]] * MANY}}, 400, "2000 files"),
     (piston, {"files": [{"content": SOURCE}, *map(_file, range(MANY))]}, 400, "2001 files"),
     (sandboxfusion, {"files": {f"f{each}": "?" if each > 1000 else "" for each in range(MANY)}}, 422, "100"),

@@ -140,7 +140,7 @@ def test_jobes_fields_are_those_that_are_read(monkeypatch: pytest.MonkeyPatch) -
     assert accepted(names(described["field of `parameters`"])) == parameters
 
 
-def test_jobes_answer_and_outcomes_are_those_that_it_gives() -> None:
+def test_jobes_response_and_outcomes_are_those_that_it_gives() -> None:
     described = tables("jobe")
     assert set(names(described["field of the answer"])) == set(jobe.RunResult.__struct_fields__)
     told = {int(cells[0]): cells[1] for cells in described["`outcome`"]}
@@ -168,7 +168,7 @@ VALUES = {"utf8", "base64", "hex"}
 """Values of `encoding`, which the table names next to the fields."""
 
 
-def test_pistons_answer_is_the_one_that_it_gives() -> None:
+def test_pistons_response_is_the_one_that_it_gives() -> None:
     described = tables("piston")
     assert set(names(described["field of the answer"])) == set(piston.Execution.__struct_fields__)
     stage = names(described["field of a stage"])
@@ -188,7 +188,7 @@ def test_judge0s_attributes_are_those_that_are_read() -> None:
     assert set(described) == seen
 
 
-def test_judge0s_answer_has_all_that_can_be_asked_for() -> None:
+def test_judge0s_response_has_all_that_can_be_asked_for() -> None:
     sent = set(names(tables("judge0")["attribute of a submission"]))
     told = set(names(tables("judge0")["attribute of the answer"]))
     assert sent | told == set(ALL_FIELDS)
@@ -205,7 +205,7 @@ def test_judge0s_statuses_are_all_fourteen() -> None:
 # --- SandboxFusion -----------------------------------------------------------------------------------
 
 
-def test_sandboxfusions_fields_are_those_of_its_requests_and_answers() -> None:
+def test_sandboxfusions_fields_are_those_of_its_requests_and_responses() -> None:
     described = tables("sandboxfusion")
     assert set(names(described["field of the request"])) == set(fusion.RunCode.__struct_fields__)
     assert set(names(described["field of the answer"])) == set(fusion.Answer.__struct_fields__)

@@ -117,14 +117,14 @@ def test_retry_after_is_whole_seconds_and_at_least_one(gateway: Gateway) -> None
         assert header(gateway.result(sent)[0], "Retry-After") == said
 
 
-def test_timing_is_told_by_phase_in_milliseconds(gateway: Gateway) -> None:
+def test_timing_is_reported_by_phase_in_milliseconds(gateway: Gateway) -> None:
     sent = gateway.run()
     gateway.answer(returned(b"x"))
     timing = header(gateway.result(sent)[0], "Server-Timing")
     assert timing == "queue;dur=1.000, compile;dur=4.000, run;dur=20.000"
 
 
-def test_an_answer_from_the_cache_says_so_and_its_age(gateway: Gateway) -> None:
+def test_a_response_from_the_cache_says_so_and_its_age(gateway: Gateway) -> None:
     """Rule C3 of docs/protocol.md."""
     sent = gateway.run()
     gateway.answer(returned(b"x"), cached=True, age_s=12.9)
@@ -202,7 +202,7 @@ def test_a_file_with_a_byte_order_mark_is_read_by_it(
     assert gateway.arrived().program.sources == (Source("", "class Ä {}"),)
 
 
-def test_lost_line_ends_are_told_behind_the_error_that_they_cause(gateway: Gateway) -> None:
+def test_lost_line_ends_are_reported_behind_the_error_that_they_cause(gateway: Gateway) -> None:
     failed = Outcome(Verdict.COMPILE_ERROR, "1 error", Compilation(text="Main.java:1: error: x\n1 error"))
     sent = gateway.run(b"class A { // greet void run() { } }")
     gateway.answer(failed)
@@ -216,7 +216,7 @@ def test_lost_line_ends_are_told_behind_the_error_that_they_cause(gateway: Gatew
 
 @pytest.mark.parametrize("method", ["GET", "HEAD", "PUT", "DELETE", "OPTIONS", "PATCH"])
 def test_another_method_is_405_with_allow(gateway: Gateway, method: str) -> None:
-    """A 405 answer has the `Cached-Response` header, too."""
+    """A 405 response has the `Cached-Response` header, too."""
     response, _ = gateway.fetch(method, "/compileandrun")
     assert response.code == 405
     assert header(response, "Allow") == "POST"
@@ -273,7 +273,7 @@ def test_a_client_that_disconnects_abandons_its_own_request_only(gateway: Gatewa
     assert_no_result(staying)
 
 
-def test_an_answer_that_comes_too_late_is_counted_and_dropped(gateway: Gateway) -> None:
+def test_a_response_that_comes_too_late_is_counted_and_dropped(gateway: Gateway) -> None:
     """Rule W8 of docs/protocol.md."""
     leaving = gateway.run()
     arrived = gateway.arrived()

@@ -23,7 +23,7 @@ JOBE = "/jobe/index.php/restapi"
 KNOWN = "ann's"
 
 ENTRANCES = [
-    # method, path, status without a valid token, status over the rate limit, content type of both answers
+    # method, path, status without a valid token, status over the rate limit, content type of both responses
     ("POST", "/compileandrun", 401, 429, "text/plain; charset=utf-8"),
     ("POST", "/v1/run", 401, 429, "application/problem+json"),
     ("POST", "/v1/jobs", 401, 429, "application/problem+json"),
@@ -68,7 +68,7 @@ def site(gateway: Gateway) -> BoundedSite:
 
 
 def begin(site: BoundedSite, method: str, path: str, token: str) -> tuple[int, dict[str, str], bytes]:
-    """Send headers that announce a body, but no body; return the answer, with status 0 if there is none."""
+    """Send headers that announce a body, but no body; return the response, with status 0 if there is none."""
     connection = Connection(site)
     raw = connection.send(
         f"{method} {path} HTTP/1.1\r\nHost: g\r\nContent-Type: application/json\r\n{token}"
@@ -178,7 +178,7 @@ IGNORED_BODIES = [
 
 
 @pytest.mark.parametrize(("method", "path", "large", "small"), IGNORED_BODIES)
-def test_where_no_bodies_are_taken_nobody_can_fill_the_room_of_others(
+def test_where_no_bodies_are_taken_nobody_can_fill_the_capacity_of_others(
     site: BoundedSite, method: str, path: str, large: int, small: int
 ) -> None:
     """These paths require no token, so no large body is kept in memory, be it announced or in chunks."""

@@ -118,7 +118,7 @@ def test_piston_runs_what_its_client_names_and_names_what_ran(selector: str, jav
     assert json.loads(gateway.result(sent)[1])["version"] == "21.0.4"
 
 
-def test_an_old_version_is_met_by_the_usual_jdk_before_a_newer_one() -> None:
+def test_an_old_version_is_met_by_the_default_jdk_before_a_newer_one() -> None:
     """A node that joins with a newer JDK does not change what runs."""
     versions = ["17.0.15", "21.0.5", "25.0.1"]
     assert newest_matching(versions, "15.0.2", "17.0.15") == "17.0.15"
@@ -196,7 +196,7 @@ def test_judge0_has_a_number_for_each_jdk() -> None:
         assert response.code == 422
 
 
-def test_what_no_worker_has_is_told_in_each_systems_words() -> None:
+def test_what_no_worker_has_is_reported_in_each_systems_words() -> None:
     gateway = a_gateway()
     refusal = Refusal(Reason.UNSUPPORTED, "release 30 is above Java 17", option="java.release")
     _, sent = send(gateway, "/api/v2/execute", piston("*"))

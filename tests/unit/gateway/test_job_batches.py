@@ -70,7 +70,7 @@ def test_pages_stay_right_while_jobs_come_and_go(gateway: Gateway) -> None:
     assert jobs(gateway, f"after={after}") == ([], None)
 
 
-def test_a_row_tells_how_a_job_is_and_nothing_that_it_wrote(gateway: Gateway) -> None:
+def test_a_row_reports_how_a_job_is_and_nothing_that_it_wrote(gateway: Gateway) -> None:
     job = send(gateway, program("ann"))[1]["job"]
     gateway.answer(returned(b"secret"))
     _, text = gateway.fetch("GET", "/v1/jobs")
@@ -176,7 +176,7 @@ def test_without_a_label_nothing_is_deleted(gateway: Gateway) -> None:
 # --- batches ----------------------------------------------------------------------------------------------
 
 
-def test_each_program_of_a_batch_has_an_answer_of_its_own(gateway: Gateway) -> None:
+def test_each_program_of_a_batch_has_a_response_of_its_own(gateway: Gateway) -> None:
     gateway.jobs.unsupported = lambda asked: (
         Refusal(Reason.UNSUPPORTED, "no worker") if asked.main_class == "X" else None
     )
@@ -209,7 +209,7 @@ def test_a_batch_that_is_repeated_with_its_keys_is_the_same_jobs(gateway: Gatewa
     assert len(jobs(gateway)[0]) == 3
 
 
-def test_what_does_not_fit_of_a_batch_is_told_and_the_rest_is_accepted() -> None:
+def test_what_does_not_fit_of_a_batch_is_reported_and_the_rest_is_accepted() -> None:
     gateway = Gateway(GatewaySettings(jobs_max=4))
     _, answers = send(gateway, [program(str(number)) for number in range(5)])
     assert ["job" in answer for answer in answers] == [True, True, False, False, False]

@@ -59,7 +59,7 @@ class Scene:
         self.jobs = Jobs(
             self.requests, self.store, self.clock, now, 0, lambda: self.slots, 1000, SETTINGS.jobs_s
         )
-        self.jobs.answered = lambda answered, s: self.ended.append((answered, s))
+        self.jobs.on_response = lambda answered, s: self.ended.append((answered, s))
         self.jobs.start()
 
     def send(self, text: str = "class A {}", key: str = "", tenant: str = "") -> StoredJob:
@@ -111,8 +111,8 @@ def test_response_carries_the_jobs_own_id(scene: Scene) -> None:
     job = scene.send()
     scene.clock.advance(2)
     scene.end(job)
-    assert job.answered is not None
-    assert job.answered.job == job.id
+    assert job.response is not None
+    assert job.response.job == job.id
     assert [(answered.result.verdict, s) for answered, s in scene.ended] == [(Verdict.OK, 2)]
 
 
@@ -137,9 +137,9 @@ def test_deleting_abandons_the_request_and_notifies_the_waiters(scene: Scene, ke
     result(scene.jobs.delete(job))
     success_result_of(waiter)
     assert isinstance(scene.events[-1], RequestAbandoned)
-    assert job.answered is not None
-    assert isinstance(job.answered.result, Outcome)
-    assert job.answered.result.verdict is Verdict.CANCELLED
+    assert job.response is not None
+    assert isinstance(job.response.result, Outcome)
+    assert job.response.result.verdict is Verdict.CANCELLED
     assert scene.get(job) is None
 
 
@@ -206,12 +206,12 @@ def test_synchronous_run_has_its_clients_tenant_and_returns_a_refusal(scene: Sce
     job = scene.run()
     assert scene.arrived(job.id).tenant == ""
     scene.end(job, Refusal(Reason.OVERLOADED, "full"))
-    assert job.answered is not None
-    assert isinstance(job.answered.result, Refusal)
+    assert job.response is not None
+    assert isinstance(job.response.result, Refusal)
     assert scene.get(job) is None
     again = scene.run()
     assert again is not job
-    assert again.answered is None
+    assert again.response is None
     assert len(scene.events) == 2
 
 
@@ -219,10 +219,10 @@ def test_a_run_that_was_accepted_as_a_job_meanwhile_is_not_refused(scene: Scene)
     job = scene.run()
     assert scene.send(key="k") is job
     scene.end(job, Refusal(Reason.OVERLOADED, "full"))
-    assert job.answered is None
+    assert job.response is None
     assert scene.arrived(job.id).tenant == TENANT, "it is sent again when its turn comes"
     scene.end(job)
-    assert job.answered is not None
+    assert job.response is not None
 
 
 def test_a_followed_job_is_in_memory_alone(scene: Scene) -> None:
@@ -297,7 +297,7 @@ def test_a_large_outcome_is_in_memory_once_however_many_ask(scene: Scene) -> Non
     found = [result(scene.jobs.get(name)) for _ in range(3)]
     assert scene.send(key="k") is found[0] is found[1] is found[2]
     assert found[0] is not None
-    assert found[0].answered is not None
+    assert found[0].response is not None
     assert whole == [name]
 
 
@@ -312,9 +312,9 @@ def test_restarted_gateway_resumes_its_jobs(tmp_path: Path) -> None:
     after = Scene(tmp_path / "jobs")
     found = after.get(ended)
     assert found is not None
-    assert found.answered is not None
-    assert isinstance(found.answered.result, Outcome)
-    assert found.answered.result.runs == returned(b"done").runs
+    assert found.response is not None
+    assert isinstance(found.response.result, Outcome)
+    assert found.response.result.runs == returned(b"done").runs
     assert after.send("class A3 {}", "k3").id == pending[2].id
     for job in pending:
         after.end(job)

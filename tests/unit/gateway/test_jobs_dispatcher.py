@@ -137,8 +137,8 @@ def test_a_job_that_no_worker_could_ever_take_ends_with_the_reason() -> None:
     job = send(scene, java=99)
     scene.clock.advance(1001)
     scene.end(job, refused(Reason.NO_WORKER))
-    assert job.answered is not None
-    assert job.answered.result == Outcome(Verdict.EXPIRED, "no")
+    assert job.response is not None
+    assert job.response.result == Outcome(Verdict.EXPIRED, "no")
 
 
 def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
@@ -146,9 +146,9 @@ def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
     scene = Scene()
     job = send(scene)
     for _ in range(3):
-        assert job.answered is None
+        assert job.response is None
         scene.end(job, Outcome(Verdict.EXPIRED))
-    assert job.answered is not None
+    assert job.response is not None
     assert len(sent(scene)) == 3
 
 
@@ -162,12 +162,12 @@ def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> No
     with patch.object(scene.store, "do", lambda _work: fail(StorageError("unreachable"))):
         scene.end(job, Outcome(Verdict.INTERNAL_ERROR, missing=(name,)))
         scene.clock.advance(RETRY_S)
-    assert job.answered is None
+    assert job.response is None
     scene.clock.advance(RETRY_S)
     if uploaded:
         assert scene.events[-1].program.contents == (b"data",)
     else:
-        assert "send it again" in job.answered.result.message
+        assert "send it again" in job.response.result.message
 
 
 def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:

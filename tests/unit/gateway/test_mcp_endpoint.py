@@ -46,7 +46,7 @@ def test_only_listed_web_pages_may_call(monkeypatch: pytest.MonkeyPatch) -> None
     assert refusal(gateway, Origin="https://listed.example")[0] == 501
 
 
-def test_a_missing_token_is_told_as_the_protocols_clients_read_it(gateway: Gateway) -> None:
+def test_a_missing_token_is_reported_as_the_protocols_clients_read_it(gateway: Gateway) -> None:
     gateway.access.needed = True
     status, message = refusal(gateway)
     assert status == 401

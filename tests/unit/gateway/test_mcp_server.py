@@ -71,7 +71,7 @@ def test_a_program_that_can_not_be_taken_is_sent_again(monkeypatch: pytest.Monke
         (JobError("$.limits.wall_s: 500 is more"), "The program was not run: time_s: 500 is more"),
     ],
 )
-def test_an_error_of_the_cluster_is_the_tools_answer(error: Exception, told: str) -> None:
+def test_an_error_of_the_cluster_is_the_tools_response(error: Exception, told: str) -> None:
     cluster = Cluster(error)
     failed, text = answer(cluster, "run_java", PROGRAM)
     assert failed

@@ -94,13 +94,13 @@ def test_a_token_is_described_where_one_is_needed_and_nowhere_else() -> None:
 
 
 @pytest.mark.parametrize("interfaces", SWITCHED_ON, ids=lambda names: "-".join(names) or "none")
-def test_the_methods_that_a_path_tells_are_those_that_are_described(interfaces: tuple[Name, ...]) -> None:
+def test_the_methods_that_a_path_reports_are_those_that_are_described(interfaces: tuple[Name, ...]) -> None:
     gateway = a_gateway(*interfaces)
     every: dict[str, set[str]] = {}
     for method, path in operations(described(gateway)):
         every.setdefault(path, set()).update({method, "HEAD"} if method == "GET" else {method})
     for path, methods in every.items():
-        if path == "/compileandrun":  # the original's interface has no OPTIONS
+        if path == "/compileandrun":  # this route has no OPTIONS
             continue
         response, _ = gateway.fetch("OPTIONS", path.replace("{", "").replace("}", ""))
         told = response.headers.getRawHeaders("Allow")[0]

@@ -69,7 +69,7 @@ def ask(
     host: str = f"127.0.0.1:{PORT}",
     at: str = "127.0.0.1",
 ) -> tuple[int, dict[str, str]]:
-    """Send a request to a gateway on loopback; return the answer's headers and status, 0 if none came."""
+    """Send a request to a gateway on loopback; return the response's headers and status, 0 if none came."""
     connection = Connection(site, Transport(hostAddress=IPv4Address("TCP", at, PORT)))
     length = (f"Content-Length: {len(body)}",) if body else ()
     head = "\r\n".join((f"{method} {path} HTTP/1.1", f"Host: {host}", *headers, *length, "", ""))
@@ -111,7 +111,7 @@ WITH_TOKENS = [
 
 
 @pytest.mark.parametrize(("path", "may"), WITH_TOKENS)
-def test_where_tokens_are_needed_the_interfaces_of_systems_that_answer_every_page_do(
+def test_where_tokens_are_needed_the_interfaces_of_systems_that_respond_to_every_page_do(
     path: str, may: bool
 ) -> None:
     site, _ = site_of(tokens=True)
@@ -155,7 +155,7 @@ def test_a_page_can_read_every_refusal(
     assert "Retry-After" in answer["Access-Control-Expose-Headers"]
 
 
-def test_also_that_there_is_no_room_for_its_connection() -> None:
+def test_also_that_there_is_no_capacity_for_its_connection() -> None:
     for listed, readable in (((BLOG,), True), ((), False)):
         site, _ = site_of(*listed, connections=1)
         busy = Connection(site)

@@ -25,11 +25,11 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.responses import job_reply, json_reply, result_of
 from cluster.gateway.server.body_stream import (
-    ANSWERS_MAX,
     CHUNK_BYTES,
     LARGE,
     PACE_BYTES,
     PACE_S,
+    RESPONSES_MAX,
     Outgoing,
     chunks_of,
     text_of,
@@ -94,7 +94,7 @@ class Reader(Connection):
 
 
 def body_of(raw: bytes) -> bytes:
-    """Return the body of a chunked answer."""
+    """Return the body of a chunked response."""
     head, _, rest = raw.partition(b"\r\n\r\n")
     assert b"Transfer-Encoding: chunked" in head
     body, at = [], 0
@@ -132,7 +132,7 @@ BYTES = st.binary(max_size=100) | st.text(max_size=50).map(str.encode)
 
 
 @given(st.lists(st.tuples(BYTES, BYTES, st.none() | BYTES), max_size=3), st.integers(1, 4))
-def test_chunks_are_the_document_cut_in_chunks(
+def test_chunks_are_the_document_split_into_chunks(
     texts: list[tuple[bytes, bytes, bytes | None]], size: int
 ) -> None:
     """The chunks together equal the document byte for byte, even where a character is split in two."""
@@ -167,8 +167,8 @@ def test_a_large_result_is_never_in_one_chunk() -> None:
 
 @pytest.mark.parametrize("verdict", [Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.OUTPUT_LIMIT])
 @pytest.mark.parametrize("entry", ["run", "main"])
-def test_the_originals_answer_in_chunks_is_the_same(verdict: Verdict, entry: str) -> None:
-    """Small answers, sent whole, and large ones, sent in chunks, have the same content."""
+def test_the_compileandrun_response_in_chunks_is_the_same(verdict: Verdict, entry: str) -> None:
+    """Small responses, sent whole, and large ones, sent in chunks, have the same content."""
     for size in (10, LARGE):
         run = Run(
             verdict, value=b"v" * size, stdout=b"\xffo" * size, stderr=b"\xfee" * size, message="why\nnot"
@@ -190,8 +190,8 @@ def test_the_originals_answer_in_chunks_is_the_same(verdict: Verdict, entry: str
 # --- sending ------------------------------------------------------------------------------------------
 
 
-def test_an_answer_that_nobody_reads_is_not_even_made(gateway: Gateway, connect: Connect) -> None:
-    """An unread answer takes only a chunk or two of memory, however large the whole would be."""
+def test_a_response_that_nobody_reads_is_not_even_made(gateway: Gateway, connect: Connect) -> None:
+    """An unread response takes only a chunk or two of memory, however large the whole would be."""
     ended(gateway, connect, BINARY)
     readers = [connect() for _ in range(20)]
     for reader in readers:
@@ -207,7 +207,7 @@ def test_an_answer_that_nobody_reads_is_not_even_made(gateway: Gateway, connect:
 
 
 @pytest.mark.parametrize("path", ["/v1/run", "/compileandrun"])
-def test_so_is_the_answer_of_a_run(gateway: Gateway, connect: Connect, path: str) -> None:
+def test_so_is_the_response_of_a_run(gateway: Gateway, connect: Connect, path: str) -> None:
     reader = connect()
     if path == "/v1/run":
         post(reader, path, b'{"source": "class A {}"}')
@@ -254,7 +254,7 @@ def test_a_head_of_it_makes_nothing(gateway: Gateway, connect: Connect) -> None:
 def test_a_client_that_closes_its_sending_side_gets_all_of_it(
     gateway: Gateway, connect: Connect, clock: Clock
 ) -> None:
-    """No interim answer is sent between the chunks to check whether the client is still there."""
+    """No interim response is sent between the chunks to check whether the client is still there."""
     ended(gateway, connect, BINARY)
     reader = connect()
     reader.get(f"/v1/jobs/{JOB}")
@@ -265,7 +265,9 @@ def test_a_client_that_closes_its_sending_side_gets_all_of_it(
     assert not reader.transport.aborting
 
 
-def test_a_client_that_takes_too_little_of_a_large_answer_is_cut(gateway: Gateway, connect: Connect) -> None:
+def test_a_client_that_takes_too_little_of_a_large_response_is_disconnected(
+    gateway: Gateway, connect: Connect
+) -> None:
     """A client that takes only a packet now and then is disconnected."""
     ended(gateway, connect, BINARY)
     quick, slow = connect(), connect()
@@ -284,10 +286,10 @@ def test_a_client_that_takes_too_little_of_a_large_answer_is_cut(gateway: Gatewa
     assert gateway.clock.getDelayedCalls() == []
 
 
-def test_unread_answers_of_one_client_are_bounded_and_shut_out_nobody(
+def test_unread_responses_of_one_client_are_bounded_and_shut_out_nobody(
     gateway: Gateway, connect: Connect
 ) -> None:
-    """The data that an answer is made from stays in memory until the answer is sent."""
+    """The data that a response is made from stays in memory until the response is sent."""
     gateway.resource.site._outgoing = Outgoing(gateway.clock, bytes_max=4 * outcome_bytes(BINARY) + LARGE)
     held = []
     for _ in range(3):
@@ -313,8 +315,8 @@ def remade() -> Outcome:
     return msgspec.structs.replace(BINARY)
 
 
-def test_an_answer_counts_once_however_often_it_is_read(gateway: Gateway, connect: Connect) -> None:
-    """Only data in memory counts, and all these answers are made from the same data."""
+def test_a_response_counts_once_however_often_it_is_read(gateway: Gateway, connect: Connect) -> None:
+    """Only data in memory counts, and all these responses are made from the same data."""
     ended(gateway, connect, BINARY)
     readers = [connect() for _ in range(40)]
     for reader in readers:
@@ -326,10 +328,10 @@ def test_an_answer_counts_once_however_often_it_is_read(gateway: Gateway, connec
     assert gateway.resource.site._outgoing.held == 0
 
 
-def test_large_answers_are_bounded_in_number() -> None:
+def test_large_responses_are_bounded_in_number() -> None:
     outgoing, body = Outgoing(Clock()), chunks_of(b"x")
     with ExitStack() as stack:
-        for _ in range(ANSWERS_MAX // 2):
+        for _ in range(RESPONSES_MAX // 2):
             stack.enter_context(outgoing.counted("one", body))
         with pytest.raises(Unavailable):
             stack.enter_context(outgoing.counted("one", body))

@@ -49,7 +49,7 @@ def test_cluster_info_is_json_with_every_node(gateway: Gateway, path: str) -> No
         ("/cluster-info", {"Accept": "text/plain;q=0.9, application/json;q=0.5"}),
     ],
 )
-def test_cluster_info_as_text_has_the_originals_lines(
+def test_cluster_info_as_text_has_one_line_per_node(
     gateway: Gateway, path: str, headers: dict[str, str]
 ) -> None:
     """A node that failed is absent."""
@@ -123,7 +123,7 @@ def test_logs_are_text_from_here_or_from_another_node(gateway: Gateway, path: st
         ("/logs", 404),
     ],
 )
-def test_a_bad_question_about_logs_is_told_why(gateway: Gateway, path: str, status: int) -> None:
+def test_a_bad_question_about_logs_gets_the_reason(gateway: Gateway, path: str, status: int) -> None:
     response, body = gateway.fetch("GET", path)
     assert response.code == status
     assert header(response, "Content-Type") == "application/problem+json"
@@ -144,7 +144,7 @@ def test_a_node_without_http_is_502(gateway: Gateway) -> None:
     assert b"node 5" in body
 
 
-@pytest.mark.parametrize("host", ["10.0.0.1/latest/meta-data?", "user@10.0.0.1", "a b", "x#", "\u00e4"])
+@pytest.mark.parametrize("host", ["192.0.2.1/other/path?", "user@192.0.2.1", "a b", "x#", "\u00e4"])
 def test_a_node_whose_address_is_none_is_asked_nothing(gateway: Gateway, host: str) -> None:
     """A worker that joined reports its own address, but must not choose where this gateway sends what."""
     gateway.view = a_view(nodes=(NodeView(5, Role.WORKER, status=Status.ALIVE, host=host, http=80),))
@@ -153,7 +153,7 @@ def test_a_node_whose_address_is_none_is_asked_nothing(gateway: Gateway, host: s
     assert b"invalid address" in body
 
 
-def test_a_node_that_does_not_answer_is_502_in_time(gateway: Gateway) -> None:
+def test_a_node_that_does_not_respond_is_502_in_time(gateway: Gateway) -> None:
     """The wait for another node is limited, so that no request hangs for ever."""
     waiting: list[Deferred[Any]] = []
 
@@ -281,7 +281,7 @@ def test_methods_and_addresses(gateway: Gateway, method: str, path: str, status:
         assert header(response, "Content-Type") == "application/problem+json"
 
 
-def test_every_answer_forbids_sniffing_and_names_no_server(gateway: Gateway) -> None:
+def test_every_response_forbids_sniffing_and_names_no_server(gateway: Gateway) -> None:
     """A browser must never take a program's output for a web page."""
     for path in ("/", "/livez", "/nothing"):
         response, _ = gateway.fetch("GET", path)

@@ -1,4 +1,4 @@
-"""A program with several tests is run in parts, and answered as one job (W1, W8, W9, C4)."""
+"""A program with several tests is run in shards, and answered as one job (W1, W8, W9, C4)."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from cluster.core.effects import Answer, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
-from cluster.gateway.sharding.shards import PART_BYTES_MAX, cut, id_of, part_of
+from cluster.gateway.sharding.shards import SHARD_BYTES_MAX, shard_id, shard_program, split_tests
 from cluster.gateway.sharding.submitter import BUSY_FACTOR, ShardingSubmitter
 from cluster.wire.jobs import (
     Compilation,
@@ -76,24 +76,24 @@ class Scene:
         return self.submissions.submit(what, SubmitOptions(job_id=job, tenant="ann", share=2))
 
     @property
-    def parts(self) -> list[RequestArrived]:
+    def shards(self) -> list[RequestArrived]:
         """The jobs that the core was given and that nobody has abandoned."""
         gone = {event.request for event in self.events if isinstance(event, RequestAbandoned)}
         return [e for e in self.events if isinstance(e, RequestArrived) and e.request not in gone]
 
-    def end(self, part: RequestArrived, *wrong: int, cached: bool = False) -> None:
-        """Run a part; the tests with these numbers are wrong."""
+    def end(self, shard: RequestArrived, *wrong: int, cached: bool = False) -> None:
+        """Run a shard; the tests with these numbers are wrong."""
         runs = []
-        for given in part.program.inputs:
+        for given in shard.program.inputs:
             runs.append(run_of(given, frozenset(b"%d" % number for number in wrong)))
-            judging = part.program.judging
+            judging = shard.program.judging
             if runs[-1].verdict is not Verdict.OK and judging is not None and judging.stop:
                 break
         telling = next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
-        self.answer(part, Outcome(telling.verdict, telling.message, COMPILED, tuple(runs), 1), cached)
+        self.answer(shard, Outcome(telling.verdict, telling.message, COMPILED, tuple(runs), 1), cached)
 
-    def answer(self, part: RequestArrived, result: Outcome | Refusal, cached: bool = False) -> None:
-        self.core.answered(Answer(part.request, part.job_id, result, cached, 2.0 * cached))
+    def answer(self, shard: RequestArrived, result: Outcome | Refusal, cached: bool = False) -> None:
+        self.core.answered(Answer(shard.request, shard.job_id, result, cached, 2.0 * cached))
 
 
 def outcome_of(answer: Deferred[JobResponse]) -> Outcome:
@@ -105,15 +105,15 @@ def outcome_of(answer: Deferred[JobResponse]) -> Outcome:
 def test_tests_are_shared_out_among_all_slots_and_come_back_in_order() -> None:
     scene = Scene(slots=3)
     answer = scene.submit(program(7))
-    assert [[one.stdin for one in part.program.inputs] for part in scene.parts] == [
+    assert [[one.stdin for one in shard.program.inputs] for shard in scene.shards] == [
         [b"0", b"3", b"6"],
         [b"1", b"4"],
         [b"2", b"5"],
     ]
-    assert {(part.tenant, part.share) for part in scene.parts} == {("ann", 2)}
-    for part in reversed(scene.parts):
+    assert {(shard.tenant, shard.share) for shard in scene.shards} == {("ann", 2)}
+    for shard in reversed(scene.shards):
         assert not answer.called
-        scene.end(part, 4, 5)
+        scene.end(shard, 4, 5)
     outcome = outcome_of(answer)
     assert [run.stdout for run in outcome.runs] == [b"%d" % number for number in range(7)]
     assert (outcome.verdict, outcome.message) == (Verdict.WRONG_ANSWER, "4 is wrong")
@@ -122,70 +122,70 @@ def test_tests_are_shared_out_among_all_slots_and_come_back_in_order() -> None:
 
 @pytest.mark.parametrize("tests", range(1, 20))
 @pytest.mark.parametrize("stop", [True, False])
-def test_every_test_is_in_one_part(tests: int, stop: bool) -> None:
+def test_every_test_is_in_one_shard(tests: int, stop: bool) -> None:
     whole = program(tests, stop=stop)
-    for parts in range(1, 25):
-        found = cut(whole, parts)
-        assert sorted(number for part in found for number in part) == list(range(tests))
-        assert len(found) == min(parts, tests)
-        for part in found:
-            some = part_of(whole, part)
+    for shards in range(1, 25):
+        found = split_tests(whole, shards)
+        assert sorted(number for shard in found for number in shard) == list(range(tests))
+        assert len(found) == min(shards, tests)
+        for shard in found:
+            some = shard_program(whole, shard)
             assert some.judging is not None
-            assert [case.name for case in some.judging.cases] == [f"t{number}" for number in part]
+            assert [case.name for case in some.judging.cases] == [f"t{number}" for number in shard]
 
 
 @pytest.mark.parametrize("what", [program(1), Program((Source("", "x"),), inputs=(Input(), Input()))])
 def test_one_test_and_equal_runs_are_one_job(what: Program) -> None:
     scene = Scene()
     answer = scene.submit(what)
-    (part,) = scene.parts
-    assert (part.job_id, part.program) == (JOB, what)
-    scene.end(part)
+    (shard,) = scene.shards
+    assert (shard.job_id, shard.program) == (JOB, what)
+    scene.end(shard)
     assert success_result_of(answer).job == JOB
 
 
-def test_on_one_slot_nothing_is_cut() -> None:
+def test_on_one_slot_nothing_is_sharded() -> None:
     scene = Scene(slots=1)
     scene.submit(program())
-    assert [part.job_id for part in scene.parts] == [JOB]
+    assert [shard.job_id for shard in scene.shards] == [JOB]
 
 
 def test_a_busy_cluster_compiles_each_program_once() -> None:
     scene = Scene(slots=2)
     for number in range(BUSY_FACTOR * 2):
         scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}")
-    before = len(scene.parts)
+    before = len(scene.shards)
     scene.submit(program())
-    assert len(scene.parts) == before + 1
+    assert len(scene.shards) == before + 1
 
 
-def test_the_parts_have_the_same_ids_after_a_restart() -> None:
+def test_the_shards_have_the_same_ids_after_a_restart() -> None:
     ids = []
     for slots in (4, 1):  # a gateway that has just started knows no workers yet
         scene = Scene(slots)
         scene.submissions.submit(program(), SubmitOptions(job_id=JOB, shards_max=4))
-        ids.append([part.job_id for part in scene.parts])
+        ids.append([shard.job_id for shard in scene.shards])
     assert ids[0] == ids[1]
     assert len(set(ids[0])) == 4
     assert all(one != JOB and one[:24] == JOB[:24] for one in ids[0])
 
 
-def test_no_two_parts_have_the_same_id() -> None:
+def test_no_two_shards_have_the_same_id() -> None:
     found = [
-        id_of(JOB, range(first, 100, parts), parts, again)
+        shard_id(JOB, range(first, 100, shards), shards, again)
         for again in (0, 1)
-        for parts in range(1, 101)
-        for first in range(parts)
+        for shards in range(1, 101)
+        for first in range(shards)
     ]
     assert len(set(found)) == len(found)
 
 
-def test_who_cancels_the_whole_cancels_all_parts() -> None:
+def test_who_cancels_the_whole_cancels_all_shards() -> None:
     scene = Scene()
     answer = scene.submit(program())
-    scene.end(scene.parts[0])
+    scene.end(scene.shards[0])
     answer.cancel()
-    assert len(scene.parts) == 1
+    assert len(scene.shards) == 1
     assert scene.core.pending == 0
     failure_result_of(answer).trap(CancelledError)
 
@@ -193,10 +193,10 @@ def test_who_cancels_the_whole_cancels_all_parts() -> None:
 def test_nothing_behind_the_first_failure_is_run() -> None:
     scene = Scene(slots=3)
     answer = scene.submit(program(9, stop=True))
-    first, second, third = scene.parts
+    first, second, third = scene.shards
     assert [one.stdin for one in second.program.inputs] == [b"3", b"4", b"5"]
     scene.end(second, 4)
-    assert third not in scene.parts
+    assert third not in scene.shards
     assert not answer.called, "an earlier test may be wrong"
     scene.end(first)
     outcome = outcome_of(answer)
@@ -204,34 +204,34 @@ def test_nothing_behind_the_first_failure_is_run() -> None:
     assert (outcome.verdict, outcome.points_max) == (Verdict.WRONG_ANSWER, 9)
 
 
-def test_an_earlier_failure_counts_whichever_is_told_first() -> None:
+def test_an_earlier_failure_counts_whichever_is_reported_first() -> None:
     scene = Scene(slots=3)
     answer = scene.submit(program(9, stop=True))
-    first, second, third = scene.parts
+    first, second, third = scene.shards
     scene.end(third, 6)
     scene.end(second)
     scene.end(first, 0)
     assert [run.stdout for run in outcome_of(answer).runs] == [b"0"]
 
 
-def test_a_program_that_does_not_compile_is_told_once() -> None:
+def test_a_program_that_does_not_compile_is_reported_once() -> None:
     scene = Scene()
     answer = scene.submit(program())
-    scene.answer(scene.parts[1], Outcome(Verdict.COMPILE_ERROR, "';' expected", COMPILED))
+    scene.answer(scene.shards[1], Outcome(Verdict.COMPILE_ERROR, "';' expected", COMPILED))
     outcome = outcome_of(answer)
     assert (outcome.verdict, outcome.runs, outcome.points_max) == (Verdict.COMPILE_ERROR, (), 7)
     assert scene.core.pending == 0
 
 
-def test_a_refusal_costs_only_the_part() -> None:
+def test_a_refusal_costs_only_the_shard() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program())
-    first, second = scene.parts
+    first, second = scene.shards
     scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
     scene.clock.advance(4.9)
-    assert len(scene.parts) == 2
+    assert len(scene.shards) == 2
     scene.clock.advance(0.2)
-    again = scene.parts[-1]
+    again = scene.shards[-1]
     assert (again.job_id, again.program) == (first.job_id, first.program)
     assert again.run_s == pytest.approx(60 - 5.1), "the whole has one deadline"
     scene.end(second)
@@ -239,38 +239,38 @@ def test_a_refusal_costs_only_the_part() -> None:
     assert outcome_of(answer).verdict is Verdict.OK
 
 
-def test_a_part_that_found_no_place_gets_that_of_the_next_one_that_ends() -> None:
+def test_a_shard_that_found_no_place_gets_that_of_the_next_one_that_ends() -> None:
     scene = Scene(slots=2)
     scene.submit(program())
-    first, second = scene.parts
+    first, second = scene.shards
     scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
     scene.end(second)
-    assert scene.parts[-1].job_id == first.job_id
+    assert scene.shards[-1].job_id == first.job_id
 
 
 def test_where_nothing_is_accepted_the_whole_is_refused() -> None:
     scene = Scene()
     answer = scene.submit(program())
     refusal = Refusal(Reason.NO_WORKER, "none")
-    for part in scene.parts:
-        scene.answer(part, refusal)
+    for shard in scene.shards:
+        scene.answer(shard, refusal)
     assert success_result_of(answer) == JobResponse(JOB, refusal)
     scene.clock.advance(100)
-    assert len(scene.parts) == 3
+    assert len(scene.shards) == 3
 
 
-def test_a_part_is_not_sent_again_past_the_deadline() -> None:
+def test_a_shard_is_not_sent_again_past_the_deadline() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program())
     scene.clock.advance(61)
-    scene.answer(scene.parts[0], Refusal(Reason.OVERLOADED, "full"))
+    scene.answer(scene.shards[0], Refusal(Reason.OVERLOADED, "full"))
     assert isinstance(success_result_of(answer).result, Refusal)
 
 
-def test_a_lost_part_keeps_the_runs_of_the_others_in_their_places() -> None:
+def test_a_lost_shard_keeps_the_runs_of_the_others_in_their_places() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program(5))
-    first, second = scene.parts
+    first, second = scene.shards
     scene.end(first)
     scene.answer(second, Outcome(Verdict.WORKER_LOST, "three workers died"))
     outcome = outcome_of(answer)
@@ -280,10 +280,10 @@ def test_a_lost_part_keeps_the_runs_of_the_others_in_their_places() -> None:
     assert (outcome.runs[1].name, outcome.runs[1].points, outcome.runs[1].points_max) == ("t1", None, 1)
 
 
-def test_at_the_deadline_the_answer_says_how_many_runs_there_were() -> None:
+def test_at_the_deadline_the_response_says_how_many_runs_there_were() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program(5))
-    first, second = scene.parts
+    first, second = scene.shards
     scene.end(first)
     scene.answer(second, Outcome(Verdict.EXPIRED, "late", COMPILED, (run_of(second.program.inputs[0]),)))
     outcome = outcome_of(answer)
@@ -296,42 +296,42 @@ def test_at_the_deadline_the_answer_says_how_many_runs_there_were() -> None:
 # --- the cache (C1 to C4) ---------------------------------------------------------------------------------
 
 
-def test_an_equal_program_is_cut_in_the_same_way_so_that_its_parts_are_found() -> None:
+def test_an_equal_program_is_sharded_in_the_same_way_so_that_its_shards_are_found() -> None:
     scene = Scene(slots=3)
     scene.submit(program())
-    ours = list(scene.parts)
+    ours = list(scene.shards)
     for number in range(10):  # the cluster is busy meanwhile
         scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}")
     scene.submit(program(), "f" * 32)
-    assert [part.program for part in scene.parts[-3:]] == [part.program for part in ours]
+    assert [shard.program for shard in scene.shards[-3:]] == [shard.program for shard in ours]
 
 
-def test_an_answer_is_cached_if_all_its_parts_are() -> None:
+def test_a_response_is_cached_if_all_its_shards_are() -> None:
     scene = Scene(slots=2)
     answers = [scene.submit(program(), f"{number:032x}") for number in range(2)]
-    for number, part in enumerate(scene.parts):
-        scene.end(part, cached=number != 1)
+    for number, shard in enumerate(scene.shards):
+        scene.end(shard, cached=number != 1)
     told = [success_result_of(one) for one in answers]
     assert [(one.cached, one.age_s) for one in told] == [(False, 0), (True, 2)]
 
 
-def test_a_program_whose_outcome_is_not_kept_is_cut_anew() -> None:
+def test_a_program_whose_outcome_is_not_kept_is_sharded_anew() -> None:
     scene = Scene(slots=3)
     others = [
         scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}") for number in range(6)
     ]
     first = scene.submit(program())
-    part = scene.parts[-1]
-    assert len(part.program.inputs) == 7
+    shard = scene.shards[-1]
+    assert len(shard.program.inputs) == 7
     compilation = msgspec.structs.replace(COMPILED, varies=True)
-    runs = tuple(map(run_of, part.program.inputs))
-    scene.answer(part, Outcome(Verdict.OK, "", compilation, runs))
+    runs = tuple(map(run_of, shard.program.inputs))
+    scene.answer(shard, Outcome(Verdict.OK, "", compilation, runs))
     assert first.called
     for other in others:
         other.cancel()
         failure_result_of(other).trap(CancelledError)
     scene.submit(program())
-    assert len(scene.parts[-1].program.inputs) < 7
+    assert len(scene.shards[-1].program.inputs) < 7
 
 
 # --- live output (W13) ------------------------------------------------------------------------------------
@@ -341,15 +341,15 @@ def test_live_output_has_the_numbers_of_the_whole() -> None:
     scene = Scene(slots=2)
     told: list[Progressed] = []
     scene.submissions.submit(program(5), SubmitOptions(job_id=JOB, watch=told.append))
-    for part, attempt in zip((*scene.parts, scene.parts[1]), (3, 1, 2), strict=True):
+    for shard, attempt in zip((*scene.shards, scene.shards[1]), (3, 1, 2), strict=True):
         progress = Progressed(
-            9, 4, AttemptKey(part.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
+            9, 4, AttemptKey(shard.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
         )
-        scene.core.show(ShowProgress((part.request,), progress))
+        scene.core.show(ShowProgress((shard.request,), progress))
     assert [(one.key, one.pieces[0].run) for one in told] == [
         (AttemptKey(JOB, 9, 1), 2),
         (AttemptKey(JOB, 9, 1), 3),
-        (AttemptKey(JOB, 9, 2), 3),  # a part began anew, and so did the whole
+        (AttemptKey(JOB, 9, 2), 3),  # a shard began anew, and so did the whole
     ]
 
 
@@ -362,10 +362,10 @@ def with_uploads(size: int = 10, tests: int = 4) -> Program:
     return msgspec.structs.replace(program(tests), uploads=tuple(uploads))
 
 
-def test_each_part_names_its_own_uploads() -> None:
+def test_each_shard_names_its_own_uploads() -> None:
     scene = Scene(slots=2)
     scene.submit(with_uploads())
-    named = [[(one.sha256[0], one.number) for one in part.program.uploads] for part in scene.parts]
+    named = [[(one.sha256[0], one.number) for one in shard.program.uploads] for shard in scene.shards]
     assert named == [[("0", 0), ("2", 1), ("f", 0)], [("1", 0), ("3", 1), ("f", 0)]]
 
 
@@ -374,14 +374,14 @@ def test_a_worker_gets_the_uploads_that_it_lacks(slots: int) -> None:
     scene = Scene(slots)
     scene.files = {"0" * 64: b"zero", "f" * 64: b"data"}
     answer = scene.submit(with_uploads())
-    first, *others = scene.parts
+    first, *others = scene.shards
     missing = ("0" * 64, "f" * 64)
     scene.answer(first, Outcome(Verdict.INTERNAL_ERROR, "uploads are missing", missing=missing))
-    again = scene.parts[-1]
+    again = scene.shards[-1]
     assert again.program == msgspec.structs.replace(first.program, contents=(b"zero", b"data"))
     assert again.job_id not in {first.job_id, *(other.job_id for other in others)}
-    for part in (*others, again):
-        scene.end(part)
+    for shard in (*others, again):
+        scene.end(shard)
     assert len(outcome_of(answer).runs) == 4
 
 
@@ -392,37 +392,37 @@ def test_another_worker_that_lacks_others_gets_all() -> None:
     answer = scene.submit(with_uploads(tests=2))
     for missing in (names[:1], names[1:], names[1:]):
         lacking = Outcome(Verdict.INTERNAL_ERROR, "lacking", missing=tuple(missing))
-        scene.answer(scene.parts[-1], lacking)
-    assert [part.program.contents for part in scene.parts] == [(), (b"0",), (b"0", b"1", b"f")]
-    assert len({part.job_id for part in scene.parts}) == 3
+        scene.answer(scene.shards[-1], lacking)
+    assert [shard.program.contents for shard in scene.shards] == [(), (b"0",), (b"0", b"1", b"f")]
+    assert len({shard.job_id for shard in scene.shards}) == 3
     assert outcome_of(answer).message == "lacking", "no worker lacks what it was sent"
 
 
 def test_an_upload_that_is_gone_ends_the_whole() -> None:
     scene = Scene()
     answer = scene.submit(with_uploads())
-    scene.answer(scene.parts[0], Outcome(Verdict.INTERNAL_ERROR, "", missing=("0" * 64,)))
+    scene.answer(scene.shards[0], Outcome(Verdict.INTERNAL_ERROR, "", missing=("0" * 64,)))
     assert outcome_of(answer).message == "an uploaded file can't be read: gone"
     assert scene.core.pending == 0
 
 
-def test_no_part_has_more_uploads_than_fit_a_frame() -> None:
+def test_no_shard_has_more_uploads_than_fit_a_frame() -> None:
     scene = Scene(slots=1)
-    scene.submit(with_uploads(size=PART_BYTES_MAX // 3))
-    assert [len(part.program.inputs) for part in scene.parts] == [2, 2]
+    scene.submit(with_uploads(size=SHARD_BYTES_MAX // 3))
+    assert [len(shard.program.inputs) for shard in scene.shards] == [2, 2]
 
 
-def test_uploads_wait_until_there_is_room_for_them_in_memory(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_uploads_wait_until_there_is_capacity_for_them_in_memory(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("cluster.gateway.sharding.submitter.CONTENTS_BYTES", 25)
     scene = Scene(slots=4)
     scene.files = {f"{number}" * 64: b"%d" % number for number in range(4)}
     answer = scene.submit(with_uploads(size=10))
-    parts = list(scene.parts)
-    for number, part in enumerate(parts):
-        scene.answer(part, Outcome(Verdict.INTERNAL_ERROR, "", missing=(f"{number}" * 64,)))
-    assert [part.program.contents for part in scene.parts[4:]] == [(b"0",), (b"1",)]
-    scene.end(scene.parts[4])
-    assert [part.program.contents for part in scene.parts[4:]] == [(b"0",), (b"1",), (b"2",)]
+    shards = list(scene.shards)
+    for number, shard in enumerate(shards):
+        scene.answer(shard, Outcome(Verdict.INTERNAL_ERROR, "", missing=(f"{number}" * 64,)))
+    assert [shard.program.contents for shard in scene.shards[4:]] == [(b"0",), (b"1",)]
+    scene.end(scene.shards[4])
+    assert [shard.program.contents for shard in scene.shards[4:]] == [(b"0",), (b"1",), (b"2",)]
     answer.cancel()
     failure_result_of(answer).trap(CancelledError)
     assert (scene.core.pending, scene.submissions.upload_budget.held) == (0, 0)

@@ -96,8 +96,8 @@ def test_client_gets_the_result_from_another_gateway(scene: Shared) -> None:
     scene.ended_elsewhere(job, returned(b"there"))
     scene.clock.advance(POLL_S)
     success_result_of(waits)
-    assert job.answered is not None
-    assert job.answered.result == returned(b"there")
+    assert job.response is not None
+    assert job.response.result == returned(b"there")
 
 
 def test_a_job_that_was_deleted_at_another_gateway_is_cancelled_here(scene: Shared) -> None:
@@ -107,9 +107,9 @@ def test_a_job_that_was_deleted_at_another_gateway_is_cancelled_here(scene: Shar
         scene.database.delete(job.id, 0)
     scene.clock.advance(POLL_S)
     success_result_of(waits)
-    assert job.answered is not None
-    assert isinstance(job.answered.result, Outcome)
-    assert job.answered.result.verdict is Verdict.CANCELLED
+    assert job.response is not None
+    assert isinstance(job.response.result, Outcome)
+    assert job.response.result.verdict is Verdict.CANCELLED
     assert any(isinstance(event, RequestAbandoned) for event in scene.events)
 
 
@@ -121,8 +121,8 @@ def test_request_refused_at_another_gateway_is_refused_here(scene: Shared) -> No
         scene.database.refuse(job.id)
     scene.clock.advance(POLL_S)
     success_result_of(waits)
-    assert job.answered is not None
-    assert isinstance(job.answered.result, Refusal)
+    assert job.response is not None
+    assert isinstance(job.response.result, Refusal)
 
 
 def test_no_outcome_is_returned_before_it_is_stored(scene: Shared) -> None:

@@ -68,7 +68,7 @@ def test_a_body_known_to_be_too_large_is_refused_before_it_comes(connect: Connec
     assert gateway.observer.responses == [("other", 413)]
 
 
-def test_a_refused_client_can_read_the_answer_before_the_connection_closes(
+def test_a_refused_client_can_read_the_response_before_the_connection_closes(
     connect: Connect, clock: Clock
 ) -> None:
     patient, endless = connect(), connect()
@@ -118,7 +118,7 @@ def test_bodies_together_are_bounded(connect: Connect, gateway: Gateway, site: B
 
 
 def test_bodies_of_one_client_shut_out_no_other(gateway: Gateway, clock: Clock) -> None:
-    """A tenant, or an address, may use half of the room for bodies, complete or not."""
+    """A tenant, or an address, may use half of the capacity for bodies, complete or not."""
     settings = GatewaySettings(source_bytes=1000, pending_bytes=4000)
     site = make_site(
         gateway.resource, settings, clock, check_early=lambda _path, header, _at: Caller(header("X-Tenant"))
@@ -165,10 +165,10 @@ MALFORMED = [
 
 @pytest.mark.parametrize(("rest", "status", "reason"), MALFORMED)
 @pytest.mark.parametrize("path", [b"/compileandrun", b"/v1/run"])
-def test_what_can_not_be_parsed_gets_our_answer_with_a_reason(
+def test_what_can_not_be_parsed_gets_our_response_with_a_reason(
     connect: Connect, clock: Clock, gateway: Gateway, path: bytes, rest: bytes, status: int, reason: bytes
 ) -> None:
-    """Every answer has the `Cached-Response` header, whatever was asked for."""
+    """Every response has the `Cached-Response` header, whatever was asked for."""
     connection = connect()
     answer = connection.send(b"POST %b HTTP/1.1\r\n%b" % (path, rest))
     head, _, body = answer.partition(b"\r\n\r\n")
@@ -196,7 +196,7 @@ def test_a_first_line_that_is_none_is_shown_back(connect: Connect, line: bytes) 
     assert b"can't be parsed at" in answer
 
 
-def test_what_is_malformed_behind_a_refusal_gets_no_second_answer(connect: Connect, clock: Clock) -> None:
+def test_what_is_malformed_behind_a_refusal_gets_no_second_response(connect: Connect, clock: Clock) -> None:
     connection = connect()
     answer = connection.send(HEAD + b"Transfer-Encoding: chunked\r\n\r\n7d0\r\n" + b"x" * 2000)
     assert answer.startswith(b"HTTP/1.1 413 ")
@@ -216,10 +216,10 @@ def half_closed(connect: Connect, version: bytes = b"1.1") -> Connection:
     return connection
 
 
-def test_a_client_that_waits_with_its_sending_side_closed_gets_its_answer(
+def test_a_client_that_waits_with_its_sending_side_closed_gets_its_response(
     connect: Connect, clock: Clock, gateway: Gateway
 ) -> None:
-    """Interim answers are sent meanwhile, which shows whether the client is still there."""
+    """Interim responses are sent meanwhile, which shows whether the client is still there."""
     connection = half_closed(connect)
     assert connection.send(b"") == INTERIM
     clock.pump(LOOKS_S)
@@ -235,7 +235,7 @@ def test_a_client_that_waits_with_its_sending_side_closed_gets_its_answer(
 def test_a_client_that_is_gone_is_found_out_and_its_job_cancelled(
     connect: Connect, clock: Clock, gateway: Gateway
 ) -> None:
-    """The client's host answers an interim answer with a reset (W9)."""
+    """The client's host responses an interim response with a reset (W9)."""
     connection = half_closed(connect)
     connection.transport.error = 104
     clock.advance(LOOKS_S[0])
@@ -245,7 +245,7 @@ def test_a_client_that_is_gone_is_found_out_and_its_job_cancelled(
     assert clock.getDelayedCalls() == []
 
 
-def test_a_client_that_does_not_know_interim_answers_is_taken_for_gone(connect: Connect) -> None:
+def test_a_client_that_does_not_know_interim_responses_is_taken_for_gone(connect: Connect) -> None:
     connection = half_closed(connect, version=b"1.0")
     assert connection.send(b"") == b""
     assert connection.transport.aborting
@@ -259,7 +259,7 @@ def test_an_end_before_or_between_requests_ends_the_connection(connect: Connect)
         assert connection.transport.disconnecting
 
 
-def test_all_that_was_asked_before_the_end_is_answered(connect: Connect, gateway: Gateway) -> None:
+def test_all_that_was_asked_before_the_end_gets_a_response(connect: Connect, gateway: Gateway) -> None:
     connection = connect()
     one = HEAD + b"Content-Length: 10\r\n\r\nclass A {}"
     connection.send(one + one.replace(b"A", b"B"))
@@ -345,10 +345,10 @@ def fill(connection: Connection) -> IPushProducer:
     return producer
 
 
-def test_a_client_that_reads_no_answer_gets_no_more_of_them(
+def test_a_client_that_reads_no_response_gets_no_more_of_them(
     connect: Connect, clock: Clock, site: BoundedSite
 ) -> None:
-    """A small request can have a large answer, and one packet can hold many such requests."""
+    """A small request can have a large response, and one packet can hold many such requests."""
     connection = connect()
     producer = fill(connection)
     one = b"GET /pages/page.css HTTP/1.1\r\nHost: g\r\n\r\n"
@@ -368,7 +368,7 @@ def test_a_slow_reader_of_what_its_connection_holds_has_all_the_time_it_takes(
 ) -> None:
     """A client that takes a packet a minute counts as reading; one that takes nothing does not.
 
-    For larger answers, see `test_outgoing`.
+    For larger responses, see `test_outgoing`.
     """
     connection = connect()
     fill(connection)
@@ -386,7 +386,7 @@ def test_a_slow_reader_of_what_its_connection_holds_has_all_the_time_it_takes(
 
 
 def test_connections_that_are_held_open_keep_nobody_out(connect: Connect, site: BoundedSite) -> None:
-    """The connection that has been idle for longest is closed; one that waits for an answer stays."""
+    """The connection that has been idle for longest is closed; one that waits for a response stays."""
     silent, owed, trickling = connect(), connect(), connect()
     owed.send(HEAD + b"Content-Length: 10\r\n\r\nclass A {}")
     trickling.send(b"POST / HT")
@@ -401,7 +401,7 @@ def test_connections_that_are_held_open_keep_nobody_out(connect: Connect, site: 
 
 
 def test_connections_are_bounded(connect: Connect, site: BoundedSite, gateway: Gateway) -> None:
-    """While every connection waits for an answer, a new one gets 503."""
+    """While every connection waits for a response, a new one gets 503."""
     open_ones = [connect() for _ in range(3)]
     for one in open_ones:
         one.send(HEAD + b"Content-Length: 10\r\n\r\nclass A {}")
@@ -418,7 +418,7 @@ def test_connections_are_bounded(connect: Connect, site: BoundedSite, gateway: G
 
 
 def test_an_address_that_has_most_connections_gives_way(site: BoundedSite, gateway: Gateway) -> None:
-    """Even connections that wait for answers are closed, but only for an address with clearly fewer."""
+    """Even connections that wait for responses are closed, but only for an address with clearly fewer."""
     first, second = (IPv4Address("TCP", f"192.0.2.{number}", 1) for number in (1, 2))
     greedy = [Connection(site, address=first) for _ in range(3)]
     for one in greedy:
@@ -448,7 +448,7 @@ def test_nothing_is_left_when_clients_are_gone(connect: Connect, clock: Clock, s
     assert (site.connections, site.body_bytes, clock.getDelayedCalls()) == (0, 0, [])
 
 
-def test_a_reader_of_the_logs_that_does_not_read_is_cut(
+def test_a_reader_of_the_logs_that_does_not_read_is_disconnected(
     connect: Connect, clock: Clock, gateway: Gateway
 ) -> None:
     connection = connect()
@@ -484,7 +484,7 @@ def test_following_ends_when_the_client_leaves(connect: Connect, gateway: Gatewa
 WHOLE = HEAD + b"Content-Length: 10\r\n\r\nclass A {}"
 
 
-def test_a_client_that_is_connected_when_the_gateway_leaves_is_still_answered(
+def test_a_client_that_is_connected_when_the_gateway_leaves_still_gets_a_response(
     connect: Connect, gateway: Gateway, site: BoundedSite
 ) -> None:
     """A connection that has served a request serves one more: its client can't know of the shutdown yet."""
@@ -506,7 +506,7 @@ def test_a_client_that_is_connected_when_the_gateway_leaves_is_still_answered(
     assert asked.called
 
 
-def test_an_answer_that_is_owed_says_that_it_is_the_last(
+def test_a_response_that_is_owed_says_that_it_is_the_last(
     connect: Connect, gateway: Gateway, site: BoundedSite
 ) -> None:
     connection = connect()
@@ -531,7 +531,7 @@ def test_a_gateway_that_leaves_does_not_wait_for_a_client_that_asks_nothing(
     assert flushed.called
 
 
-def test_a_client_that_does_not_take_its_answer_holds_up_nothing(
+def test_a_client_that_does_not_take_its_response_holds_up_nothing(
     connect: Connect, site: BoundedSite, clock: Clock
 ) -> None:
     connect()

@@ -45,7 +45,7 @@ def printed(stdout: bytes, stderr: bytes = b"") -> Outcome:
 
 
 def events_of(raw: bytes) -> list[Event]:
-    """Return the events of a chunked answer."""
+    """Return the events of a chunked response."""
     _head, _, body = raw.partition(b"\r\n\r\n")
     text = b""
     while body:
@@ -100,7 +100,7 @@ def text(events: list[Event]) -> str:
 Connect = Callable[[], Connection]
 
 
-def test_a_job_tells_its_story_as_it_happens(gateway: Gateway, connect: Connect) -> None:
+def test_a_job_streams_its_events_as_it_happens(gateway: Gateway, connect: Connect) -> None:
     """The events are queued, assigned, compiled, output as it comes, and verdict."""
     post(connect())
     reader = connect()
@@ -122,10 +122,10 @@ def test_a_job_tells_its_story_as_it_happens(gateway: Gateway, connect: Connect)
     assert reader.send(b"").endswith(b"0\r\n\r\n"), "the stream is over"
 
 
-def test_a_client_that_has_seen_the_end_is_told_that_no_more_will_come(
+def test_a_client_that_has_seen_the_end_learns_that_no_more_will_come(
     gateway: Gateway, connect: Connect
 ) -> None:
-    """A browser's EventSource reconnects by itself after the end, and only 204 tells it not to."""
+    """A browser's EventSource reconnects by itself after the end, and only 204 reports it not to."""
     post(connect())
     reader = connect()
     follow(reader)
@@ -139,7 +139,7 @@ def test_a_client_that_has_seen_the_end_is_told_that_no_more_will_come(
         assert b"X-Job-Verdict: ok" in head
         assert body == b""
     assert names(events_of(follow(connect(), last - 1))) == ["verdict"]
-    assert held.answered is not None
+    assert held.response is not None
     assert gateway.observer.open["/v1/jobs/<job>/events"] == 0
 
 
@@ -187,7 +187,7 @@ def test_a_program_that_is_followed_is_counted_by_its_own_endpoint(
     assert (gateway.observer.open["/v1/run"], len(gateway.observer.responses)) == (0, 1)
 
 
-def test_only_a_client_that_asks_is_told_on_the_way(gateway: Gateway, connect: Connect) -> None:
+def test_only_a_client_that_asks_gets_progress(gateway: Gateway, connect: Connect) -> None:
     post(connect(), body=b'{"source": "class A {}"}')
     assert not gateway.arrived().progress
     reader = connect()
@@ -201,7 +201,7 @@ def test_only_a_client_that_asks_is_told_on_the_way(gateway: Gateway, connect: C
     ]
 
 
-def test_a_second_attempts_output_is_told_apart(gateway: Gateway, connect: Connect) -> None:
+def test_a_second_attempts_output_is_distinguished(gateway: Gateway, connect: Connect) -> None:
     """Clients that follow are told to discard the first output; later ones see only what is valid (W13)."""
     post(connect())
     early, late = connect(), connect()
@@ -273,7 +273,7 @@ def test_a_reader_that_does_not_read_costs_nothing_and_stalls_nobody(
     assert so_far(slow) == so_far(quick)
 
 
-def test_a_reader_that_takes_nothing_for_long_is_cut(
+def test_a_reader_that_takes_nothing_for_long_is_disconnected(
     gateway: Gateway, connect: Connect, clock: Clock
 ) -> None:
     post(connect())
@@ -353,7 +353,7 @@ def test_a_jobs_document_is_not_built_anew_for_each_event(
 STREAM = b"Accept: text/event-stream\r\n"
 
 
-def test_a_run_may_be_told_as_it_happens(gateway: Gateway, connect: Connect) -> None:
+def test_a_run_may_be_reported_as_it_happens(gateway: Gateway, connect: Connect) -> None:
     reader = connect()
     post(reader, "/v1/run", b'{"source": "class A {}"}', STREAM)
     assert gateway.arrived().progress
@@ -385,7 +385,7 @@ def test_a_run_with_a_key_goes_on_without_its_reader(gateway: Gateway, connect: 
     assert text(so_far(back)) == "done"
 
 
-def test_what_the_cluster_refuses_at_once_is_an_answer_and_no_stream(
+def test_what_the_cluster_refuses_at_once_is_a_response_and_no_stream(
     gateway: Gateway, connect: Connect
 ) -> None:
     reader = connect()

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from cluster.gateway.routes.stats import INTERVAL_S, INTERVALS, RollingStats
 
 
-def test_answers_are_counted_by_interval_with_their_age() -> None:
+def test_responses_are_counted_by_interval_with_their_age() -> None:
     recent = RollingStats()
     recent.add(100.0, 0.010, ok=True, cached=False)
     recent.add(101.9, 0.020, ok=False, cached=True)

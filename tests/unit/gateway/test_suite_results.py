@@ -1,4 +1,4 @@
-"""The result of all tests of a program in its answer."""
+"""The result of all tests of a program in its response."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_points_are_those_of_all_tests_unless_nobody_knows(outcome: Outcome, poi
     assert {name: result[name] for name in ("points", "points_max") if name in result} == points
 
 
-def test_a_run_tells_its_name_and_points_where_it_has_some() -> None:
+def test_a_run_reports_its_name_and_points_where_it_has_some() -> None:
     runs = told(Outcome(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG, UNKNOWN, UNCOUNTED)))["runs"]
     names = ("name", "points", "points_max")
     assert [{name: run[name] for name in names if name in run} for run in runs] == [

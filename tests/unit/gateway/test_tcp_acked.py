@@ -50,7 +50,7 @@ def fill(ours: socket.socket) -> tuple[int, int]:
 
 
 def test_what_a_slow_reader_takes_is_seen_and_nothing_else(ends: tuple[socket.socket, socket.socket]) -> None:
-    """The kernel reports it long before it tells the transport that there is room."""
+    """The kernel reports it long before it tells the transport that there is capacity."""
     ours, client = ends
     sent, before = fill(ours)
     assert 0 < before < sent
@@ -63,7 +63,7 @@ def test_what_a_slow_reader_takes_is_seen_and_nothing_else(ends: tuple[socket.so
     assert not select.select([], [ours], [], 0)[1], "the transport knows nothing of it yet"
 
 
-def test_a_connection_of_another_kind_tells_nothing() -> None:
+def test_a_connection_of_another_kind_reports_nothing() -> None:
     with contextlib.ExitStack() as stack:
         ours, _theirs = map(stack.enter_context, socket.socketpair())
         assert acknowledged(ours) == 0

@@ -102,7 +102,7 @@ def test_a_client_that_waits_for_its_turn_may_send_on_and_may_leave(gateway: Gat
 
 
 @pytest.mark.parametrize(("version", "cut"), [(b"1.1", False), (b"1.0", True)])
-def test_a_client_that_closes_its_sending_side_while_it_waits_gets_its_answer(
+def test_a_client_that_closes_its_sending_side_while_it_waits_gets_its_response(
     gateway: Gateway, version: bytes, *, cut: bool
 ) -> None:
     """A client that waits for its turn is treated like one whose request is being handled."""

@@ -17,7 +17,7 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of, new_token, parse, render
 from cluster.core.shared.quota import Quota
 from cluster.errors import ConfigError
-from cluster.gateway.auth import tokens_and_rate_limits as tokens_and_rates
+from cluster.gateway.auth import tokens_and_rate_limits
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, access_of
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.problems import HttpProblem
@@ -195,7 +195,7 @@ def test_a_jobs_tenant_comes_from_its_token(
     assert guarded.owner() == ("ann", 5)
 
 
-def test_past_its_rate_a_tenant_is_told_when_to_come_back(guarded: Gateway) -> None:
+def test_past_its_rate_a_tenant_learns_when_to_come_back(guarded: Gateway) -> None:
     for _ in range(3):
         guarded.send("POST", "/compileandrun", headers=JAVA | bearer(ANN), data=b"class A {}")
     response, text = guarded.fetch("POST", "/v1/run", headers=JSON | bearer(ANN), data=PROGRAM)
@@ -332,7 +332,7 @@ def test_a_gateway_without_the_tokens_that_it_needs_does_not_start(
 
 
 def test_an_address_without_a_token_has_a_rate_if_that_is_set(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(tokens_and_rates, "ADDRESSES_MAX", 3)
+    monkeypatch.setattr(tokens_and_rate_limits, "ADDRESSES_MAX", 3)
     clock = Clock()
     limited = Access(TOKENS, clock.seconds, anonymous=True, anonymous_rate=1)
 

@@ -49,7 +49,7 @@ def document(gateway: Gateway, method: str, path: str) -> Any:
     return json.loads(body)
 
 
-def test_a_run_answers_with_the_whole_result(gateway: Gateway) -> None:
+def test_a_run_responds_with_the_whole_result(gateway: Gateway) -> None:
     sent = post(gateway, "/v1/run")
     assert gateway.arrived().program == Program((Source("", "class A {}"),))
     gateway.answer(returned(b"hello"))
@@ -94,7 +94,7 @@ def test_a_programs_own_failure_is_200(gateway: Gateway, verdict: Verdict) -> No
 def test_the_clusters_failure_is_a_problem(
     gateway: Gateway, result: Outcome | Refusal, status: int, word: str
 ) -> None:
-    """The answer follows RFC 9457, with the job's id and one word on which clients can branch."""
+    """The response follows RFC 9457, with the job's id and one word on which clients can branch."""
     sent = post(gateway, "/v1/run")
     gateway.answer(result)
     response, body = gateway.result(sent)
@@ -150,7 +150,7 @@ def test_diagnostics_come_with_their_places(gateway: Gateway) -> None:
     ]
 
 
-def test_a_tenant_is_told_to_the_core(gateway: Gateway) -> None:
+def test_a_tenant_is_reported_to_the_core(gateway: Gateway) -> None:
     for path in ("/v1/run", "/v1/jobs"):
         post(gateway, path, b'{"source":"class A {}","tenant":"3b"}')
         assert gateway.owner()[0] == "3b"
@@ -172,7 +172,9 @@ def test_a_disconnect_cancels_a_run(gateway: Gateway, logged_failures: LoggedFai
     logged_failures.take()
 
 
-def test_a_keyed_run_goes_on_and_its_answer_waits(gateway: Gateway, logged_failures: LoggedFailures) -> None:
+def test_a_keyed_run_goes_on_and_its_response_waits(
+    gateway: Gateway, logged_failures: LoggedFailures
+) -> None:
     """By sending a key, the client said that it may come back."""
     sent = post(gateway, "/v1/run", Idempotency_Key="k")
     sent.cancel()
@@ -209,7 +211,7 @@ def test_a_key_that_is_none_is_400(gateway: Gateway, key: str) -> None:
     assert not gateway.events
 
 
-def test_a_job_is_taken_told_and_finished(gateway: Gateway) -> None:
+def test_a_job_is_taken_reported_and_finished(gateway: Gateway) -> None:
     response, body = gateway.result(post(gateway, "/v1/jobs"))
     where = header(response, "Location") or ""
     assert (response.code, where) == (202, f"/v1/jobs/{JOB}")
@@ -222,7 +224,7 @@ def test_a_job_is_taken_told_and_finished(gateway: Gateway) -> None:
     assert len(gateway.observer.answers) == 1
 
 
-def test_a_long_poll_is_answered_as_soon_as_the_job_ends(gateway: Gateway) -> None:
+def test_a_long_poll_gets_a_response_as_soon_as_the_job_ends(gateway: Gateway) -> None:
     post(gateway, "/v1/jobs")
     polls = [gateway.send("GET", f"/v1/jobs/{JOB}?wait=10") for _ in range(2)]
     gateway.clock.advance(9)
@@ -343,7 +345,7 @@ def test_what_no_worker_has_is_refused_with_its_place_in_the_request(gateway: Ga
     assert problem["detail"] == "no worker has Java 99"
 
 
-def test_the_answer_names_the_jdk_that_ran(gateway: Gateway) -> None:
+def test_the_response_names_the_jdk_that_ran(gateway: Gateway) -> None:
     for compilation, version in ((Compilation(java="21.0.5"), "21.0.5"), (Compilation(), None), (None, None)):
         sent = post(gateway, "/v1/run")
         gateway.answer(Outcome(Verdict.OK, compilation=compilation, runs=(Run(Verdict.OK),)))
@@ -372,7 +374,7 @@ def test_the_description_is_made_from_the_schemas(gateway: Gateway) -> None:
 
 
 TABLE = [
-    # method, path, body, headers, status, type of the answer
+    # method, path, body, headers, status, type of the response
     ("POST", "/v1/run", b"{", SENT, 400, PROBLEM),
     ("POST", "/v1/run", PROGRAM, {}, 415, PROBLEM),
     ("POST", "/v1/run", PROGRAM, JAVA, 415, PROBLEM),
@@ -432,7 +434,7 @@ def test_each_endpoint_right_and_wrong(
         assert problem["detail"]
 
 
-def test_answers_are_counted_by_route_and_not_by_job(gateway: Gateway) -> None:
+def test_responses_are_counted_by_route_and_not_by_job(gateway: Gateway) -> None:
     post(gateway, "/v1/jobs")
     gateway.fetch("GET", f"/v1/jobs/{JOB}")
     gateway.fetch("GET", f"/v1/jobs/{NOBODY}")

@@ -34,18 +34,19 @@ FILE_OVERHEAD = 256
 class Files:
     """Uploaded files by tenant and id, bounded by bytes.
 
-    To make room, the tenant that holds most loses the file that was unused for longest (`core.shared.quota`).
+    To free capacity, the tenant that holds most loses the file that was unused for longest
+    (`core.shared.quota`).
     """
 
     def __init__(self, bytes_max: int) -> None:
         """Hold at most `bytes_max` bytes."""
         self._files: OrderedDict[tuple[str | None, str], bytes] = OrderedDict()
-        self._room = Quota(bytes_max)
+        self._quota = Quota(bytes_max)
 
     @property
     def held(self) -> int:
         """Total bytes that the files take."""
-        return self._room.held
+        return self._quota.held
 
     def __len__(self) -> int:
         """Number of files."""
@@ -60,23 +61,23 @@ class Files:
         return found
 
     def put(self, tenant: str | None, file_id: str, data: bytes) -> bool:
-        """Keep a file; return False when it is larger than the room that its tenant can have."""
+        """Keep a file; return False when it is larger than the capacity that its tenant can have."""
         key = (tenant, file_id)
         size = _size(key, data)
         if key in self._files:
             self._drop(key)
         held = ((other, other[0] or "", _size(other, kept)) for other, kept in self._files.items())
-        going = self._room.evict_for(tenant or "", size, held)
+        going = self._quota.evict_for(tenant or "", size, held)
         if going is None:
             return False
         for other in going:
             self._drop(other)
         self._files[key] = data
-        self._room.take(tenant or "", size)
+        self._quota.take(tenant or "", size)
         return True
 
     def _drop(self, key: tuple[str | None, str]) -> None:
-        self._room.give_back(key[0] or "", _size(key, self._files.pop(key)))
+        self._quota.give_back(key[0] or "", _size(key, self._files.pop(key)))
 
 
 def _size(key: tuple[str | None, str], data: bytes) -> int:
@@ -93,7 +94,7 @@ class Jobe:
         self._dependencies = dependencies
         self._files = Files(dependencies.settings.compat.files_bytes)
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
         return (GuardedRoute(path, authorization, _refused) for path in (f"{BASE}/runs", f"{BASE}/files/"))
@@ -109,7 +110,7 @@ class Jobe:
 
     async def languages(self, _request: Request) -> Reply:
         """List the languages, each with its version."""
-        return encode_reply(jobe.languages(self._dependencies.usual_version, self._dependencies.releases()))
+        return encode_reply(jobe.languages(self._dependencies.default_version, self._dependencies.releases()))
 
     async def runs(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
@@ -127,8 +128,8 @@ class Jobe:
                 ignored.append,
             )
             headers = self._dependencies.ignored.report(ignored)
-            answered = await self._dependencies.run_for(program, caller)
-            return encode_reply(jobe.result_of(answered), headers=headers | cache_headers(answered))
+            response = await self._dependencies.run_for(program, caller)
+            return encode_reply(jobe.result_of(response), headers=headers | cache_headers(response))
         except jobe.Overload:
             return encode_reply(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
         except JobeError as error:
@@ -161,7 +162,7 @@ class Jobe:
         return Reply(HTTPStatus.NO_CONTENT)
 
     async def has_file(self, request: Request, file: str) -> Reply:
-        """Tell whether a file is here (HEAD, and GET)."""
+        """Return whether a file is here (HEAD, and GET)."""
         try:
             caller = self._dependencies.caller(request)
         except HttpProblem as problem:

@@ -93,7 +93,7 @@ class Overload(Exception):
 
 
 class RunResult(msgspec.Struct, frozen=True):
-    """The answer to a run."""
+    """The response to a run."""
 
     run_id: str | None
     outcome: int
@@ -105,8 +105,8 @@ class RunResult(msgspec.Struct, frozen=True):
 def program_of(
     body: bytes,
     releases: Mapping[int, str],
-    usual: Limits,
-    highest: Limits,
+    default: Limits,
+    maximum: Limits,
     source_bytes: int,
     file: Callable[[str], bytes | None],
     ignored: Ignored,
@@ -116,8 +116,8 @@ def program_of(
     Args:
         body: the request.
         releases: versions of the JDKs in the cluster, by feature release.
-        usual: the limits where the request asks for none.
-        highest: the highest limits that it may ask for.
+        default: the limits where the request asks for none.
+        maximum: the maximum limits that it may ask for.
         source_bytes: the most bytes that all sources may have together.
         file: returns the contents of an uploaded file by its id.
         ignored: receives each option and each field that has no effect.
@@ -135,9 +135,9 @@ def program_of(
     parameters = spec.get("parameters") or {}
     if not isinstance(parameters, dict):
         raise JobeError("The parameters of the run_spec must be an object")
-    limits = limits_of(parameters, usual, highest)
+    limits = limits_of(parameters, default, maximum)
     given = " ".join(_option_text(parameters.get(name)) for name in ("compileargs", "interpreterargs"))
-    options, limits = read_options(given, options, limits, highest, ignored)
+    options, limits = read_options(given, options, limits, maximum, ignored)
     name = _source_name(spec)
     files, support = _files(name, text, [(other, data) for other, data in named if other != name], limits)
     stdin = str(spec.get("input") or "").encode()
@@ -165,15 +165,15 @@ def program_of(
     return msgspec.structs.replace(program, options=options)
 
 
-def languages(usual_version: str, releases: Mapping[int, str]) -> list[tuple[str, str]]:
+def languages(default_version: str, releases: Mapping[int, str]) -> list[tuple[str, str]]:
     """Return the languages with their versions: `java`, and if there are several JDKs one for each."""
-    if not usual_version:
+    if not default_version:
         return []
     named = [(f"{_LANGUAGE}{release}", version) for release, version in releases.items()]
-    return [(_LANGUAGE, usual_version), *(named if len(named) > 1 else ())]
+    return [(_LANGUAGE, default_version), *(named if len(named) > 1 else ())]
 
 
-def limits_of(parameters: Mapping[str, Any], usual: Limits, highest: Limits) -> Limits:
+def limits_of(parameters: Mapping[str, Any], default: Limits, limits_max: Limits) -> Limits:
     """Translate Jobe's limits; zero, or a value that is no number, means the default, as in Jobe.
 
     The wall-clock limit is twice the CPU time.
@@ -182,8 +182,8 @@ def limits_of(parameters: Mapping[str, Any], usual: Limits, highest: Limits) -> 
         JobeError: more processor time than this gateway allows.
     """
     cpu_s = _number(parameters.get("cputime"))
-    if cpu_s is not None and cpu_s > highest.cpu_s:
-        raise JobeError(f"cputime exceeds maximum allowed on this Jobe server ({highest.cpu_s:g} secs)")
+    if cpu_s is not None and cpu_s > limits_max.cpu_s:
+        raise JobeError(f"cputime exceeds maximum allowed on this Jobe server ({limits_max.cpu_s:g} secs)")
     chosen = {"cpu_s": cpu_s, "wall_s": None if cpu_s is None else 2 * cpu_s}
     for name, ours, least in (
         ("memorylimit", "memory_bytes", MEMORY_MIN),
@@ -191,30 +191,32 @@ def limits_of(parameters: Mapping[str, Any], usual: Limits, highest: Limits) -> 
         ("disklimit", "tmp_bytes", MB),
     ):
         value = _number(parameters.get(name))
-        chosen[ours] = None if value is None else max(least, int(min(value * MB, getattr(highest, ours))))
+        chosen[ours] = None if value is None else max(least, int(min(value * MB, getattr(limits_max, ours))))
     return msgspec.structs.replace(
-        usual,
-        **{name: min(value, getattr(highest, name)) for name, value in chosen.items() if value is not None},
+        default,
+        **{
+            name: min(value, getattr(limits_max, name)) for name, value in chosen.items() if value is not None
+        },
     )
 
 
-def result_of(answered: JobResponse) -> RunResult:
-    """Translate an answer into the result that Jobe would give."""
-    result = as_run(answered.result)
+def result_of(response: JobResponse) -> RunResult:
+    """Translate a response into the result that Jobe would give."""
+    result = as_run(response.result)
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
-        return RunResult(answered.job or None, COMPILATION_ERROR, cmpinfo=result.message)
+        return RunResult(response.job or None, COMPILATION_ERROR, cmpinfo=result.message)
     if isinstance(result, Refusal):
-        return RunResult(answered.job or None, SERVER_OVERLOAD, stderr=result.message)
+        return RunResult(response.job or None, SERVER_OVERLOAD, stderr=result.message)
     outcome = OUTCOMES[result.verdict]
     if outcome == COMPILATION_ERROR or not result.runs:
-        told = (result.compilation.text if result.compilation else "") or result.message
+        text = (result.compilation.text if result.compilation else "") or result.message
         if outcome in {COMPILATION_ERROR, TIME_LIMIT}:
-            told = told.replace(OR_NAME_IT, _OR_NAME_IT) or "The source does not compile"
-            return RunResult(answered.job, COMPILATION_ERROR, cmpinfo=told)
-        return RunResult(answered.job, outcome, stderr=told)
+            text = text.replace(OR_NAME_IT, _OR_NAME_IT) or "The source does not compile"
+            return RunResult(response.job, COMPILATION_ERROR, cmpinfo=text)
+        return RunResult(response.job, outcome, stderr=text)
     run = result.runs[0]
     if run.detail == "compile":
-        return RunResult(answered.job, COMPILATION_ERROR, cmpinfo=run.message)
+        return RunResult(response.job, COMPILATION_ERROR, cmpinfo=run.message)
     stdout = printed_output(run)
     stderr = _clean(run.stderr).replace("\n\t", "\n        ")
     if outcome in {SUCCESS, RUNTIME_ERROR} and run.signal is None:
@@ -223,7 +225,7 @@ def result_of(answered: JobResponse) -> RunResult:
         stderr = ""  # with any text here CodeRunner would report a runtime error
     else:
         stderr = stderr or run.message or f"Killed by signal {run.signal}"
-    return RunResult(answered.job, outcome, stdout=_clean(stdout), stderr=stderr)
+    return RunResult(response.job, outcome, stdout=_clean(stdout), stderr=stderr)
 
 
 def valid_file_id(file_id: str) -> bool:

@@ -51,26 +51,26 @@ def language_name(number: int, version: str) -> str:
     return f"Java ({f'{judge0.JAVA_IDS.get(number, _JDK)} {version}'.strip()})"
 
 
-def version_of(number: int, usual_version: str, releases: Mapping[int, str]) -> str:
+def version_of(number: int, default_version: str, releases: Mapping[int, str]) -> str:
     """Return the version of the JDK that a language's number stands for; empty if there is none now."""
-    return releases.get(number - judge0.RELEASE_ID, "" if number > judge0.RELEASE_ID else usual_version)
+    return releases.get(number - judge0.RELEASE_ID, "" if number > judge0.RELEASE_ID else default_version)
 
 
-def languages(usual_version: str, releases: Mapping[int, str], archived: bool) -> list[dict[str, Any]]:
+def languages(default_version: str, releases: Mapping[int, str], archived: bool) -> list[dict[str, Any]]:
     """Return the list of `/languages`, or with `archived` that of `/languages/all`.
 
-    The usual JDK is there under Judge0's two numbers; if there are several JDKs, each has one of its own.
+    The default JDK is there under Judge0's two numbers; if there are several JDKs, each has one of its own.
     """
     own = [judge0.RELEASE_ID + release for release in releases] if len(releases) > 1 else []
     return [
-        {"id": number, "name": language_name(number, version_of(number, usual_version, releases))}
+        {"id": number, "name": language_name(number, version_of(number, default_version, releases))}
         | ({"is_archived": False} if archived else {})
         for number in (*judge0.JAVA_IDS, scripts.LANGUAGE, *own)
     ]
 
 
 def language(number: int, version: str) -> dict[str, Any]:
-    """Return the answer of `/languages/ID`; its commands only describe what is done, and are never run."""
+    """Return the response of `/languages/ID`; its commands only describe what is done, and are never run."""
     own = number != scripts.LANGUAGE
     return {
         "id": number,
@@ -87,8 +87,8 @@ def statuses() -> list[dict[str, Any]]:
     return [{"id": number, "description": text} for number, text in STATUSES.items()]
 
 
-def config_info(usual: Limits, highest: Limits, compat: CompatSettings) -> dict[str, Any]:
-    """Return the answer of `/config_info`: this gateway's limits in Judge0's terms and units."""
+def config_info(default: Limits, maximum: Limits, compat: CompatSettings) -> dict[str, Any]:
+    """Return the response of `/config_info`: this gateway's limits in Judge0's terms and units."""
     return {
         "maintenance_mode": False,
         "enable_wait_result": True,
@@ -101,23 +101,23 @@ def config_info(usual: Limits, highest: Limits, compat: CompatSettings) -> dict[
         "callbacks_timeout": compat.callback_timeout_s,
         "enable_additional_files": True,
         "max_queue_size": QUEUE_MAX,
-        "cpu_time_limit": usual.cpu_s,
-        "max_cpu_time_limit": highest.cpu_s,
+        "cpu_time_limit": default.cpu_s,
+        "max_cpu_time_limit": maximum.cpu_s,
         "cpu_extra_time": 0.0,
         "max_cpu_extra_time": judge0.CPU_EXTRA_MAX,
-        "wall_time_limit": usual.wall_s,
-        "max_wall_time_limit": highest.wall_s,
-        "memory_limit": usual.memory_bytes // KB,
-        "max_memory_limit": highest.memory_bytes // KB,
-        "stack_limit": judge0.STACK_USUAL // KB,
+        "wall_time_limit": default.wall_s,
+        "max_wall_time_limit": maximum.wall_s,
+        "memory_limit": default.memory_bytes // KB,
+        "max_memory_limit": maximum.memory_bytes // KB,
+        "stack_limit": judge0.STACK_DEFAULT // KB,
         "max_stack_limit": judge0.STACK_MAX,
-        "max_processes_and_or_threads": usual.processes,
-        "max_max_processes_and_or_threads": highest.processes,
+        "max_processes_and_or_threads": default.processes,
+        "max_max_processes_and_or_threads": maximum.processes,
         "enable_per_process_and_thread_time_limit": False,
         "allow_enable_per_process_and_thread_time_limit": True,
         "enable_per_process_and_thread_memory_limit": False,
         "allow_enable_per_process_and_thread_memory_limit": True,
-        "max_file_size": usual.output_bytes // KB,
+        "max_file_size": default.output_bytes // KB,
         "max_max_file_size": judge0.FILE_MAX,
         "number_of_runs": 1,
         "max_number_of_runs": judge0.RUNS_MAX,
@@ -134,12 +134,12 @@ def config_info(usual: Limits, highest: Limits, compat: CompatSettings) -> dict[
 
 
 def system_info(view: ClusterView) -> dict[str, str]:
-    """Return the answer of `/system_info`, in the words of `lscpu`; a slot counts as a processor."""
+    """Return the response of `/system_info`, in the words of `lscpu`; a slot counts as a processor."""
     return {"Architecture": platform.machine(), "CPU(s)": str(view.slots)}
 
 
 def workers(view: ClusterView) -> list[dict[str, Any]]:
-    """Return the answer of `/workers`: one queue, and the slots of the living nodes."""
+    """Return the response of `/workers`: one queue, and the slots of the live nodes."""
     nodes = [
         node
         for node in view.nodes
@@ -160,7 +160,7 @@ def workers(view: ClusterView) -> list[dict[str, Any]]:
 
 
 def about(version: str) -> dict[str, str]:
-    """Return the answer of `/about`; the version is the interface's, the rest describes this cluster."""
+    """Return the response of `/about`; the version is the interface's, the rest describes this cluster."""
     return {
         "version": VERSION,
         "homepage": "",

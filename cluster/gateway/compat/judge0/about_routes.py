@@ -56,7 +56,7 @@ class Judge0About:
         releases = self._dependencies.releases()
         if judge0.release_of(number, releases) is None:
             return encode_reply(UNKNOWN, HTTPStatus.NOT_FOUND)
-        version = judge0_info.version_of(number, self._dependencies.usual_version, releases)
+        version = judge0_info.version_of(number, self._dependencies.default_version, releases)
         return encode_reply(judge0_info.language(number, version))
 
     async def statuses(self, _request: Request) -> Reply:
@@ -64,7 +64,7 @@ class Judge0About:
         return encode_reply(judge0_info.statuses())
 
     async def config_info(self, _request: Request) -> Reply:
-        """Tell the gateway's limits, as Judge0's configuration."""
+        """Report the gateway's limits, as Judge0's configuration."""
         known = self._dependencies
         return encode_reply(judge0_info.config_info(known.limits, known.limits_max, known.settings.compat))
 
@@ -86,19 +86,19 @@ class Judge0About:
         return Reply(HTTPStatus.OK, b"javacluster is licensed under the Apache License 2.0\n", TEXT)
 
     async def workers(self, _request: Request) -> Reply:
-        """Tell how many slots the living nodes have, and how many are in use."""
+        """Report how many slots the live nodes have, and how many are in use."""
         return encode_reply(judge0_info.workers(self._dependencies.node.view()))
 
     async def system_info(self, _request: Request) -> Reply:
-        """Tell how much the cluster can run at once, as if it were one machine."""
+        """Report how much the cluster can run at once, as if it were one machine."""
         return encode_reply(judge0_info.system_info(self._dependencies.node.view()))
 
     async def statistics(self, _request: Request) -> Reply:
         """Count this gateway's submissions."""
         known = self._dependencies
         size = known.jobs.totals().size
-        return encode_reply(self._statistics.document(known.utc(), known.usual_version, size))
+        return encode_reply(self._statistics.document(known.utc(), known.default_version, size))
 
     def _languages(self, *, archived: bool) -> Reply:
         known = self._dependencies
-        return encode_reply(judge0_info.languages(known.usual_version, known.releases(), archived=archived))
+        return encode_reply(judge0_info.languages(known.default_version, known.releases(), archived=archived))

@@ -25,7 +25,7 @@ def label_of(tenant: str | None) -> str:
 
 @attrs.frozen
 class Page:
-    """The ids of the jobs on one page, and the answer's `meta`."""
+    """The ids of the jobs on one page, and the response's `meta`."""
 
     jobs: Sequence[str]
     meta: dict[str, Any]
@@ -60,8 +60,8 @@ class OwnSubmissions:
         )
 
 
-def _number(given: Given, name: str, usual: int, most: int) -> int:
-    text = str(given.get(name) or usual)
+def _number(given: Given, name: str, default: int, most: int) -> int:
+    text = str(given.get(name) or default)
     if text.isascii() and text.isdigit() and len(text) <= len(str(most)) and 0 < int(text) <= most:
         return int(text)
     raise ValueError(f"invalid {name}: {text[:40]}")

@@ -48,7 +48,7 @@ class NotText(Exception):
 
 @attrs.frozen
 class Timestamps:
-    """When a submission was created and finished, in seconds since 1970; None while it has not finished."""
+    """When a submission was created and finished, in Unix time; None while it has not finished."""
 
     created: float
     finished: float | None = None
@@ -69,25 +69,23 @@ class Ended(msgspec.Struct, frozen=True, kw_only=True):
     memory: int | None = None
 
 
-def ended_of(answered: JobResponse, submission: Submission) -> Ended:
-    """Translate an answer into the result that Judge0 would give."""
-    result = as_run(answered.result)
+def ended_of(response: JobResponse, submission: Submission) -> Ended:
+    """Translate a response into the result that Judge0 would give."""
+    result = as_run(response.result)
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
         return Ended(status=COMPILATION_ERROR, compile_output=result.message.encode())
     if isinstance(result, Refusal):
         return Ended(status=INTERNAL_ERROR, message=result.message.encode())
     text = result.compilation.text if result.compilation else ""
     compiled = text.replace(OR_NAME_IT, "").encode() or None
-    run = _telling(result)
+    run = _decisive_run(result)
     if result.verdict is Verdict.COMPILE_ERROR:
-        told = compiled or result.message.encode()
-        return Ended(status=COMPILATION_ERROR, compile_output=told)
+        return Ended(status=COMPILATION_ERROR, compile_output=compiled or result.message.encode())
     if run is not None and run.detail == "compile":
         late = b"Compilation time limit exceeded."
         return Ended(status=COMPILATION_ERROR, compile_output=late)
     if run is None:
-        told = (result.message or result.verdict.value).encode()
-        return Ended(status=INTERNAL_ERROR, message=told)
+        return Ended(status=INTERNAL_ERROR, message=(result.message or result.verdict.value).encode())
     merged = submission.redirect_stderr_to_stdout
     stdout, stderr = _written(run, merged=merged), b"" if merged else run.stderr
     status = _status(run)
@@ -127,7 +125,7 @@ def document(
         NotText: one of them is not UTF-8, and `base64` is False.
     """
     status = PROCESSING if ended is None else ended.status
-    told = ended or Ended(status=status)
+    reported = ended or Ended(status=status)
     every: dict[str, Any] = {
         **{name: getattr(submission, name) for name in _ASKED},
         "token": token,
@@ -142,16 +140,16 @@ def document(
         "additional_files": encoded(submission.additional_files),
         "status_id": status,
         "status": {"id": status, "description": STATUSES[status]},
-        "exit_code": told.exit_code,
-        "exit_signal": told.exit_signal,
-        "time": _decimal(told.time),
-        "wall_time": _decimal(told.wall_time),
-        "memory": told.memory,
+        "exit_code": reported.exit_code,
+        "exit_signal": reported.exit_signal,
+        "time": _decimal(reported.time),
+        "wall_time": _decimal(reported.wall_time),
+        "memory": reported.memory,
         "created_at": _moment(moments.created),
         "finished_at": _moment(moments.finished),
     }
     for name in TEXTS:
-        data = getattr(submission if name in _SENT else told, name)
+        data = getattr(submission if name in _SENT else reported, name)
         every[name] = encoded(data) if base64 else data
     chosen = {name: every[name] for name in fields}
     for name, value in chosen.items():
@@ -196,7 +194,7 @@ def fields_of(asked: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
     return names or DEFAULT_FIELDS, tuple(name for name in names if name not in ALL_FIELDS)
 
 
-def _telling(outcome: Outcome) -> Run | None:
+def _decisive_run(outcome: Outcome) -> Run | None:
     """Return the run that decides the result: the first one that did not end well, else the last."""
     for run in outcome.runs:
         if run.verdict is not Verdict.OK:

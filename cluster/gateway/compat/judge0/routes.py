@@ -20,7 +20,7 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
-from cluster.gateway.compat.judge0 import results as judge0_answers
+from cluster.gateway.compat.judge0 import results as judge0_results
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.about_routes import UNKNOWN, Judge0About
 from cluster.gateway.compat.judge0.pages import OwnSubmissions, label_of
@@ -41,7 +41,7 @@ from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal
 
 BATCH_BYTES = 32 * MIB
-"""Maximum bytes of the submissions that one answer shows, as it is made in one step.
+"""Maximum bytes of the submissions that one response shows, as it is made in one step.
 
 The same submission may be in it twenty times.
 """
@@ -95,7 +95,7 @@ class Judge0:
         self._about = Judge0About(dependencies, self._statistics)
         self.open_paths = frozenset(path for path, _method, _endpoint in self._about.endpoints())
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
         return (
@@ -138,20 +138,20 @@ class Judge0:
         if _overloaded(job):
             return encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
         try:
-            told = self._document(job, fields, base64=encoded)
+            document = self._document(job, fields, base64=encoded)
         except NotText:
-            error = judge0_answers.NOT_TEXT.format(what="this submission")
+            error = judge0_results.NOT_TEXT.format(what="this submission")
             return encode_reply({"error": error, "token": token}, HTTPStatus.CREATED)
-        return encode_reply(told, HTTPStatus.CREATED, _headers([job]))
+        return encode_reply(document, HTTPStatus.CREATED, _headers([job]))
 
     async def create_batch(self, request: Request) -> Reply:
-        """Accept up to twenty submissions, or none; the answers are in their order, errors included."""
+        """Accept up to twenty submissions, or none; the responses are in their order, errors included."""
         jobs: list[StoredJob] = []
         try:
             caller = self._sender(request)
             given = _sent(request)
             encoded = _flag(given, "base64_encoded")
-            answers: list[object] = []
+            responses: list[object] = []
             for number, one in enumerate(_batch(given.get("submissions"))):
                 if number:  # the first was counted with the request
                     with _in_its_words():
@@ -159,16 +159,16 @@ class Judge0:
                 try:
                     job = await self._open(one if isinstance(one, dict) else {}, encoded, caller, wait=False)
                 except Rejected as rejected:
-                    answers.append(rejected.errors)
+                    responses.append(rejected.errors)
                 else:
                     jobs.append(job)
-                    answers.append({"token": _token(job)})
+                    responses.append({"token": _token(job)})
         except Refused as refused:
             for job in jobs:  # the client never gets their tokens
                 await self._dependencies.jobs.delete(job)
             return refused.reply
         return encode_reply(
-            answers, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs)
+            responses, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs)
         )
 
     async def index(self, request: Request) -> Reply:
@@ -184,12 +184,12 @@ class Judge0:
                 self._dependencies.access.read(caller)
             page = await self._own.page(caller.name, given)
             found = await _together(self._dependencies.jobs.get(job) for job in page.jobs)
-            told = self._documents([job for job in found if job is not None], fields, base64=base64)
+            document = self._documents([job for job in found if job is not None], fields, base64=base64)
         except Refused as refused:
             return refused.reply
         except ValueError as error:
             return encode_reply({"error": str(error)}, HTTPStatus.BAD_REQUEST)
-        return encode_reply({"submissions": told, "meta": page.meta}, headers=_headers(found))
+        return encode_reply({"submissions": document, "meta": page.meta}, headers=_headers(found))
 
     async def show(self, request: Request, token: str) -> Reply:
         """Return the present state of a submission."""
@@ -197,13 +197,13 @@ class Judge0:
         try:
             fields = _fields(given)
             job = await self._find(request, token)
-            told = self._document(job, fields, base64=_flag(given, "base64_encoded"))
-            return encode_reply(told, headers=_headers([job]))
+            document = self._document(job, fields, base64=_flag(given, "base64_encoded"))
+            return encode_reply(document, headers=_headers([job]))
         except Refused as refused:
             return refused.reply
         except NotText:
             return encode_reply(
-                {"error": judge0_answers.NOT_TEXT.format(what="this submission")}, HTTPStatus.BAD_REQUEST
+                {"error": judge0_results.NOT_TEXT.format(what="this submission")}, HTTPStatus.BAD_REQUEST
             )
 
     async def show_batch(self, request: Request) -> Reply:
@@ -216,10 +216,10 @@ class Judge0:
             fields = _fields(given)
             caller = self._caller(request)
             jobs = await _together(self._known(token, caller) for token in _batch(tokens))
-            told = self._documents(jobs, fields, base64=base64)
+            document = self._documents(jobs, fields, base64=base64)
         except Refused as refused:
             return refused.reply
-        return encode_reply({"submissions": told}, headers=_headers(jobs))
+        return encode_reply({"submissions": document}, headers=_headers(jobs))
 
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
@@ -228,18 +228,18 @@ class Judge0:
             job = await self._find(request, token)
         except Refused as refused:
             return refused.reply
-        if job.answered is None:
+        if job.response is None:
             state = judge0_info.PROCESSING
             error = (
                 f"submission cannot be deleted because its status is {state} ({judge0_info.STATUSES[state]})"
             )
             return encode_reply({"error": error}, HTTPStatus.BAD_REQUEST)
-        told = self._document(job, fields, base64=True)
+        document = self._document(job, fields, base64=True)
         await self._dependencies.jobs.delete(job)
-        return encode_reply(told, headers=_headers([job]))
+        return encode_reply(document, headers=_headers([job]))
 
     async def authenticate(self, request: Request) -> Reply:
-        """Tell whether a token is good, which some clients ask first, with the token in the address."""
+        """Return whether a token is good, which some clients ask first, with the token in the address."""
 
         def sent(name: str) -> str | None:
             return request.getHeader(name) or argument(request, name.encode())
@@ -252,7 +252,7 @@ class Judge0:
         return Reply(HTTPStatus.OK, b"", TEXT)
 
     async def authorize(self, request: Request) -> Reply:
-        """Tell whether the sender may list and delete submissions: whoever has a token may, his own."""
+        """Return whether the sender may list and delete submissions: whoever has a token may, his own."""
         return await self.authenticate(request)
 
     # --- shared by the endpoints --------------------------------------------------------------------
@@ -295,10 +295,10 @@ class Judge0:
             raise Refused({"error": str(error)}, HTTPStatus.UNPROCESSABLE_ENTITY) from None
 
     def _describe(self, job: StoredJob) -> bytes | None:
-        """Return what a call-back tells of a submission; None for a job of another interface."""
+        """Return what a callback reports about a submission; None for a job of another interface."""
         if _note_of(job) is None:
             return None
-        return msgspec.json.encode(self._document(job, judge0_answers.DEFAULT_FIELDS, base64=True))
+        return msgspec.json.encode(self._document(job, judge0_results.DEFAULT_FIELDS, base64=True))
 
     async def _known(self, token: str, caller: Caller) -> StoredJob | None:
         with _in_its_words():
@@ -319,11 +319,11 @@ class Judge0:
 
     def _version(self, job: StoredJob, language: int) -> str:
         """Return the version of the JDK that ran a submission, or is to run it."""
-        result = None if job.answered is None else job.answered.result
+        result = None if job.response is None else job.response.result
         if isinstance(result, Outcome) and result.compilation is not None and result.compilation.java:
             return result.compilation.java
         known = self._dependencies
-        return judge0_info.version_of(language, known.usual_version, known.releases())
+        return judge0_info.version_of(language, known.default_version, known.releases())
 
     def _documents(
         self, jobs: Sequence[StoredJob | None], fields: tuple[str, ...], *, base64: bool
@@ -331,20 +331,20 @@ class Judge0:
         try:
             return [None if job is None else self._document(job, fields, base64=base64) for job in jobs]
         except NotText as error:
-            text = judge0_answers.NOT_TEXT.format(what="one or more submissions")
+            text = judge0_results.NOT_TEXT.format(what="one or more submissions")
             raise Refused({"error": text}) from error
 
     def _count(self, job: StoredJob) -> None:
         note = _note_of(job)
-        if note is not None and job.answered is not None:
-            ended = judge0_answers.ended_of(job.answered, note.submission)
+        if note is not None and job.response is not None:
+            ended = judge0_results.ended_of(job.response, note.submission)
             self._statistics.count(job.created, note.submission.language_id, ended.status)
 
     def _document(self, job: StoredJob, fields: tuple[str, ...], *, base64: bool) -> dict[str, Any]:
         note = _note_of(job)
         assert note is not None  # noqa: S101 (for the type checker: `_known` has looked)
-        ended = None if job.answered is None else judge0_answers.ended_of(job.answered, note.submission)
-        return judge0_answers.document(
+        ended = None if job.response is None else judge0_results.ended_of(job.response, note.submission)
+        return judge0_results.document(
             _token(job),
             note.submission,
             ended,
@@ -390,7 +390,7 @@ def _headers(jobs: Iterable[StoredJob | None]) -> dict[str, str]:
     known = [job for job in jobs if job is not None]
     notes = (msgspec.msgpack.decode(job.note, type=_NoteOfIgnored) for job in known)
     headers = ignored_headers(item for note in notes for item in note.ignored)
-    if results := [job.answered for job in known if job.answered is not None]:
+    if results := [job.response for job in known if job.response is not None]:
         headers |= cache_headers(max(results, key=lambda result: (result.cached, result.age_s)))
     return headers
 
@@ -400,7 +400,7 @@ def _token(job: StoredJob) -> str:
 
 
 def _overloaded(job: StoredJob) -> bool:
-    result = None if job.answered is None else job.answered.result
+    result = None if job.response is None else job.response.result
     return isinstance(result, Refusal) and result.reason in {Reason.OVERLOADED, Reason.STOPPING}
 
 
@@ -425,7 +425,7 @@ def _fields(given: Given) -> tuple[str, ...]:
     asked = given.get("fields") or ""
     if not isinstance(asked, str) or len(asked) > FIELDS_CHARACTERS_MAX:
         raise Refused({"error": "invalid fields: write their names with commas between them"})
-    fields, unknown = judge0_answers.fields_of(asked)
+    fields, unknown = judge0_results.fields_of(asked)
     if unknown:
         raise Refused({"error": f"invalid fields: [{', '.join(unknown)[:500]}]"})
     return fields

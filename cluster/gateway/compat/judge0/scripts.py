@@ -28,7 +28,7 @@ _WITH_VALUE = frozenset(
         *("-d", "-s", "-h", "-sourcepath", "--source-path", "-processorpath", "--processor-path"),
     }
 )
-"""Options with a value that tell where files are: all of them are found here by themselves."""
+"""Options with a value that report where files are: all of them are found here by themselves."""
 _PASSED_WITH_VALUE = frozenset(
     {
         *("--release", "-source", "--source", "-target", "--target", "-encoding"),

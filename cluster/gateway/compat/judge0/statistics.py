@@ -27,7 +27,7 @@ class Statistics:
         self._statuses = Counter[int]()
 
     def count(self, created_s: float, language: int, status: int) -> None:
-        """Count a submission that has ended; `created_s` is in seconds since 1970."""
+        """Count a submission that has ended; `created_s` is in Unix time."""
         day = datetime.fromtimestamp(created_s, UTC).date()
         if day not in self._days:
             for old in [one for one in self._days if one < day - timedelta(DAYS)]:
@@ -37,10 +37,10 @@ class Statistics:
         self._statuses[status] += 1
 
     def document(self, now_s: float, version: str, size: int) -> dict[str, Any]:
-        """Return the answer.
+        """Return the response.
 
         Args:
-            now_s: seconds since 1970.
+            now_s: Unix time.
             version: the version of the JDK for programs that ask for none.
             size: bytes of all jobs that are stored.
         """

@@ -34,7 +34,7 @@ BATCH_MAX = 20
 RUNS_MAX = 20
 CPU_EXTRA_MAX = 5.0
 STACK_MAX = 128_000
-STACK_USUAL = 8 * MIB
+STACK_DEFAULT = 8 * MIB
 """Stack of the main thread where none is asked for; less would only break programs."""
 FILE_MAX = 4096
 OPTIONS_MAX = 512
@@ -69,7 +69,7 @@ class Rejected(Exception):
 
 
 class Submission(msgspec.Struct, frozen=True, kw_only=True):
-    """The attributes of a submission that answers repeat. Texts are bytes, as they may be invalid UTF-8.
+    """The attributes of a submission that responses repeat. Texts are bytes, as they may be invalid UTF-8.
 
     Attributes:
         cpu_time_limit, wall_time_limit: seconds; memory_limit: kilobytes.
@@ -100,7 +100,7 @@ class Submission(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def release_of(number: float, releases: Collection[int]) -> int | None:
-    """Return the feature release of a language's number; 0 for the usual JDK, None for no language."""
+    """Return the feature release of a language's number; 0 for the default JDK, None for no language."""
     if number in JAVA_IDS or number == scripts.LANGUAGE:
         return 0
     return int(number) - RELEASE_ID if number - RELEASE_ID in releases else None
@@ -110,8 +110,8 @@ def submission_of(
     given: Given,
     encoded: bool,
     releases: Collection[int],
-    usual: Limits,
-    highest: Limits,
+    default: Limits,
+    maximum: Limits,
     source_bytes: int,
     callback: Callable[[str], str],
     ignored: Ignored,
@@ -122,10 +122,10 @@ def submission_of(
         given: the attributes; unknown ones are no error, as in Judge0.
         encoded: texts are in base64.
         releases: feature releases of the JDKs in the cluster.
-        usual: the limits of a submission that asks for none.
-        highest: the highest limits that a submission may ask for.
+        default: the limits of a submission that asks for none.
+        maximum: the maximum limits that a submission may ask for.
         source_bytes: the most bytes that all sources may have together.
-        callback: returns why a call-back to a URL is refused; empty when it is not.
+        callback: returns why a callback to a URL is refused; empty when it is not.
         ignored: receives each option and each attribute that has no effect.
 
     Raises:
@@ -146,9 +146,9 @@ def submission_of(
             reader.wrong("language_id", "can't be blank")
         elif release_of(language, releases) is None:
             reader.wrong("language_id", f"language with id {language:g} doesn't exist")
-    cpu_s = reader.number("cpu_time_limit", usual.cpu_s, 0, highest.cpu_s) or usual.cpu_s
+    cpu_s = reader.number("cpu_time_limit", default.cpu_s, 0, maximum.cpu_s) or default.cpu_s
     extra_s = reader.number("cpu_extra_time", 0, 0, CPU_EXTRA_MAX) or 0.0
-    limits = _limits(reader, cpu_s + extra_s, usual, highest)
+    limits = _limits(reader, cpu_s + extra_s, default, maximum)
     if reader.wanted("enable_network"):
         reader.wrong("enable_network", "enabling network is not allowed")
     flags = reader.string("compiler_options")
@@ -157,11 +157,11 @@ def submission_of(
     stack = int(reader.number("stack_limit", 0, 0, STACK_MAX) or 0)
     options = Options(
         java=release_of(language or 0, releases) or 0,
-        stack_bytes=stack * KB if stack * KB > STACK_USUAL else 0,
+        stack_bytes=stack * KB if stack * KB > STACK_DEFAULT else 0,
         expected_class=_MAIN,
     )
     words = f"{start.options} {flags[:OPTIONS_MAX]}"
-    options, limits = read_options(words, options, limits, highest, ignored)
+    options, limits = read_options(words, options, limits, maximum, ignored)
     arguments = reader.string("command_line_arguments")
     args = start.args or _arguments(reader, arguments)
     stdin = reader.text("stdin")
@@ -199,7 +199,7 @@ def submission_of(
         cpu_extra_time=extra_s,
         wall_time_limit=limits.wall_s,
         memory_limit=limits.memory_bytes // KB,
-        stack_limit=stack or STACK_USUAL // KB,
+        stack_limit=stack or STACK_DEFAULT // KB,
         max_processes_and_or_threads=limits.processes,
         max_file_size=limits.output_bytes // KB,
         number_of_runs=runs,
@@ -220,18 +220,20 @@ def submission_of(
     return submission
 
 
-def _limits(reader: _Reader, cpu_s: float, usual: Limits, highest: Limits) -> Limits:
-    wall = reader.number("wall_time_limit", None, min(1, highest.wall_s), highest.wall_s)
-    memory = reader.number("memory_limit", usual.memory_bytes / KB, MEMORY_LEAST, highest.memory_bytes // KB)
-    threads = reader.number("max_processes_and_or_threads", usual.processes, 1, highest.processes)
+def _limits(reader: _Reader, cpu_s: float, default: Limits, maximum: Limits) -> Limits:
+    wall = reader.number("wall_time_limit", None, min(1, maximum.wall_s), maximum.wall_s)
+    memory = reader.number(
+        "memory_limit", default.memory_bytes / KB, MEMORY_LEAST, maximum.memory_bytes // KB
+    )
+    threads = reader.number("max_processes_and_or_threads", default.processes, 1, maximum.processes)
     size = int(reader.number("max_file_size", 0, 0, FILE_MAX) or 0) * KB
     return msgspec.structs.replace(
-        usual,
-        cpu_s=min(cpu_s, highest.cpu_s),
-        wall_s=wall or default_wall_s(cpu_s, usual, highest),
+        default,
+        cpu_s=min(cpu_s, maximum.cpu_s),
+        wall_s=wall or default_wall_s(cpu_s, default, maximum),
         memory_bytes=max(int((memory or 0) * KB), MEMORY_MIN),
-        output_bytes=min(size or usual.output_bytes, highest.output_bytes),
-        processes=max(int(threads or 1), min(THREADS_MIN, highest.processes)),
+        output_bytes=min(size or default.output_bytes, maximum.output_bytes),
+        processes=max(int(threads or 1), min(THREADS_MIN, maximum.processes)),
     )
 
 

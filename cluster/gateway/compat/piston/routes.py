@@ -34,7 +34,7 @@ class Piston:
         """Serve requests with `dependencies`; no data is kept between them."""
         self._dependencies = dependencies
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         return (GuardedRoute(f"{base}/execute", self._dependencies.authorization, _refused) for base in BASES)
 
@@ -70,7 +70,7 @@ class Piston:
         )
 
     async def install(self, request: Request) -> Reply:
-        """Answer as if a JDK was installed just now, if one that fits is there; none is ever installed."""
+        """Respond as if a JDK was installed just now, if one that fits is there; none is ever installed."""
         try:
             version = piston.package_of(body_of(request), self._dependencies.versions())
         except PistonError as error:
@@ -90,25 +90,25 @@ class Piston:
             program, version = piston.program_of(
                 body_of(request),
                 dependencies.versions(),
-                dependencies.usual_version,
+                dependencies.default_version,
                 dependencies.limits,
                 dependencies.limits_max,
                 dependencies.settings.source_bytes,
                 ignored.append,
             )
             headers = dependencies.ignored.report(ignored)
-            answered = await dependencies.run_for(program, caller)
+            response = await dependencies.run_for(program, caller)
         except PistonError as error:
             return encode_reply({"message": str(error)}, HTTPStatus.BAD_REQUEST)
         except HttpProblem as problem:
             return _refused(problem)
-        result = answered.result
+        result = response.result
         if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
             return encode_reply({"message": result.message}, HTTPStatus.BAD_REQUEST)
         if isinstance(result, Refusal) or result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}:
             message = {"message": result.message or "the cluster could not run it: try again"}
-            return encode_reply(message, status_of(result), job_headers(answered))
-        return encode_reply(piston.execution_of(answered, version), headers=headers | cache_headers(answered))
+            return encode_reply(message, status_of(result), job_headers(response))
+        return encode_reply(piston.execution_of(response, version), headers=headers | cache_headers(response))
 
 
 def _refused(problem: HttpProblem) -> Reply:

@@ -85,7 +85,7 @@ class Stage(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Execution(msgspec.Struct, frozen=True, kw_only=True):
-    """The answer to `/execute`."""
+    """The response to `/execute`."""
 
     language: str
     version: str
@@ -96,9 +96,9 @@ class Execution(msgspec.Struct, frozen=True, kw_only=True):
 def program_of(
     body: bytes,
     versions: Sequence[str],
-    usual_version: str,
-    usual: Limits,
-    highest: Limits,
+    default_version: str,
+    default: Limits,
+    maximum: Limits,
     source_bytes: int,
     ignored: Ignored = lambda _field: None,
 ) -> tuple[Program, str]:
@@ -106,10 +106,10 @@ def program_of(
 
     Args:
         body: the request.
-        versions: the versions of the JDKs of the living nodes.
-        usual_version: that of the JDK for programs that ask for none.
-        usual: the limits where the request asks for none.
-        highest: the highest limits that it may ask for.
+        versions: the versions of the JDKs of the live nodes.
+        default_version: that of the JDK for programs that ask for none.
+        default: the limits where the request asks for none.
+        maximum: the maximum limits that it may ask for.
         source_bytes: the most bytes that all sources may have together.
         ignored: receives each field that has no effect.
 
@@ -131,10 +131,12 @@ def program_of(
             raise PistonError(f"files[{index}].content is required as a string")
     version = None
     if language.lower() in {LANGUAGE, *ALIASES}:
-        version = usual_version if is_any(selector) else newest_matching(versions, selector, usual_version)
+        version = (
+            default_version if is_any(selector) else newest_matching(versions, selector, default_version)
+        )
     if not version:
         raise PistonError(f"{language[:40]}-{selector[:40]} runtime is unknown")
-    limits = limits_of(asked, usual, highest)
+    limits = limits_of(asked, default, maximum)
     source, others = _files(files)
     stdin = asked.get("stdin") or ""
     if not isinstance(stdin, str):
@@ -177,7 +179,7 @@ def package_of(body: bytes, versions: Sequence[str]) -> str | None:
     return newest_matching(versions, selector)
 
 
-def limits_of(asked: Mapping[str, Any], usual: Limits, highest: Limits) -> Limits:
+def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits) -> Limits:
     """Return the limits of a request; none, zero, or a memory limit of -1 means this gateway's default.
 
     Raises:
@@ -185,11 +187,11 @@ def limits_of(asked: Mapping[str, Any], usual: Limits, highest: Limits) -> Limit
     """
     most = {
         "compile_memory_limit": float("inf"),
-        "run_memory_limit": highest.memory_bytes,
-        "compile_timeout": highest.compile_s * MILLISECONDS,
-        "run_timeout": highest.wall_s * MILLISECONDS,
-        "compile_cpu_time": highest.compile_s * MILLISECONDS,
-        "run_cpu_time": highest.cpu_s * MILLISECONDS,
+        "run_memory_limit": maximum.memory_bytes,
+        "compile_timeout": maximum.compile_s * MILLISECONDS,
+        "run_timeout": maximum.wall_s * MILLISECONDS,
+        "compile_cpu_time": maximum.compile_s * MILLISECONDS,
+        "run_cpu_time": maximum.cpu_s * MILLISECONDS,
     }
     chosen: dict[str, float] = {}
     for name, limit in most.items():
@@ -215,18 +217,20 @@ def limits_of(asked: Mapping[str, Any], usual: Limits, highest: Limits) -> Limit
     changed: dict[str, Any] = {
         name: value / MILLISECONDS for name, value in seconds.items() if value is not None
     }
-    changed.setdefault("wall_s", default_wall_s(changed.get("cpu_s", usual.cpu_s), usual, highest))
+    changed.setdefault(
+        "wall_s", default_wall_s(changed.get("cpu_s", default_limits.cpu_s), default_limits, maximum)
+    )
     if "run_memory_limit" in chosen:
         changed["memory_bytes"] = max(MEMORY_MIN, int(chosen["run_memory_limit"]))
-    return msgspec.structs.replace(usual, **changed)
+    return msgspec.structs.replace(default_limits, **changed)
 
 
-def execution_of(answered: JobResponse, version: str) -> Execution:
-    """Translate an answer into Piston's; if a program does not compile, both stages say so, as in Piston.
+def execution_of(response: JobResponse, version: str) -> Execution:
+    """Translate a response into Piston's; if a program does not compile, both stages say so, as in Piston.
 
-    `version` is that of the JDK where the answer does not tell it.
+    `version` is that of the JDK where the response does not report it.
     """
-    result = as_run(answered.result)
+    result = as_run(response.result)
     assert isinstance(result, Outcome)  # noqa: S101 (for the type checker: refusals are statuses)
     compilation = result.compilation or Compilation()
     version = compilation.java or version

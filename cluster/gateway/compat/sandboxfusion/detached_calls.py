@@ -1,8 +1,8 @@
 """Calls that go on although their clients were answered with 504, as these send the same call again.
 
-A framework that waits for a fixed time counts a call without an answer as a failure of the program. So it may
-ask to be answered before (`wait`), and the next call with the same body gets the place of the first one, or
-its result.
+A framework that waits for a fixed time counts a call without a response as a failure of the program. So it
+may ask to be answered before (`wait`), and the next call with the same body gets the place of the first one,
+or its result.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from cluster.wire.jobs import Outcome
 KEPT_S = 15.0
 """Seconds that a call goes on without a client; frameworks come back within a few."""
 KEPT_BYTES = 64 * MIB
-"""Bytes of such calls and of their results; one for which there is no room ends, and begins anew when its
+"""Bytes of such calls and of their results; one for which there is no capacity ends, and begins anew when its
 client comes back."""
 
 Key = tuple[str, bytes]
@@ -41,7 +41,7 @@ class _Kept:
     size: int
 
 
-class KeptCalls:
+class DetachedCalls:
     """The calls without a client, by tenant and body; of equal ones the first is taken first."""
 
     def __init__(self, clock: IReactorTime) -> None:
@@ -52,7 +52,7 @@ class KeptCalls:
     async def answer(
         self, key: Key, wait_s: float, begin: Callable[[], Deferred[JobResponse]]
     ) -> JobResponse | None:
-        """Return the answer to a call; None if there is none within `wait_s`, and its client may come back.
+        """Return the response to a call; None if there is none within `wait_s`, and its client may come back.
 
         The call ends if its client leaves.
         """
@@ -91,20 +91,20 @@ class KeptCalls:
         self._calls.setdefault(key, deque()).append(kept)
         running.addCallback(self._weigh, key, kept)
 
-    def _weigh(self, answered: JobResponse | None, key: Key, kept: _Kept) -> JobResponse | None:
-        """Count a result that its client has not fetched; without room for it, its program is run again.
+    def _weigh(self, response: JobResponse | None, key: Key, kept: _Kept) -> JobResponse | None:
+        """Count a result that its client has not fetched; without capacity for it, its program is run again.
 
         None: there was an error instead.
         """
         if kept in self._calls.get(key, ()):
-            result = answered and answered.result
+            result = response and response.result
             size = outcome_bytes(result) if isinstance(result, Outcome) else OVERHEAD
-            if answered is not None and self._bytes.admits(key[0], size):
+            if response is not None and self._bytes.admits(key[0], size):
                 self._bytes.take(key[0], size)
                 kept.size += size
             else:
                 self._release(key, kept)
-        return answered
+        return response
 
     def _expire(self, key: Key) -> None:
         """End the first of these calls, which is the one whose time is over."""

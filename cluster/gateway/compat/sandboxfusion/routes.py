@@ -21,7 +21,7 @@ from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.sandboxfusion import translate as fusion
-from cluster.gateway.compat.sandboxfusion.detached_calls import KeptCalls
+from cluster.gateway.compat.sandboxfusion.detached_calls import DetachedCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
@@ -57,11 +57,11 @@ class SandboxFusion:
     def __init__(self, dependencies: CompatDependencies) -> None:
         """Serve requests with `dependencies`."""
         self._dependencies = dependencies
-        self._kept = KeptCalls(dependencies.node.clock)
+        self._kept = DetachedCalls(dependencies.node.clock)
         self._permits = FairSemaphore(lambda: JOBS_PER_SLOT * dependencies.jobs.requests.slots())
         """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
-    def entrances(self) -> Iterable[GuardedRoute]:
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose bodies are read only from clients that may send programs."""
         return (GuardedRoute("/run_code", self._authorization, _refused),)
 
@@ -70,7 +70,7 @@ class SandboxFusion:
         return (("/run_code", "POST", self.run_code), ("/v1/ping", "GET", self.ping))
 
     async def ping(self, _request: Request) -> Reply:
-        """Confirm that the service answers."""
+        """Confirm that the service responds."""
         return encode_reply("pong")
 
     async def run_code(self, request: Request) -> Reply:
@@ -98,14 +98,14 @@ class SandboxFusion:
             return await dependencies.measure(lambda: self._perform(call, caller))
 
         if not wait_s:
-            return _answer(await run(), ignored)
-        answered = await self._kept.answer(
+            return _reply(await run(), ignored)
+        response = await self._kept.answer(
             (caller.name or "", body), wait_s, lambda: Deferred.fromCoroutine(run())
         )
-        if answered is None:
-            told = fusion.error_of("there is no result yet: send the same call again")
-            return encode_reply(told, HTTPStatus.GATEWAY_TIMEOUT)
-        return _answer(answered, ignored)
+        if response is None:
+            document = fusion.error_of("there is no result yet: send the same call again")
+            return encode_reply(document, HTTPStatus.GATEWAY_TIMEOUT)
+        return _reply(response, ignored)
 
     async def _perform(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program when its turn comes."""
@@ -122,21 +122,21 @@ class SandboxFusion:
         until, faults = clock.seconds() + OUTAGE_S, 0
         while True:
             run_s = min(longest_s(call.program) + SPARE_S, RUN_MAX_S)
-            answered = await core.submit(call.program, attrs.evolve(options, queue_s=QUEUE_S, run_s=run_s))
-            result = answered.result
+            response = await core.submit(call.program, attrs.evolve(options, queue_s=QUEUE_S, run_s=run_s))
+            result = response.result
             if isinstance(result, Refusal):
                 if result.reason in _FINAL or clock.seconds() >= until:
-                    return answered
+                    return response
                 await deferLater(clock, min(max(result.retry_after_s, PAUSE_S[0]), PAUSE_S[1]))
                 continue
             if result.verdict in _FAULTS:
                 faults += 1
                 if faults == TRIES_MAX:
-                    return answered
+                    return response
                 continue
             again = fusion.second_try(call, result, dependencies.limits_max, alone=not core.pending)
             if again is None:
-                return answered
+                return response
             call = again
 
     def _authorization(self, header: Header) -> str | None:
@@ -155,18 +155,18 @@ class SandboxFusion:
         return f"Bearer {password or name}"
 
 
-def _answer(answered: JobResponse, ignored: Iterable[str]) -> Reply:
-    """Return an answer.
+def _reply(response: JobResponse, ignored: Iterable[str]) -> Reply:
+    """Return a response.
 
     What the cluster could not run gets the status 504, upon which training frameworks try again.
     """
-    result = answered.result
+    result = response.result
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
         return encode_reply({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
-    headers = cache_headers(answered) | ignored_headers([*ignored, *fusion.skipped_classes(answered)])
+    headers = cache_headers(response) | ignored_headers([*ignored, *fusion.skipped_classes(response)])
     return encode_reply(
-        fusion.answer_of(answered), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers
+        fusion.answer_of(response), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers
     )
 
 

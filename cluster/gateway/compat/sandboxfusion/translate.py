@@ -1,4 +1,4 @@
-"""Translation of SandboxFusion's `/run_code`: its requests to programs, outcomes to its answers. Pure."""
+"""Translation of SandboxFusion's `/run_code`: its requests to programs, outcomes to its responses. Pure."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ WALL_MIN_S = 0.01
 """The shortest limit on a run's time: one of 0 or less ends it at once there, too."""
 
 PATIENCE = 3.0
-"""How many times as long as usual a run may take that had to share its processor."""
+"""How many times as long as normal a run may take that had to share its CPU."""
 STARVED = (0.1, 0.9)
 """The part of its time for which a run had a processor, if it had to share that. One that had less waited by
 itself, one that had more needed all of it."""
@@ -66,7 +66,7 @@ class Unprocessable(Exception):
     """A request that is refused with 422.
 
     Attributes:
-        detail: what is wrong, as SandboxFusion tells it.
+        detail: what is wrong, as SandboxFusion reports it.
     """
 
     def __init__(self, text: str, *place: str, kind: str = "value_error") -> None:
@@ -98,7 +98,7 @@ class CommandResult(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Answer(msgspec.Struct, frozen=True, kw_only=True):
-    """The answer to a request."""
+    """The response to a request."""
 
     status: str
     message: str = ""
@@ -111,7 +111,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True):
 class Call(msgspec.Struct, frozen=True):
     """A program, and the memory that it may have if that in its limits is not enough.
 
-    Nearly all programs need little, and a worker has virtual machines with the usual memory waiting.
+    Nearly all programs need little, and a worker has virtual machines with the default memory waiting.
     """
 
     program: Program
@@ -119,14 +119,14 @@ class Call(msgspec.Struct, frozen=True):
 
 
 def call_of(
-    body: bytes, usual: Limits, highest: Limits, source_bytes: int, ignored: Ignored = lambda _field: None
+    body: bytes, default: Limits, maximum: Limits, source_bytes: int, ignored: Ignored = lambda _field: None
 ) -> Call:
     """Return what a request asks for.
 
     Args:
         body: the request.
-        usual: the limits where the request asks for none.
-        highest: the highest limits: a request that asks for more gets these.
+        default: the limits where the request asks for none.
+        maximum: the maximum limits: a request that asks for more gets these.
         source_bytes: the most bytes that all sources may have together.
         ignored: receives each field that has no effect.
 
@@ -143,7 +143,7 @@ def call_of(
     stdin = (asked.stdin or "").encode()
     if len(stdin) > STDIN_MAX:
         raise Unprocessable(f"{len(stdin)} bytes: at most {STDIN_MAX} are allowed", "stdin")
-    limits = _limits(asked, usual, highest)
+    limits = _limits(asked, default, maximum)
     tested = asked.language == JUNIT
     try:
         contents = sort_contents(_files(asked, source_bytes), limits)
@@ -175,7 +175,7 @@ def call_of(
     )
     if asked.fetch_files:
         ignored("fetch_files")
-    return Call(program, _memory(asked, highest))
+    return Call(program, _memory(asked, maximum))
 
 
 def _decoded(body: bytes) -> RunCode:
@@ -209,26 +209,26 @@ def _files(asked: RunCode, source_bytes: int) -> list[tuple[str, bytes]]:
     return found
 
 
-def _limits(asked: RunCode, usual: Limits, highest: Limits) -> Limits:
+def _limits(asked: RunCode, default: Limits, maximum: Limits) -> Limits:
     """Return the limits of a request.
 
-    Of a run only the wall time is limited, as there. A compilation has at least the usual time: one that
+    Of a run only the wall time is limited, as there. A compilation has at least the default time: one that
     takes longer on a busy host is no fault of the program.
     """
     return msgspec.structs.replace(
-        usual,
-        wall_s=_within(asked.run_timeout, WALL_MIN_S, highest.wall_s),
-        cpu_s=highest.cpu_s,
-        compile_s=_within(asked.compile_timeout, usual.compile_s, highest.compile_s),
-        memory_bytes=min(_memory(asked, highest), usual.memory_bytes),
+        default,
+        wall_s=_within(asked.run_timeout, WALL_MIN_S, maximum.wall_s),
+        cpu_s=maximum.cpu_s,
+        compile_s=_within(asked.compile_timeout, default.compile_s, maximum.compile_s),
+        memory_bytes=min(_memory(asked, maximum), default.memory_bytes),
     )
 
 
-def _memory(asked: RunCode, highest: Limits) -> int:
+def _memory(asked: RunCode, maximum: Limits) -> int:
     """Return the most memory that a program may have; without a limit it is the highest."""
     if asked.memory_limit_MB <= 0:
-        return highest.memory_bytes
-    return int(_within(asked.memory_limit_MB * MIB, MEMORY_MIN, highest.memory_bytes))
+        return maximum.memory_bytes
+    return int(_within(asked.memory_limit_MB * MIB, MEMORY_MIN, maximum.memory_bytes))
 
 
 def _within(value: float, least: float, most: float) -> float:
@@ -236,13 +236,13 @@ def _within(value: float, least: float, most: float) -> float:
     return min(value, most) if value > least else least
 
 
-def second_try(call: Call, outcome: Outcome, highest: Limits, *, alone: bool) -> Call | None:
+def second_try(call: Call, outcome: Outcome, maximum: Limits, *, alone: bool) -> Call | None:
     """Return a call with other limits if its program passed some that the client did not set, else None.
 
     Args:
         call: as it was run.
         outcome: its outcome.
-        highest: the highest limits.
+        maximum: the maximum limits.
         alone: nothing else was run beside it.
     """
     limits = call.program.limits
@@ -253,7 +253,7 @@ def second_try(call: Call, outcome: Outcome, highest: Limits, *, alone: bool) ->
     if alone or run is None or not run.wall_s or (run.verdict, run.detail) != (Verdict.TIME_LIMIT, "wall"):
         return None
     if STARVED[0] <= run.cpu_s / run.wall_s < STARVED[1] and limits.cpu_s > limits.wall_s:
-        return _limited(call, wall_s=min(PATIENCE * limits.wall_s, highest.wall_s), cpu_s=limits.wall_s)
+        return _limited(call, wall_s=min(PATIENCE * limits.wall_s, maximum.wall_s), cpu_s=limits.wall_s)
     return None
 
 
@@ -263,13 +263,13 @@ def _limited(call: Call, **changes: Any) -> Call:
 
 
 def error_of(message: str) -> Answer:
-    """Return the answer to a request whose program was not run, or not to its end."""
+    """Return the response to a request whose program was not run, or not to its end."""
     return Answer(status=SANDBOX_ERROR, message=message)
 
 
-def answer_of(answered: JobResponse) -> Answer:
-    """Translate an answer into SandboxFusion's."""
-    result = answered.result
+def answer_of(response: JobResponse) -> Answer:
+    """Translate a response into SandboxFusion's."""
+    result = response.result
     if isinstance(result, Refusal):
         return error_of(result.message)
     compiled, ran = _compiled(result), None
@@ -340,7 +340,7 @@ _OWN = frozenset({Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.SIGNALLED, Verdict.
 
 
 def _code(run: Run) -> int:
-    """Return the exit status as Python tells it: that of a program which a signal ended is negative."""
+    """Return the exit status as Python reports it: that of a program which a signal ended is negative."""
     if run.exit_code is not None:
         return run.exit_code
     return -run.signal if run.signal else _KILLED
@@ -368,9 +368,9 @@ def _tested(outcome: Outcome) -> CommandResult:
     )
 
 
-def skipped_classes(answered: JobResponse) -> list[str]:
+def skipped_classes(response: JobResponse) -> list[str]:
     """Return the test classes that do not count because of their names."""
-    if isinstance(answered.result, Refusal):
+    if isinstance(response.result, Refusal):
         return []
-    counted = {test.test_class for test in _select_tests(answered.result)}
-    return [test.test_class for test in answered.result.unit_tests if test.test_class not in counted]
+    counted = {test.test_class for test in _select_tests(response.result)}
+    return [test.test_class for test in response.result.unit_tests if test.test_class not in counted]
