@@ -126,7 +126,6 @@ class ClusterView:
         )
 
     def node(self, node_id: int) -> NodeView | None:
-        """The row of a node, if it is known."""
         return next((node for node in self.nodes if node.id == node_id), None)
 
 

@@ -27,38 +27,6 @@ from cluster.gateway.routes.peer_logs import PeerLogs
 PEER_LOGS_CONNECT_S = 2.0
 
 
-def stored_jobs(
-    requests: CoreBridge,
-    config: NodeConfig,
-    reactor: Any,
-    opened: list[tuple[str, Any]],
-    slots: Callable[[], int],
-    utc: Callable[[], float],
-    read_secret: Callable[[Path, str, str], bytes],
-) -> Jobs:
-    """Create the jobs that clients come back to, in a file of this gateway or in a database of several ones.
-
-    For arguments and errors see `gateway_dependencies`.
-    """
-    shared = create_shared_engine(config, reactor, read_secret)
-    database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
-    store = StoreThread(reactor, database)
-    opened.append(("job store", store.close))
-    cleaner = Cleaner(store, reactor, utc)
-    opened.append(("cleaner", cleaner.stop))
-    cleaner.start()
-    times = config.work.jobs_wait_s, config.gateway.jobs_s, config.work.deadline_s
-    if shared is None:
-        jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times)
-    else:
-        jobs = several = SharedJobs(requests, store, reactor, utc, slots, *times)
-        leases = Leases(store, shared, several, reactor)
-        opened.append(("leases", leases.stop))
-        leases.start()
-    opened.append(("jobs", jobs.stop))
-    return jobs
-
-
 def gateway_dependencies(
     requests: CoreBridge,
     access: Access,
@@ -82,7 +50,22 @@ def gateway_dependencies(
     opened.append(("peer logs", pool.closeCachedConnections))
     agent = Agent(reactor, connectTimeout=PEER_LOGS_CONNECT_S, pool=pool)
     callbacks = callbacks_of(config.gateway.compat, reactor, read_secret)
-    jobs = stored_jobs(requests, config, reactor, opened, slots, utc, read_secret)
+    shared = create_shared_engine(config, reactor, read_secret)
+    database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
+    store = StoreThread(reactor, database)
+    opened.append(("job store", store.close))
+    cleaner = Cleaner(store, reactor, utc)
+    opened.append(("cleaner", cleaner.stop))
+    cleaner.start()
+    times = config.work.jobs_wait_s, config.gateway.jobs_s, config.work.deadline_s
+    if shared is None:
+        jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times)
+    else:
+        jobs = shared_jobs = SharedJobs(requests, store, reactor, utc, slots, *times)
+        leases = Leases(store, shared, shared_jobs, reactor)
+        opened.append(("leases", leases.stop))
+        leases.start()
+    opened.append(("jobs", jobs.stop))
     opened.append(("call-backs", callbacks.stop))
     return GatewayDependencies(
         requests,

@@ -127,7 +127,6 @@ class CoreBridge:
         waiter.callback(JobResponse(effect.job, effect.result, effect.cached, effect.age_s))
 
     def show(self, effect: ShowProgress) -> None:
-        """Perform a `ShowProgress`."""
         for number in effect.requests:
             if (watch := self._watchers.get(number)) is not None:
                 watch(effect.progress)

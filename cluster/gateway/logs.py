@@ -1,9 +1,6 @@
 """The summary and verbose logs of a node: an interface to them, and a live stream of one."""
 
 # IPushProducer's methods keep Twisted's spelling.
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from collections.abc import Callable

@@ -39,7 +39,6 @@ class Reply:
 def encode_reply(
     value: object, status: int = HTTPStatus.OK, headers: Mapping[str, str] | None = None
 ) -> Reply:
-    """Return a reply whose body is `value` as JSON."""
     return Reply(status, msgspec.json.encode(value), JSON, headers or {})
 
 
@@ -89,7 +88,6 @@ def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
 
 
 def problem_document(problem: HttpProblem) -> Problem:
-    """Return an error as clients read it."""
     return Problem(
         title=problem.status.phrase, status=problem.status, detail=problem.detail, path=problem.path
     )

@@ -1,8 +1,5 @@
 """The endpoints of a gateway: those of every node, and those for clients."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests and resources are not annotated.
-
 from __future__ import annotations
 
 import re
@@ -94,7 +91,6 @@ class GatewaySite(NodeSite):
         super().__init__(dependencies)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (
             *super().endpoints(),
             *self._api.endpoints(),

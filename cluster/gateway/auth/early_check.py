@@ -47,7 +47,6 @@ class EarlyCheck:
     """Checks headers before bodies are read."""
 
     def __init__(self, access: Access, guarded_routes: Iterable[GuardedRoute]) -> None:
-        """Check requests to `guarded_routes` against the tokens and rates of `access`."""
         self._access = access
         every = tuple(guarded_routes)
         self._paths = {route.path.encode(): route for route in every}

@@ -110,12 +110,7 @@ class Origins:
     ) -> HttpProblem | None:
         """Return the refusal of a request that came from a browser, or None.
 
-        Args:
-            method: the request's method.
-            path: its path as it was sent.
-            header: gives its headers.
-            address: this machine's address on the connection.
-            port: the gateway's port.
+        `path` is not decoded yet; `address` and `port` are the local end of the connection.
         """
         host = header("Host") or ""
         if (

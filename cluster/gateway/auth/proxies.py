@@ -30,16 +30,12 @@ class Proxies:
         self._networks = tuple(ipaddress.ip_network(text, strict=False) for text in trusted)
 
     def trusts(self, host: str) -> bool:
-        """Whether an address is that of a trusted proxy."""
         return bool(self._networks) and (address := address_of(host)) is not None and self._has(address)
 
     def client(self, host: str, forwarded_for: Sequence[str], forwarded: Sequence[str]) -> str:
         """Return the address of the client on whose behalf `host`, a trusted proxy, sent a request.
 
-        Args:
-            host: the address that the request came from.
-            forwarded_for: the lines of `X-Forwarded-For`; where there are some, `forwarded` does not count.
-            forwarded: the lines of `Forwarded`.
+        The lines of `Forwarded` count only if there are none of `X-Forwarded-For`.
         """
         found = host
         for text in islice(_hops(forwarded_for, forwarded), HOPS_MAX):

@@ -110,7 +110,6 @@ class Access:
         self.replace(tokens)
 
     def __len__(self) -> int:
-        """Number of valid tokens."""
         return sum(map(len, self._tokens.values()))
 
     def replace(self, tokens: Iterable[Token]) -> None:

@@ -6,9 +6,6 @@ connection goes to the very address that was checked (`callback_policy`), so tha
 another address in between. Redirects are not followed.
 """
 
-# mypy: allow-untyped-calls
-# Twisted's web client is not annotated.
-
 from __future__ import annotations
 
 import hashlib
@@ -363,11 +360,9 @@ class _Receiver:
         """Do nothing, as no address is known yet."""
 
     def addressResolved(self, address: IAddress) -> None:
-        """Collect one address."""
         self._addresses.append(address)
 
     def resolutionComplete(self) -> None:
-        """Hand over all addresses."""
         if not self.done.called:
             self.done.callback(self._addresses)
 

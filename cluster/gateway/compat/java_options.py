@@ -67,7 +67,6 @@ class IgnoredOptions:
         self._logged: set[str] = set()
 
     def log(self, items: Iterable[str]) -> None:
-        """Log the ignored parts of one request."""
         for item in items:
             self(item)
 
@@ -89,13 +88,8 @@ def read_options(
 ) -> tuple[Options, Limits]:
     """Return a program's options and limits, changed by the options in a text.
 
-    Args:
-        text: such as `--release 17 -Xlint:all -ea -Xss64m -Xmx500m`; of two that contradict each other the
-            last one counts, as for `java`.
-        options: what the program has without them.
-        limits: its limits without them.
-        maximum: the maximum limits: a larger stack or heap counts as these.
-        ignored: receives each word that has no effect.
+    The text is such as `--release 17 -Xlint:all -ea -Xss64m -Xmx500m`; of two conflicting options the last
+    one counts, as for `java`. A stack or heap above `maximum` is clamped to it.
     """
     chosen: dict[str, Any] = {}
     lint = list(options.lint)

@@ -33,8 +33,7 @@ class JobBatches:
     async def send(self, new: Sequence[NewJob]) -> list[JobRecord | KeyConflict | Unavailable]:
         """Accept jobs as `Jobs.send` does; all that are accepted become durable in one transaction.
 
-        Args:
-            new: made by `Jobs.new_job`, which takes a moment for each.
+        `new` comes from `Jobs.new_job`, which takes a moment for each.
 
         Raises:
             Unavailable: the database failed, and has none of them.

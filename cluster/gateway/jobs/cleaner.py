@@ -38,7 +38,6 @@ class Cleaner:
         self._store.do(clean).addCallbacks(self._done, self._failed)
 
     def stop(self) -> None:
-        """Stop purging."""
         self._stopped = True
         if self._next is not None and self._next.active():
             self._next.cancel()

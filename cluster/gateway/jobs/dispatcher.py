@@ -121,18 +121,9 @@ class Dispatcher:
         job_of: Callable[[ClaimedJob], StoredJob],
         finish: Callable[[StoredJob, JobResponse, Callable[[], None]], None],
     ) -> None:
-        """Take jobs from `store` and send them by `requests`.
+        """`writer` is for writes that must not be lost; `wait_s` is how long jobs may be queued.
 
-        Args:
-            requests: runs programs.
-            store: the database.
-            writer: for writes that must not be lost.
-            clock: the node's clock.
-            utc: returns Unix time.
-            slots: returns the slots of the cluster.
-            wait_s: how long jobs may wait.
-            job_of: returns the object for a job that is sent.
-            finish: stores a job's result and notifies its waiters, then calls its last argument.
+        `finish` stores a job's result and notifies its waiters, then calls its last argument.
         """
         self._requests = requests
         self._store = store
@@ -169,7 +160,6 @@ class Dispatcher:
         self.wake()
 
     def stop(self) -> None:
-        """Send no further jobs."""
         self._running = False
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
@@ -205,7 +195,6 @@ class Dispatcher:
         return self._wait_s * self._count_slots() / self._held_s if self._held_s else math.inf
 
     def record_slot_time(self, outcome: Outcome) -> None:
-        """Add a job to the average slot time."""
         compiled = outcome.compilation.seconds if outcome.compilation is not None else 0.0
         held_s = compiled + sum(run.wall_s for run in outcome.runs)
         before = held_s if self._held_s is None else self._held_s
@@ -261,7 +250,6 @@ class Dispatcher:
         )
 
     def _release(self, sent: _Sent) -> None:
-        """Release a job's capacity at the core."""
         del self._sent[sent.job.id]
         self._ending.add(sent.job.id)
         self._kinds[sent.needs] -= 1

@@ -115,20 +115,11 @@ class Jobs:
         jobs_s: float,
         deadline_s: float = 60.0,
     ) -> None:
-        """Keep jobs in `store`.
+        """`me` is this gateway's id; `utc` returns Unix time.
 
-        Args:
-            requests: the bridge to the core.
-            store: the database.
-            clock: the node's clock.
-            utc: returns Unix time.
-            me: this gateway's id.
-            slots: returns the slots of the cluster.
-            wait_s: how long a job may wait for its turn.
-            jobs_s: how long ended jobs are kept.
-            deadline_s: how long a client waits for a program (`work.deadline_s`).
+        A job may be queued for `wait_s`, and is kept for `jobs_s` after it ends; a client waits `deadline_s`.
         """
-        self.requests = self._requests = ShardingSubmitter(
+        self.requests = ShardingSubmitter(
             requests,
             clock,
             slots,
@@ -136,9 +127,9 @@ class Jobs:
             lambda hashes: self._writer.do(lambda database: database.read_files(hashes)),
         )
         """Runs all programs, also those of synchronous requests."""
-        self._store = store
+        self.store = store
         self._clock = clock
-        self._utc = utc
+        self.now = utc
         self._me = me
         self._jobs_s = jobs_s
         self._active: WeakValueDictionary[str, StoredJob] = WeakValueDictionary()
@@ -147,7 +138,7 @@ class Jobs:
         self._large = DeferredLock()
         self._writer = RetryingWriter(store, clock)
         self._dispatcher = Dispatcher(
-            self._requests,
+            self.requests,
             store,
             self._writer,
             clock,
@@ -165,12 +156,10 @@ class Jobs:
         """Called with each job's response and the seconds since it was sent."""
 
     def start(self) -> None:
-        """Start dispatching queued jobs."""
         self._dispatcher.start()
 
     def totals(self) -> Totals:
-        """Return how many jobs are stored."""
-        return self._store.totals()
+        return self.store.totals()
 
     def stop(self) -> None:
         """Start no further jobs; those that wait are run after the next start."""
@@ -208,10 +197,10 @@ class Jobs:
     def follow(self, request: JobRequest) -> StoredJob:
         """Give a job to the core at once and keep it in memory alone, until `delete`."""
         job = StoredJob(
-            self._requests.core.new_job_id(),
+            self.requests.core.new_job_id(),
             digest_of(request.program),
             request.options.tenant,
-            self._utc(),
+            self.now(),
             program_bytes(request.program),
             EventLog(OutputAssembler(0, 0)),
             stored=False,
@@ -225,7 +214,7 @@ class Jobs:
         active = self._active.get(job)
         if active is not None and (active.response is None or not active.stored):
             return active
-        now = self._utc()
+        now = self.now()
         found = await self._do(lambda database: database.find(job, now))
         if found is None:
             return None
@@ -240,23 +229,14 @@ class Jobs:
         Its key still stands for the deleted job: a request that was only delayed must not start the job
         again, nor learn that the job exists.
         """
-        now = self._utc()
+        now = self.now()
         if not job.stored:
             self._deleted(job, now)
             return
-        done = self._store.do(lambda database: database.delete(job.id, now))
+        done = self.store.do(lambda database: database.delete(job.id, now))
         await shielded(done.addCallbacks(lambda _done: self._deleted(job, now), unavailable))
 
     # --- for `batches` and callbacks ----------------------------------------------------------------------
-
-    @property
-    def store(self) -> AsyncStore:
-        """The database."""
-        return self._store
-
-    def now(self) -> float:
-        """Return the Unix time."""
-        return self._utc()
 
     def check(self, request: JobRequest) -> None:
         """Raise `Unsupported` if no worker has what the program needs."""
@@ -268,7 +248,7 @@ class Jobs:
         program, options = request.program, request.options
         digest = digest_of(program)
         key = f"{options.tenant}\n{request.key}" if request.key else ""
-        job_id = self._requests.core.new_job_id()
+        job_id = self.requests.core.new_job_id()
         if key:
             text = f"{self._me}\n{digest}\n{key}"
             job_id = hashlib.sha256(text.encode()).hexdigest()[:ID_DIGITS]
@@ -278,9 +258,9 @@ class Jobs:
             options.share,
             key,
             digest,
-            self._utc(),
+            self.now(),
             JobSpec(
-                program, options.read_cache, options.write_cache, request.progress, self._requests.slots()
+                program, options.read_cache, options.write_cache, request.progress, self.requests.slots()
             ),
             request.note,
             request.label,
@@ -297,7 +277,7 @@ class Jobs:
 
     def deleted(self, jobs: Iterable[str]) -> None:
         """End the runs of jobs that were deleted from the database."""
-        now = self._utc()
+        now = self.now()
         for name in jobs:
             if (job := self._active.get(name)) is not None:
                 self._deleted(job, now)
@@ -312,11 +292,10 @@ class Jobs:
 
     def expires_s(self, job: StoredJob) -> float | None:
         """Seconds until an ended job expires; None while the job is pending."""
-        return None if job.ended is None else max(0.0, job.ended + self._jobs_s - self._utc())
+        return None if job.ended is None else max(0.0, job.ended + self._jobs_s - self.now())
 
     def age_s(self, job: StoredJob) -> float:
-        """Seconds since the job was sent."""
-        return max(0.0, self._utc() - job.created)
+        return max(0.0, self.now() - job.created)
 
     # --- new jobs -----------------------------------------------------------------------------------------
 
@@ -334,7 +313,7 @@ class Jobs:
                 self._dispatcher.wake()
             return job
 
-        done = self._store.do(lambda database: database.add(new, new.created, ahead_max, at_once=at_once))
+        done = self.store.do(lambda database: database.add(new, new.created, ahead_max, at_once=at_once))
         return done.addCallbacks(added, unavailable)
 
     def _drop(self, job: StoredJob | None) -> None:
@@ -351,14 +330,14 @@ class Jobs:
         options = attrs.evolve(
             request.options, job_id=job.id, watch=watch, lease=job.lease, shards_max=shards_max
         )
-        pending = self._requests.submit(request.program, options)
+        pending = self.requests.submit(request.program, options)
         job.abandon = pending.cancel
         pending.addCallbacks(lambda response: self._on_response(job, response), ignore_cancellation)
 
     def _on_response(self, job: StoredJob, response: JobResponse) -> None:
         result = response.result
         if not job.stored:
-            job.end(response, self._utc())
+            job.end(response, self.now())
             self.on_response(response, self.age_s(job))
         elif isinstance(result, Refusal):
             refused = self._writer.do(lambda database: database.refuse(job.id))
@@ -375,7 +354,7 @@ class Jobs:
             return
         if self._active.get(job.id) is job:
             del self._active[job.id]
-        job.end(response, self._utc())
+        job.end(response, self.now())
         self.on_response(response, self.age_s(job))
 
     # --- all jobs -----------------------------------------------------------------------------------------
@@ -384,7 +363,7 @@ class Jobs:
         """Return the object of a job that the database has."""
         job = None if record.new else self._active.get(record.id)
         if job is None:
-            generation = record.lease or self._store.generation
+            generation = record.lease or self.store.generation
             log = EventLog(OutputAssembler(0, 0), generation if record.result is None else LIVES)
             job = StoredJob(
                 record.id, record.digest, record.tenant, record.created, record.size, log, record.note
@@ -417,7 +396,7 @@ class Jobs:
             if self._active.get(record.id) is not None:  # another request has read it meanwhile
                 return succeed(self._job(record))
             now = record.ended or 0.0  # it had not expired a moment ago
-            found = self._store.do(lambda database: database.find(record.id, now, whole=True))
+            found = self.store.do(lambda database: database.find(record.id, now, whole=True))
             return found.addErrback(unavailable).addCallback(loaded)
 
         return self._large.run(read)
@@ -430,7 +409,6 @@ class Jobs:
         return job
 
     def _make_log(self, job: StoredJob, program: Program) -> None:
-        """Prepare a job's log for live output."""
         if job.output_quota is None:
             job.output_quota = LiveOutputQuota(self._live, job.tenant)
             most = int(program.limits.output_bytes)
@@ -438,7 +416,7 @@ class Jobs:
 
     def _finish(self, job: StoredJob, response: JobResponse, then: Callable[[], None]) -> None:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
-        outcome, now = response.result, self._utc()
+        outcome, now = response.result, self.now()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
         stored = StoredResult(outcome, response.cached, response.age_s)
 
@@ -461,7 +439,7 @@ class Jobs:
 
     def _do(self, work: Callable[..., T]) -> Deferred[T]:
         """Work on the database for a client, who may disconnect."""
-        return shielded(self._store.do(work).addErrback(unavailable))
+        return shielded(self.store.do(work).addErrback(unavailable))
 
 
 def require_accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:

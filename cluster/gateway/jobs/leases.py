@@ -47,7 +47,6 @@ class Leases:
         self._stopped = False
 
     def start(self) -> None:
-        """Start renewing and polling."""
         self._renew()
         self._poll()
 

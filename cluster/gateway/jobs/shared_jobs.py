@@ -39,7 +39,6 @@ class SharedJobs(Jobs):
         jobs_s: float,
         deadline_s: float = 60.0,
     ) -> None:
-        """See `Jobs`."""
         super().__init__(requests, store, clock, utc, ALL, slots, wait_s, jobs_s, deadline_s)
 
     def pending(self) -> list[str]:
@@ -68,9 +67,9 @@ class SharedJobs(Jobs):
             if found is not None:
                 self._job(found)
             elif job.accepted:
-                self._deleted(job, self._utc())
+                self._deleted(job, self.now())
             else:
                 self._refused(job, JobResponse(job.id, REFUSED), forgotten=True)
 
-        now = self._utc()
-        return self._store.do(lambda database: database.find(job.id, now, whole=True)).addCallback(loaded)
+        now = self.now()
+        return self.store.do(lambda database: database.find(job.id, now, whole=True)).addCallback(loaded)

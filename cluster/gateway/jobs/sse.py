@@ -7,9 +7,6 @@ takes over, the events of the previous attempt leave the log; `restarted` stands
 """
 
 # IPushProducer's methods keep Twisted's spelling.
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import base64
@@ -124,7 +121,6 @@ class EventLog:
         self._readers[reader] = None
 
     def unfollow(self, reader: EventStream) -> None:
-        """Stop notifying this reader."""
         self._readers.pop(reader, None)
 
     def _add(self, happenings: tuple[Happening | None, ...]) -> None:
@@ -195,7 +191,6 @@ class EventStream:
                 return
 
     def finish(self) -> None:
-        """End the stream."""
         if self._over:
             return
         self._stop()
@@ -203,12 +198,10 @@ class EventStream:
         self.done.callback(None)
 
     def pauseProducing(self) -> None:
-        """Stop writing, as the client does not keep up; new events stay in the log."""
         self._paused = True
         self._set_timer(None, self._keep_alive)
 
     def resumeProducing(self) -> None:
-        """Continue writing, as the client reads again."""
         if not self._over:
             self._paused = False
             self._set_timer(KEEP_ALIVE_S, self._keep_alive)

@@ -93,7 +93,6 @@ class RunJava(Common, frozen=True, kw_only=True):
     ] = ""
 
     def request(self) -> dict[str, Any]:
-        """Return the request that runs the program."""
         among_files = any(name.endswith(SOURCE_ENDING) for name in self.files or ())
         if self.source is UNSET and not among_files:
             raise JobError("there is no program: put it into `source`, or into `files` as Main.java")
@@ -130,7 +129,6 @@ class RunJUnit(Common, frozen=True, kw_only=True):
     ) = UNSET
 
     def request(self) -> dict[str, Any]:
-        """Return the request that runs the tests."""
         files, tests = self.files, {} if isinstance(self.test_files, UnsetType) else self.test_files
         if not _sources(files | tests):
             raise JobError(f"there are no Java files: {_SHAPE}")

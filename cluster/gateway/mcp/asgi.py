@@ -4,9 +4,6 @@ The reactor hands over a request and gets its response; neither waits for the ot
 to ask the node goes back to the reactor.
 """
 
-# mypy: allow-untyped-calls
-# Twisted is only partly annotated.
-
 from __future__ import annotations
 
 import asyncio

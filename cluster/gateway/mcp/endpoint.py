@@ -3,9 +3,6 @@
 Programs go the way of those of `/v1/run`: the same tokens, rates, limits and queue.
 """
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import importlib.util
@@ -69,11 +66,9 @@ class Mcp:
             self._bridge = Bridge(dependencies.node.clock, self._application)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return ((PATH, "POST", self.message),)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths at which the interface takes bodies."""
         return (GuardedRoute(PATH, self._dependencies.authorization, refused),)
 
     async def message(self, request: Request) -> Reply:

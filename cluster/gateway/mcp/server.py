@@ -65,7 +65,6 @@ class Cluster(Protocol):
 
 
 def server_of(cluster: Cluster) -> Server[Any]:
-    """Make a server whose tools use `cluster`."""
     tools = {tool.name: tool for tool in RUN_TOOLS}
     listed = ListToolsResult(tools=[*map(_described, RUN_TOOLS), _ENVIRONMENT])
 

@@ -1,8 +1,5 @@
 """A decoded request to run a program, and who sent it."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from collections.abc import Callable

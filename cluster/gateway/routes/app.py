@@ -5,9 +5,6 @@ that returns a `Reply`; errors are raised as `ClusterError` and become replies i
 disconnect cancels the method at its `await`.
 """
 
-# mypy: allow-untyped-calls
-# Twisted's web requests and resources are not annotated.
-
 from __future__ import annotations
 
 import re
@@ -82,7 +79,6 @@ class NodeSite:
         self.klein.handle_errors(Exception)(self.failed)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (
             ("/cluster-info", "GET", self.cluster_info),
             ("/v1/cluster", "GET", self.cluster_info),
@@ -114,7 +110,6 @@ class NodeSite:
         return await self._log_reply(request, Level.VERBOSE)
 
     async def livez(self, _request: Request) -> Reply:
-        """Confirm that the process responds."""
         return Reply(HTTPStatus.OK, b"alive\n")
 
     async def readyz(self, _request: Request) -> Reply:
@@ -125,7 +120,6 @@ class NodeSite:
         return Reply(HTTPStatus.OK, b"ready\n")
 
     async def metrics(self, _request: Request) -> Reply:
-        """Return the metrics for Prometheus."""
         return Reply(HTTPStatus.OK, self._dependencies.exposition(), METRICS)
 
     def check_early(self, _path: bytes, _header: Header, _address: str = "") -> Reply | Caller | None:

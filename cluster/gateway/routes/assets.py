@@ -43,7 +43,6 @@ class Page:
         self._files = {file.name: file.read_bytes() for file in folder.iterdir() if file.is_file()}
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (("/", "GET", self.index), ("/pages/<name>", "GET", self.asset))
 
     async def index(self, request: Request) -> Reply:

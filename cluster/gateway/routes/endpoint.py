@@ -1,8 +1,5 @@
 """The type of an endpoint, the headers of every response, and per-client quotas on open requests."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import contextlib

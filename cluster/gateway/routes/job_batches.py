@@ -1,8 +1,5 @@
 """The endpoints for many jobs at once: batches to `POST /v1/jobs`, and `GET` and `DELETE /v1/jobs`."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import base64

@@ -3,9 +3,6 @@
 `POST /v1/run` with an `Idempotency-Key`, or with events as its response, has such a job, too.
 """
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import contextlib
@@ -68,7 +65,6 @@ class JobRoutes:
         """Requests that wait for a job that exists already: nothing else bounds their number."""
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (
             ("/v1/jobs", "POST", self.send_job),
             ("/v1/jobs", "GET", self._many.jobs),

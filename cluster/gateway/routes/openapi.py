@@ -436,7 +436,6 @@ class Description:
         self._document = b""
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (("/openapi.json", "GET", self.openapi),)
 
     async def openapi(self, _request: Request) -> Reply:

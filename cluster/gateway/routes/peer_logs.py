@@ -1,8 +1,5 @@
 """The logs of other nodes, which a gateway fetches."""
 
-# mypy: allow-untyped-calls
-# Twisted's headers are not annotated.
-
 from __future__ import annotations
 
 import re

@@ -1,8 +1,5 @@
 """Reads the query parameters of a request, and negotiates the content type of its response."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from functools import lru_cache

@@ -101,7 +101,6 @@ def job_headers(response: JobResponse) -> dict[str, str]:
 
 
 def status_of(result: Outcome | Refusal) -> HTTPStatus:
-    """Look up the HTTP status for a job's result."""
     if isinstance(result, Refusal):
         return STATUS_OF_REASON[result.reason]
     return STATUS_OF_VERDICT[result.verdict]

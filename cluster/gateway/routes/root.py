@@ -1,7 +1,7 @@
 """The root resource: it sets the headers of every response and refuses what Klein can't route."""
 
 # mypy: allow-untyped-calls
-# Twisted's web requests and resources are not annotated.
+# Twisted's base classes are not annotated.
 
 from __future__ import annotations
 
@@ -55,7 +55,6 @@ class RootResource(Resource, Generic[S_co]):
     isLeaf = True
 
     def __init__(self, site: S_co, klein: IResource) -> None:
-        """Route by `klein`; errors become responses by `site`."""
         super().__init__()
         self.site = site
         self._klein = klein
@@ -63,7 +62,6 @@ class RootResource(Resource, Generic[S_co]):
         self.refuse_body = site.refuse_body
 
     def render(self, request: IRequest) -> int | bytes:
-        """Route a request to its endpoint."""
         known = cast(Request, request)
         known.defaultContentType = None
         known.responseHeaders.removeHeader(b"Server")

@@ -3,9 +3,6 @@
 Each endpoint is a method. `app.GatewaySite` serves it and turns its errors into `application/problem+json`.
 """
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from collections.abc import Iterable
@@ -40,7 +37,6 @@ class Api:
         dependencies.callbacks.describe.append(self._job_routes.describe)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
         return (
             (RUN, "POST", self.run),
             *self._job_routes.endpoints(),

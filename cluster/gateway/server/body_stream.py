@@ -125,11 +125,9 @@ class BodyStream:
         self.resumeProducing()
 
     def pauseProducing(self) -> None:
-        """Stop writing, as the client has enough for now."""
         self._paused = True
 
     def resumeProducing(self) -> None:
-        """Continue writing, as the client has capacity for more."""
         self._paused = False
         if not self._queued and not self._over:
             self._queued = True
@@ -183,7 +181,6 @@ _NO_TEXTS = b'"value":null,"stdout":"","stderr":""'
 
 
 def chunks_of(body: bytes) -> BodyChunks:
-    """Split a body that exists already into chunks."""
     view = memoryview(body)
     return BodyChunks(
         (bytes(view[at : at + CHUNK_BYTES]) for at in range(0, len(body), CHUNK_BYTES)), body, len(body)

@@ -9,7 +9,7 @@ closed the connection for good responds to that with a reset.
 
 # Overridden methods and attributes keep Twisted's spelling.
 # mypy: allow-untyped-calls
-# Twisted's HTTP server is not annotated.
+# Twisted's base classes are not annotated.
 
 from __future__ import annotations
 
@@ -161,7 +161,6 @@ class HttpConnection(HTTPChannel):
         self._reset_timer: IDelayedCall | None = None
 
     def connectionMade(self) -> None:
-        """Register the connection with the site."""
         self.site.table.joined(self)
         super().connectionMade()
 
@@ -233,7 +232,6 @@ class HttpConnection(HTTPChannel):
         self.refuse(HTTPStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, text)
 
     def checkPersistence(self, request: Request, version: bytes) -> bool:
-        """Whether another request may follow this one."""
         persistent = bool(super().checkPersistence(request, version))
         if persistent and self.site.table.leaving:
             _say_close(request)
@@ -279,7 +277,6 @@ class HttpConnection(HTTPChannel):
             self.loseConnection()
 
     def pauseProducing(self) -> None:
-        """Stop writing, as the client does not read, and begin to check whether it is stalled."""
         super().pauseProducing()
         if self._stall_timer is None:
             self._taken = self._acknowledged()
@@ -287,7 +284,6 @@ class HttpConnection(HTTPChannel):
             self._watch()
 
     def resumeProducing(self) -> None:
-        """Continue writing, as the client reads again."""
         self._stop_stall_timer()
         super().resumeProducing()
         untaken, self._untaken = self._untaken, None
@@ -619,7 +615,6 @@ def _say_close(request: Request) -> None:
 
 
 def _name(line: bytes) -> bytes:
-    """Return a header's name in lower case."""
     return line.partition(b":")[0].strip().lower()
 
 

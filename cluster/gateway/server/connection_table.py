@@ -60,17 +60,14 @@ class ConnectionTable:
         """At shutdown: connections that must be gone, and the Deferred that fires when they are."""
 
     def __len__(self) -> int:
-        """Number of open connections."""
         return len(self._open)
 
     def joined(self, channel: Connection) -> None:
-        """Register a connection that was opened."""
         self._open[channel] = None
         self._idle[channel] = None
         self._from.take(channel.address)
 
     def left(self, channel: Connection) -> None:
-        """Remove a connection that is closed."""
         if channel in self._open:
             del self._open[channel]
             self._from.give_back(channel.address)

@@ -1,8 +1,5 @@
 """Reads a request's client address, authenticated caller and body."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from collections.abc import Callable

@@ -7,7 +7,7 @@ after a pause in which the client can read the answer: closing at once, with byt
 
 # Overridden methods and attributes keep Twisted's spelling.
 # mypy: allow-untyped-calls
-# Twisted's HTTP server is not annotated.
+# Twisted's base classes are not annotated.
 
 from __future__ import annotations
 
@@ -43,7 +43,6 @@ class _Full(Protocol):
         self._headers = headers
 
     def connectionMade(self) -> None:
-        """Send the refusal and close."""
         assert self.transport is not None  # noqa: S101 (for the type checker: set before this call)
         self.transport.write(b"%b%b\r\n%b" % (_FULL, self._headers, _FULL_TEXT))
         self.transport.loseConnection()
@@ -86,12 +85,10 @@ class BoundedSite(Site):
 
     @property
     def body_bytes(self) -> int:
-        """Total bytes of all bodies."""
         return self.bodies.held
 
     @property
     def connections(self) -> int:
-        """Number of open connections."""
         return len(self.table)
 
     def startFactory(self) -> None:

@@ -30,7 +30,6 @@ class TimeBudget:
         self._spent = 0.0
 
     def __len__(self) -> int:
-        """Number of queued calls."""
         return len(self._waiting)
 
     def do(self, work: Callable[[], None]) -> None:

@@ -78,7 +78,6 @@ def _upload_bytes(program: Program) -> tuple[int, list[int]]:
 
 
 def shard_program(program: Program, tests: range) -> Program:
-    """Return the program with some of its tests."""
     judging = program.judging
     if judging is not None:
         judging = msgspec.structs.replace(judging, cases=tuple(judging.cases[number] for number in tests))

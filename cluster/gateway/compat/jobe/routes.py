@@ -1,8 +1,5 @@
 """Jobe's endpoints: languages, runs, and files by id, below the address that CodeRunner is given."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import binascii
@@ -39,17 +36,14 @@ class Files:
     """
 
     def __init__(self, bytes_max: int) -> None:
-        """Hold at most `bytes_max` bytes."""
         self._files: OrderedDict[tuple[str | None, str], bytes] = OrderedDict()
         self._quota = Quota(bytes_max)
 
     @property
     def held(self) -> int:
-        """Total bytes that the files take."""
         return self._quota.held
 
     def __len__(self) -> int:
-        """Number of files."""
         return len(self._files)
 
     def get(self, tenant: str | None, file_id: str) -> bytes | None:
@@ -90,17 +84,14 @@ class Jobe:
     open_paths = frozenset({f"{BASE}/languages"})
 
     def __init__(self, dependencies: CompatDependencies) -> None:
-        """Keep uploaded files in memory."""
         self._dependencies = dependencies
         self._files = Files(dependencies.settings.compat.files_bytes)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
         return (GuardedRoute(path, authorization, _refused) for path in (f"{BASE}/runs", f"{BASE}/files/"))
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return (
             (f"{BASE}/languages", "GET", self.languages),
             (f"{BASE}/runs", "POST", self.runs),

@@ -113,14 +113,7 @@ def program_of(
 ) -> Program:
     """Return the program that a `run_spec` asks for.
 
-    Args:
-        body: the request.
-        releases: versions of the JDKs in the cluster, by feature release.
-        default: the limits where the request asks for none.
-        maximum: the maximum limits that it may ask for.
-        source_bytes: the most bytes that all sources may have together.
-        file: returns the contents of an uploaded file by its id.
-        ignored: receives each option and each field that has no effect.
+    `releases` has the JDK versions by feature release; `file` returns an uploaded file by its id.
 
     Raises:
         JobeError: 400 with Jobe's words; 404 where a file is missing, which makes CodeRunner upload it.

@@ -83,7 +83,6 @@ def language(number: int, version: str) -> dict[str, Any]:
 
 
 def statuses() -> list[dict[str, Any]]:
-    """Return the list of `/statuses`."""
     return [{"id": number, "description": text} for number, text in STATUSES.items()]
 
 

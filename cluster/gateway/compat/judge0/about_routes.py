@@ -26,7 +26,6 @@ class Judge0About:
         self._statistics = statistics
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return (
             ("/languages", "GET", self.languages),
             ("/languages/all", "GET", self.all_languages),

@@ -38,12 +38,7 @@ Parameters = dict[str, Any]
 def parameters_of(
     address: Mapping[bytes, Sequence[bytes]], content_type: str | None = None, body: bytes = b""
 ) -> Parameters:
-    """Return the parameters by name; those of the address go before those of the body.
-
-    Args:
-        address: the parameters in the request's address.
-        content_type: the request's `Content-Type`.
-        body: its body.
+    """Return the parameters by name; those of the query (`address`) override the body's.
 
     Raises:
         ValueError: the body is neither a JSON object nor a form.

@@ -1,8 +1,5 @@
 """Judge0's endpoints for submissions, alone and in batches."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import contextlib
@@ -96,14 +93,12 @@ class Judge0:
         self.open_paths = frozenset(path for path, _method, _endpoint in self._about.endpoints())
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths whose bodies are read only from clients that may send programs."""
         authorization = self._dependencies.authorization
         return (
             GuardedRoute(path, authorization, _refused) for path in ("/submissions", "/submissions/batch")
         )
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return (
             ("/submissions", "POST", self.create),
             ("/submissions", "GET", self.index),
@@ -405,7 +400,6 @@ def _overloaded(job: StoredJob) -> bool:
 
 
 def _sent(request: Request) -> Parameters:
-    """Return the parameters of a request with a body."""
     try:
         return parameters_of(request.args, request.getHeader("Content-Type"), body_of(request))
     except ValueError as error:

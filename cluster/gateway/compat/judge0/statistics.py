@@ -37,13 +37,7 @@ class Statistics:
         self._statuses[status] += 1
 
     def document(self, now_s: float, version: str, size: int) -> dict[str, Any]:
-        """Return the response.
-
-        Args:
-            now_s: Unix time.
-            version: the version of the JDK for programs that ask for none.
-            size: bytes of all jobs that are stored.
-        """
+        """Return the response; `now_s` is Unix time, `version` the default JDK's, `size` the stored bytes."""
         now = datetime.fromtimestamp(now_s, UTC)
         today = now.date()
         moment = now.isoformat(timespec="milliseconds").replace("+00:00", "Z")

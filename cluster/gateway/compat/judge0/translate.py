@@ -118,15 +118,8 @@ def submission_of(
 ) -> Submission:
     """The submission that the attributes describe.
 
-    Args:
-        given: the attributes; unknown ones are no error, as in Judge0.
-        encoded: texts are in base64.
-        releases: feature releases of the JDKs in the cluster.
-        default: the limits of a submission that asks for none.
-        maximum: the maximum limits that a submission may ask for.
-        source_bytes: the most bytes that all sources may have together.
-        callback: returns why a callback to a URL is refused; empty when it is not.
-        ignored: receives each option and each attribute that has no effect.
+    Unknown attributes are no error, as in Judge0. `encoded` texts are in base64. `callback` returns why a
+    callback URL is refused, or an empty string.
 
     Raises:
         Rejected: with Judge0's words for what Judge0 refuses too.
@@ -318,7 +311,6 @@ class _Reader:
         return self._given.get(name)
 
     def wrong(self, name: str, words: str) -> None:
-        """Remember a mistake."""
         self.errors.setdefault(name, []).append(words)
 
     def string(self, name: str) -> str:

@@ -1,8 +1,5 @@
 """Piston's endpoints below `/api/v2`."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 from collections.abc import Iterable
@@ -35,11 +32,9 @@ class Piston:
         self._dependencies = dependencies
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths whose bodies are read only from clients that may send programs."""
         return (GuardedRoute(f"{base}/execute", self._dependencies.authorization, _refused) for base in BASES)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return (
             (f"{base}/{name}", method, endpoint)
             for base in BASES

@@ -104,15 +104,6 @@ def program_of(
 ) -> tuple[Program, str]:
     """Return the program that a request asks for, and the version of the JDK that it should run on.
 
-    Args:
-        body: the request.
-        versions: the versions of the JDKs of the live nodes.
-        default_version: that of the JDK for programs that ask for none.
-        default: the limits where the request asks for none.
-        maximum: the maximum limits that it may ask for.
-        source_bytes: the most bytes that all sources may have together.
-        ignored: receives each field that has no effect.
-
     Raises:
         PistonError: the request is refused, with Piston's words.
     """

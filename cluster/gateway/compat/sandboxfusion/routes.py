@@ -1,8 +1,5 @@
 """SandboxFusion's endpoints: `/run_code` and `/v1/ping`."""
 
-# mypy: allow-untyped-calls
-# Twisted's web requests are not annotated.
-
 from __future__ import annotations
 
 import base64
@@ -55,18 +52,15 @@ class SandboxFusion:
     open_paths = frozenset({"/v1/ping"})
 
     def __init__(self, dependencies: CompatDependencies) -> None:
-        """Serve requests with `dependencies`."""
         self._dependencies = dependencies
         self._kept = DetachedCalls(dependencies.node.clock)
         self._permits = FairSemaphore(lambda: JOBS_PER_SLOT * dependencies.jobs.requests.slots())
         """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths whose bodies are read only from clients that may send programs."""
         return (GuardedRoute("/run_code", self._authorization, _refused),)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
         return (("/run_code", "POST", self.run_code), ("/v1/ping", "GET", self.ping))
 
     async def ping(self, _request: Request) -> Reply:

@@ -121,14 +121,7 @@ class Call(msgspec.Struct, frozen=True):
 def call_of(
     body: bytes, default: Limits, maximum: Limits, source_bytes: int, ignored: Ignored = lambda _field: None
 ) -> Call:
-    """Return what a request asks for.
-
-    Args:
-        body: the request.
-        default: the limits where the request asks for none.
-        maximum: the maximum limits: a request that asks for more gets these.
-        source_bytes: the most bytes that all sources may have together.
-        ignored: receives each field that has no effect.
+    """Return what a request asks for; limits above `maximum` are clamped to it.
 
     Raises:
         Unprocessable: the request is refused.
@@ -239,11 +232,7 @@ def _within(value: float, least: float, most: float) -> float:
 def second_try(call: Call, outcome: Outcome, maximum: Limits, *, alone: bool) -> Call | None:
     """Return a call with other limits if its program passed some that the client did not set, else None.
 
-    Args:
-        call: as it was run.
-        outcome: its outcome.
-        maximum: the maximum limits.
-        alone: nothing else was run beside it.
+    `alone` means that nothing else ran beside it.
     """
     limits = call.program.limits
     verdicts = {outcome.verdict.value, *(test.verdict.value for test in outcome.unit_tests)}
