@@ -142,7 +142,7 @@ def test_jobes_fields_are_those_that_are_read(monkeypatch: pytest.MonkeyPatch) -
 
 def test_jobes_response_and_outcomes_are_those_that_it_gives() -> None:
     described = tables("jobe")
-    assert set(names(described["field of the answer"])) == set(jobe.RunResult.__struct_fields__)
+    assert set(names(described["field of the response"])) == set(jobe.RunResult.__struct_fields__)
     told = {int(cells[0]): cells[1] for cells in described["`outcome`"]}
     given = {*jobe.OUTCOMES.values(), jobe.SERVER_OVERLOAD}
     assert {number for number, when in told.items() if not when.startswith("never")} == given
@@ -170,7 +170,7 @@ VALUES = {"utf8", "base64", "hex"}
 
 def test_pistons_response_is_the_one_that_it_gives() -> None:
     described = tables("piston")
-    assert set(names(described["field of the answer"])) == set(piston.Execution.__struct_fields__)
+    assert set(names(described["field of the response"])) == set(piston.Execution.__struct_fields__)
     stage = names(described["field of a stage"])
     assert set(stage) == set(piston.Stage.__struct_fields__)
     codes = {*piston._STATUS.values(), "EL", "XX"}
@@ -190,10 +190,10 @@ def test_judge0s_attributes_are_those_that_are_read() -> None:
 
 def test_judge0s_response_has_all_that_can_be_asked_for() -> None:
     sent = set(names(tables("judge0")["attribute of a submission"]))
-    told = set(names(tables("judge0")["attribute of the answer"]))
+    told = set(names(tables("judge0")["attribute of the response"]))
     assert sent | told == set(ALL_FIELDS)
     assert not sent & told
-    words = PAGES["judge0"].partition("Without `fields`, the answer has")[2].partition("\n\n")[0]
+    words = PAGES["judge0"].partition("Without `fields`, the response has")[2].partition("\n\n")[0]
     assert tuple(_NAMES.findall(words)) == DEFAULT_FIELDS
 
 
@@ -208,7 +208,7 @@ def test_judge0s_statuses_are_all_fourteen() -> None:
 def test_sandboxfusions_fields_are_those_of_its_requests_and_responses() -> None:
     described = tables("sandboxfusion")
     assert set(names(described["field of the request"])) == set(fusion.RunCode.__struct_fields__)
-    assert set(names(described["field of the answer"])) == set(fusion.Answer.__struct_fields__)
+    assert set(names(described["field of the response"])) == set(fusion.Answer.__struct_fields__)
     results = names(described["field of a result"])
     assert set(results) == set(fusion.CommandResult.__struct_fields__)
     assert set(_NAMES.findall(results["status"])) == {fusion.FINISHED, fusion.TIME_LIMIT}
