@@ -45,7 +45,7 @@ _VALUE = rf"(?:{_STRING}|[\w.]+)"
 _ASSIGNMENT = re.compile(
     r"(?:(?:def|val|var|final|String) )*(?:(?:project\.)?ext\.)?(\w+)(?: ?: ?String)? ?= ?(.*)", re.DOTALL
 )
-_CALL = re.compile(r"(\w+)(?: ?\((.*)\)| (.*))", re.DOTALL)
+_CALL = re.compile(r"""(\w+)(?: ?\((.*)\)|(?: |(?=['"]))(.*))""", re.DOTALL)
 _NAMED = re.compile(rf"(\w+) ?[:=] ?({_VALUE}|\[[^\[\]]*\]|listOf\([^()]*\))")
 _MAPPED = re.compile(r'"(\w+)" to ')
 _REFERENCE = re.compile(r"\$\{([^{}]*)\}|\$(\w+(?:\.\w+)*)")
@@ -233,7 +233,9 @@ class _Reader:
                 raise statement.refuse()
             values = {name: self._evaluate(value, statement) for name, value in named.items()}
             version, classifier = values.get("version", ""), values.get("classifier", "")
-            return [Dependency(values["group"], values["name"], version, classifier)]
+            return [
+                Dependency(values["group"], values["name"], _convert_dynamic_version(version), classifier)
+            ]
         found: list[Dependency] = []
         for argument in map(str.strip, arguments.rstrip(", ").split(",")):
             if argument in self.catalog:
@@ -241,7 +243,8 @@ class _Reader:
             elif argument.startswith("libs."):
                 raise statement.refuse("has no plain entry in gradle/libs.versions.toml")
             else:
-                found.append(parse_coordinate(self._evaluate(argument, statement), needs_version=False))
+                coordinate = _convert_dynamic_version(self._evaluate(argument, statement))
+                found.append(parse_coordinate(coordinate, needs_version=False))
         return found
 
     def _read_file_tree(self, arguments: str, statement: _Statement) -> list[str]:
@@ -285,6 +288,11 @@ class _Reader:
             files=tuple(self.files),
             repositories=tuple(self.repositories),
         )
+
+
+def _convert_dynamic_version(text: str) -> str:
+    """Turn a final `5.+` into a Maven range. `[5,6)` would include the milestones of version 6."""
+    return re.sub(r"(?<![^:])([\d.]+)\.\+$", r"[\1,\1.999999]", text)
 
 
 def _split_call(text: str) -> tuple[str, str]:
