@@ -48,6 +48,7 @@ nav:
   - For teachers: teachers.md
   - How to:
       - Run programs: how-to/run-programs.md
+      - JDKs and Maven dependencies: how-to/jdks-and-dependencies.md
       - Grade a course: how-to/course.md
       - Run a contest: how-to/contest.md
       - Python client: how-to/python.md

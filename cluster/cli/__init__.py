@@ -39,6 +39,7 @@ EXIT_STATUS: tuple[tuple[type[ClusterError], int], ...] = (
 LAZY_COMMANDS = {
     "cluster.cli.up": ("up",),
     "cluster.cli.cluster": ("down", "kill", "start"),
+    "cluster.cli.install_jdk": ("install-jdk",),
     "cluster.cli.run": ("run",),
     "cluster.cli.grade": ("grade",),
     "cluster.cli.mcp": ("mcp",),
@@ -52,7 +53,7 @@ LAZY_COMMANDS = {
 
 HELP_SECTIONS = {
     "Run and grade programs": ("run", "grade", "runtimes", "mcp"),
-    "Manage a cluster on this host": ("up", "status", "logs", "kill", "start", "down"),
+    "Manage a cluster on this host": ("up", "status", "logs", "kill", "start", "down", "install-jdk"),
     "Operate production nodes": ("init", "check-config", "node", "keys"),
     "Benchmark and test a cluster": ("bench", "soak", "drill", "capacity", "pressure"),
     "Other commands": ("completion", "version"),
@@ -62,7 +63,7 @@ HELP_SECTIONS = {
 
 PLATFORMS = {
     **dict.fromkeys(("keys",), POSIX),
-    **dict.fromkeys(("up", "down", "kill", "start", "node", "init"), LINUX),
+    **dict.fromkeys(("up", "down", "kill", "start", "node", "init", "install-jdk"), LINUX),
     **dict.fromkeys(("bench", "soak", "drill", "capacity", "pressure"), LINUX),
 }
 """The operating systems of the commands that do not work on all of them."""

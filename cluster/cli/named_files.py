@@ -55,7 +55,8 @@ def _missing_java(config: NodeConfig) -> Iterator[str]:
     java = config.java
     homes = [("$.java.home", java.home)] if java.home else []
     further = (("$.java.homes", home) for home in java.homes)
+    lazy = (("$.java.lazy_homes", home) for home in java.lazy_homes)
     jars = ((f"$.java.libraries.{name}", jar) for name, named in java.libraries.items() for jar in named)
-    for setting, path in chain(homes, further, jars):
+    for setting, path in chain(homes, further, lazy, jars):
         if not Path(path).exists():
             yield f"{setting}: {path}: there is no such file or directory"

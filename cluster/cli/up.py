@@ -4,12 +4,10 @@ from __future__ import annotations
 
 import shlex
 import sys
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import click
-import msgspec
 
 from cluster import client
 from cluster.cli.cluster import nodes_of
@@ -21,10 +19,9 @@ from cluster.errors import ConfigError, EnvironmentFault
 from cluster.java.host.libraries import install_advice
 from cluster.java.host.packages import found
 from cluster.java.jdk import harness
-from cluster.java.jdk.find import find
 from cluster.local.cluster import GATEWAY, JAVA, PEERS, PEERS_MAX, Layout, LocalCluster
+from cluster.local.jdks import add_found_jdks
 from cluster.local.settings import TOGETHER, merged, shown
-from cluster.wire.runtimes import feature_release
 
 GATEWAYS_MAX = 9
 
@@ -97,10 +94,8 @@ def up(
         merged(old.settings, settings),
         gateways or old.gateways,
     )
-    if not cluster.exists and "java.default" not in {**settings, **layout.settings}:
-        # An update of the machine's packages must not change the JDK that its programs run on.
-        chosen = {"java.default": _installed_releases(layout)[0], **layout.settings}
-        layout = msgspec.structs.replace(layout, settings=chosen)
+    pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}
+    layout = add_found_jdks(layout, old.jdks, pin_default=pin_default)
     if not cluster.exists:
         _require_sandbox(layout)
     follows = cluster.can_follow(layout)
@@ -115,7 +110,6 @@ def up(
         click.echo(f"settings: {shown(layout.settings)}")
         for warning in ignored_limits(cluster.config_file(GATEWAY).read_text(encoding="utf-8")):
             click.echo(f"warning: {warning}", err=True)
-        _warn_if_jdk_missing(layout)
     libraries = install_advice(load(cluster.config_file(GATEWAY)).java.libraries)
     if libraries and not all(process.pid for process in cluster.processes()):
         click.echo(
@@ -129,34 +123,11 @@ def up(
     _print_next_steps(cluster, view, example)
 
 
-def _installed_releases(layout: Layout) -> list[int]:
-    """Return the feature releases of the JDKs that the peers will find here, their own default first.
-
-    Raises:
-        ConfigError: a setting is wrong.
-        EnvironmentFault: there is no usable JDK.
-    """
-    java = config_of(layout.document(GATEWAY)).java
-    return [feature_release(find(home).version) for home in (java.home, *java.homes)]
-
-
 def _require_sandbox(layout: Layout) -> None:
     """Fail with EnvironmentFault if bubblewrap is needed and missing, before any node starts."""
     sandbox = config_of(layout.document(GATEWAY)).sandbox
     if sandbox.mode == "bubblewrap":
         found(sandbox.bwrap, "bubblewrap")
-
-
-def _warn_if_jdk_missing(layout: Layout) -> None:
-    """Warn if the default JDK is missing, as after a package update."""
-    default = layout.settings.get("java.default")
-    with suppress(EnvironmentFault):  # which the peers report
-        if default and default not in (there := _installed_releases(layout)):
-            click.echo(
-                f"warning: programs get Java {default}, and this host has {', '.join(map(str, there))}: "
-                f"`javacluster up --set java.default={there[0]}`",
-                err=True,
-            )
 
 
 def _start_all(cluster: LocalCluster) -> client.ClusterView:

@@ -190,6 +190,9 @@ class JavaSettings(Section, frozen=True):
     """A JDK's directory; empty: the one that `javac` on the PATH belongs to."""
     homes: Annotated[tuple[str, ...], Meta(max_length=JDKS_MAX - 1)] = ()
     """Directories of further JDKs, for programs that ask for their version."""
+    lazy_homes: Annotated[tuple[str, ...], Meta(max_length=JDKS_MAX)] = ()
+    """Like `homes`, but each JDK is prepared when the first program asks for it. `javacluster up` sets it to
+    the JDKs that it finds."""
     default: Annotated[int, Meta(ge=0, le=999)] = 0
     """Feature release of the JDK for programs that ask for none, such as 17; the same on all nodes. 0: each
     worker's own, `home`."""

@@ -9,7 +9,8 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from twisted.internet.defer import Deferred, inlineCallbacks, succeed
+from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks, succeed
+from twisted.internet.defer import TimeoutError as DeferredTimeoutError
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 from twisted.python.failure import Failure
@@ -110,6 +111,7 @@ class JavaRunner:
         self._toolchains: Toolchains | None = None
         self._pool: RunnerPool | None = None
         self._works: dict[str, JobRun] = {}
+        self._awaiting_jdk: dict[str, Deferred[None]] = {}
         self._uploads = UploadStore(state_directory / UPLOADS)
         self._serving = False
         self._killed_externally = 0
@@ -235,6 +237,8 @@ class JavaRunner:
             job: no other job with its id may run at the same time.
             remaining_s: seconds until the job's deadline; then it ends as `expired`.
         """
+        if release := _started(self._toolchains).find_lazy(job.program):
+            return self._run_when_prepared(release, job, remaining_s)
         try:
             work = self._begin(job, remaining_s)
         except WorkerUnavailable:
@@ -264,10 +268,30 @@ class JavaRunner:
 
         return done.addErrback(broken).addCallback(settled)
 
+    @inlineCallbacks
+    def _run_when_prepared(
+        self, release: int, job: Job, remaining_s: float
+    ) -> Generator[Deferred[Any], Any, Outcome | None]:
+        deadline = self._reactor.seconds() + remaining_s
+        waiter = self._awaiting_jdk[job.id] = _started(self._toolchains).prepare_lazy(release)
+        try:
+            # Shortly before the deadline, so that the client gets this cause and not the gateway's timeout.
+            yield waiter.addTimeout(max(0.0, 0.95 * remaining_s), self._reactor)
+        except CancelledError:
+            return Outcome(Verdict.CANCELLED, "cancelled")
+        except DeferredTimeoutError:
+            return Outcome(Verdict.EXPIRED, f"Java {release} is being prepared for its first use: retry")
+        finally:
+            del self._awaiting_jdk[job.id]
+        outcome: Outcome | None = yield self.run(job, deadline - self._reactor.seconds())
+        return outcome
+
     def cancel(self, job_id: str) -> None:
         """Cancel a running job; its Deferred fires with `cancelled` once all its processes are dead."""
         if work := self._works.get(job_id):
             work.cancel()
+        elif waiter := self._awaiting_jdk.get(job_id):
+            waiter.cancel()
 
     def repeat(self, job_id: str) -> None:
         """Send the live output of a running job again from its beginning."""
@@ -299,7 +323,7 @@ class JavaRunner:
         self._stopping = True
         if self._pause is not None:
             self._pause.cancel()
-        for job_id in tuple(self._works):
+        for job_id in (*self._works, *self._awaiting_jdk):
             self.cancel(job_id)
         yield self._take_down()
 

@@ -21,6 +21,7 @@ import msgspec
 from cluster import client
 from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError, StorageError, Unavailable
 from cluster.ids import Role
+from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.local import settings
 from cluster.local.forks import OUTPUT, command_of, forked
 from cluster.local.namespaces import Namespaces
@@ -83,6 +84,7 @@ class Layout(msgspec.Struct, frozen=True):
         http_port: where the gateway serves clients.
         settings: dotted keys of `node.yml` and their values, for every node.
         network: the network in whose namespaces the nodes run; None: they run on loopback.
+        jdks: directories of the JDKs that `up` found; the default of `java.lazy_homes`.
     """
 
     peers: int = PEERS
@@ -91,6 +93,7 @@ class Layout(msgspec.Struct, frozen=True):
     settings: dict[str, Any] = {}
     gateways: int = 1
     network: Namespaces | None = None
+    jdks: tuple[str, ...] = ()
 
     def host(self, node: int) -> str:
         """The address that a node listens at."""
@@ -138,6 +141,8 @@ class Layout(msgspec.Struct, frozen=True):
             "tls": {"authority": "authority.pem", "certificate": "node.pem", "key": "node.key"},
             "java": {"cache_directory": f"../{JAVA}"},
         }
+        if self.jdks:
+            document["java"]["lazy_homes"] = list(self.jdks)
         for key, value in self.settings.items():
             *sections, name = key.split(".")
             place = document
@@ -283,9 +288,11 @@ class LocalCluster:
 
     def can_follow(self, layout: Layout) -> bool:
         """Whether a cluster is here that needs other settings at most, and keeps its records and logs."""
-        if not self.exists or msgspec.structs.replace(self.layout, settings=layout.settings) != layout:
+        if not self.exists:
             return False
         old = self.layout
+        if msgspec.structs.replace(old, settings=layout.settings, jdks=layout.jdks) != layout:
+            return False
         sections = (settings.changed(old.digests(node), layout.digests(node)) for node in layout.ids())
         return all(each <= settings.ROLLING | settings.TOGETHER for each in sections)
 
@@ -498,7 +505,9 @@ class LocalCluster:
             self._require_running(nodes)
             try:
                 view = client.look(self.gateway_url)
-                return view.ready and view.leader is not None and all(self._serves(view, i) for i in nodes)
+                # `up` has checked the default JDK. The gateway misses it only until the peers restart.
+                usable = view.ready or view.not_ready_reason.startswith(DEFAULT_JDK_MISSING)
+                return usable and view.leader is not None and all(self._serves(view, i) for i in nodes)
             except (Unavailable, RemoteProtocolError):
                 return False
 
@@ -542,7 +551,8 @@ class LocalCluster:
         if not alive or node == GATEWAY:
             return alive  # `view` comes from this gateway itself
         own = client.look(self.http_url(node))
-        return own.ready and own.leader == view.leader
+        usable = own.ready or own.not_ready_reason.startswith(DEFAULT_JDK_MISSING)
+        return usable and own.leader == view.leader
 
     def _require_running(self, nodes: list[int]) -> None:
         for node in nodes:

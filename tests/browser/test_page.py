@@ -6,7 +6,7 @@ import pytest
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser.conftest import Page
-from tests.integration.live import Live
+from tests.integration.live import Live, eventually
 
 pytestmark = pytest.mark.integration
 
@@ -49,7 +49,9 @@ def test_arguments_and_input_reach_the_program(page: Page) -> None:
 
 def test_a_jdk_can_be_chosen_where_a_link_or_several_ask_for_it(page: Page) -> None:
     """With one JDK there is nothing to choose, but a link may come from another cluster."""
-    assert not page.get("java-choice").is_displayed()
+    listed = page.chrome.execute_async_script("fetch('/v1/runtimes').then(r => r.json()).then(arguments[0])")
+    several = len(listed["runtimes"]) > 1  # `up` offers every JDK of this host
+    eventually(lambda: page.get("java-choice").is_displayed() == several, "the choice matches the JDKs")
     page.choose("examples", "Hello")
     choose = "import('/pages/java.js').then((java) => { java.chooseJava('99'); arguments[0](); })"
     page.chrome.execute_async_script(choose)

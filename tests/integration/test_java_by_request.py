@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from cluster.client import Client
-from cluster.errors import JobError
+from cluster.errors import JobError, Unavailable
 from cluster.wire.runtimes import feature_release
 from tests.integration.live import Live, eventually, live_cluster
 from tests.integration.test_jdks import PATIENCE_S, further_jdk
@@ -31,11 +31,22 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
     interfaces = "[jobe, piston, judge0]"
     place = tmp_path_factory.mktemp("jdks") / "c"
     with live_cluster(
-        place, peers=1, java__homes=f"[{other.home}]", gateway__compat__interfaces=interfaces
+        place, peers=1, java__lazy_homes=f"[{other.home}]", gateway__compat__interfaces=interfaces
     ) as live:
         client = Client(f"http://127.0.0.1:{live.http_port}")
         eventually(lambda: len(client.runtimes().runtimes) == 2, "both JDKs", PATIENCE_S)
+        release = feature_release(other.version)
+        eventually(lambda: is_prepared(client, release), "the first program of the lazy JDK", PATIENCE_S)
         yield live
+
+
+def is_prepared(client: Client, release: int) -> bool:
+    """On a slow host, preparing the JDK outlasts the deadline of its first program."""
+    try:
+        return client.run(SOURCE, java=release).runs[0].stdout == str(release)
+    except Unavailable as error:
+        print(error)
+        return False
 
 
 def test_each_program_runs_on_the_jdk_that_its_client_names(cluster: Live) -> None:

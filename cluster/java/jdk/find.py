@@ -14,11 +14,11 @@ import attrs
 from cluster.config import JavaSettings
 from cluster.errors import EnvironmentFault, HostExhausted
 from cluster.java.jdk.commands import ask
+from cluster.java.jdk.discover import JAVA_MIN, newest_by_release
 from cluster.java.jdk.install_advice import install_advice
 from cluster.java.jdk.view import view_of
 from cluster.wire.runtimes import feature_release
 
-JAVA_MIN = 17
 _HEADER = 4096
 """Bytes at the beginning of a program, among which is the name of its dynamic loader."""
 
@@ -71,7 +71,7 @@ def in_order(java: JavaSettings) -> tuple[Jdk, tuple[str, ...]]:
     Raises:
         EnvironmentFault: see `find`.
     """
-    own = find(java.home)
+    own = find_own(java)
     if java.default in {0, feature_release(own.version)}:
         return own, java.homes
     for number, home in enumerate(java.homes):
@@ -79,7 +79,27 @@ def in_order(java: JavaSettings) -> tuple[Jdk, tuple[str, ...]]:
             usual = find_further(home)
             if feature_release(usual.version) == java.default:
                 return usual, (str(own.home), *java.homes[:number], *java.homes[number + 1 :])
+    if lazy := newest_by_release(map(Path, java.lazy_homes)).get(java.default):
+        listed = own.home in {Path(home).resolve() for home in java.lazy_homes}
+        return _inspected(lazy), java.homes if listed else (str(own.home), *java.homes)
     return own, java.homes
+
+
+def find_own(java: JavaSettings) -> Jdk:
+    """Return the JDK of `java.home` or the environment; without either, the newest of `java.lazy_homes`.
+
+    Raises:
+        EnvironmentFault: see `find`.
+    """
+    try:
+        return find(java.home)
+    except HostExhausted:
+        raise
+    except EnvironmentFault:
+        lazy = newest_by_release(map(Path, java.lazy_homes))
+        if java.home or not lazy:
+            raise
+        return _inspected(lazy.get(java.default) or lazy[max(lazy)])
 
 
 def find(home: str) -> Jdk:

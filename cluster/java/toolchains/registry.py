@@ -7,6 +7,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+import attrs
+
 from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
@@ -16,13 +18,27 @@ from cluster.java.host.errors import START_FAULTS, start_fault
 from cluster.java.host.startup_steps import in_thread
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk.artifact_cache import forget_all
+from cluster.java.jdk.discover import newest_by_release, read_version
 from cluster.java.toolchains.self_test import RetryRule
 from cluster.java.toolchains.toolchain import FURTHER, Toolchain, ToolchainContext
 from cluster.java.vm.pool import RunnerPool
+from cluster.limits import JDKS_MAX
+from cluster.wire.jobs import Program
+from cluster.wire.runtimes import in_order
 
 AGAIN_S = 5.0
 AGAIN_MAX_S = 60.0
 """Seconds between two attempts to start on a host that lacks something: `AGAIN_S`, doubled up to this."""
+
+
+@attrs.define
+class _LazyJdk:
+    """A JDK that is offered before it is prepared, and the jobs that wait for it."""
+
+    home: str
+    version: str
+    started: bool = False
+    waiters: list[Deferred[None]] = attrs.Factory(list)
 
 
 class Toolchains:
@@ -52,6 +68,16 @@ class Toolchains:
         self._doubted: set[int] = set()
         self._pauses: set[Deferred[None]] = set()
         self._stopping = False
+        self._lazy: dict[int, _LazyJdk] = {}
+        self._add_lazy_jdks()
+
+    def _add_lazy_jdks(self) -> None:
+        """Offer the JDKs of `java.lazy_homes` whose releases the worker has no other JDK for."""
+        java = self._context.java
+        taken = {self._own.release, *newest_by_release(map(Path, java.homes))}
+        for release, home in newest_by_release(map(Path, java.lazy_homes)).items():
+            if release not in taken and 1 + len(java.homes) + len(self._lazy) < JDKS_MAX:
+                self._lazy[release] = _LazyJdk(str(home), read_version(home))
 
     @property
     def all(self) -> tuple[Toolchain, ...]:
@@ -61,7 +87,35 @@ class Toolchains:
     @property
     def versions(self) -> tuple[str, ...]:
         """The versions of those that work, the worker's own first."""
-        return tuple(each.version for each in self._all if self._offered.get(each.release) is each)
+        ready = [each.version for each in self._all if self._offered.get(each.release) is each]
+        lazy = [each.version for release, each in self._lazy.items() if release not in self._offered]
+        return (*ready[:1], *in_order(ready[1:] + lazy))
+
+    def find_lazy(self, program: Program) -> int:
+        """Return a release that the program, its checker or its interactor needs prepared first; else 0."""
+        judging = program.judging
+        parts = (program, judging.checker, judging.interactor) if judging else (program,)
+        releases = (part.options.java for part in parts if part is not None)
+        return next((each for each in releases if each in self._lazy and each not in self._offered), 0)
+
+    def prepare_lazy(self, release: int) -> Deferred[None]:
+        """Prepare a lazy JDK; fires when it works or is withdrawn. Cancelling ends only the caller's wait."""
+        lazy = self._lazy[release]
+        waiter: Deferred[None] = Deferred(lazy.waiters.remove)
+        lazy.waiters.append(waiter)
+        if not lazy.started:
+            lazy.started = True
+            self._log.info("preparing JDK {version} for its first program", version=lazy.version)
+            self._prepare_home(lazy.home).addBoth(self._finish_lazy, release)
+        return waiter
+
+    def _finish_lazy(self, result: object, release: int) -> object:
+        lazy = self._lazy.pop(release)
+        if release not in self._offered and not self._stopping:
+            self._on_change()
+        while lazy.waiters:
+            lazy.waiters.pop(0).callback(None)
+        return result
 
     def choose(self, java: int) -> Toolchain | None:
         """Return the one for a program that asks for this feature release, or 0; None: it is not here now."""
@@ -73,13 +127,18 @@ class Toolchains:
     def prepare(self) -> Generator[Deferred[Any], Any, None]:
         """Prepare the further JDKs; never fails, and fires after the last."""
         for home in self._context.java.homes:
-            retry_rule, wait = RetryRule(), AGAIN_S
-            while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
-                yield self._rest(wait)
-                wait = min(2 * wait, AGAIN_MAX_S)
+            yield self._prepare_home(home)
         if not self._stopping:
             used = {f"{FURTHER}{toolchain.release}" for toolchain in self._all[1:]}
+            used.update(f"{FURTHER}{release}" for release in self._lazy)
             yield in_thread(self._context.reactor, _forget_unused, self._context.cache, used)
+
+    @inlineCallbacks
+    def _prepare_home(self, home: str) -> Generator[Deferred[Any], Any, None]:
+        retry_rule, wait = RetryRule(), AGAIN_S
+        while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
+            yield self._rest(wait)
+            wait = min(2 * wait, AGAIN_MAX_S)
 
     @inlineCallbacks
     def _try_to_add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, bool]:

@@ -4,6 +4,11 @@ java_package: "{{ __java_packages[ansible_facts['distribution_release']] }}"
 # Packages of further JDKs, for programs that ask for their version. node.yml names their directories in
 # java.homes, and the first one's in java.home.
 java_further_packages: []
+# A feature release, such as 25, to download as Eclipse Temurin and offer to programs. 0: none.
+java_download: 0
+# A .tar.gz archive of that release to download instead, and its checksum.
+java_download_url: ""
+java_download_sha256: ""
 # Libraries that programs may use. Empty: none; add some of your own, and name their jars in java.libraries.
 # They come after the JDK, because JUnit's package would else bring the distribution's default one.
 java_library_packages: [junit4, junit5, libassertj-core-java]

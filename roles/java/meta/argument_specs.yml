@@ -12,6 +12,18 @@ argument_specs:
         description: Packages of further JDKs, for programs that ask for their version.
         elements: str
         default: []
+      java_download:
+        type: int
+        description: A feature release, such as 25, to download as Eclipse Temurin and offer to programs.
+        default: 0
+      java_download_url:
+        type: str
+        description: A .tar.gz archive of that release to download instead.
+        default: ""
+      java_download_sha256:
+        type: str
+        description: The archive's checksum; required with a URL.
+        default: ""
       java_library_packages:
         type: list
         description: Libraries that programs may use.

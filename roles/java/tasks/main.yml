@@ -7,6 +7,13 @@
     cache_valid_time: 3600
   when: __java_wanted is not subset(__base_packages_there | default([]))
 
+- name: Install a JDK from an archive
+  ansible.builtin.include_tasks:
+    file: download.yml
+    apply:
+      tags: [java]
+  when: java_download | int > 0
+
 - name: Let bubblewrap make user namespaces
   ansible.builtin.copy:
     src: "{{ role_path }}/../../cluster/java/sandbox/apparmor-profile"

@@ -8,3 +8,5 @@ __java_packages:
 # What the role has on the host in the end.
 __java_wanted: >-
   {{ [java_package] + java_further_packages + java_sandbox_packages + java_library_packages }}
+# The role javacluster names the same directory in node.yml.
+__java_download_home: /usr/lib/jvm/javacluster-jdk-{{ java_download | int }}

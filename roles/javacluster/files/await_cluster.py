@@ -24,7 +24,8 @@ def ask(host: str, port: str, path: str) -> str:
         text = answer.read().decode(errors="replace")
     finally:
         connection.close()
-    if answer.status != http.HTTPStatus.OK:
+    # Gateways are updated first, so they miss a new default JDK until the workers follow.
+    if answer.status != http.HTTPStatus.OK and "the default JDK is missing" not in text:
         raise ValueError(f"{path}: {answer.status} {text.strip()}")
     return text
 

@@ -67,6 +67,10 @@ __javacluster_node:
 # What is added to it where tokens are asked for.
 __javacluster_tokens:
   gateway: {tokens_file: "{{ javacluster_directory }}/tokens.yml"}
+# What is added to it where the role java downloads a JDK.
+__javacluster_downloaded_jdk:
+  java:
+    lazy_homes: ["/usr/lib/jvm/javacluster-jdk-{{ java_download | default(0) | int }}"]
 # A gateway's secrets by file name; an empty one is not written.
 __javacluster_secrets:
   jobs-database: "{{ javacluster_jobs_database if javacluster_role == 'gateway' else '' }}"
@@ -80,6 +84,7 @@ __javacluster_document: >-
   {{ __javacluster_node | combine(__javacluster_tokens if javacluster_tokens_file else {},
      __javacluster_jobs_database if __javacluster_secrets['jobs-database'] else {},
      __javacluster_callback_key if __javacluster_secrets['callback.key'] else {},
+     __javacluster_downloaded_jdk if java_download | default(0) | int > 0 else {},
      javacluster_settings, javacluster_role_settings, recursive=true) }}
 # Settings that have come since release 0.1.0: an earlier release gets a node.yml without them.
 __javacluster_newer_settings:
@@ -87,6 +92,7 @@ __javacluster_newer_settings:
   - java.compiler_warmup_rounds
   - java.default
   - java.homes
+  - java.lazy_homes
   - java.libraries
   - limits_max.compile_s
   - limits_max.cpu_s

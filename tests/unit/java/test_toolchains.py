@@ -17,7 +17,9 @@ from cluster.errors import EnvironmentFault, HostExhausted
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk.find import Jdk
 from cluster.java.toolchains.registry import AGAIN_S, Toolchains
+from cluster.wire.jobs import Options
 from cluster.wire.runtimes import feature_release
+from tests.support.jdks import make_jdk
 
 
 class Fake:
@@ -57,7 +59,7 @@ class Fake:
 class Worker:
     """A worker whose own JDK is 17 and whose others are in directories named after their versions."""
 
-    def __init__(self, *homes: str, default: int = 0) -> None:
+    def __init__(self, *homes: str, default: int = 0, lazy: tuple[str, ...] = ()) -> None:
         self.clock = Clock()
         self.ends: list[Any] = []
         self.made: list[Fake] = []
@@ -67,7 +69,7 @@ class Worker:
         pool: Any = SimpleNamespace(sandboxes={}, expect=self.defaults.append, withdraw=self.withdrawn.append)
         context: Any = SimpleNamespace(
             reactor=self.clock,
-            java=JavaSettings(homes=homes, default=default),
+            java=JavaSettings(homes=homes, default=default, lazy_homes=lazy),
             cache=Path("/nowhere"),
         )
         self.pool, self.context = pool, context
@@ -79,7 +81,7 @@ class Worker:
         monkeypatch.setattr(
             "cluster.java.toolchains.registry.in_thread", lambda _, work, *args: succeed(work(*args))
         )
-        monkeypatch.setattr(jdk, "find_further", lambda home: Jdk(Path(home), home, ()))
+        monkeypatch.setattr(jdk, "find_further", lambda home: Jdk(Path(home), Path(home).name, ()))
         monkeypatch.setattr(
             "cluster.java.toolchains.registry.Toolchain", lambda _, *of, **how: Fake(self, *of, **how)
         )
@@ -191,3 +193,45 @@ def test_a_worker_that_stops_prepares_no_other(monkeypatch: pytest.MonkeyPatch) 
     worker.java.stop()
     worker.clock.pump([AGAIN_S] * 3)
     assert (len(worker.made), worker.clock.getDelayedCalls()) == (2, [])
+
+
+def lazy_worker(monkeypatch, tmp_path):
+    worker = Worker(lazy=tuple(str(make_jdk(tmp_path / name, name)) for name in ("17.0.2", "25.0.1")))
+    worker.prepare(monkeypatch)
+    return worker
+
+
+def asking_for(release):
+    return SimpleNamespace(options=Options(java=release), judging=None)
+
+
+def test_a_lazy_jdk_is_offered_at_once_and_prepared_once_for_all_who_wait(monkeypatch, tmp_path):
+    worker, tested = lazy_worker(monkeypatch, tmp_path), Deferred()
+    assert (worker.java.versions, worker.made) == (("17.0.15", "25.0.1"), [worker.own])
+    assert [worker.java.find_lazy(asking_for(release)) for release in (0, 17, 21, 25)] == [0, 0, 0, 25]
+    worker.ends = [tested]
+    cancelled, waiting = worker.java.prepare_lazy(25), worker.java.prepare_lazy(25)
+    cancelled.addErrback(lambda _: None).cancel()
+    assert not waiting.called
+    tested.callback(None)
+    assert waiting.called
+    assert (worker.java.find_lazy(asking_for(25)), worker.made[1:]) == (0, [worker.java.choose(25)])
+    assert (worker.java.versions, worker.java.choose(0)) == (("17.0.15", "25.0.1"), worker.own)
+
+
+def test_a_lazy_jdk_that_fails_is_withdrawn(monkeypatch, tmp_path):
+    worker = lazy_worker(monkeypatch, tmp_path)
+    worker.ends = [EnvironmentFault("broken")]
+    with capturedLogs():
+        assert worker.java.prepare_lazy(25).called
+    assert (worker.changes, worker.java.find_lazy(asking_for(25))) == ([("17.0.15",)], 0)
+
+
+def test_the_files_of_a_lazy_jdk_survive_a_restart(monkeypatch, tmp_path):
+    worker = Worker(lazy=(str(make_jdk(tmp_path / "25", "25")),))
+    worker.context.cache = tmp_path
+    kept = tmp_path / "java-25" / "image-0123456789abcdef.modules"
+    kept.parent.mkdir()
+    kept.touch()
+    worker.prepare(monkeypatch)
+    assert kept.exists()
