@@ -31,10 +31,8 @@ TEXT_MAX = 8192
 
 _RELEASE = frozenset({"--release", "--source", "-source"})
 _FLAGS: dict[str, tuple[str, Any]] = {
-    "-ea": ("assertions", True),
-    "-enableassertions": ("assertions", True),
-    "-da": ("assertions", False),
-    "-disableassertions": ("assertions", False),
+    **dict.fromkeys(("-ea", "-enableassertions", "-ea:...", "-enableassertions:..."), ("assertions", True)),
+    **dict.fromkeys(("-da", "-disableassertions"), ("assertions", False)),
     "--enable-preview": ("preview", True),
     "-parameters": ("parameters", True),
     "-Werror": ("werror", True),
@@ -116,6 +114,8 @@ def read_options(
                 chosen["stack_bytes"] = amount
             elif amount:
                 limits = msgspec.structs.replace(limits, memory_bytes=max(amount, MEMORY_MIN))
+        elif word == "-deprecation":
+            lint.append("deprecation")
         elif word.partition(":")[0] == _LINT:
             lint.extend(_warnings(word, ignored))
         elif word in _WITH_VALUE:

@@ -177,3 +177,18 @@ def test_runargs_are_split_as_by_the_shell(runargs):
 def test_runargs_with_an_open_quote_are_refused():
     with pytest.raises(ValueError, match="can't be split"):
         split_runargs(["it's"], pytest.fail)
+
+
+@pytest.mark.parametrize(
+    ("code", "name"),
+    [("public class Answer {} class Main {}", "Main.java"), ("public class Answer {} // class Main {}", "")],
+)
+def test_a_source_that_declares_main_is_compiled_as_main_java(gateway, code, name):
+    for request in (judge0(source_code=code), fusion(code=code)):
+        assert exchange(gateway, request)[0].sources[0].name == name
+
+
+def test_aliases_of_options_are_applied(gateway):
+    program, response, _ = exchange(gateway, judge0(compiler_options="-deprecation -ea:..."))
+    assert (program.options.lint, program.options.assertions) == (("deprecation",), True)
+    assert header(response, "X-Ignored") is None

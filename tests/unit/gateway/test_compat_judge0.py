@@ -126,7 +126,7 @@ def test_it_is_off_unless_it_is_switched_on() -> None:
 
 def test_a_submission_becomes_a_program_that_bypasses_the_cache(gateway: Gateway) -> None:
     asked = create(gateway, stdin="in", command_line_arguments="a 'b c' $x;y", language_id="91")
-    assert asked.sources == (Source("", SOURCE),)
+    assert asked.sources == (Source("Main.java", SOURCE),)
     assert asked.inputs == (Input(("a", "b c", "xy"), b"in"),)
     assert (gateway.arrived().use_cache, gateway.arrived().keep) == (False, False)
 
@@ -180,7 +180,7 @@ def test_texts_may_come_and_go_in_base64(gateway: Gateway) -> None:
     sent = body(source_code=encoded(SOURCE), stdin=encoded(b"\xff"), expected_output=encoded("x" * 60))
     gateway.result(post(gateway, sent, "?base64_encoded=true"))
     assert gateway.arrived().program == Program(
-        (Source("", SOURCE),), inputs=(Input((), b"\xff"),), options=Options(expected_class="Main")
+        (Source("Main.java", SOURCE),), inputs=(Input((), b"\xff"),), options=Options(expected_class="Main")
     )
     gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x" * 60, exit_code=0),)))
     answer = told(gateway, "?base64_encoded=true&fields=stdout,stdin,status_id,source_code")
@@ -234,7 +234,7 @@ def test_several_runs_share_the_capacity_for_output(gateway: Gateway) -> None:
 def test_additional_files_are_unpacked(gateway: Gateway) -> None:
     files = archive(words_txt=b"one", data__in_bin=b"\xff", lib__Helper_java=b"package lib;")
     program = create(gateway, additional_files=files)
-    assert program.sources == (Source("", SOURCE),)
+    assert program.sources == (Source("Main.java", SOURCE),)
     assert program.support == Support((Source("lib/Helper.java", "package lib;"),))
     assert [file.name for file in program.files] == ["data/in.bin", "lib/Helper.java", "words.txt"]
     assert program.main_class == "Main"
@@ -247,7 +247,7 @@ def test_workers_without_support_files_compile_all_sources(gateway: Gateway) -> 
     )
     program = create(gateway, additional_files=archive(Helper_java=b"class Helper {}", X_class=b"\xca"))
     assert (program.sources, program.files) == (
-        (Source("", SOURCE), Source("Helper.java", "class Helper {}")),
+        (Source("Main.java", SOURCE), Source("Helper.java", "class Helper {}")),
         (DataFile("X.class", b"\xca"),),
     )
 

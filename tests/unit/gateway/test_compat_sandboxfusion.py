@@ -89,7 +89,7 @@ def test_it_responds_to_a_ping(gateway: Gateway) -> None:
 
 def test_a_program_gets_the_time_it_asks_for_and_is_not_cached(gateway: Gateway) -> None:
     asked = program(gateway, stdin="5", run_timeout=30, compile_timeout=20)
-    assert asked.sources == (Source("", CODE),)
+    assert asked.sources == (Source("Main.java", CODE),)
     assert asked.inputs == (Input((), b"5"),)
     assert asked.options.assertions
     usual = Limits()
@@ -122,7 +122,7 @@ def test_limits_are_kept_within_those_of_the_gateway(
 def test_files_lie_beside_a_program_which_may_use_them(gateway: Gateway) -> None:
     files = in_base64(Main_java="no", Two_java="class Two {}", words_txt="a b", lib_jar="PK", X_class="x")
     asked = program(gateway, files=files | {"left/out": None})
-    assert asked.sources == (Source("", CODE),)
+    assert asked.sources == (Source("Main.java", CODE),)
     assert asked.files == (DataFile("words.txt", b"a b"),)
     assert asked.support == Support(
         (Source("Two.java", "class Two {}"),),

@@ -59,3 +59,13 @@ def test_the_script_with_an_ending_goes_first() -> None:
 def test_what_they_can_not_say_here_is_named(files: dict[str, bytes], words: str) -> None:
     with pytest.raises(Unreadable, match="^" + words.replace("|", r"\|")):
         read_scripts(files.items())
+
+
+@pytest.mark.parametrize("argument", ["$HOME", '"$1"', "*.java", "`date`"])
+def test_an_argument_that_a_shell_would_expand_is_refused(argument):
+    with pytest.raises(Unreadable, match="single quotes"):
+        read_scripts([("run", f"java Main {argument}".encode())])
+
+
+def test_a_quoted_argument_is_literal():
+    assert read_scripts([("run", b"java Main '$x' \"*\"")])[0].args == ("$x", "*")

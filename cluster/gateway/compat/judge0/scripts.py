@@ -102,7 +102,17 @@ def read_scripts(
     if not start:
         raise Unreadable("`run` names no class: write `java Main`")
     args = tuple(arg for arg in start[1:] if arg != "$@")
+    for arg in args:
+        if _is_expanded(arg, running):
+            raise Unreadable(f"`run` has `{arg[:_SHOWN]}`, but no shell expands it: put it in single quotes")
     return Start(_class_of(start[0], named, source_bytes), shlex.join(options), args), others
+
+
+def _is_expanded(word: str, script: str) -> bool:
+    """Whether a shell could replace this word of the script."""
+    if f"'{word}'" in script:
+        return False
+    return bool(set(word) & set("$`" if f'"{word}"' in script else "$`*?"))
 
 
 def _class_of(started: str, files: Mapping[str, bytes], source_bytes: int) -> str:

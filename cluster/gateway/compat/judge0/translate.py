@@ -15,13 +15,13 @@ from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
+from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.submitted_files import as_text, size_error, sort_contents, support_of, unpack
 from cluster.gateway.compat.support_files import with_files
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
-from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits, written
 from cluster.wire.jobs import Input, Options, Program, Source
 
@@ -46,8 +46,6 @@ MEMORY_LEAST = 2048
 _NO_SOURCES = (Source("Empty.java", ""),)
 """Of a program that comes compiled: the compiler wants a file."""
 
-_MAIN = "Main"
-"""The class that Judge0 starts."""
 
 _NO_EFFECT = ("enable_per_process_and_thread_time_limit", "enable_per_process_and_thread_memory_limit")
 _REQUEST_PARAMETERS = ("wait", "base64_encoded", "fields")
@@ -151,7 +149,7 @@ def submission_of(
     options = Options(
         java=release_of(language or 0, releases) or 0,
         stack_bytes=stack * KB if stack * KB > STACK_DEFAULT else 0,
-        expected_class=_MAIN,
+        expected_class=MAIN,
     )
     words = f"{start.options} {flags[:OPTIONS_MAX]}"
     options, limits = read_options(words, options, limits, maximum, ignored)
@@ -163,9 +161,12 @@ def submission_of(
     url = reader.string("callback_url")
     if url and (words := callback(url)):
         reader.wrong("callback_url", words)
-    own = Source("", _source_text(reader, source))
+    own = name_source(_source_text(reader, source), source_bytes)
+    if not start.main_class and any(name == own.name for name, _ in files):
+        ignored(f"{own.name} in additional_files")
+        files = [(name, data) for name, data in files if name != own.name]
     # Workers of 0.2.1 ignore `expected_class`, and might start a class from the other files.
-    main_class = _MAIN if files and _MAIN in read_declarations(own.text[:source_bytes]).names() else ""
+    main_class = MAIN if files and own.name else ""
     runs = int(reader.number("number_of_runs", 1, 1, RUNS_MAX) or 1)
     share = min(limits.output_bytes, OUTPUTS_MAX // (STREAMS * runs))
     program = Program(

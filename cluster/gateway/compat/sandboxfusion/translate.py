@@ -9,6 +9,7 @@ from typing import Any
 import msgspec
 
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
+from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
 from cluster.gateway.compat.submitted_files import size_error, sort_contents
@@ -56,8 +57,6 @@ _KILLED = -9
 _BINARIES = (".jar", ".class")
 _PLACE = re.compile(r" - at `(?:key in )?\$(.*)`$", re.DOTALL)
 _MISSING = re.compile(r"Object missing required field `(.*)`", re.DOTALL)
-_MAIN = "Main"
-"""The class that SandboxFusion starts."""
 _TEST_CLASS = re.compile(r"(?:^|[.$])Test|Tests?(?:$|\$)")
 """Matches the classes that JUnit's console launcher runs by default, and those nested in them."""
 
@@ -145,7 +144,7 @@ def call_of(
     # Unit tests are compiled with all sources that lie beside them, a program with those that it mentions.
     compiled = [source for source in contents.sources if tested and "/" not in source.name]
     if asked.code or not tested:
-        compiled.insert(0, Source("", asked.code))
+        compiled.insert(0, Source("", asked.code) if tested else name_source(asked.code, source_bytes))
     if not compiled:
         raise Unprocessable("there is no source here, and none in `files`", "code")
     support = Support(
@@ -157,7 +156,7 @@ def call_of(
         inputs=(Input((), stdin),),
         limits=limits,
         files=tuple(file for file in contents.files if file not in support.binaries),
-        options=Options() if tested else Options(assertions=True, expected_class=_MAIN),
+        options=Options() if tested else Options(assertions=True, expected_class=MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
     )
@@ -188,7 +187,7 @@ def _decoded(body: bytes) -> RunCode:
 def _files(asked: RunCode, source_bytes: int) -> list[tuple[str, bytes]]:
     """Return the files but for one with the name of the program's own, which takes its place there."""
     public = read_declarations(asked.code[:source_bytes]).public if asked.language == JUNIT else ""
-    own = f"{public or _MAIN}.java" if asked.code else ""
+    own = f"{public or MAIN}.java" if asked.code else ""
     found: list[tuple[str, bytes]] = []
     for name, content in asked.files.items():
         if content is None or name == own:
