@@ -44,7 +44,7 @@ from zope.interface import implementer
 
 from cluster.config import CompatSettings
 from cluster.errors import ConfigError, EnvironmentFault
-from cluster.gateway.callbacks.policy import LISTS, Policy
+from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.callbacks import CallbackAttempt, DueCallbacks
 from cluster.gateway.jobs.storage.records import LARGE, CallbackState

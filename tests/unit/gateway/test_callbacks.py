@@ -23,6 +23,7 @@ from zope.interface import implementer
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.gateway import ANYBODY
 from cluster.errors import ConfigError
+from cluster.gateway.callbacks.allowed_urls import NOT_ALLOWED, NOT_LISTED, Policy
 from cluster.gateway.callbacks.delivery import (
     CONCURRENCY_MAX,
     SIGNATURE,
@@ -32,7 +33,6 @@ from cluster.gateway.callbacks.delivery import (
     callbacks_of,
     guarded_put,
 )
-from cluster.gateway.callbacks.policy import NOT_ALLOWED, NOT_LISTED, Policy
 from cluster.net.disk.atomic_write import read_secret
 from tests.support.deferreds import failure_result_of, success_result_of
 from tests.unit.gateway.fakes import JOB, Gateway, returned
