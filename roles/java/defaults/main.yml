@@ -11,7 +11,14 @@ java_download_url: ""
 java_download_sha256: ""
 # Libraries that programs may use. Empty: none; add some of your own, and name their jars in java.libraries.
 # They come after the JDK, because JUnit's package would else bring the distribution's default one.
-java_library_packages: [junit4, junit5, libassertj-core-java]
+java_library_packages:
+  - junit4
+  - junit5
+  - libassertj-core-java
+  - libhamcrest-java
+  - libmockito-java
+  - libjavatuples-java
+  - libgoogle-gson-java
 # What confines the programs.
 java_sandbox_packages: [bubblewrap, libseccomp2]
 # The oldest JDK that serves.

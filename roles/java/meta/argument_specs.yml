@@ -32,6 +32,10 @@ argument_specs:
           - junit4
           - junit5
           - libassertj-core-java
+          - libhamcrest-java
+          - libmockito-java
+          - libjavatuples-java
+          - libgoogle-gson-java
       java_sandbox_packages:
         type: list
         description: What confines the programs.
