@@ -5,6 +5,7 @@ FROM ${BASE}
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         bubblewrap libseccomp2 openjdk-17-jdk-headless python3 python3-venv junit4 junit5 libassertj-core-java \
+        libhamcrest-java libmockito-java libjavatuples-java libgoogle-gson-java \
     && rm -rf /var/lib/apt/lists/*
 
 # These directories belong to the user because a new volume takes over the owner of what it covers.

@@ -15,17 +15,19 @@ LibraryName = Annotated[str, Meta(pattern=LIBRARY_NAME)]
 Version = Annotated[str, Meta(max_length=64)]
 
 
-class Library(msgspec.Struct, frozen=True):
+class Library(msgspec.Struct, frozen=True, omit_defaults=True):
     """A named set of jars on a worker.
 
     Attributes:
         packages: the shortest names that all its packages begin with, such as `org.junit.jupiter`.
         digest: of the jars' contents: outcomes with another one are not the same.
+        services: types that it has service providers for, such as `java.sql.Driver`.
     """
 
     name: LibraryName
     packages: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=64)] = ()
     digest: Annotated[str, Meta(max_length=64)] = ""
+    services: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=64)] = ()
 
 
 class Offer(msgspec.Struct, frozen=True, omit_defaults=True):

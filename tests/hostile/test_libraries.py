@@ -19,6 +19,10 @@ PLATFORM = "junit-platform-engine junit-platform-launcher junit-platform-console
 PLAIN = {
     "assertj": "assertj-core byte-buddy",
     "junit4": "junit4 hamcrest",
+    "hamcrest": "hamcrest",
+    "mockito": "mockito-core byte-buddy byte-buddy-agent objenesis",
+    "javatuples": "javatuples",
+    "gson": "gson",
     "junit5": f"{JUPITER} {PLATFORM} univocity-parsers picocli",
 }
 
@@ -54,6 +58,15 @@ USES = {
         f" public class M {{ {TESTS} public static void main(String[] a) {{"
         " org.junit.platform.console.ConsoleLauncher.main("
         '"--disable-ansi-colors", "--disable-banner", "-c", "M"); } }',
+    ),
+    "Mockito, Hamcrest, Gson and javatuples": (
+        ("gson", "hamcrest", "javatuples", "mockito"),
+        "import static org.mockito.Mockito.*; public class M { static class Dice { int roll() { return 1; } }"
+        " public static void main(String[] a) { Dice dice = mock(Dice.class);"
+        " when(dice.roll()).thenReturn(6);"
+        " System.out.print(new com.google.gson.Gson().toJson("
+        "org.javatuples.Pair.with(dice.roll(), 2).toList()));"
+        " verify(dice).roll(); org.hamcrest.MatcherAssert.assertThat(1, org.hamcrest.Matchers.is(2)); } }",
     ),
     "AssertJ": (
         ("assertj", "junit5"),

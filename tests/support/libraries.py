@@ -1,4 +1,4 @@
-"""The libraries that some tests need: JUnit and AssertJ, from the distribution's packages."""
+"""The libraries that some tests need, from the distribution's packages."""
 
 from __future__ import annotations
 
@@ -15,11 +15,14 @@ PACKAGES = {
     "junit4.jar": "junit4",
     "junit-jupiter-api.jar": "junit5",
     "assertj-core.jar": "libassertj-core-java",
+    "mockito-core.jar": "libmockito-java",
+    "javatuples.jar": "libjavatuples-java",
+    "gson.jar": "libgoogle-gson-java",
 }
 
 missing = [package for jar, package in PACKAGES.items() if not (JARS / jar).exists()]
 
 needs_libraries = pytest.mark.skipif(
     bool(missing) and not os.environ.get(REQUIRED),
-    reason=f"needs JUnit and AssertJ: apt-get install {' '.join(missing)}",
+    reason=f"needs libraries: apt-get install {' '.join(missing)}",
 )

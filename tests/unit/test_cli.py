@@ -498,7 +498,7 @@ def test_missing_libraries_are_reported_with_the_install_command(
     port = dead_port  # taken, so that no node starts
     up = ("up", "--directory", str(tmp_path / "c"), "--http-port", str(port), "--peers", "1")
     ran = _ran(*up, "--set", "java.libraries.junit4=[]")
-    assert "Install them with `apt-get install junit5 libassertj-core-java`" in ran.stdout
+    assert "Install them with `apt-get install junit5 libassertj-core-java libhamcrest-java " in ran.stdout
 
 
 def test_check_config_prints_a_line_for_each_problem(tmp_path: Path) -> None:

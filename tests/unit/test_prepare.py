@@ -106,6 +106,9 @@ def test_a_venv_module_that_is_missing_is_that_of_this_python(tmp_path: Path) ->
     assert said == (69, "sudo apt-get install -y --no-install-recommends python3.12-venv")
 
 
+LIBRARIES = "libassertj-core-java libhamcrest-java libmockito-java libjavatuples-java libgoogle-gson-java"
+
+
 def test_root_gets_the_libraries_that_are_missing(tmp_path: Path) -> None:
     (tmp_path / "jars").mkdir()
     (tmp_path / "jars" / "junit4.jar").touch()
@@ -113,10 +116,10 @@ def test_root_gets_the_libraries_that_are_missing(tmp_path: Path) -> None:
     apt = 'case "$*" in *install*) echo "$*" ;; esac'
     said = prepared(tmp_path, "jammy", "system", **there, id="echo 0", **{"apt-get": apt})
     assert said[0] == 0
-    assert said[1].endswith("install -y --no-install-recommends junit5 libassertj-core-java")
+    assert said[1].endswith(f"install -y --no-install-recommends junit5 {LIBRARIES}")
 
 
 def test_a_machine_that_cant_have_the_libraries_does_without(tmp_path: Path) -> None:
     there = {"javac": "echo javac 21", "bwrap": "exit 0", "setpriv": "exit 0"}
     status, said = prepared(tmp_path, "jammy", "system", **there, id="echo 0", **{"apt-get": "exit 100"})
-    assert (status, said) == (0, "going on without junit4 junit5 libassertj-core-java")
+    assert (status, said) == (0, f"going on without junit4 junit5 {LIBRARIES}")

@@ -25,6 +25,7 @@ from cluster.java.jdk.artifact_cache import (
     locked,
     states,
 )
+from cluster.java.uploads.jar_contents import MOCKITO_PACKAGE, MOCKITO_SETTINGS
 from cluster.limits import LIBRARIES_MAX
 from cluster.wire.runtimes import Library
 
@@ -37,6 +38,10 @@ _DEPTH = 3
 """A package without classes stands for those in it only from this depth on: `org` or `com.github` would claim
 what is nobody's."""
 _VERSIONS = "META-INF/"
+_SERVICE = re.compile(
+    r"META-INF/services/(?!org\.junit\.|javax\.annotation\.|com\.sun\.source\.)([\w.$]{1,200})"
+)
+"""Matches a list of providers, except those for JUnit and for the compiler, which programs do not load."""
 _MANIFEST = "META-INF/MANIFEST.MF"
 _CLASS_PATH = re.compile(rb"^class-path:.*\n(?: .*\n)*", re.IGNORECASE | re.MULTILINE)
 _SIGNATURE = re.compile(r"META-INF/[^/]+\.SF", re.IGNORECASE)
@@ -46,13 +51,15 @@ _UNUSUAL = re.compile(r"[^A-Za-z0-9._+-]")
 
 @attrs.frozen
 class _Provided:
-    """A library that a package of the distribution provides."""
+    """A library that a package of the distribution provides; `optional` jars are not in all its releases."""
 
     package: str
     jars: str
+    optional: str = ""
 
     def paths(self) -> tuple[Path, ...]:
-        return tuple(_JARS / f"{name}.jar" for name in self.jars.split())
+        optional = (_JARS / f"{name}.jar" for name in self.optional.split())
+        return (*(_JARS / f"{name}.jar" for name in self.jars.split()), *filter(Path.is_file, optional))
 
 
 _PROVIDED = {
@@ -65,6 +72,12 @@ _PROVIDED = {
     ),
     "junit-vintage": _Provided("junit5", "junit-vintage-engine"),
     "assertj": _Provided("libassertj-core-java", "assertj-core byte-buddy"),
+    "hamcrest": _Provided("libhamcrest-java", "hamcrest"),
+    "mockito": _Provided(
+        "libmockito-java", "mockito-core byte-buddy byte-buddy-agent objenesis", "mockito-junit-jupiter"
+    ),
+    "javatuples": _Provided("libjavatuples-java", "javatuples"),
+    "gson": _Provided("libgoogle-gson-java", "gson"),
 }
 
 
@@ -134,7 +147,7 @@ def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Librari
     if kept is None:
         return Libraries(missing=(*missing, "libraries were updated while they were copied"))
     offered = [
-        Library(name, _claims(library.packages, _others(found, name)), library.digest)
+        Library(name, _claims(library.packages, _others(found, name)), library.digest, library.services)
         for name, library in found.items()
     ]
     return Libraries(tuple(offered), tuple(missing), kept)
@@ -163,11 +176,13 @@ class _Found:
         jars: its files, without links.
         packages: packages with classes in them.
         digest: of the jars' names and contents.
+        services: types that it has service providers for.
     """
 
     jars: tuple[Path, ...]
     packages: frozenset[str]
     digest: str
+    services: tuple[str, ...]
 
     @classmethod
     def of(cls, jars: Iterable[Path]) -> _Found:
@@ -179,6 +194,7 @@ class _Found:
         """
         real = tuple(jar.resolve(strict=True) for jar in jars)
         packages: set[str] = set()
+        services: set[str] = set()
         digest = hashlib.sha256()
         for jar in real:
             with jar.open("rb") as file:
@@ -186,9 +202,14 @@ class _Found:
                 try:
                     with zipfile.ZipFile(file) as archive:
                         packages.update(_packages(archive.namelist()))
+                        services.update(
+                            found[1] for found in map(_SERVICE.fullmatch, archive.namelist()) if found
+                        )
                 except zipfile.BadZipFile as error:
                     raise zipfile.BadZipFile(f"{jar} is no jar ({error})") from error
-        return cls(real, frozenset(packages), digest.hexdigest()[:32])
+        if MOCKITO_PACKAGE in packages:
+            digest.update(MOCKITO_SETTINGS)
+        return cls(real, frozenset(packages), digest.hexdigest()[:32], tuple(sorted(services))[:_NAMES_MAX])
 
 
 def _packages(names: Iterable[str]) -> Iterator[str]:
@@ -244,6 +265,10 @@ def _keep(found: Mapping[str, _Found], directory: Path) -> Artifact | None:
                 tree = work / path.name
                 for name, library in found.items():
                     _copy(library.jars, tree / name)
+                    if MOCKITO_PACKAGE in library.packages:
+                        settings = tree / name / "00-settings.jar"
+                        settings.write_bytes(MOCKITO_SETTINGS)
+                        settings.chmod(0o644)
                 finish(tree)
                 tree.rename(path)
         return hold(path, made_of)

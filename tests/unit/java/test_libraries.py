@@ -108,11 +108,24 @@ def test_a_library_that_lacks_a_jar_is_left_out_and_named(tmp_path: Path) -> Non
     found.release()
 
 
+def test_services_are_advertised_except_those_of_junit_and_the_compiler(tmp_path: Path) -> None:
+    services = (
+        "java.sql.Driver",
+        "javax.annotation.processing.Processor",
+        "org.junit.platform.engine.TestEngine",
+    )
+    jars = [jar(tmp_path / f"{name}.jar", [], more=f"META-INF/services/{name}") for name in services]
+    found = prepare({"mine": jars}, tmp_path)
+    assert found.offered[0].services == ("java.sql.Driver",)
+    found.release()
+
+
 def test_one_command_installs_what_is_lacking(packages: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert install_advice() == "apt-get install junit4 junit5 libassertj-core-java"
+    others = "libmockito-java libjavatuples-java libgoogle-gson-java"
+    assert install_advice() == f"apt-get install junit4 junit5 libassertj-core-java libhamcrest-java {others}"
     for name in ("junit4", "hamcrest"):
         jar(packages / f"{name}.jar", ["org.junit"])
-    assert install_advice({"junit5"}) == "apt-get install libassertj-core-java"
+    assert install_advice({"junit5"}) == f"apt-get install libassertj-core-java {others}"
     monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "arch"})
     assert install_advice() == ""
 

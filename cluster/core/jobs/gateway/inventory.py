@@ -101,13 +101,24 @@ class Inventory:
             return program
         return msgspec.structs.replace(program, options=options, judging=judging)
 
-    def _mentioned(self, asked: Iterable[str], sources: Iterable[Source]) -> set[str]:
+    def _mentioned(self, asked: Iterable[str], sources: Collection[Source]) -> set[str]:
         """Return the libraries that are asked for, and those of other packages that the sources mention."""
         libraries = set(asked)
-        for providers in self._mentions.of(sources):
+        # Packages with one candidate first: that library may have the others too, as JUnit 4 has Hamcrest.
+        for providers in sorted(self._mentions.of(sources), key=len):
             if not libraries & providers:
                 libraries.add(min(providers))
-        return libraries
+        return libraries | self._find_providers(libraries, sources)
+
+    def _find_providers(self, libraries: set[str], sources: Iterable[Source]) -> set[str]:
+        """Return the service providers for the sources that one worker has along with these libraries.
+
+        Nobody asked for them, so workers that differ in them must not make a program unsupported.
+        """
+        providers = self._mentions.find_providers(sources)
+        offers = self._covering(Options(libraries=tuple(libraries))) if providers else ()
+        choices = (providers & {library.name for library in offer.libraries} for offer in offers)
+        return max(choices, key=lambda names: (len(names), sorted(names)), default=set())
 
     def _with_libraries(self, judging: Judging) -> Judging:
         """Fill in the libraries of checker and interactor."""

@@ -17,8 +17,10 @@ from cluster.wire.jobs import Input, Program, Source, UnitTests
 from cluster.wire.runtimes import Library
 
 _FOREIGN = re.compile(
-    r"(?<![\w.$])(?:import\s+(?!(?:static\s+)?(?:javax?|jdk)\.)\w|(?:com|edu|io|net|org)\.[a-z])"
+    r"(?<![\w.$])(?:import\s+(?!(?:static\s+)?(?:javax?|jdk)\.)\w|(?:com|edu|io|net|org)\.[a-z]|javax?\.sql\.)"
 )
+_COMMON_PACKAGES = frozenset({"java.io", "java.lang", "java.util", "java.nio.file"})
+"""Most programs mention these, and need no provider of their services."""
 
 
 _OLD_TESTS = re.compile(r"(?<![\w.$])(?:org\.junit\.(?!jupiter\.|platform\.|vintage\.)|junit\.framework\.)")
@@ -107,7 +109,11 @@ class LibraryDetector:
     def __init__(self, libraries: Iterable[Library]) -> None:
         """Learn the packages of these libraries; one name may stand for several versions of a library."""
         names: dict[str, set[str]] = defaultdict(set)
+        self._providers: dict[str, set[str]] = defaultdict(set)
         for library in libraries:
+            for service in library.services:
+                for trigger in _triggers(service):
+                    self._providers[trigger].add(library.name)
             for package in library.packages:
                 names[package].add(library.name)
         self._by_root: dict[str, list[_Package]] = defaultdict(list)
@@ -131,6 +137,24 @@ class LibraryDetector:
             text = strip_comments(source.text) if candidates else ""
             found.update({each.start: each.libraries for each in candidates if each.mention.search(text)})
         return list(found.values())
+
+    def find_providers(self, sources: Iterable[Source]) -> set[str]:
+        """Return all libraries with providers for an API that is mentioned, such as the JDBC drivers."""
+        found: set[str] = set()
+        for source in sources:
+            candidates = [trigger for trigger in self._providers if trigger in source.text]
+            text = strip_comments(source.text) if candidates else ""
+            found.update(*(self._providers[trigger] for trigger in candidates if trigger in text))
+        return found
+
+
+def _triggers(service: str) -> tuple[str, ...]:
+    """Return texts of which a program that uses a service has one: usually the package of its API."""
+    package, _, name = service.rpartition(".")
+    api = package.removesuffix(".spi")
+    if not api or api in _COMMON_PACKAGES:
+        return (name.rpartition("$")[2] or service,)
+    return ("java.sql.", "javax.sql.") if api == "java.sql" else (f"{api}.",)
 
 
 def _mention(package: str, names: Iterable[str]) -> re.Pattern[str]:
