@@ -79,6 +79,7 @@ nav:
       - Run a program: http/run.md
       - Tests by input and output: http/tests.md
       - JUnit tests: http/unit-tests.md
+      - Libraries and jars: http/libraries.md
       - Asynchronous jobs: http/jobs.md
       - Uploaded files: http/files.md
       - Callbacks (webhooks): http/call-backs.md
