@@ -36,7 +36,7 @@ class _Error:
     code: str
 
 
-TOP_LEVEL_MEMBER = Feature("A method or field outside a class", 25)
+_TOP_LEVEL_MEMBER = Feature("A method or field outside a class", 25)
 _COMPACT_MAIN = Feature("A `main` method without a class", 25)
 _RECORD_PATTERN = Feature("A record pattern", 21)
 _UNNAMED = Feature("The unnamed variable `_`", 22)
@@ -47,8 +47,8 @@ _SYNTAX = tuple(
     for feature, message, code in (
         # An indented `static void main` is more often the result of a misplaced brace.
         (_COMPACT_MAIN, _OUTSIDE_CLASS, r"^(?:\s*+|(?:public |static )+)void main ?\("),
-        (TOP_LEVEL_MEMBER, _OUTSIDE_CLASS, r"^(?!import |package )\w[\w<>\[\],. ]* \w++(?:\(| ?=)"),
-        (TOP_LEVEL_MEMBER, r"^(?:unnamed|implicitly declared) classes are a preview", ""),
+        (_TOP_LEVEL_MEMBER, _OUTSIDE_CLASS, r"^(?!import |package )\w[\w<>\[\],. ]* \w++(?:\(| ?=)"),
+        (_TOP_LEVEL_MEMBER, r"^(?:unnamed|implicitly declared) classes are a preview", ""),
         (Feature("`import module`", 25), r"expected|^module imports are a preview", r"^\s*import module \w"),
         (
             Feature("A statement before `super(...)` or `this(...)`", 25),
@@ -89,7 +89,7 @@ _CLASSES = {
 _ENDS = "getFirst getLast addFirst addLast removeFirst removeLast reversed"
 _MAP_ENDS = "firstEntry lastEntry pollFirstEntry pollLastEntry putFirst putLast reversed"
 _VIEWS = "sequencedKeySet sequencedValues sequencedEntrySet"
-METHODS = {
+_METHODS = {
     (owner.rpartition(".")[2], method): Feature(f"`{owner}.{method}()`", release)
     for release, package, owners, methods in (
         (18, "java.lang", "Math StrictMath", "ceilDiv ceilMod divideExact"),
@@ -170,8 +170,8 @@ def _match(error: _Error, own_types: Collection[str]) -> Iterator[Feature]:
     if method := _MISSING_METHOD.search(error.message):
         name, owner = method.groups()
         is_own = owner in own_types or error.file.rpartition("/")[2] == f"{owner}.java"
-        if not is_own and (owner, name) in METHODS:
-            yield METHODS[owner, name]
+        if not is_own and (owner, name) in _METHODS:
+            yield _METHODS[owner, name]
     elif (missing := _MISSING_CLASS.search(error.message)) and (name := missing[1] or missing[2]) in _CLASSES:
         yield Feature(f"The JDK's class `{name}`", _CLASSES[name])
     if version := _CLASS_VERSION.search(error.message):
@@ -184,6 +184,8 @@ def format_hint(feature: Feature, jdk: int, available: Iterable[int]) -> str:
     if feature.release <= jdk:
         return f"{needs}, but the option `release` is lower. Raise or remove it."
     fact = f"{needs}, but the program was compiled with Java {jdk}."
+    if feature is _TOP_LEVEL_MEMBER:
+        fact += " Move it into a class, or check the braces before it."
     if chosen := min((release for release in available if release >= feature.release), default=0):
         return f"{fact} This cluster has Java {chosen}: select it (`--java {chosen}`, or the option `java`)."
     lts = next((release for release in LTS_RELEASES if release >= feature.release), feature.release)

@@ -22,9 +22,11 @@ from cluster.api.schemas import (
     RestartedEvent,
     RunResult,
 )
+from cluster.cli.class_path import build_class_path, run_with_uploads, select_jars, unread_build_hint
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.sources import files_of, read_data, read_sources, sources_of
+from cluster.client.jars import LocalJar, hash_jars
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import Verdict
 
@@ -105,6 +107,20 @@ def _parse_properties(
     metavar="NAME",
     help="Library for the class path, such as junit5. Not needed for libraries that the sources import.",
 )
+@click.option(
+    "--jar",
+    "jars",
+    multiple=True,
+    type=click.Path(path_type=Path, exists=True, dir_okay=False),
+    help="Jar for the class path.",
+)
+@click.option(
+    "--dependency",
+    "coordinates",
+    multiple=True,
+    metavar="GROUP:ARTIFACT:VERSION",
+    help="Maven artifact for the class path, with its dependencies. Needs Maven on this host.",
+)
 @click.option("--release", metavar="VERSION", help="Java release to compile for, as with `javac --release`.")
 @click.option("--preview", is_flag=True, help="Allow preview features, as `--enable-preview` does.")
 @click.option(
@@ -137,6 +153,8 @@ def run(
     stdin: Any,
     limits: dict[str, float],
     libraries: tuple[str, ...],
+    jars: tuple[Path, ...],
+    coordinates: tuple[str, ...],
     files: tuple[Path, ...],
     *,
     fresh: bool,
@@ -148,7 +166,8 @@ def run(
 
     The program gets the arguments after -- and the standard input. Files that are no Java sources are data:
     the program finds them in its working directory, by their paths from the nearest common folder. From a
-    folder, all files are sent except hidden files and compiled classes.
+    folder, all files are sent except hidden files and compiled classes. Jars go on the class path. If you
+    name a pom.xml or a Gradle script, so do its dependencies.
 
     Output appears while the program runs. Ctrl-C cancels the program. If the gateway requires a token, set
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
@@ -158,8 +177,11 @@ def run(
     """
     found = files_of(files)
     sources = sources_of(found, files)
+    texts = read_sources(sources)
+    named_jars = select_jars(found, texts.values())
+    class_path = build_class_path([*jars, *named_jars], coordinates, files)
     request = {
-        **_read_program(found, sources),
+        **_read_program(found, sources, texts, named_jars),
         "main_class": main_class,
         "args": ctx.meta.get("rest", ()),
         "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
@@ -171,14 +193,25 @@ def run(
         request["java"] = options
     if libraries:
         request["libraries"] = libraries
+    local: dict[str, LocalJar] = {}
+    if class_path:
+        request["jars"] = hash_jars(class_path, local)
     where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
-    if as_json:
+
+    def attempt() -> ProgramResult:
+        if not as_json:
+            return _follow(client.follow_program(where, request, fresh=fresh, token=token))
         with _spinner():
-            result = awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
+            return awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
+
+    result = run_with_uploads(attempt, where, token, local)
+    if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
-        result = _follow(client.follow_program(where, request, fresh=fresh, token=token))
         _show(result, sources)
+        compiler_text = result.compilation.text if result.compilation else ""
+        if hint := result.hint or unread_build_hint(found, files, compiler_text):
+            click.echo(f"hint: {hint}", err=True)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
@@ -259,13 +292,16 @@ def _event_bytes(event: OutputEvent) -> bytes:
     return event.text.encode() if isinstance(event.text, str) else b""
 
 
-def _read_program(files: list[Path], sources: list[Path]) -> dict[str, Any]:
+def _read_program(
+    files: list[Path], sources: list[Path], texts: dict[str, str], jars: list[Path]
+) -> dict[str, Any]:
     """Return the files for a request; several sources keep their names and folders.
 
     A single one is sent without its name, as the compiler names it after its public class.
     """
-    data = {name: client.content_of(contents) for name, contents in read_data(files, sources).items()}
-    texts = read_sources(sources)
+    data = {
+        name: client.content_of(contents) for name, contents in read_data(files, [*sources, *jars]).items()
+    }
     if len(texts) > 1:
         return {"files": texts | data}
     return {"source": next(iter(texts.values())), **({"files": data} if data else {})}

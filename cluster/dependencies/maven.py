@@ -15,6 +15,7 @@ import shlex
 import shutil
 import subprocess
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 
 import attrs
@@ -35,30 +36,32 @@ _GOAL = "org.apache.maven.plugins:maven-dependency-plugin:build-classpath"
 _CHANGING_VERSION = re.compile(r"^[\[(]|SNAPSHOT$|^LATEST$|^RELEASE$")
 
 
-def resolve(declarations: Declarations) -> tuple[Path, ...]:
+def resolve(declarations: Declarations, on_start: Callable[[], None] = lambda: None) -> tuple[Path, ...]:
     """Return the jars of all scopes, with their transitive dependencies, in class path order.
+
+    `on_start` is called before each start of Maven, which may download for minutes.
 
     Raises:
         DependencyError: Maven or an artifact is missing, or a declaration is invalid.
     """
-    declarations = _inherit_parents(declarations).expand()
+    declarations = _inherit_parents(declarations, on_start).expand()
     own = find_jars(declarations)
     if not declarations.dependencies:
         return own
     _check_versions(declarations)
-    files = [file for file in _resolve_cached(declarations) if file.suffix != ".pom"]
+    files = [file for file in _resolve_cached(declarations, on_start) if file.suffix != ".pom"]
     if other := [file.name for file in files if file.suffix != ".jar"]:
         raise DependencyError(f"{other[0]} is not a jar: remove or exclude that dependency")
     return tuple(dict.fromkeys((*own, *files)))
 
 
-def _inherit_parents(declarations: Declarations) -> Declarations:
+def _inherit_parents(declarations: Declarations, on_start: Callable[[], None]) -> Declarations:
     """Fetch parent POMs as data. As real parents, they would make Maven load their build extensions."""
     for _ in range(PARENTS_MAX):
         if declarations.parent is None:
             return declarations
         parent = attrs.evolve(declarations.expand_dependency(declarations.parent), exclusions=(("*", "*"),))
-        files = _resolve_cached(Declarations((parent,), repositories=declarations.repositories))
+        files = _resolve_cached(Declarations((parent,), repositories=declarations.repositories), on_start)
         if len(files) != 1:
             raise DependencyError(f"Maven did not return the parent POM {parent}: check its coordinate")
         declarations = declarations.inherit(read_pom(read_text(files[0])))
@@ -74,7 +77,7 @@ def _check_versions(declarations: Declarations) -> None:
             raise DependencyError(f"{entry} has no version: add one, or import a BOM that manages it")
 
 
-def _resolve_cached(declarations: Declarations) -> list[Path]:
+def _resolve_cached(declarations: Declarations, on_start: Callable[[], None]) -> list[Path]:
     pom = write_pom(declarations)
     command = os.environ.get(COMMAND_VARIABLE, "").strip() or "mvn"
     entry = _cache_entry(pom, command)
@@ -82,7 +85,9 @@ def _resolve_cached(declarations: Declarations) -> list[Path]:
         cached = [Path(name) for name in json.loads(entry.read_bytes())]
         if cached and all(file.is_file() for file in cached):
             return cached
-    files = _run_maven(command, pom, declarations)
+    maven = _find_maven(command, declarations)
+    on_start()
+    files = _run_maven(maven, pom, declarations)
     versions = (dependency.version for dependency in declarations.dependencies + declarations.managed)
     if not any(map(_CHANGING_VERSION.search, versions)):
         # The cache is optional, and a partly written entry is invalid JSON, which counts as a miss.
@@ -116,8 +121,8 @@ def _find_maven(command: str, declarations: Declarations) -> list[str]:
     return [os.path.abspath(program), *options]
 
 
-def _run_maven(command: str, pom: str, declarations: Declarations) -> list[Path]:
-    arguments = [*_find_maven(command, declarations), "--batch-mode", _GOAL]
+def _run_maven(maven: list[str], pom: str, declarations: Declarations) -> list[Path]:
+    arguments = [*maven, "--batch-mode", _GOAL]
     arguments += ["-Dmdep.outputFile=classpath.txt", "-DoutputEncoding=UTF-8"]
     with tempfile.TemporaryDirectory(prefix="javacluster-maven-") as name:
         folder = Path(name)

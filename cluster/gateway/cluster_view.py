@@ -11,8 +11,9 @@ from cluster.config import Member
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
+from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.wire.messages import NodeFacts
-from cluster.wire.runtimes import Offer, in_order
+from cluster.wire.runtimes import Offer, feature_release, in_order
 
 
 class ShownState(enum.StrEnum):
@@ -178,8 +179,10 @@ def view_of(
             )
         )
     trouble = next((row.trouble for row in rows if row.id == snapshot.me), "")
-    reason = _not_ready(snapshot, trouble, unreached)
     requests = snapshot.work.client_requests
+    reason = _not_ready(snapshot, trouble, unreached)
+    if not reason and requests is not None:
+        reason = describe_missing_default(requests.default_java, requests.offers)
     return ClusterView(
         me=snapshot.me,
         role=snapshot.role,
@@ -193,6 +196,17 @@ def view_of(
         not_ready_reason=reason,
         offers=requests.offers if requests is not None else (),
         default_java=requests.default_java if requests is not None else 0,
+    )
+
+
+def describe_missing_default(default_java: int, offers: Sequence[Offer]) -> str:
+    """Return why a gateway is not ready if workers have reported their JDKs and none has the default."""
+    releases = sorted({feature_release(version) for offer in offers for version in offer.java})
+    if not default_java or not releases or default_java in releases:
+        return ""
+    return (
+        f"{DEFAULT_JDK_MISSING}: java.default is {default_java}, but the workers have only Java "
+        f"{', '.join(map(str, releases))}: install it, or change java.default"
     )
 
 

@@ -16,7 +16,7 @@ from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
-from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.dependencies import NodeDependencies
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.lost_line_ends import hint_for
@@ -30,13 +30,13 @@ from cluster.gateway.routes.files import FILE
 from cluster.gateway.routes.interfaces import WithSlashes
 from cluster.gateway.routes.interfaces_openapi import SCHEMES, compat_paths
 from cluster.gateway.routes.openapi import Description, document
-from cluster.gateway.routes.responses import job_reply
+from cluster.gateway.routes.responses import hint_of, job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
 from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.routes.v1 import Api
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.ids import Role
-from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
+from cluster.wire.jobs import Outcome, Program, Verdict
 
 
 class GatewaySite(NodeSite):
@@ -125,12 +125,15 @@ class GatewaySite(NodeSite):
             read_cache=read, write_cache=write, tenant=caller.name or "", share=caller.share
         )
         response = await self._gateway.run(program, options)
-        return job_reply(response, self._hint(program, response.result))
+        return job_reply(response, self._hint(program, response))
 
-    @staticmethod
-    def _hint(program: Program, result: Outcome | Refusal) -> str:
+    def _hint(self, program: Program, response: JobResponse) -> str:
+        result = response.result
         failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
-        return hint_for(program.sources[0].text) if failed else ""
+        if failed and (lost_line_ends := hint_for(program.sources[0].text)):
+            return lost_line_ends
+        hint = hint_of(response, self._dependencies.view)
+        return f"Hint: {hint}\n" if hint else ""
 
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
         """Read programs only of senders that may send them, and no faster than they may."""

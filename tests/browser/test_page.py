@@ -278,3 +278,8 @@ def test_a_killed_leader_turns_red_by_itself_and_another_leads(page: Page, clust
     assert cluster.command("start", str(old)).code == 0
     page.until(lambda: page.rows()[old] in {"good", "lead"}, "it is back")
     assert f"node {old} is back" in page.get("news").text
+
+
+def test_a_program_for_a_newer_java_runs_or_names_its_release(page: Page) -> None:
+    page.write('void main() { IO.println("new"); }')
+    assert page.run() == "OK" or "needs Java 25" in page.get("message").text

@@ -134,7 +134,8 @@ class Mcp:
         response: JobResponse = await self._bridge.in_reactor(
             lambda: Deferred.fromCoroutine(known.run(program, options))
         )
-        result = result_of(response)
+        view = await self._bridge.in_reactor(known.node.view)
+        result = result_of(response, lambda: view)
         if isinstance(result, Problem):
             if isinstance(response.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:
                 raise NotTaken(result.detail, response.result.retry_after_s)

@@ -222,12 +222,13 @@ def _compile_summary(result: ProgramResult, compiler: str) -> str:
     return _sentences(
         f"The program does not compile with Java {result.java}: {count}, the first one in "
         f"{errors[0].file}, line {errors[0].line}",
-        *_compiler_advice(compiler),
+        *_compiler_advice(result, compiler),
     )
 
 
-def _compiler_advice(compiler: str) -> list[str]:
-    return _advice(_NOT_JAVA, compiler)[:1] or _advice(_COMPILER_ADVICE, compiler)
+def _compiler_advice(result: ProgramResult, compiler: str) -> list[str]:
+    hint = [result.hint] if result.hint else []
+    return _advice(_NOT_JAVA, compiler)[:1] or hint or _advice(_COMPILER_ADVICE, compiler)
 
 
 def _advice(known: tuple[tuple[re.Pattern[str], str], ...], text: str) -> list[str]:
@@ -337,7 +338,7 @@ def format_junit_result(result: ProgramResult, sources: Mapping[str, str]) -> JU
             summary += f" {TESTS_MAX} of them are listed."
         if _errors(result) or any(test.verdict is TestVerdict.COMPILE_ERROR for test in tests):
             left_out = "What does not compile was left out, with the tests that need it."
-            summary = _sentences(summary, left_out, *_compiler_advice(compiler))
+            summary = _sentences(summary, left_out, *_compiler_advice(result, compiler))
         if any(test.verdict is TestVerdict.TIME_LIMIT for test in tests):
             summary += " For a test that ran too long, look for a loop that does not end, or pass `time_s`."
     elif result.verdict is Verdict.COMPILE_ERROR:

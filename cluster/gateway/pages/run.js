@@ -145,7 +145,8 @@ function result(told, live, seconds) {
     one?.peak_memory_bytes ? `${Math.round(one.peak_memory_bytes / 2 ** 20)} MiB` : "",
   ];
   const message = told.verdict === "compile_error" && told.compilation.diagnostics.length ? "" : told.message;
-  announce(GROUP[told.verdict] ?? "limit", WORDS[told.verdict] ?? told.verdict, facts.filter(Boolean).join(" · "), message);
+  announce(GROUP[told.verdict] ?? "limit", WORDS[told.verdict] ?? told.verdict, facts.filter(Boolean).join(" · "),
+    [message, told.hint].filter(Boolean).join(" "));
   mark(told.compilation?.diagnostics ?? []);
   phases(told, seconds);
   const blocks = [];

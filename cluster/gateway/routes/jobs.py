@@ -57,6 +57,7 @@ class JobRoutes:
         self._complete = complete
         self._many = ManyJobRoutes(dependencies, reader.read_batched, complete)
         self._access = dependencies.access
+        self._view = dependencies.node.view
         self._clock = dependencies.node.clock
         self._responded = dependencies.node.observer.responded
         self._holder = dependencies.holder
@@ -86,14 +87,14 @@ class JobRoutes:
                 text = f"the job with this key is still in the queue: GET /v1/jobs/{job.id} later"
                 return json_reply(JobResponse(job.id, Outcome(Verdict.EXPIRED, text)))
         assert job.response is not None  # noqa: S101 (for the type checker: it was waited for)
-        return json_reply(job.response)
+        return json_reply(job.response, self._view)
 
     async def run_streaming(self, request: Request, sent: ParsedRequest) -> Reply | None:
         """Stream the events of the request's job; without a key the job is forgotten at the end."""
         job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(sent)
         try:
             if job.response is not None and isinstance(result_of(job.response), Problem):
-                return json_reply(job.response)
+                return json_reply(job.response, self._view)
             await self._stream(request, RUN, job, 0)
         finally:
             if not sent.key:
@@ -193,7 +194,7 @@ class JobRoutes:
     def _document(self, job: StoredJob) -> JobDocument:
         """Return a job's document, without the runs if its outcome is large."""
         large = large_outcome(job.response)
-        known = None if job.response is None else result_of(job.response, runs=large is None)
+        known = None if job.response is None else result_of(job.response, self._view, runs=large is None)
         problem = known if isinstance(known, Problem) else None
         return JobDocument(
             job=job.id,

@@ -14,7 +14,7 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from http import HTTPStatus
 from itertools import chain
 
@@ -23,6 +23,7 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.schemas import CompilationResult, Problem, ProgramResult, RunResult
 from cluster.core.shared.sizes import outcome_bytes
+from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.problems import (
     JSON,
@@ -41,12 +42,17 @@ from cluster.gateway.server.body_stream import (
     with_runs,
 )
 from cluster.gateway.suite_results import points_of, tests_text
+from cluster.java_releases import find_newer_feature, format_hint
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
+from cluster.wire.runtimes import feature_release
 
 OUTPUT_HEADING = b"Standard output:\n"
 """The line above what a program had written before it failed."""
 
 CANCELLED_RETRY_S = 1.0
+
+View = Callable[[], ClusterView] | None
+"""Returns the cluster's state, for the remedy in a hint; None for responses without compiler output."""
 
 STATUS_OF_VERDICT: Mapping[Verdict, HTTPStatus] = {
     Verdict.OK: HTTPStatus.OK,
@@ -115,7 +121,7 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
             status = HTTPStatus.BAD_REQUEST  # as for all that is wrong with a program here
         return Reply(status, f"{result.reason.value}: {result.message}\n".encode(), TEXT, headers)
     if result.unit_tests:
-        return Reply(status, tests_text(result.unit_tests).encode(errors="replace"), TEXT, headers)
+        return Reply(status, (tests_text(result.unit_tests) + hint).encode(errors="replace"), TEXT, headers)
     run = _decisive_run(result)
     if truncated := _truncated(run):
         headers["X-Output-Truncated"] = truncated
@@ -206,7 +212,20 @@ def large_outcome(response: JobResponse | None) -> Outcome | None:
     return result
 
 
-def result_of(response: JobResponse, *, runs: bool = True) -> ProgramResult | Problem:
+def hint_of(response: JobResponse, view: View) -> str:
+    """Return the hint for a program that needs a newer Java, or an empty string.
+
+    It is never stored with a result, because the remedy changes with the cluster's JDKs.
+    """
+    compilation = response.result.compilation if isinstance(response.result, Outcome) else None
+    if compilation is None or not compilation.text:
+        return ""
+    jdk = feature_release(compilation.java)
+    feature = find_newer_feature(compilation.text, jdk) if jdk else None
+    return format_hint(feature, jdk, map(feature_release, view().jdks()) if view else ()) if feature else ""
+
+
+def result_of(response: JobResponse, view: View = None, *, runs: bool = True) -> ProgramResult | Problem:
     """Return the program's result; or, if it was the cluster that failed, the problem.
 
     Without `runs` the result has an empty list of them: large ones are sent in chunks.
@@ -216,12 +235,12 @@ def result_of(response: JobResponse, *, runs: bool = True) -> ProgramResult | Pr
         return _problem(response.job, result)
     if result.verdict in OURS:
         has_results = result.runs or result.unit_tests
-        partial = _program_result(response, result, runs=runs) if has_results else None
+        partial = _program_result(response, result, view, runs=runs) if has_results else None
         return msgspec.structs.replace(_problem(response.job, result), result=partial)
-    return _program_result(response, result, runs=runs)
+    return _program_result(response, result, view, runs=runs)
 
 
-def _program_result(response: JobResponse, result: Outcome, *, runs: bool) -> ProgramResult:
+def _program_result(response: JobResponse, result: Outcome, view: View, *, runs: bool) -> ProgramResult:
     compilation = result.compilation
     points, points_max = points_of(result)
     return ProgramResult(
@@ -242,6 +261,7 @@ def _program_result(response: JobResponse, result: Outcome, *, runs: bool) -> Pr
             main_class=compilation.main_class,
             entry=compilation.entry,
         ),
+        hint=hint_of(response, view) or UNSET,
         points=points,
         points_max=points_max,
         left_out=result.left_out or UNSET,
@@ -252,10 +272,10 @@ def _program_result(response: JobResponse, result: Outcome, *, runs: bool) -> Pr
     )
 
 
-def json_reply(response: JobResponse) -> Reply:
+def json_reply(response: JobResponse, view: View = None) -> Reply:
     """The response of `POST /v1/run`: 200 whatever the verdict of the program."""
     large = large_outcome(response)
-    result = result_of(response, runs=large is None)
+    result = result_of(response, view, runs=large is None)
     body = msgspec.json.encode(result)
     status, kind = HTTPStatus.OK, JSON
     if isinstance(result, Problem):

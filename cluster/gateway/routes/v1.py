@@ -56,7 +56,9 @@ class Api:
             return await self._job_routes.run_streaming(request, attrs.evolve(sent, progress=True))
         if sent.key:
             return await self._job_routes.run(request, sent)
-        return json_reply(await self._dependencies.run(sent.program, sent.options))
+        return json_reply(
+            await self._dependencies.run(sent.program, sent.options), self._dependencies.node.view
+        )
 
     async def runtimes(self, _request: Request) -> Reply:
         """The JDKs of the live nodes, the libraries, and the limits."""

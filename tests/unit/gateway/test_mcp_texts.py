@@ -187,6 +187,10 @@ def test_refusals_of_a_gateway_name_the_tools_arguments() -> None:
             not_compiled("';' expected"),
             "does not compile with Java 17.0.9: one error, the first one in Main.java, line 2.",
         ),
+        (
+            msgspec.structs.replace(not_compiled("';' expected"), hint="It needs Java 25."),
+            "2. It needs Java 25.",
+        ),
         (not_compiled("package org.acme does not exist"), "`java_environment` lists the libraries"),
         (not_compiled("illegal character: '`'"), "without the lines that have ```"),
         (not_compiled("illegal character: '\\'"), "without a backslash before them"),

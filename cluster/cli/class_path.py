@@ -1,0 +1,80 @@
+"""The jars of `javacluster run`: given as files, or resolved from coordinates and build files."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Any, cast
+
+import click
+
+from cluster.api.jars import JAR_ENDING, JARS_MAX
+from cluster.api.schemas import ProgramResult
+from cluster.client.blocking import send_to
+from cluster.client.calls import PATIENCE_S, Call
+from cluster.client.encoding import build_headers
+from cluster.client.errors import Rejected
+from cluster.client.jars import LocalJar, steps_with_jars
+from cluster.errors import JobError
+from cluster.java_source import strip_comments
+
+BUILD_FILES = ("pom.xml", "build.gradle", "build.gradle.kts")
+"""As in `cluster.dependencies`, which is imported only when it is needed, to keep start-up fast."""
+
+
+def select_jars(files: Sequence[Path], sources: Iterable[str]) -> list[Path]:
+    """Return the jars among a program's files. One whose name is in the code is data that it opens."""
+    jars = [file for file in files if file.suffix == JAR_ENDING]
+    code = "\n".join(map(strip_comments, sources)) if jars else ""
+    return [jar for jar in jars if jar.name not in code]
+
+
+def build_class_path(jars: Sequence[Path], coordinates: Sequence[str], given: Sequence[Path]) -> list[Path]:
+    """Return the jars, then the dependencies of the coordinates and of a build file among `given`.
+
+    Raises:
+        JobError: a dependency cannot be resolved, or there are too many jars.
+    """
+    builds = [path for path in given if path.name in BUILD_FILES]
+    if len(builds) > 1:
+        raise JobError(f"{builds[0]} and {builds[1]} are both build files: name one")
+    found = list(jars)
+    if builds or coordinates:
+        from cluster.dependencies import Declarations, parse_coordinate, read_build_file, resolve
+
+        declared = read_build_file(builds[0]) if builds else Declarations()
+        found += resolve(
+            declared.add(*map(parse_coordinate, coordinates)),
+            on_start=lambda: click.echo("resolving dependencies with Maven", err=True),
+        )
+    unique = list({jar.resolve(): jar for jar in found}.values())
+    if len(unique) > JARS_MAX:
+        raise JobError(f"the class path has {len(unique)} jars, over the limit of {JARS_MAX}: remove some")
+    return unique
+
+
+def unread_build_hint(files: Sequence[Path], given: Sequence[Path], compiler_text: str) -> str:
+    """Return a hint if a package is missing and a build file was only sent as data."""
+    builds = [file for file in files if file.name in BUILD_FILES]
+    if not builds or any(file in given for file in builds) or " does not exist" not in compiler_text:
+        return ""
+    return f"To use the dependencies of {builds[0]}, name that file in the command."
+
+
+def run_with_uploads(
+    attempt: Callable[[], ProgramResult], gateway: str, token: str | None, jars: Mapping[str, LocalJar]
+) -> ProgramResult:
+    """Call `attempt`; if the gateway lacks one of the jars, upload them and call it again."""
+    run = Call("POST", "/v1/run", ProgramResult, build_headers(token or ""), jars=jars)
+    steps = steps_with_jars(run)
+    step: Call[Any] = next(steps)
+    try:
+        while True:
+            try:
+                response = attempt() if step is run else send_to(gateway, step, PATIENCE_S)
+            except Rejected as error:
+                step = steps.throw(error)
+            else:
+                step = steps.send(response)
+    except StopIteration as end:
+        return cast(ProgramResult, end.value)
