@@ -99,13 +99,19 @@ _COMMON = (
 )
 
 
-_PATIENT = (
+_JIT = (
     "-XX:Tier3InvocationThreshold=2000",
     "-XX:Tier3MinInvocationThreshold=1000",
     "-XX:Tier3CompileThreshold=10000",
+    "-XX:Tier4InvocationThreshold=20000",
+    "-XX:Tier4MinInvocationThreshold=2400",
+    "-XX:Tier4CompileThreshold=60000",
+    "-XX:Tier4BackEdgeThreshold=160000",
+    "-XX:FreqInlineSize=120",
+    "-XX:InlineSmallCode=1000",
 )
-"""Flags that compile methods to machine code only after ten times as many calls as by default: for a short
-program, compiling costs more than it gains. Loops are compiled as early as by default."""
+"""The JIT compilers C1 (tier 3) and C2 (tier 4) start later than by default, and C2 inlines less: their CPU
+time counts as the program's, and a short program never regains it."""
 
 _ARCHIVE = ("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0")
 """Flags that map the CDS archive at the address it was made for: at any other, every pointer in it would have
@@ -121,9 +127,20 @@ _COLLECTOR = (
 """Garbage collector for programs: on JDK 17, only G1 can use the objects in a CDS archive (decision 12).
 
 The flags turn off G1's work to shorten pauses: no client waits for a single pause, and a short run never
-regains what that work costs. On newer JDKs the serial collector would need 4 % less CPU time, but it
-divides the heap: an object of more than two thirds of the memory limit would not fit.
+regains what that work costs. The serial collector is no faster than this, and it divides the heap: an object
+of more than two thirds of the memory limit would not fit.
 """
+
+_NO_REFINEMENT = ("-XX:-G1UseConcRefinement",)
+"""Makes G1 scan changed old objects once, in the next pause, instead of again after each change. Refinement
+more than doubles the CPU time of a program that updates a large map."""
+_REFINEMENT_SWITCH_SINCE = 20
+_NO_REFINEMENT_17 = (
+    "-XX:G1ConcRefinementThreads=0",
+    "-XX:-G1UseAdaptiveConcRefinement",
+    "-XX:G1ConcRefinementGreenZone=100000",  # in buffers of 256 cards: enough for a heap of 12 GiB
+)
+"""The same for JDKs that lack that flag."""
 
 _COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=3"
 """The common pool of a machine with four CPU cores. With fewer than two threads in it, `CompletableFuture`
@@ -172,13 +189,19 @@ def stack_room(limits: Limits, stack_bytes: int, caps: Limits) -> int:
 
 
 def program_flags(
-    limits: Limits, processors: int = 1, *, stack_bytes: int = MAIN_STACK_BYTES, preview: bool = False
+    limits: Limits,
+    processors: int = 1,
+    *,
+    java: int = 17,
+    stack_bytes: int = MAIN_STACK_BYTES,
+    preview: bool = False,
 ) -> tuple[str, ...]:
     """Return the flags for a program's JVM.
 
     Args:
         limits: only the memory limit is used here; time, output and threads are watched from outside.
         processors: the number that `availableProcessors` returns.
+        java: feature release of the JDK.
         stack_bytes: stack of the main thread.
         preview: whether the JVM runs classes that use preview features.
     """
@@ -187,9 +210,9 @@ def program_flags(
         *_heap(parts),
         *_COMMON,
         *_ARCHIVE,
-        *_PATIENT,
         *_SILENT,
-        "-XX:TieredStopAtLevel=1",
+        *_JIT,
+        *(_NO_REFINEMENT if java >= _REFINEMENT_SWITCH_SINCE else _NO_REFINEMENT_17),
         # The `java` program makes the main thread, and reads only the first; the JVM reads the last.
         f"-Xss{stack_bytes}",
         f"-XX:ThreadStackSize={STACK_BYTES // 1024}",

@@ -1,0 +1,41 @@
+"""The JIT compiler C2 and the garbage collector, as programs see them."""
+
+from __future__ import annotations
+
+import pytest
+
+from cluster.limits import MIB
+from tests.support.java_driver import JavaDriver
+
+
+def main(body: str) -> str:
+    return f"public class M {{ public static void main(String[] a) throws Exception {{ {body} }} }}"
+
+
+def test_c2_is_on(java: JavaDriver) -> None:
+    body = """System.out.print(java.lang.management.ManagementFactory
+        .getPlatformMXBean(com.sun.management.HotSpotDiagnosticMXBean.class)
+        .getVMOption("TieredStopAtLevel").getValue());"""
+    run = java.run(main(body))
+    assert run.stdout == b"4", run.stderr
+
+
+def test_an_array_of_nearly_the_whole_memory_limit_fits(java: JavaDriver) -> None:
+    body = "byte[] all = new byte[220 << 20]; System.out.print(all.length >> 20);"
+    run = java.run(main(body), memory_bytes=256 * MIB, cpu_s=5)
+    assert run.stdout == b"220", run.message
+
+
+@pytest.mark.exhaustive
+def test_a_compiled_loop_does_not_hold_up_other_threads(java: JavaDriver) -> None:
+    """Without safepoints in counted loops, the collection and the exit would wait for the loop's end."""
+    body = """
+        Thread spinner = new Thread(() -> {
+            long x = 1;
+            for (int i = 0; i < Integer.MAX_VALUE; i++)
+                for (int j = 0; j < Integer.MAX_VALUE; j++) x = x * 31 + j;
+            System.out.print(x);
+        });
+        spinner.setDaemon(true); spinner.start(); Thread.sleep(500); System.gc(); System.out.print("done");"""
+    run = java.run(main(body), cpu_s=2)
+    assert run.stdout == b"done", run.message
