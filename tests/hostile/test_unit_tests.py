@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import time
+from contextlib import suppress
+from pathlib import Path
+
 import pytest
 
 from cluster.java.host.libraries import install_advice
@@ -188,3 +192,25 @@ def test_tests_of_junit_4_and_3_run_too(java: JavaDriver) -> None:
         "testThree": "failed",
     }
     assert {(test.expected, test.actual) for test in outcome.unit_tests} == {(None, None), ("x", "y")}
+
+
+@pytest.mark.exhaustive
+def test_junit_comes_from_the_cds_archive(java: JavaDriver) -> None:
+    body = """assertTrue(System.getProperty("java.vm.info").contains("sharing"));
+        var loader = ClassLoader.getSystemClassLoader();
+        assertSame(loader, Test.class.getClassLoader());
+        assertTrue(Test.class.getProtectionDomain().getCodeSource().getLocation()
+            .getPath().endsWith(".jar"));"""
+    tests = f"{IMPORTS} class ATest {{ @Test void one() {{ {body} }} }}"
+    for _ in range(8):  # from then on, the warm pool has a JVM for unit tests
+        assert verdicts(graded(java, tests)) == {"one": "passed"}
+    deadline = time.monotonic() + 30
+    while not any("-junit-" in read_mounts(pid) for pid in java.jvms()):
+        assert time.monotonic() < deadline, "no JVM has the archive"
+        time.sleep(0.05)
+
+
+def read_mounts(pid: int) -> str:
+    with suppress(OSError):
+        return Path(f"/proc/{pid}/mountinfo").read_text()
+    return ""

@@ -75,9 +75,9 @@ public final class Launcher {
         boolean here = argv.length > 0;  // standard input and output serve when the archive is made
         FileInputStream control = new FileInputStream(here ? FileDescriptor.in : Host.descriptor(CONTROL));
         channel = new FileOutputStream(here ? FileDescriptor.out : Host.descriptor(CHANNEL));
-        String classPath = System.getProperty("java.class.path");
-        String directory = first(classPath);
         Libraries.prepare();
+        String classPath = Libraries.without(System.getProperty("java.class.path"));
+        String directory = first(classPath);
         prepare();
         write(record('R', new byte[0]));
         UnitTests tests = null;

@@ -27,6 +27,18 @@ final class Libraries {
                 && source.getLocation().getPath().startsWith(directory.concat(File.separator));
     }
 
+    /** The rest of a class path after the jars of libraries, with which it begins for the sake of a CDS archive. */
+    static String without(String classPath) {
+        int start = 0;
+        while (directory != null && classPath.startsWith(directory.concat(File.separator), start)) {
+            start = classPath.indexOf(File.pathSeparatorChar, start) + 1;
+            if (start == 0) {
+                return "";
+            }
+        }
+        return classPath.substring(start);
+    }
+
     /** The class path of these libraries, in their order; empty for none. */
     static String classPath(Iterable<String> names) {
         StringBuilder path = new StringBuilder();

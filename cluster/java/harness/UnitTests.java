@@ -6,13 +6,16 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TimeZone;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import jdk.internal.vm.annotation.Hidden;
 
 /**
@@ -47,15 +50,16 @@ final class UnitTests {
         }
         this.classPath = Libraries.classPath(libraries).concat(java.io.File.pathSeparator).concat(classPath);
         ClassLoader system = ClassLoader.getSystemClassLoader();
-        Host.setClassPath(system, this.classPath);
-        System.setProperty("java.class.path", this.classPath);
+        if (!this.classPath.equals(System.setProperty("java.class.path", this.classPath))) {
+            Host.setClassPath(system, this.classPath);
+        }
         Map<String, byte[]> classes = new HashMap<>();
         for (int count = in.readInt(); count > 0; count--) {
             String name = new String(bytes(in), StandardCharsets.UTF_8).replace('/', '.');
             classes.put(name, bytes(in));
         }
         Class<?> type = new Own(system, classes).loadClass(DRIVER);
-        driver = (BiConsumer<String[], Consumer<byte[]>>) type.getConstructor().newInstance();
+        driver = (BiConsumer<String[], Consumer<byte[]>>) type.getConstructor(Supplier.class).newInstance(new Zone());
     }
 
     private static byte[] bytes(DataInputStream in) throws IOException {
@@ -96,6 +100,19 @@ final class UnitTests {
         OutputStream printed = new BufferedOutputStream(new Printed(), BUFFER);
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         driver.accept(arguments, teller);
+    }
+
+    /** Reads the default time zone without loading one, if this class is part of {@code java.base}. */
+    private static final class Zone implements Supplier<TimeZone> {
+        @Override
+        public TimeZone get() {
+            try {
+                Field field = TimeZone.class.getDeclaredField("defaultTimeZone");
+                return field.trySetAccessible() ? (TimeZone) field.get(null) : TimeZone.getDefault();
+            } catch (ReflectiveOperationException | SecurityException inaccessible) {
+                return TimeZone.getDefault();
+            }
+        }
     }
 
     /** The driver's classes come from here even if the program has some of the same names. */

@@ -217,7 +217,7 @@ def discard(path: Path) -> bool:
     held = os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NOFOLLOW)
     try:
         fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        for archive in path.parent.glob(f"{path.stem}*.jsa"):
+        for archive in set(path.parent.glob(f"{path.stem}*.jsa")) - {path}:
             archive.unlink()
         with _work_directory(path.parent, path.name.partition("-")[0]) as away:
             path.rename(away / path.name)  # half removed under its own name, it would seem complete

@@ -9,8 +9,11 @@ from __future__ import annotations
 import os
 import subprocess
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path, PurePath
+
+import attrs
 
 from cluster.java.host.startup_steps import next_part
 from cluster.java.jdk.artifact_cache import building, clear_unfinished, why_untrusted
@@ -31,6 +34,25 @@ MAKE_S = 60.0
 """How long each of the commands that make the archive may take before the archive is given up."""
 
 
+@attrs.frozen
+class Training:
+    """A run of the launcher whose classes are archived.
+
+    Attributes:
+        flags: further flags of its JVM.
+        orders: its standard input.
+        dump_flags: further flags of the JVM that writes the archive.
+    """
+
+    flags: tuple[str, ...]
+    orders: bytes
+    dump_flags: tuple[str, ...] = ()
+
+
+Trainer = Callable[[Path], Training | None]
+"""Prepares a training run in an empty work directory; returns None if it can't."""
+
+
 def prepare(java: Sequence[str], archive: Path, jdk: Jdk) -> bool:
     """Make the archive if there is none that works; return whether there is one now.
 
@@ -44,56 +66,61 @@ def prepare(java: Sequence[str], archive: Path, jdk: Jdk) -> bool:
         archive: where it is, or will be.
         jdk: has compiled the training program, whose run shows which classes are needed.
     """
+    return ensure(java, archive, partial(_train, jdk))
+
+
+def ensure(java: Sequence[str], archive: Path, trainer: Trainer, jars: Sequence[str] = ()) -> bool:
+    """Like `prepare`, for any training run; the classes that it loads from `jars` are archived too."""
     java = (*java, *archive_flags())
     try:
         clear_unfinished(archive.parent, _KIND)
-        return _works(java, archive) or _make(java, archive, jdk)
+        return _works(java, archive, jars) or _make(java, archive, trainer, jars)
     except OSError:
         return False
 
 
-def _works(java: Sequence[str], archive: Path) -> bool:
+def _works(java: Sequence[str], archive: Path, jars: Sequence[str] = ()) -> bool:
     """Whether a JVM that must use the archive starts; that JVM ends by itself, as it gets no task."""
     if not archive.exists() or why_untrusted(archive):
         return False
-    return succeeds((*java, "-Xshare:on", f"-XX:SharedArchiveFile={archive}", LAUNCHER, "here"), b"")
+    class_path = ("-cp", os.pathsep.join(jars)) if jars else ()
+    return succeeds((*java, *class_path, "-Xshare:on", f"-XX:SharedArchiveFile={archive}", LAUNCHER, "here"))
 
 
-def _make(java: Sequence[str], archive: Path, jdk: Jdk) -> bool:
+def _train(jdk: Jdk, work: Path) -> Training | None:
+    compiled = training_classes(jdk, work.parent)
+    library = _library(compiled, work / "libraries")
+    task = encode_task(
+        bytes(2 * NONCE_BYTES),
+        "run",
+        MIB,
+        MAIN_CLASS,
+        (),
+        compiled,
+        options=Options(libraries=(library,)),
+        marker=make_marker(),
+        stdin=b"",
+    )
+    return Training((f"-D{LIBRARIES}={work / 'libraries'}",), WARM_ORDER * STEPS + task) if compiled else None
+
+
+def _make(java: Sequence[str], archive: Path, trainer: Trainer, jars: Sequence[str]) -> bool:
     with building(archive.parent, _KIND) as work:
         empty, classes, names, fresh = (work / name for name in ("empty", "app", "names", "fresh"))
         empty.mkdir()
         classes.mkdir()
-        compiled = _compiled(jdk, archive.parent)
-        library = _library(compiled, work / "libraries")
-        task = encode_task(
-            bytes(2 * NONCE_BYTES),
-            "run",
-            MIB,
-            MAIN_CLASS,
-            (),
-            compiled,
-            options=Options(libraries=(library,)),
-            marker=make_marker(),
-            stdin=b"",
-        )
-        train = (
-            *java,
-            f"-D{LIBRARIES}={work / 'libraries'}",
-            "-Xshare:off",
-            f"-XX:DumpLoadedClassList={names}",
-            "-cp",
-            str(classes),
-            LAUNCHER,
-            "here",
-        )
-        if not compiled or not succeeds(train, WARM_ORDER * STEPS + task):
+        training = trainer(work)
+        if training is None:
+            return False
+        record = ("-Xshare:off", f"-XX:DumpLoadedClassList={names}")
+        launcher = ("-cp", os.pathsep.join((*jars, str(classes))), LAUNCHER, "here")
+        if not succeeds((*java, *training.flags, *record, *launcher), training.orders):
             return False
         dump = ("-Xshare:dump", f"-XX:SharedClassListFile={names}", f"-XX:SharedArchiveFile={fresh}")
-        if not succeeds((*java, *dump, "-cp", str(empty)), b""):
+        if not succeeds((*java, *training.dump_flags, *dump, "-cp", os.pathsep.join(jars) or str(empty))):
             return False
         fresh.chmod(0o644)
-        if not _works(java, fresh):
+        if not _works(java, fresh, jars):
             return False
         with fresh.open("rb") as file:
             os.fsync(file.fileno())
@@ -111,7 +138,7 @@ def _library(classes: dict[str, bytes], directory: Path) -> str:
     return name
 
 
-def _compiled(jdk: Jdk, directory: Path) -> dict[str, bytes]:
+def training_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
     """Return the classes of the training program by name; none if it did not compile."""
     return {PurePath(path).stem: data for path, data in classes_of(jdk, directory, TRAINING).items()}
 

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path
 
 from cluster.java.jdk import cds_archive as archive
-from cluster.java.jdk import compiler_archive
+from cluster.java.jdk import compiler_archive, junit_archive
 from cluster.java.jdk import modules_image as image
 from cluster.java.jdk.artifact_cache import Artifact, discard, locked, states
 from cluster.java.jdk.find import Jdk
@@ -46,12 +48,12 @@ class Launch:
         self._jdk = jdk
         self._jar = jar
         self._confined = confined
-        self._libraries: tuple[str, ...] = ()
-        if libraries is not None:
-            self._libraries = (f"-D{LIBRARIES}={INSIDE_LIBRARIES if confined else libraries}",)
+        self._libraries = libraries
+        self._libraries_inside = INSIDE_LIBRARIES if confined else str(libraries)
         self.jars = JarCache(jar.parent, libraries, INSIDE_LIBRARIES if confined else "")
         self._for_compiler = self._compiler_archive()
         self._archive: Artifact | None = None
+        self._junit: junit_archive.JunitArchive | None = None
         self._image: Artifact | None = None
         self._outdated: list[Artifact] = []
 
@@ -61,38 +63,49 @@ class Launch:
             return compiler_archive.hold(self._jar, made_of)
         return None
 
-    def mounted_files(self, *, for_program: bool) -> dict[str, str]:
+    def mounted_files(self, *, for_program: bool, tested_with: Collection[str] = ()) -> dict[str, str]:
         """Return which of our files the sandbox mounts, and the path of each inside.
 
         Args:
             for_program: whether this is for a program's JVM, not for the compiler's.
+            tested_with: the libraries with which the JVM will run unit tests; empty if it runs none.
         """
         mounts = self.jars.mounts
         if for_program and self._image:
             mounts[str(self._image.path)] = str(image.modules_of(self._jdk))
         else:
             mounts[str(self._jar)] = _INSIDE_JAR
-        if used := self._archive if for_program else self._for_compiler:
+        if used := self._choose_archive(tested_with)[0] if for_program else self._for_compiler:
             mounts[str(used.path)] = _INSIDE_ARCHIVE
         return mounts
 
-    def class_path(self, *, for_program: bool, classes: str = _CLASS_PATH) -> list[str]:
+    def class_path(
+        self, *, for_program: bool, classes: str = _CLASS_PATH, tested_with: Collection[str] = ()
+    ) -> list[str]:
         """Return the class path flags: the compiler gets the harness, a program its own classes.
 
         Both get the path of the libraries. Which of them a program uses, its order says.
 
         Args:
-            for_program: as for `mounted_files`.
+            for_program, tested_with: as for `mounted_files`.
             classes: the program's class path; the launcher writes the classes to its first directory.
         """
         jar = _INSIDE_JAR if self._confined else str(self._jar)
+        libraries = [f"-D{LIBRARIES}={self._libraries_inside}"] if self._libraries else []
         if not for_program:
-            return [*self._archive_flag(self._for_compiler), *self._libraries, "-cp", jar]
-        return [*self._jvm_flags(jar), *self._libraries, "-cp", classes]
+            return [*self._archive_flag(self._for_compiler), *libraries, "-cp", jar]
+        used, jars = self._choose_archive(tested_with)
+        class_path = os.pathsep.join((*jars, classes))
+        return [*self._archive_flag(used), *self._boot_flags(), *libraries, "-cp", class_path]
 
-    def _jvm_flags(self, jar: str) -> list[str]:
-        argv = self._archive_flag(self._archive)
-        return argv if self._image else [*argv, f"-Xbootclasspath/a:{jar}"]
+    def _choose_archive(self, tested_with: Collection[str]) -> tuple[Artifact | None, tuple[str, ...]]:
+        """Return the archive for a program's JVM, and the jars that its class path must begin with."""
+        if self._junit and self._junit.suits(tested_with):
+            return self._junit.artifact, self._junit.jars
+        return self._archive, ()
+
+    def _boot_flags(self) -> list[str]:
+        return [] if self._image else [f"-Xbootclasspath/a:{_INSIDE_JAR if self._confined else self._jar}"]
 
     def _archive_flag(self, used: Artifact | None) -> list[str]:
         if used is None:
@@ -102,7 +115,7 @@ class Launch:
     def prepare(self, bwrap: str) -> bool:
         """Make or find image and archive; return whether there is an archive.
 
-        Takes some five seconds at a first start. An image for which no archive can be made is not used:
+        Takes some ten seconds at a first start. An image for which no archive can be made is not used:
         without an archive, the launcher starts as fast from the jar.
         """
         directory = self._jar.parent
@@ -127,18 +140,33 @@ class Launch:
 
         The archive is made with `origin` mounted as in the sandbox.
         """
-        prefix: tuple[str, ...] = ()
         made = origin.with_suffix(".jsa") if self._confined else origin.with_name(f"{origin.stem}-bare.jsa")
+        if not archive.prepare(self._java(origin, bwrap), made, self._jdk):
+            return False
+        self._archive = Artifact(made)
+        if self._libraries:
+            java = self._java(origin, bwrap, self._libraries)
+            self._junit = junit_archive.prepare(
+                java,
+                made,
+                self._jdk,
+                self._libraries,
+                self._libraries_inside,
+                in_image=self._image is not None,
+            )
+        return True
+
+    def _java(self, origin: Path, bwrap: str, libraries: Path | None = None) -> tuple[str, ...]:
+        """Return the command for a JVM that sees `origin` and `libraries` where the sandbox has them."""
+        prefix: tuple[str, ...] = ()
         if self._confined:
             inside = str(image.modules_of(self._jdk)) if self._image else _INSIDE_JAR
-            run = () if self._image else ("--tmpfs", str(Path(_INSIDE_JAR).parent))
+            run = ("--tmpfs", str(Path(_INSIDE_JAR).parent)) if libraries or not self._image else ()
             # The directory comes first, as it may contain the JDK (`readable`), and so what is mounted in it.
             prefix = (bwrap, "--dev-bind", "/", "/", *run, "--bind", str(origin.parent), str(origin.parent))
+            prefix += ("--ro-bind", str(libraries), INSIDE_LIBRARIES) if libraries else ()
             prefix += ("--ro-bind", str(origin), inside, "--")
-        flags = self._jvm_flags(_INSIDE_JAR if self._confined else str(self._jar))
-        if archive.prepare((*prefix, str(self._jdk.java), *flags), made, self._jdk):
-            self._archive = Artifact(made)
-        return self._archive is not None
+        return (*prefix, str(self._jdk.java), *self._boot_flags())
 
     def drop_outdated(self) -> None:
         """Check whether the JDK was updated meanwhile.
@@ -148,6 +176,8 @@ class Launch:
         if self._for_compiler and not self._for_compiler.fits():
             self._outdated.append(self._for_compiler)
             self._for_compiler = None
+        if self._junit and not self._junit.artifact.fits():
+            self._stop_using_junit()
         if (self._image and not self._image.fits()) or (self._archive and not self._archive.fits()):
             self._stop_using()
 
@@ -155,6 +185,12 @@ class Launch:
         """Start no more JVMs from image and archive, but hold both: earlier JVMs may have yet to map them."""
         self._outdated += filter(None, (self._image, self._archive))
         self._image = self._archive = None
+        self._stop_using_junit()
+
+    def _stop_using_junit(self) -> None:
+        if self._junit:
+            self._outdated.append(self._junit.artifact)
+        self._junit = None
 
     def release(self) -> None:
         """Stop holding image and archives; no JVM may still run from them."""

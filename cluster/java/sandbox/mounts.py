@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import cache
 from pathlib import Path
 
 from cluster.java.jdk.find import Jdk
@@ -71,6 +72,7 @@ def mount_arguments(
     return [*argv, *(() if root else ("--remount-ro", "/")), "--chdir", "/tmp"]  # noqa: S108
 
 
+@cache
 def _covered(path: str) -> bool:
     """Return whether a file system in memory hides this path of the root."""
     return any(Path(path).is_relative_to(directory) for directory in MEMORY_DIRECTORIES)

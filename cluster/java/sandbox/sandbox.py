@@ -157,18 +157,26 @@ class Sandbox:
         """Whether system calls are filtered."""
         return bool(self._filter)
 
-    def command(self, java: Sequence[str], kernel_limits: KernelLimits, *, for_program: bool) -> list[str]:
+    def command(
+        self,
+        java: Sequence[str],
+        kernel_limits: KernelLimits,
+        *,
+        for_program: bool,
+        tested_with: Sequence[str] = (),
+    ) -> list[str]:
         """Return the whole argument vector of a confined JVM.
 
         Args:
             java: the JVM's flags, then its main class and what follows.
             kernel_limits: the size of `/tmp`, and the limits where this node can't set them from outside.
             for_program: whether the JVM is a program's, not the compiler's (`Launch`).
+            tested_with: the libraries with which the JVM will run unit tests; empty if it runs none.
         """
         nice = [found("nice", "coreutils"), f"-n{NICE}"] if self._needs_nice else []
         inside = [INSIDE_PRLIMIT, *as_arguments(self._limits(kernel_limits))] if self._needs_prlimit else []
         sized_here = self._bwrap.sets_sizes
-        ours = self._launch.mounted_files(for_program=for_program)
+        ours = self._launch.mounted_files(for_program=for_program, tested_with=tested_with)
         if self._root is None:  # which has copies of the libraries
             ours |= {str(path): within for path, within in self._libraries.items()}
         return [
@@ -192,7 +200,7 @@ class Sandbox:
             "--",
             *inside,
             str(self._jdk.java),
-            *self._launch.class_path(for_program=for_program),
+            *self._launch.class_path(for_program=for_program, tested_with=tested_with),
             *java,
         ]
 
@@ -284,6 +292,7 @@ class Sandbox:
         kernel_limits: KernelLimits,
         *,
         for_program: bool,
+        tested_with: Sequence[str] = (),
     ) -> Confinement:
         """Start a JVM; see `command`.
 
@@ -298,9 +307,11 @@ class Sandbox:
             CHANNEL: "r",
         }
         if not self.confined:
-            return self._spawn_bare(protocol, java, kernel_limits, children, for_program=for_program)
+            return self._spawn_bare(
+                protocol, java, kernel_limits, children, for_program=for_program, tested_with=tested_with
+            )
         self._drop_outdated()
-        argv = self.command(java, kernel_limits, for_program=for_program)
+        argv = self.command(java, kernel_limits, for_program=for_program, tested_with=tested_with)
         confinement = self._confinement(kernel_limits)
         held: list[int] = []
         try:
@@ -360,6 +371,7 @@ class Sandbox:
         children: dict[int, int | str],
         *,
         for_program: bool,
+        tested_with: Sequence[str],
     ) -> Confinement:
         """Start a JVM in mode `none`: in a private empty directory, with all limits but that on processes."""
         directory = tempfile.mkdtemp(prefix="run-", dir=self._directory)
@@ -374,7 +386,7 @@ class Sandbox:
             found("prlimit", "util-linux"),
             *as_arguments(limits),
             str(self._jdk.java),
-            *self._launch.class_path(for_program=for_program, classes=directory),
+            *self._launch.class_path(for_program=for_program, classes=directory, tested_with=tested_with),
             *java,
         ]
         try:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Generator
-from importlib import resources
 from typing import Any
 
 import msgspec
@@ -13,6 +12,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import jars_of
+from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.results import Results
 from cluster.java.vm.flags import START_CPU_S
@@ -23,16 +23,7 @@ from cluster.wire.jobs import Compilation, Input, Options, Outcome, Source, Test
 DRIVER_S = 60.0
 """Seconds for compiling the driver, once for each JDK and set of libraries."""
 _RIGHT = frozenset({TestVerdict.PASSED, TestVerdict.SKIPPED})
-
-
-def driver() -> tuple[Source, ...]:
-    """Return the sources of the classes that run tests with JUnit."""
-    harness = resources.files("cluster.java").joinpath("harness/unit_tests")
-    found = sorted((entry.name, entry.read_text("utf-8")) for entry in harness.iterdir())
-    return tuple(Source(name, text) for name, text in found if name.endswith(".java"))
-
-
-_DRIVER = driver()
+_DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
 @inlineCallbacks

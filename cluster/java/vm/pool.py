@@ -281,11 +281,13 @@ class RunnerPool:
             tmp_bytes=key.tmp_bytes,
             processes=key.processes,
         )
-        flags = program_flags(limits, stack_bytes=key.stack_bytes, preview=key.preview)
+        flags = program_flags(limits, java=key.java, stack_bytes=key.stack_bytes, preview=key.preview)
         kernel_limits = program_kernel_limits(limits, stack_bytes=key.stack_bytes, room=key.stack_room)
         jvm = Jvm(confined=sandbox.confined)
         one = OneShot(self._clock, jvm, self._openings.get((key.java, key.tested_with), b""))
-        jvm.confinement = sandbox.spawn(jvm, (*flags, LAUNCHER), kernel_limits, for_program=True)
+        jvm.confinement = sandbox.spawn(
+            jvm, (*flags, LAUNCHER), kernel_limits, for_program=True, tested_with=key.tested_with
+        )
         self._live[jvm] = one
         jvm.ended.addCallback(self._jvm_ended, jvm)
         return one

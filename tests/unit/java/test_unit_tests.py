@@ -211,9 +211,9 @@ def test_points_are_those_of_the_tests_that_passed() -> None:
 
 
 def test_the_verdicts_are_those_that_the_driver_writes() -> None:
-    from cluster.java.unit_tests.running import driver
+    from cluster.java.jdk.junit_archive import driver_sources
 
-    text = "".join(source.text for source in driver())
+    text = "".join(driver_sources().values())
     written = set(re.findall(r'(?:"verdict", |verdict = |\? |: )"([a-z_]+)"', text))
     assert {"passed", "failed", "error", "skipped", "aborted", "compile_error"} <= written <= set(TestVerdict)
 

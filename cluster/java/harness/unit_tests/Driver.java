@@ -3,16 +3,20 @@ package javacluster.tests;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
@@ -32,9 +36,16 @@ import org.junit.platform.launcher.core.LauncherFactory;
  *
  * <p>Arguments are the names of test classes, each after a {@code +}, and the tests that are not to be run again,
  * each after a {@code -}, as {@code class/name}.
+ *
+ * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
 public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     private static final int LISTED_AT_ONCE = 20;
+
+    /** @param zone returns the default time zone, or null while none is loaded */
+    public Driver(Supplier<TimeZone> zone) {
+        State.currentZone = zone;
+    }
 
     @Override
     public void accept(String[] arguments, Consumer<byte[]> tell) {
@@ -46,7 +57,11 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             if (argument.charAt(0) == '-') {
                 done.add(name);
             } else {
-                results.attempt(name, () -> classes.put(name, DiscoverySelectors.selectClass(loaded(name))));
+                try {
+                    classes.put(name, DiscoverySelectors.selectClass(loaded(name)));
+                } catch (Throwable failure) {
+                    results.failDiscovery(name, failure);
+                }
             }
         }
         Launcher launcher = LauncherFactory.create();
@@ -57,7 +72,10 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             throw noMemory;
         } catch (Throwable failure) {  // the whole discovery fails if that of one class does
             for (String name : List.copyOf(classes.keySet())) {
-                if (!results.attempt(name, () -> discover(launcher, List.of(classes.get(name)), done))) {
+                try {
+                    discover(launcher, List.of(classes.get(name)), done);
+                } catch (Throwable ofClass) {
+                    results.failDiscovery(name, ofClass);
                     classes.remove(name);
                 }
             }
@@ -87,15 +105,16 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     }
 
     private static TestPlan discover(
-            Launcher launcher, Iterable<DiscoverySelector> selectors, Set<String> done) {
-        List<DiscoverySelector> selected = new ArrayList<>();
-        selectors.forEach(selected::add);
-        PostDiscoveryFilter left = test -> {
-            Optional<String> key = Result.keyOf(test.getSource());
-            return FilterResult.includedIf(key.isEmpty() || !done.contains(key.get()));
+            Launcher launcher, Collection<DiscoverySelector> selectors, Set<String> done) {
+        PostDiscoveryFilter left = new PostDiscoveryFilter() {
+            @Override
+            public FilterResult apply(TestDescriptor test) {
+                Optional<String> key = done.isEmpty() ? Optional.empty() : Result.keyOf(test.getSource());
+                return FilterResult.includedIf(key.isEmpty() || !done.contains(key.get()));
+            }
         };
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selected)
+                .selectors(new ArrayList<>(selectors))
                 .filters(left)
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
                 .build();
@@ -111,7 +130,9 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
                     .text("display_name", test.displayName)
                     .key("tags")
                     .open('[');
-            test.tags.forEach(json::text);
+            for (String tag : test.tags) {
+                json.text(tag);
+            }
             json.close(']').close('}');
         }
         return json.close(']').bytes();
@@ -138,27 +159,20 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             this.tell = tell;
         }
 
-        interface Step {
-            void perform() throws Throwable;
-        }
-
-        /** Tries a step of the discovery; a failure is reported as that of the whole class. */
-        boolean attempt(String testClass, Step step) {
-            try {
-                step.perform();
-                return true;
-            } catch (OutOfMemoryError noMemory) {
+        /** Reports a failure of the discovery as that of the whole class. */
+        void failDiscovery(String testClass, Throwable failure) {
+            if (failure instanceof OutOfMemoryError noMemory) {
                 throw noMemory;
-            } catch (Throwable failure) {
-                tell.accept(new Result(testClass).failed(failure, "").ended(false, false));
-                return false;
             }
+            tell.accept(new Result(testClass).failed(failure, "").ended(false, false));
         }
 
         /** The tests of a plan, in its order. */
         List<Result> of(TestPlan plan) {
             this.plan = plan;
-            plan.getRoots().forEach(root -> list(root, ""));
+            for (TestIdentifier root : plan.getRoots()) {
+                list(root, "");
+            }
             StubCalls.Calls calls = stubs.poll();
             if (calls != null) {  // JUnit 4 computes parameters during the discovery
                 List<Result> callers = testsOf(calls.classes());
@@ -171,22 +185,28 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             Optional<String> key = Result.keyOf(at.getSource());
             String type = Result.classOf(at.getSource()).orElse(testClass);
             if (key.isPresent() || at.isTest()) {
-                String name = key.map(Result::nameOf).orElse(at.getLegacyReportingName());
-                Result test = byKey.computeIfAbsent(key.orElse(type + "/" + name), each -> new Result(type));
-                if (test.number < 0) {
+                String name = key.isPresent() ? Result.nameOf(key.get()) : at.getLegacyReportingName();
+                String id = key.isPresent() ? key.get() : type + "/" + name;
+                Result test = byKey.get(id);
+                if (test == null) {
+                    test = new Result(type);
+                    byKey.put(id, test);
                     test.describe(byKey.size() - 1, name, at, plan.getParent(at));
                 }
                 test.add(at.getUniqueId());
                 byId.put(at.getUniqueId(), test);
             } else {
-                plan.getChildren(at).forEach(child -> list(child, type));
+                for (TestIdentifier child : plan.getChildren(at)) {
+                    list(child, type);
+                }
             }
         }
 
         /** The test that this is, or is an invocation of; null for a class. */
         private Result find(TestIdentifier at) {
             Result test = byId.get(at.getUniqueId());
-            return test != null ? test : plan.getParent(at).map(this::find).orElse(null);
+            TestIdentifier parent = test == null ? plan.getParent(at).orElse(null) : null;
+            return parent == null ? test : find(parent);
         }
 
         private static String path(TestIdentifier at, Result test) {
@@ -232,7 +252,10 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         @Override
         public void executionStarted(TestIdentifier at) {
             // Constructors and @BeforeAll methods run before this event. An engine has no code of the tests.
-            plan.getParent(at).ifPresent(parent -> checkStubs(parent.getParentId().isPresent() ? parent : at));
+            TestIdentifier parent = plan.getParent(at).orElse(null);
+            if (parent != null) {
+                checkStubs(parent.getParentId().isPresent() ? parent : at);
+            }
             Result test = byId.get(at.getUniqueId());
             if (test != null) {
                 running = test;

@@ -44,7 +44,7 @@ final class Result {
 
     /** Class and name of the method that a test is made of; empty for a class. */
     static Optional<String> keyOf(Optional<TestSource> source) {
-        return source.filter(MethodSource.class::isInstance).map(MethodSource.class::cast).map(Result::keyOf);
+        return source.orElse(null) instanceof MethodSource method ? Optional.of(keyOf(method)) : Optional.empty();
     }
 
     private static String keyOf(MethodSource method) {
@@ -64,7 +64,7 @@ final class Result {
         if (source.orElse(null) instanceof MethodSource method) {
             return Optional.of(method.getClassName());
         }
-        return source.filter(ClassSource.class::isInstance).map(each -> ((ClassSource) each).getClassName());
+        return source.orElse(null) instanceof ClassSource type ? Optional.of(type.getClassName()) : Optional.empty();
     }
 
     /** Its own tags come before those of its class: the first that gives points counts. */
@@ -72,10 +72,14 @@ final class Result {
         this.number = number;
         this.name = name;
         displayName = at.getDisplayName();
-        List<TestTag> inherited = new ArrayList<>(parent.map(TestIdentifier::getTags).orElse(Set.of()));
+        List<TestTag> inherited = new ArrayList<>(parent.isPresent() ? parent.get().getTags() : Set.of());
         inherited.retainAll(at.getTags());
-        at.getTags().stream().filter(tag -> !inherited.contains(tag)).map(TestTag::getName).forEach(tags::add);
-        inherited.stream().map(TestTag::getName).forEach(tags::add);
+        List<TestTag> all = new ArrayList<>(at.getTags());
+        all.removeAll(inherited);
+        all.addAll(inherited);
+        for (TestTag tag : all) {
+            tags.add(tag.getName());
+        }
         tags.subList(Math.min(tags.size(), TAGS_MAX), tags.size()).clear();
     }
 

@@ -3,8 +3,10 @@ package javacluster.tests;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.TimeZone;
+import java.util.function.Supplier;
 
 /** What all tests of a virtual machine share, and one may change. */
 record State(
@@ -18,6 +20,9 @@ record State(
         Locale format,
         TimeZone zone,
         ClassLoader context) {
+    /** Returns the default time zone, or null while none is loaded: loading one takes 10 ms. */
+    static Supplier<TimeZone> currentZone;
+
     static State now() {
         Properties properties = System.getProperties();
         return new State(
@@ -29,7 +34,7 @@ record State(
                 Locale.getDefault(),
                 Locale.getDefault(Locale.Category.DISPLAY),
                 Locale.getDefault(Locale.Category.FORMAT),
-                TimeZone.getDefault(),
+                currentZone.get(),
                 Thread.currentThread().getContextClassLoader());
     }
 
@@ -59,7 +64,7 @@ record State(
         if (!format.equals(Locale.getDefault(Locale.Category.FORMAT))) {
             Locale.setDefault(Locale.Category.FORMAT, format);
         }
-        if (!zone.equals(TimeZone.getDefault())) {
+        if (!Objects.equals(zone, currentZone.get())) {
             TimeZone.setDefault(zone);
         }
         Thread.currentThread().setContextClassLoader(context);
