@@ -50,6 +50,7 @@ nav:
       - Run programs: how-to/run-programs.md
       - JDKs and Maven dependencies: how-to/jdks-and-dependencies.md
       - Grade a course: how-to/course.md
+      - Use an existing assignment: how-to/assignments.md
       - Run a contest: how-to/contest.md
       - Python client: how-to/python.md
       - Let an assistant run Java: how-to/assistants.md

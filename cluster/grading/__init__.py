@@ -1,4 +1,4 @@
-"""Grading: reads assignments and submissions, makes requests of them, and writes the results.
+"""Grading: reads assignments and submissions, builds requests, scores the results and writes reports.
 
-It talks to nobody: `cluster.client` sends the requests.
+It does no network I/O: `cluster.client.grading` sends the requests.
 """

@@ -1,9 +1,11 @@
-"""Reads the folder of an assignment: unit tests, inputs and outputs, data files, and `assignment.yml`."""
+"""Reads an assignment's folder into the model: each file gets one role, from the settings or the layout."""
 
 from __future__ import annotations
 
 import difflib
-from collections.abc import Collection, Iterable, Mapping, Sequence
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path
 
@@ -13,238 +15,351 @@ from msgspec import UNSET
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.grading.cases import pairs_of
-from cluster.grading.contents import source_text
-from cluster.grading.java_text import ENDING, expected_path
-from cluster.grading.settings import FILES, Settings, read_settings
-from cluster.grading.trees import Entry, Unreadable, composed, is_archive, is_other_archive, tree_of
-from cluster.java_source import Declarations, read_declarations
+from cluster.grading.contents import contents_of, is_valid_path, source_text
+from cluster.grading.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
+from cluster.grading.junit_source import declares_tests, find_tests
+from cluster.grading.layouts import PLAIN, read_layout
+from cluster.grading.model import Assignment, Case, DataFile, FileRole, ProvidedFiles, Role, SourceFile
+from cluster.grading.settings import FILES, read_settings
+from cluster.grading.source_roles import infer_role
+from cluster.grading.trees import BUILT, Entry, Unreadable, composed, is_archive, is_other_archive, tree_of
+from cluster.java_source import read_declarations
 from cluster.text_files import json_of, text_of
 
-_SOLUTIONS = frozenset({"solution", "lösung", "loesung", "musterlösung", "musterloesung"})
-_ELSEWHERE = _SOLUTIONS | {
+__all__ = ["Assignment", "read_assignment"]
+
+_SOLUTION_FOLDERS = frozenset({"solution", "lösung", "loesung", "musterlösung", "musterloesung"})
+_RESERVED_FOLDERS = _SOLUTION_FOLDERS | {
     *("solutions", "submission", "submissions", "students", "abgabe", "abgaben", "studenten"),
     *("generator", "generators", "input_validators", "input_format_validators", "output_validators"),
-    *("problem_statement", "statement", "template", "templates", "vorlage"),
+    *("problem_statement", "statement", "template", "templates", "vorlage", "starter"),
 }
-"""Folders, in lower case, that hold no tests though they lie in an assignment's folder."""
+"""Folders, in lower case, that are not part of the tests. Packages and resources may have these names."""
 
-_RESULTS = "-results"
-_STUDENTS_PART = "src/main/"
-_TEST_ROOTS = ("src/test/java/", "src/test/resources/", "test/", "src/")
+_LIBRARY_FOLDERS = frozenset({"lib", "libs", "+libs", "javalib", "library", "libraries", "jars"})
+_TEST_FRAMEWORK_JAR = re.compile(
+    r"(junit|hamcrest|opentest4j|apiguardian|org\.(junit|hamcrest)).*", re.IGNORECASE
+)
+_PLAIN_CLASS_PATH = ("test/", "src/")
 _DOCUMENTS = (
-    ".pdf",
-    ".md",
-    ".doc",
-    ".docx",
-    ".odt",
-    ".tex",
-    ".html",
-    ".yml",
-    ".yaml",
-    ".ini",
-    ".iml",
-    ".gradle",
+    *(".pdf", ".md", ".doc", ".docx", ".odt", ".tex", ".html"),
+    *(".yml", ".yaml", ".ini", ".iml", ".gradle", ".gradle.kts"),
 )
 _BUILD_FILES = frozenset({"pom.xml", "build.xml", "makefile", "gradlew", "gradlew.bat", "mvnw", "mvnw.cmd"})
-
-
-@attrs.frozen
-class Case:
-    """A test by input and output.
-
-    Attributes:
-        expected: the right output; None where a checker or an interactor decides, or any output is right.
-        points: None where nothing but a pattern may say it.
-    """
-
-    name: str
-    args: tuple[str, ...] = ()
-    stdin: bytes = b""
-    expected: bytes | None = None
-    points: float | None = None
-
-
-@attrs.frozen
-class ProvidedFiles:
-    """Java sources and data files of the teacher's."""
-
-    sources: Mapping[str, str] = attrs.Factory(dict)
-    data: Mapping[str, bytes] = attrs.Factory(dict)
-
-
-@attrs.frozen
-class Assignment:
-    """The rules and files by which submissions are graded.
-
-    Attributes:
-        tests: the sources with unit tests.
-        given: what each program gets beside its own files: further sources, and data.
-        checker, interactor: None if there is none.
-        solution: the files of the folder `solution`, which should earn all points.
-    """
-
-    title: str
-    settings: Settings
-    cases: tuple[Case, ...]
-    tests: Mapping[str, str]
-    given: ProvidedFiles
-    checker: ProvidedFiles | None = None
-    interactor: ProvidedFiles | None = None
-    solution: tuple[Entry, ...] = ()
+_SETTING = "assignment.yml"
 
 
 def read_assignment(folder: Path, apart: Collection[Path] = ()) -> Assignment:
     """Read an assignment.
 
     Args:
-        apart: files and folders that are no part of it, wherever they lie, such as the submissions.
+        apart: files and folders to exclude, such as the submissions.
 
     Raises:
-        ConfigError: it can't be used; one line for each problem.
+        ConfigError: it is invalid; one line for each problem.
     """
     if not folder.is_dir():
         raise ConfigError(f"{folder}: there is no such folder; an assignment is a folder with tests")
     try:
-        return _Reader(folder, tree_of(folder, apart, links=True)).assignment()
+        return _Reader(folder, tree_of(folder, apart, links=True)).read()
     except Unreadable as error:
         raise ConfigError(str(error)) from error
 
 
 class _Reader:
-    """Sorts the files of a folder."""
+    """Takes the files of each role out of those that have no role yet."""
 
     def __init__(self, folder: Path, files: Sequence[Entry]) -> None:
-        self._files = {file.name: file for file in files}
-        self._file = next((name for name in FILES if name in self._files), "")
-        self._text = self._files.pop(self._file).read() if self._file else b""
-        self._settings = read_settings(self._text, f"{folder.name}/{self._file}")
         self._folder = folder
-
-    def assignment(self) -> Assignment:
-        settings = self._settings
-        checker, interactor = self._helper("checker"), self._helper("interactor")
-        solution = tuple(
-            file.named(name.partition("/")[2])
-            for name, file in self._files.items()
-            if name.lower().split("/")[0] in _SOLUTIONS and "/" in name
+        self._remaining = {file.name: file for file in files}
+        self._roles: list[FileRole] = []
+        self._settings_file = next((name for name in FILES if name in self._remaining), "")
+        self._settings_text = self._remaining.pop(self._settings_file).read() if self._settings_file else b""
+        self._settings = read_settings(self._settings_text, f"{folder.name}/{self._settings_file}")
+        self._check_patterns()
+        self._checker = self._take_program(self._settings.checker, Role.CHECKER)
+        self._interactor = self._take_program(self._settings.interactor, Role.INTERACTOR)
+        self._solution = self._take_solution()
+        for path in [path for path in self._remaining if _matches(path, self._settings.leave_out)]:
+            self._take(path, Role.IGNORED, "`leave_out`")
+        self._layout = read_layout(
+            folder, {path for path in self._remaining if not _is_in_other_project(path)}
         )
-        self._leave_out()
-        cases = self._cases(judged=bool(checker or interactor))
-        read = {name: self._source(file) for name, file in self._files.items() if name.endswith(ENDING)}
-        sources = {expected_path(told, name): (text, told) for name, (text, told) in read.items()}
-        tests = {name: text for name, (text, told) in sources.items() if told.imports_junit}
-        if not cases and not tests:
+        self._has_test_root = any(path.startswith(self._layout.test_roots) for path in self._remaining)
+
+    def read(self) -> Assignment:
+        """Return the model."""
+        layout = self._layout
+        sources = self._take_sources()
+        has_tests = any(source.role is Role.TEST for source in sources)
+        literals = {literal for source in sources for literal in find_literals(source.text)}
+        jars = self._take_jars()
+        self._drop_unused(literals)
+        cases = self._take_cases(literals, has_tests=has_tests)
+        if not cases and not has_tests:
             raise ConfigError(
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
                 "output such as 1.in and 1.out"
             )
-        given = {name: text for name, (text, _told) in sources.items() if name not in tests}
+        self._check_unique(sources)
+        data = tuple(self._take_data())
+        root = self._in_module(next(iter(layout.main_roots), ""))
+        reads_sources = any(ENDING in text for text in literals) and any(
+            text.removeprefix("./").split("/")[0] == root.split("/")[0] for text in literals
+        )
         return Assignment(
-            settings.title or composed(self._folder.resolve().name),
-            settings,
-            cases,
-            tests,
-            ProvidedFiles(given, self._data()),
-            checker,
-            interactor,
-            solution,
+            self._settings.title or composed(self._folder.resolve().name),
+            self._settings,
+            layout.name,
+            sources=sources,
+            cases=cases,
+            data=data,
+            jars=jars,
+            build_files=tuple(self._folder / name for name in layout.build_files),
+            java_release=layout.java_release,
+            source_root=root if reads_sources else "",
+            checker=self._checker,
+            interactor=self._interactor,
+            solution=self._solution,
+            other_files=tuple(self._roles),
         )
 
-    def _problem(self, key: str, text: str) -> ConfigError:
-        (line,) = with_lines([f"$.{key}: {text}"], text_of(self._text))
-        return ConfigError(f"{self._folder.name}/{self._file}: {line.removeprefix('$.')}")
+    def _take(self, path: str, role: Role, reason: str = "") -> Entry:
+        self._roles.append(FileRole(path, role, reason))
+        return self._remaining.pop(path)
 
-    def _helper(self, key: str) -> ProvidedFiles | None:
-        """Take the files of the checker or the interactor out of the others."""
-        name = str(getattr(self._settings, key)).replace("\\", "/").strip("/").removeprefix("./")
+    def _error(self, key: str, text: str) -> ConfigError:
+        (line,) = with_lines([f"$.{key}: {text}"], text_of(self._settings_text))
+        return ConfigError(f"{self._folder.name}/{self._settings_file}: {line.removeprefix('$.')}")
+
+    def _check_patterns(self) -> None:
+        for key in ("files", "student_files", "provided_files", "test_files", "jars"):
+            for pattern in getattr(self._settings, key) or ():
+                if not any(_matches(path, [pattern]) for path in self._remaining):
+                    raise self._error(key, f"no file matches `{pattern}`")
+
+    def _take_program(self, setting: str, role: Role) -> ProvidedFiles | None:
+        """Take the files of the checker or the interactor."""
+        name = _normalize(setting)
         if not name:
             return None
-        files = [file for file in self._files if file == name or file.startswith(f"{name}/")]
-        if not any(file.endswith(ENDING) for file in files):
-            near = difflib.get_close_matches(name, [file for file in self._files if file.endswith(ENDING)], 1)
-            raise self._problem(
-                key, f"`{name}` is no Java source" + (f": did you mean {near[0]}?" if near else "")
+        paths = [path for path in self._remaining if path == name or path.startswith(f"{name}/")]
+        if not any(path.endswith(ENDING) for path in paths):
+            near = difflib.get_close_matches(
+                name, [each for each in self._remaining if each.endswith(ENDING)], 1
             )
-        taken = {file: self._files.pop(file) for file in files}
-        read = {file: self._source(entry) for file, entry in taken.items() if file.endswith(ENDING)}
+            hint = f": did you mean {near[0]}?" if near else ""
+            raise self._error(role, f"`{name}` is no Java source{hint}")
+        contents = {path: self._take(path, role, _SETTING).read() for path in paths}
+        texts = {
+            path: source_text(path, data, []) for path, data in contents.items() if path.endswith(ENDING)
+        }
         return ProvidedFiles(
-            {expected_path(told, file): text for file, (text, told) in read.items()},
-            {
-                file.removeprefix(f"{name}/"): entry.read()
-                for file, entry in taken.items()
-                if not file.endswith(ENDING)
-            },
+            {expected_path(read_declarations(text), path): text for path, text in texts.items()},
+            {path.removeprefix(f"{name}/"): data for path, data in contents.items() if path not in texts},
         )
 
-    def _leave_out(self) -> None:
-        project = any(name.startswith("src/test/") for name in self._files)
-        for name in list(self._files):
-            folders = name.lower().split("/")[:-1]
-            if (
-                _ELSEWHERE.intersection(folders)
-                or any(folder.endswith(_RESULTS) for folder in folders)
-                or (project and name.startswith(_STUDENTS_PART))
-                or _fits(name, self._settings.leave_out)
-            ):
-                del self._files[name]
+    def _take_solution(self) -> tuple[Entry, ...]:
+        if name := _normalize(self._settings.solution):
+            folder = self._folder / name
+            if not folder.is_dir():
+                raise self._error("solution", f"`{name}` is not a folder")
+            for path in [path for path in self._remaining if path.startswith(f"{name}/")]:
+                self._take(path, Role.SOLUTION, _SETTING)
+            return tuple(tree_of(folder, links=True))
+        paths = [path for path in self._remaining if path.lower().partition("/")[0] in _SOLUTION_FOLDERS]
+        return tuple(
+            self._take(path, Role.SOLUTION).named(path.partition("/")[2]) for path in paths if "/" in path
+        )
 
-    def _cases(self, *, judged: bool) -> tuple[Case, ...]:
-        """Take the tests by input and output out of the other files."""
-        names = [name for name in self._files if not name.endswith(ENDING) and not _is_document(name)]
+    def _take_sources(self) -> tuple[SourceFile, ...]:
+        paths = [path for path in self._remaining if path.endswith(ENDING)]
+        sources = [source for path in paths if (source := self._take_source(path))]
+        declared = find_tests(
+            source.text for source in sources if not (source.in_main and self._has_test_root)
+        )
+        test_classes = {test.test_class.rpartition(".")[2].partition("$")[0] for test in declared}
+        solution = {
+            name: fingerprint(text)
+            for text in (contents_of(self._solution).sources.values() if self._solution else ())
+            for name in read_declarations(text).types
+        }
+        for at, source in enumerate(sources):
+            if source.reason != _SETTING and source.types & test_classes:  # it may only inherit its tests
+                sources[at] = attrs.evolve(source, role=Role.TEST, reason="")
+            elif source.role is Role.UNDECIDED:
+                sources[at] = infer_role(source, test_classes, solution)
+        return tuple(sources)
+
+    def _check_unique(self, sources: Iterable[SourceFile]) -> None:
+        used = [source for source in sources if source.role is not Role.STUDENT]
+        counts = Counter(source.name for source in used)
+        if duplicates := [source.path for source in used if counts[source.name] > 1]:
+            raise ConfigError(
+                f"{self._folder.name}: {', '.join(duplicates)} declare the same classes: "
+                "list the copies under `leave_out` in assignment.yml"
+            )
+
+    def _take_source(self, path: str) -> SourceFile | None:
+        settings, layout = self._settings, self._layout
+        text = source_text(path, self._remaining[path].read(), [])
+        declarations = read_declarations(text)
+        root = path[: path.rfind("/") + 1].removesuffix(declarations.folder)
+        patterns = {
+            Role.TEST: settings.test_files,
+            Role.PROVIDED: settings.provided_files,
+            Role.STUDENT: settings.student_files,
+        }
+        configured = next((role for role, names in patterns.items() if _matches(path, names)), None)
+        has_tests, in_main = declares_tests(text), "src/main/" in self._main_root(path)
+        if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
+            self._take(path, Role.IGNORED, "declares no class")
+            return None
+        if configured and (configured is Role.TEST or not has_tests):
+            role, reason = configured, _SETTING
+        elif reason := self._exclusion(root):
+            self._take(path, Role.IGNORED, reason)
+            return None
+        elif in_main and self._has_test_root:
+            role = Role.UNDECIDED
+        elif has_tests:
+            role, reason = Role.TEST, ""
+        elif path.startswith(layout.test_roots):
+            role, reason = Role.PROVIDED, "in the folder of the tests"
+        elif declarations.imports_junit:
+            role, reason = Role.PROVIDED, "a test utility"
+        else:
+            role = Role.UNDECIDED
+        del self._remaining[path]
+        name, types = expected_path(declarations, path), frozenset(declarations.types)
+        return SourceFile(path, name, text, types, role, reason, in_main=in_main)
+
+    def _main_root(self, path: str) -> str:
+        return next((root for root in self._layout.main_roots if path.startswith(root)), "")
+
+    def _exclusion(self, folder: str) -> str:
+        """Return why the files in a folder are not part of the assignment; empty if they are."""
+        layout = self._layout
+        roots = (*layout.test_roots, *layout.test_resources, *layout.main_resources)
+        if folder.startswith(roots):
+            return ""
+        parts = folder.lower().split("/")
+        if layout.name != PLAIN and self._in_module(folder).lower().split("/")[0] in BUILT:
+            return "build output"
+        reserved = next(
+            (part for part in parts if part in _RESERVED_FOLDERS or part.endswith("-results")), ""
+        )
+        return reserved and f"in a folder `{reserved}`"
+
+    def _in_module(self, path: str) -> str:
+        """Return a path relative to the working directory of its module's tests."""
+        module = max((each for each in self._layout.modules if path.startswith(each)), key=len, default="")
+        return path.removeprefix(module)
+
+    def _take_jars(self) -> dict[str, bytes]:
+        jars: dict[str, bytes] = {}
+        resources = (*self._layout.test_resources, *self._layout.main_resources)
+        for path in [path for path in self._remaining if path.lower().endswith(".jar")]:
+            folder, _slash, name = path.rpartition("/")
+            is_named = path in self._layout.jars or _matches(path, self._settings.jars)
+            if not is_named and (path.startswith(resources) or _matches(path, self._settings.files or ())):
+                continue
+            if not is_named and folder and not _LIBRARY_FOLDERS.intersection(folder.lower().split("/")):
+                self._take(path, Role.IGNORED, "not in `lib` or `jars`")
+            elif _TEST_FRAMEWORK_JAR.fullmatch(name) and not _matches(path, self._settings.jars):
+                self._take(path, Role.IGNORED, "the cluster has JUnit")
+            else:
+                jars[path.replace("/", "-") if name in jars else name] = self._take(path, Role.LIBRARY).read()
+        return jars
+
+    def _is_resource(self, path: str) -> bool:
+        layout = self._layout
+        return path.startswith((*layout.test_resources, *layout.main_resources))
+
+    def _drop_unused(self, literals: Collection[str]) -> None:
+        """Ignore documents and build files, unless they are resources or a source names them."""
+        file_names = {literal.rpartition("/")[2] for literal in literals}
+        for path in list(self._remaining):
+            folder, slash, name = path.rpartition("/")
+            is_named = self._in_module(path) in literals
+            if not is_valid_path(path):
+                self._take(path, Role.IGNORED, "its name has `:` or a control character")
+            elif not is_named and (reason := self._exclusion(folder + slash)):
+                self._take(path, Role.IGNORED, reason)
+            elif _is_document(path) and not (
+                self._is_resource(path) or name in file_names or _matches(path, self._settings.files or ())
+            ):
+                self._take(path, Role.IGNORED, "a document or build file")
+
+    def _take_cases(self, literals: Collection[str], *, has_tests: bool) -> tuple[Case, ...]:
+        """Take the input/output tests. Files that unit tests read are fixtures, whatever their names."""
+        paths = [path for path in self._remaining if not _is_document(path)]
+        if has_tests:
+            named = {part for literal in literals for part in literal.split("/")} - {""}
+            paths = [
+                path
+                for path in paths
+                if not (path.startswith(self._layout.test_roots) and self._layout.name != PLAIN)
+                and not self._is_resource(path)
+                and not named.intersection(path.split("/"))
+                and not _matches(path, self._settings.files or ())
+            ]
         cases = []
-        for pair in pairs_of(names, judged=judged):
-            given = json_of(self._files.pop(pair.input).read())
-            right = json_of(self._files.pop(pair.output).read()) if pair.output else None
-            cases.append(Case(pair.name, stdin=given, expected=right))
+        for pair in pairs_of(paths, judged=bool(self._checker or self._interactor)):
+            stdin = json_of(self._take(pair.input, Role.CASE, f"input of {pair.name}").read())
+            output = self._take(pair.output, Role.CASE, f"output of {pair.name}") if pair.output else None
+            cases.append(Case(pair.name, stdin=stdin, expected=json_of(output.read()) if output else None))
         for number, test in enumerate(self._settings.tests, len(cases) + 1):
             expected = None if test.expected is UNSET else str(test.expected).encode()
             points = None if isinstance(test.points, type(UNSET)) else test.points
-            name = test.name or str(number)
-            cases.append(Case(name, test.args, test.stdin.encode(), expected, points))
-        if twice := {case.name for case in cases if sum(other.name == case.name for other in cases) > 1}:
-            raise ConfigError(f"{self._folder}: several tests have the same name: {', '.join(sorted(twice))}")
+            cases.append(Case(test.name or str(number), test.args, test.stdin.encode(), expected, points))
+        if duplicates := sorted(name for name, count in Counter(c.name for c in cases).items() if count > 1):
+            raise ConfigError(f"{self._folder}: several tests have the same name: {', '.join(duplicates)}")
         return tuple(cases)
 
-    def _source(self, file: Entry) -> tuple[str, Declarations]:
-        text = source_text(file.name, file.read(), [])
-        return text, read_declarations(text)
-
-    def _data(self) -> dict[str, bytes]:
-        wanted = self._settings.files
-        found = {}
-        for name, file in self._files.items():
-            if name.endswith(ENDING):
+    def _take_data(self) -> Iterator[DataFile]:
+        layout, selection = self._layout, self._settings.files
+        roots = (
+            *(*layout.test_resources, *layout.main_resources, *layout.test_roots),
+            *(*filter(None, layout.main_roots), *_PLAIN_CLASS_PATH),
+        )
+        for path in list(self._remaining):
+            if isinstance(selection, tuple) and not _matches(path, selection):
+                self._take(path, Role.IGNORED, "not in `files`")
                 continue
-            if isinstance(wanted, tuple):
-                if not _fits(name, wanted):
-                    continue
-            elif _is_document(name):
-                continue
-            root = next((root for root in _TEST_ROOTS if name.startswith(root)), "")
-            found[name.removeprefix(root)] = file.read()
-        if isinstance(wanted, tuple):
-            for pattern in wanted:
-                if not any(_fits(name, (pattern,)) for name in self._files):
-                    raise self._problem("files", f"no file matches `{pattern}`")
-        return found
+            in_project = self._in_module(path)
+            on_class_path = next((path[len(root) :] for root in roots if path.startswith(root)), in_project)
+            replaceable = in_project.startswith("src/main/") and layout.name != PLAIN
+            content = self._take(path, Role.FALLBACK if replaceable else Role.DATA).read()
+            yield DataFile(tuple(dict.fromkeys([on_class_path, in_project])), content, replaceable)
 
 
-def _fits(name: str, patterns: Iterable[str]) -> bool:
-    """Tell whether a file's name, or that of a folder above it, fits one of the patterns."""
-    parts = name.split("/")
-    above = ["/".join(parts[:count]) for count in range(1, len(parts) + 1)]
-    return any(
-        fnmatchcase(place, composed(pattern).strip("/"))
-        for pattern in patterns
-        for place in (*above, parts[-1])
+def _normalize(path: str) -> str:
+    return path.replace("\\", "/").strip("/").removeprefix("./")
+
+
+def _is_in_other_project(path: str) -> bool:
+    """Whether a file belongs to a copy of the project, such as a submission or a template."""
+    return "/src/" in path and bool(
+        _RESERVED_FOLDERS.intersection(path.lower().partition("/src/")[0].split("/"))
     )
 
 
-def _is_document(name: str) -> bool:
-    lower = name.lower()
+def _matches(path: str, patterns: Iterable[str]) -> bool:
+    """Whether a pattern matches a file's path, its name, or a folder above it."""
+    parts = path.split("/")
+    candidates = [*("/".join(parts[:count]) for count in range(1, len(parts) + 1)), parts[-1]]
+    return any(
+        fnmatchcase(each, composed(_normalize(pattern))) for pattern in patterns for each in candidates
+    )
+
+
+def _is_document(path: str) -> bool:
+    lower = path.lower()
     return (
         lower.endswith(_DOCUMENTS)
         or lower.rpartition("/")[2] in _BUILD_FILES
-        or is_archive(name)
-        or is_other_archive(name)
+        or lower.startswith("gradle/")
+        or is_archive(path)
+        or is_other_archive(path)
     )

@@ -1,6 +1,6 @@
-"""Reads the list of a class that a learning platform exports, to be filled in with grades.
+"""Reads a class list: Moodle's grading worksheet, Canvas' gradebook, or another CSV file.
 
-Its columns are found by what they contain, as their names are in the language of the platform.
+Columns are recognised by their contents where possible, because their names are translated.
 """
 
 from __future__ import annotations
@@ -14,125 +14,120 @@ from collections.abc import Sequence
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.grading.submissions import Student
 from cluster.text_files import NotText, text_of
 
 Row = list[str]
 
-_NUMBER = re.compile(r"\d+\Z")
-_SEPARATOR = re.compile(r"\Asep=.\r?\n", re.IGNORECASE)
-"""The first line of a table for Excel."""
+_SEPARATOR_HINT = re.compile(r"\Asep=.\r?\n", re.IGNORECASE)
+"""An optional first line for Excel."""
 
-_LOOKED_AT = 2000
-"""Characters in which the separator is looked for."""
-
-_FEEDBACK = re.compile("feedback|comment|kommentar|comentari", re.IGNORECASE)
-_WORD = re.compile(r"[^\W_]+")
-_COLUMNS = frozenset({"id", "identifier"})
-"""Names of the column with numbers, in lower case."""
+_PARTICIPANT = re.compile(r"(\D+)(\d+)")
+_FEEDBACK = re.compile("feedback|comment|kommentar|comentari|反馈|回饋|フィードバック|отзыв", re.IGNORECASE)
+_GROUP = re.compile("group|gruppe|groupe|grupo|gruppo|groep|grupa|小组|群組|グループ|группа", re.IGNORECASE)
+_GRADE = re.compile(
+    "grade|bewertung|note|calificación|nota|valutazione|cijfer|成绩|成績|評点|оценка", re.IGNORECASE
+)
+_MAXIMUM = re.compile("ma[xs]s?im|máxim|bestwert|höchst|最高|最大|максим", re.IGNORECASE)
+_SCALE = re.compile("scale|skala|barème|escala|scala|schaal|量表|шкала", re.IGNORECASE)
+_FIELD_MAX = 64 * 1024 * 1024
+"""Characters of a cell: a worksheet contains each student's online text."""
 
 
 @attrs.frozen
 class ClassList:
-    """A table with a row for each student.
+    """A table with a row for each student. Cells are kept verbatim. A missing column has the index None.
 
     Attributes:
-        platform: whose file it is; empty for a plain list.
+        platform: `moodle`, `canvas`, or empty for a plain list.
+        id_column: the platform's id of each student.
+        grade_column, maximum_column, feedback_column, group_column: those of a Moodle worksheet.
+        has_scale: Moodle expects the items of a scale instead of points.
     """
 
     platform: str
     header: Row
     rows: tuple[Row, ...]
-
-    def row_of(self, student: Student) -> int | None:
-        """Return the number of the student's row; None if it is not there, or if several rows fit.
-
-        A number decides, then a login or an address, then the words of the name in any order.
-        """
-        for fits in (_by_number, _by_login, _by_name):
-            found = [number for number, row in enumerate(self.rows) if fits(student, row, self)]
-            if len(found) == 1:
-                return found[0]
-        return None
+    id_column: int | None = None
+    grade_column: int | None = None
+    maximum_column: int | None = None
+    feedback_column: int | None = None
+    group_column: int | None = None
+    has_scale: bool = False
 
 
 def read_class_list(data: bytes, name: str) -> ClassList:
     """Read a CSV file.
 
     Raises:
-        ConfigError: it is none.
+        ConfigError: it is not a class list.
     """
+    if data.startswith((b"PK\3\4", b"\xd0\xcf\x11\xe0")):
+        raise ConfigError(f"{name}: this is a spreadsheet: save it as CSV")
     try:
         text = text_of(data)
     except NotText:
         text = data.decode("cp1252", "replace")  # as Excel saves "CSV"
-    if data.startswith(b"PK"):
-        raise ConfigError(f"{name}: this is a spreadsheet: save it as CSV")
-    text = _SEPARATOR.sub("", text)
-    separator = max(",;\t", key=text[:_LOOKED_AT].count)
-    cells = csv.reader(io.StringIO(text, newline=""), delimiter=separator)
-    rows = [row for row in cells if any(map(str.strip, row))]
-    while rows and sum(map(bool, rows[0])) < 2:  # a title
-        del rows[0]
+    try:
+        rows = _parse(_SEPARATOR_HINT.sub("", text))
+    except csv.Error as error:
+        raise ConfigError(f"{name}: not a valid CSV file: {error}") from error
     if len(rows) < 2:
         raise ConfigError(f"{name}: expected a CSV file with column names and a row for each student")
-    header, *others = rows
-    header = [cell.strip() for cell in header]
-    others = [[cell.strip() for cell in row] + [""] * (len(header) - len(row)) for row in others]
-    return ClassList(_platform(header, others), header, tuple(others))
+    header = [cell.strip() for cell in rows[0]]
+    body = tuple(row + [""] * (len(header) - len(row)) for row in rows[1:])
+    if "ID" in header and {"Student", "LastName"} & {*header}:
+        return ClassList("canvas", header, body, id_column=header.index("ID"))
+    return _read_worksheet(header, body) or ClassList("", header, body)
 
 
-def _platform(header: Sequence[str], rows: Sequence[Row]) -> str:
-    if header[0] in {"Student", "LastName"} and "ID" in header[1:3]:
-        return "canvas"
-    numbered = sum(bool(_NUMBER.search(row[0])) and not row[0][0].isdigit() for row in rows)
-    return "moodle" if 2 * numbered > len(rows) and grade_column(header) >= 0 else ""
+def _parse(text: str) -> list[Row]:
+    """Return the rows from the header on. The separator is the one that gives the header most columns."""
+    csv.field_size_limit(max(csv.field_size_limit(), _FIELD_MAX))
+    stream = io.StringIO(text, newline="")
+    start = 0
+    for line in stream:
+        counts = {each: sum(map(bool, next(csv.reader([line], delimiter=each), []))) for each in ",;\t"}
+        separator = max(counts, key=counts.__getitem__)
+        if counts[separator] > 1:  # earlier lines are titles
+            rows = csv.reader(io.StringIO(text[start:], newline=""), delimiter=separator)
+            return [row for row in rows if any(map(str.strip, row))]
+        start += len(line)
+    return []
 
 
-def grade_column(header: Sequence[str]) -> int:
-    """Find Moodle's column of grades: it alone is named in another column, as in `Last modified (grade)`."""
-    lower = [name.casefold() for name in header]
-    fits = [at for at, name in enumerate(lower) if name and any(f"({name})" in other for other in lower)]
-    return fits[0] if fits else -1
+def _read_worksheet(header: Row, rows: tuple[Row, ...]) -> ClassList | None:
+    names = [unicodedata.normalize("NFKC", name).casefold() for name in header]
+    columns = range(len(names))
+    # The grade's column is the only one that another names, as in `Last modified (grade)`.
+    modified = {
+        at: other for at in columns for other in columns if names[at] and f"({names[at]})" in names[other]
+    }
+    grade = next(iter(modified), None)
+    maximum = next((at for at in columns if _MAXIMUM.search(names[at])), None)
+    if grade is None and maximum is not None:
+        grade = _find(names, _GRADE)
+    identifiers = [
+        at for at in columns if _is_identifier_column(rows, at) and not _GROUP.fullmatch(names[at])
+    ]
+    identifiers.sort(key=lambda at: (not names[at].startswith("id") or "num" in names[at], at))
+    if grade is None or not identifiers:
+        return None
+    feedback = next((at for at in columns if _FEEDBACK.search(names[at])), None)
+    if feedback is None and modified.get(grade) == len(names) - 2:
+        feedback = len(names) - 1
+    has_scale = _find(names, _SCALE) is not None
+    if maximum is None and grade + 1 < len(names) and not has_scale:
+        maximum = grade + 1
+    group = _find(names, _GROUP)
+    return ClassList("moodle", header, rows, identifiers[0], grade, maximum, feedback, group, has_scale)
 
 
-def feedback_column(header: Sequence[str]) -> int:
-    """Find Moodle's column of feedback, by its name or as the last one behind the grade's time; else -1."""
-    for at, name in enumerate(header):
-        if _FEEDBACK.search(name):
-            return at
-    named = f"({header[grade_column(header)].casefold()})"
-    return len(header) - 1 if len(header) > 1 and named in header[-2].casefold() else -1
+def _is_identifier_column(rows: Sequence[Row], column: int) -> bool:
+    """Whether nearly all cells are one word followed by a unique number, as in `Participant 12`."""
+    matches = [match for row in rows if (match := _PARTICIPANT.fullmatch(row[column].strip()))]
+    is_uniform = len({match[1] for match in matches}) == 1
+    return is_uniform and 2 * len({match[2] for match in matches}) > len(rows)
 
 
-def _by_number(student: Student, row: Row, listed: ClassList) -> bool:
-    if not student.number or student.platform != listed.platform:
-        return False
-    named = [cell for name, cell in zip(listed.header, row, strict=False) if name.casefold() in _COLUMNS]
-    cells = named or row[:1]
-    return any((found := _NUMBER.search(cell.strip())) and found[0] == student.number for cell in cells)
-
-
-def _by_login(student: Student, row: Row, _listed: ClassList) -> bool:
-    known = {student.login.casefold(), student.name.casefold()} - {""}
-    cells = {cell.strip().casefold() for cell in row}
-    return bool(known & (cells | {cell.partition("@")[0] for cell in cells if "@" in cell}))
-
-
-def _by_name(student: Student, row: Row, _listed: ClassList) -> bool:
-    words = _words(student.name)
-    if not words:
-        return False
-    whole = any(_words(cell) == words for cell in row)
-    return whole or _joined(student, row) or (len(words) > 1 and _words(" ".join(row[:3])) >= words)
-
-
-def _joined(student: Student, row: Row) -> bool:
-    """Canvas writes names into files as `leeann`."""
-    plain = "".join(_WORD.findall(student.name.casefold()))
-    return any("".join(_WORD.findall(cell.casefold())) == plain for cell in row)
-
-
-def _words(text: str) -> frozenset[str]:
-    plain = unicodedata.normalize("NFKD", text.casefold())
-    return frozenset(_WORD.findall("".join(char for char in plain if not unicodedata.combining(char))))
+def _find(names: Sequence[str], pattern: re.Pattern[str]) -> int | None:
+    return next((at for at, name in enumerate(names) if pattern.fullmatch(name)), None)

@@ -6,13 +6,16 @@ and earlier versions beside the last one, and sources in old encodings.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import islice
 from typing import NamedTuple
 
 import attrs
 
-from cluster.grading.java_text import expected_path, is_source
+from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
+from cluster.grading.java_text import DESCRIPTORS, expected_path, is_source
 from cluster.grading.online_text import NAMES, text_in
 from cluster.grading.trees import (
     BUILT,
@@ -31,7 +34,7 @@ from cluster.text_files import NotText, text_of
 SOURCE_MAX = 2 * MIB
 """Bytes of one source."""
 
-WHOLE_MAX = 8 * MIB
+TOTAL_MAX = 8 * MIB
 """Bytes of all files of a submission."""
 
 ARCHIVES_MAX = 20
@@ -43,20 +46,20 @@ ARCHIVES_BYTES_MAX = 256 * MIB
 NAMED_MAX = 3
 """Files that a message names."""
 
-SAME_S = 60
+SIMULTANEOUS_S = 60
 """Files whose times differ by less were written together: by a copy, or by unpacking them."""
 
-FILES_MAX = 90
-"""Files of a submission: a request has room for some of the tests beside them."""
+FILES_MAX = 2000
+"""Files of a submission."""
 
 _PROJECT = ("src/main/java/", "src/", "")
 """Where projects keep their sources."""
 
 _RESOURCES = "src/main/resources/"
-_STUDENTS_TESTS = "src/test/"
-_OLD = " is not UTF-8, and was read as Windows-1252"
-_NO_SOURCES = frozenset({"module-info.java", "package-info.java"})
-"""A module of the student's own would hide the tests' libraries from his classes."""
+_TEST_ROOT = "src/test/"
+_LEGACY_ENCODING = " is not UTF-8, and was read as Windows-1252"
+_VALID_PATH = re.compile(DATA_NAME)
+_STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
 
 _DOCUMENTS = (".pdf", ".doc", ".docx", ".odt", ".md", ".html", ".htm", ".jar", ".exe", ".rtf", ".pages")
 """No data of a program."""
@@ -82,47 +85,51 @@ class Contents:
 class _Source(NamedTuple):
     file: Entry
     text: str
-    told: Declarations
+    declarations: Declarations
     root: str
 
 
-def contents_of(tree: Tree) -> Contents:
+def contents_of(tree: Tree, tested: Collection[str] = ()) -> Contents:
     """Read a submission.
+
+    Args:
+        tested: names that the tests use. Of several projects, the one with most of these classes is chosen.
 
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
     """
     notes: list[str] = []
-    files = list(_unpacked(tree, notes))
+    files = list(_unpack(tree, notes))
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
-    read = [_read(file, notes) for file in found] or [*_typed(files, notes)]
+    read = [_read(file, notes) for file in found] or [*_read_online_text(files, notes)]
     if not read:
         return Contents({}, {}, tuple(notes), _without_source(files, notes))
-    sources = _chosen(read, notes)
-    left = WHOLE_MAX - sum(len(source.text) for source in sources)
+    sources = _select_versions(read, tested, notes)
+    left = TOTAL_MAX - sum(len(source.text) for source in sources)
     if left < 0:
-        raise Unreadable(f"the sources have more than {WHOLE_MAX // MIB} MiB")
-    texts = {expected_path(source.told, source.file.name): source.text for source in sources}
+        raise Unreadable(f"the sources have more than {TOTAL_MAX // MIB} MiB")
+    texts = {expected_path(source.declarations, source.file.name): source.text for source in sources}
     roots = sorted({root for source in sources for root in _roots(source.root)}, key=len, reverse=True)
-    others = [file for file in files if _is_data(file.name)]
     whole = "\n".join(texts.values())
+    others = [file for file in files if _is_data(file.name, whole)]
     places = {file.name: _places(file.name, roots, whole) for file in others}
     data = _data(others, places, FILES_MAX - len(texts), left, notes)
-    return Contents(texts, data, _summed_up(notes))
+    return Contents(texts, data, _merge_notes(notes))
 
 
-def _summed_up(notes: Sequence[str]) -> tuple[str, ...]:
+def _merge_notes(notes: Sequence[str]) -> tuple[str, ...]:
     """Tell once what is the same for many sources."""
-    old = [note.removesuffix(_OLD) for note in notes if note.endswith(_OLD)]
+    old = [note.removesuffix(_LEGACY_ENCODING) for note in notes if note.endswith(_LEGACY_ENCODING)]
     if len(old) < 2:
         return tuple(notes)
-    others = (note for note in notes if not note.endswith(_OLD))
-    return (f"{_some(old)} are not UTF-8, and were read as Windows-1252", *others)
+    others = (note for note in notes if not note.endswith(_LEGACY_ENCODING))
+    return (f"{abbreviate(old)} are not UTF-8, and were read as Windows-1252", *others)
 
 
-def _some(names: Sequence[str]) -> str:
+def abbreviate(names: Sequence[str]) -> str:
+    """Join the first few names."""
     return ", ".join(names[:NAMED_MAX]) + (", ..." if len(names) > NAMED_MAX else "")
 
 
@@ -134,11 +141,11 @@ def _without_source(files: Tree, notes: Iterable[str]) -> str:
     if not names:
         return "there is no file"
     if not by_people(files):
-        return f"there is no Java source, only what the compiler made of it: {_some(names)}"
-    return f"there is no Java source, only {_some(names)}"
+        return f"there is no Java source, only what the compiler made of it: {abbreviate(names)}"
+    return f"there is no Java source, only {abbreviate(names)}"
 
 
-def _unpacked(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
+def _unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
     """Yield all files, also those in zip files; few are opened, as a small one may hold thousands."""
     opened = size = 0
     todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
@@ -159,38 +166,42 @@ def _unpacked(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
 
 
 def _is_source(name: str) -> bool:
-    return (
-        is_source(name) and name.rpartition("/")[2] not in _NO_SOURCES and _STUDENTS_TESTS not in f"/{name}"
-    )
+    return is_source(name) and name.rpartition("/")[2] not in DESCRIPTORS and _TEST_ROOT not in f"/{name}"
 
 
-def _is_data(name: str) -> bool:
+def is_valid_path(name: str) -> bool:
+    """Whether a gateway accepts this name for a data file."""
+    return len(name) <= FILE_NAME_CHARACTERS_MAX and _VALID_PATH.fullmatch(name) is not None
+
+
+def _is_data(name: str, sources: str) -> bool:
     lower = name.lower()
+    is_document = lower.endswith(_DOCUMENTS) and _RESOURCES not in name
     return not (
         is_source(name)
-        or lower.endswith(_DOCUMENTS)
+        or (is_document and f'{name.rpartition("/")[2]}"' not in sources)
         or BUILT.intersection(lower.split("/"))
-        or _STUDENTS_TESTS in f"/{name}"
+        or _TEST_ROOT in f"/{name}"
     )
 
 
 def _read(file: Entry, notes: list[str]) -> _Source:
     text = source_text(file.name, file.read(SOURCE_MAX), notes)
-    told = read_declarations(text)
+    declarations = read_declarations(text)
     folder = file.name.rpartition("/")[0]
     folder += "/" if folder else ""
-    return _Source(file, text, told, folder.removesuffix(told.folder))
+    return _Source(file, text, declarations, folder.removesuffix(declarations.folder))
 
 
-def _typed(files: Iterable[Entry], notes: list[str]) -> Iterable[_Source]:
+def _read_online_text(files: Iterable[Entry], notes: list[str]) -> Iterable[_Source]:
     """Yield a source that was typed into the text field of a platform, instead of being uploaded."""
     typed = (file for file in files if file.name.rpartition("/")[2] in NAMES)
     for file in islice(typed, FILES_MAX):
         text = text_in(source_text(file.name, file.read(SOURCE_MAX), notes))
-        told = read_declarations(text)
-        if told.types:
+        declarations = read_declarations(text)
+        if declarations.types:
             notes.append("the source was typed into the platform's text field")
-            yield _Source(file, text, told, "")
+            yield _Source(file, text, declarations, "")
 
 
 def source_text(name: str, data: bytes, notes: list[str]) -> str:
@@ -206,11 +217,11 @@ def source_text(name: str, data: bytes, notes: list[str]) -> str:
             text = data.decode("utf-16-le" if zeros[0] > zeros[1] else "utf-16-be", "replace")
         else:
             text = data.decode("cp1252", "replace")
-            notes.append(f"{name}{_OLD}")
+            notes.append(f"{name}{_LEGACY_ENCODING}")
     return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
-def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
+def _select_versions(sources: list[_Source], tested: Collection[str], notes: list[str]) -> list[_Source]:
     """Leave out what declares a type a second time: copies, and whole earlier versions in other folders.
 
     A folder that needs classes of another one is no version of it: only single files in it are left out, or
@@ -220,14 +231,22 @@ def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
     newest = {source.root: source.file.modified for source in sources}
     for source in sources:
         newest[source.root] = max(newest[source.root], source.file.modified)
+    latest = max(newest.values())
+    relevant = {(each.root, name) for each in sources for name in each.declarations.types if name in tested}
+    relevance = Counter(root for root, _name in relevant)
     order = sorted(
         sources,
         key=lambda source: (
             source.root in parts,
+            bool(_STARTER_FOLDER.search(source.root)),
+            -relevance[source.root],
+            -newest[source.root] if newest[source.root] < latest - SIMULTANEOUS_S else -latest,
+            "/src/" not in f"/{source.root}",  # a clone gives all files the same time
             -newest[source.root],
             source.root.count("/"),
             source.root,
-            expected_path(source.told, source.file.name) != source.file.name.removeprefix(source.root),
+            expected_path(source.declarations, source.file.name)
+            != source.file.name.removeprefix(source.root),
             -source.file.modified,
             source.file.name,
         ),
@@ -236,7 +255,10 @@ def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
     older: set[str] = set()
     chosen = []
     for source in order:
-        places = {expected_path(source.told, source.file.name).casefold(), *source.told.names()}
+        places = {
+            expected_path(source.declarations, source.file.name).casefold(),
+            *source.declarations.names(),
+        }
         rival = next((taken[place] for place in sorted(places) if place in taken), None)
         if source.root in older:
             continue
@@ -255,7 +277,7 @@ def _chosen(sources: list[_Source], notes: list[str]) -> list[_Source]:
         else:
             older.add(source.root)
             this, other = source.root or "the top folder", rival.root or "the top folder"
-            notes.append(f"{this} was left out: {other} has a newer version")
+            notes.append(f"{this} was left out: {other} has the same classes")
     return [source for source in chosen if source.root not in older]
 
 
@@ -264,16 +286,18 @@ def _parts(sources: Iterable[_Source]) -> set[str]:
     types: dict[str, set[str]] = {}
     used: dict[str, set[str]] = {}
     for source in sources:
-        types.setdefault(source.root, set()).update(source.told.types)
-        used.setdefault(source.root, set()).update(find_identifiers(source.text) if source.told.types else ())
+        types.setdefault(source.root, set()).update(source.declarations.types)
+        used.setdefault(source.root, set()).update(
+            find_identifiers(source.text) if source.declarations.types else ()
+        )
     every = set().union(*types.values())
     return {root for root, own in types.items() if used[root] & (every - own)}
 
 
 def _corrects(source: _Source, other: _Source) -> bool:
     """Tell whether a source was handed in to take the place of another one."""
-    newer = source.file.modified > other.file.modified + SAME_S
-    return newer and other.told.names() <= source.told.names()
+    newer = source.file.modified > other.file.modified + SIMULTANEOUS_S
+    return newer and other.declarations.names() <= source.declarations.names()
 
 
 def _roots(source_root: str) -> list[str]:
@@ -291,7 +315,8 @@ def _places(file: str, roots: Sequence[str], sources: str) -> list[str]:
     A program in `src` that is started in the project's folder reads `src/accounts.csv`.
     """
     usual, *others = [file[len(root) :] for root in roots if file.startswith(root)] or [file]
-    return [usual, *(place for place in dict.fromkeys(others) if place != usual and f'"{place}"' in sources)]
+    named = (place for place in dict.fromkeys(others) if place != usual and f'"{place}"' in sources)
+    return [usual, *named]
 
 
 def _data(
@@ -299,7 +324,10 @@ def _data(
 ) -> dict[str, bytes]:
     found: dict[str, bytes] = {}
     for file in sorted(files, key=lambda file: file.size):
-        names = places[file.name]
+        names = [name for name in places[file.name] if is_valid_path(name)]
+        if not names:
+            notes.append(f"{file.name!r} was left out: its name has `:` or a control character")
+            continue
         room = min(left // max(1, file.size), most - len(found))
         if room < 1:
             notes.append(f"{file.name} was left out: there are too many data files, or too large ones")

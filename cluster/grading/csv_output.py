@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import codecs
 import csv
 import io
 import locale
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Literal
 
@@ -50,12 +51,14 @@ def dialect_of_this_machine() -> Dialect:
     return Dialect()
 
 
-def table(rows: Iterable[Sequence[Cell]], dialect: Dialect = Dialect()) -> bytes:
-    """Return a table as CSV in UTF-8, with the mark by which Excel knows the encoding."""
-    written = io.StringIO(newline="")
-    writer = csv.writer(written, delimiter=dialect.separator, lineterminator="\r\n")
-    writer.writerows([_cell(cell, dialect) for cell in row] for row in rows)
-    return written.getvalue().encode("utf-8-sig")
+def encode_rows(rows: Iterable[Sequence[Cell]], dialect: Dialect = Dialect()) -> Iterator[bytes]:
+    """Yield a table as CSV in UTF-8, with the byte order mark that Excel needs."""
+    yield codecs.BOM_UTF8
+    for row in rows:
+        line = io.StringIO(newline="")
+        writer = csv.writer(line, delimiter=dialect.separator, lineterminator="\r\n")
+        writer.writerow(_cell(cell, dialect) for cell in row)
+        yield line.getvalue().encode(errors="replace")
 
 
 def shown(text: str) -> str:

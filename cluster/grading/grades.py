@@ -1,39 +1,43 @@
-"""Counts the points of a submission from what its tests told."""
+"""Scores the results of a submission against the rubric."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from fnmatch import fnmatchcase
+import re
+from collections.abc import Iterator, Sequence
 
 import attrs
 from msgspec import UnsetType
 
-from cluster.grading.answers import Answer, Compiled, RunSummary
-from cluster.grading.assignment import Assignment
-from cluster.grading.settings import Points, Settings
-from cluster.grading.submissions import Submission
+from cluster.grading.contents import abbreviate
+from cluster.grading.platforms import Submission
+from cluster.grading.responses import CaseResult, Compilation, RunResult, UnitResult
+from cluster.grading.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
 
 PASSED = frozenset({"ok", "passed"})
-UNCOUNTED = frozenset({"skipped"})
-"""A test that its own author switched off is worth nothing."""
+SKIPPED = "skipped"
+"""The verdict of a test that the assignment disables. It is worth nothing."""
 
-NOBODYS = frozenset({"", "checker_error", "internal_error", "worker_lost", "expired", "cancelled", "refused"})
-"""Verdicts that are not the student's fault: his points are unknown."""
+INCONCLUSIVE = frozenset(
+    {"", "checker_error", "internal_error", "worker_lost", "expired", "cancelled", "refused"}
+)
+"""Verdicts that are not the student's fault, and leave the points unknown."""
 
 DECIMALS = 2
-"""Learning platforms show no more of a grade."""
+"""Decimal places that learning platforms show."""
+
+_MESSAGE_START = re.compile(r"^(?=\S[^\n:]*\.java:\d+: |\d+ (?:error|warning)s?$)", re.MULTILINE)
 
 
 @attrs.frozen
 class Test:
-    """A test of one submission.
+    """The result of one test for one submission.
 
     Attributes:
         name: for people.
         key: its name in `assignment.yml`: `BankTest.refusesOverdraft`, or that of the input.
+        share: the fraction of its points that it earned; None if unknown.
         group: its test class, or empty.
-        share: which part of its points it earned; None: nobody knows.
-        points: what it earned by itself; tests of a group earn points with the others.
+        hidden, visibility: see `Item`.
     """
 
     __test__ = False
@@ -50,6 +54,8 @@ class Test:
     trace: str = ""
     stdout: str = ""
     wall_s: float = 0.0
+    hidden: bool = False
+    visibility: str = VISIBLE
 
     @property
     def passed(self) -> bool:
@@ -57,8 +63,13 @@ class Test:
         return self.verdict in PASSED
 
     @property
+    def is_failure(self) -> bool:
+        """Whether it counts and did not pass."""
+        return not self.passed and self.verdict != SKIPPED
+
+    @property
     def points(self) -> float | None:
-        """The points that the test earned."""
+        """The points that it earned, before `groups` and `out_of` apply."""
         return None if self.share is None else self.share * self.points_max
 
 
@@ -67,10 +78,11 @@ class Grade:
     """The result of one submission.
 
     Attributes:
-        points: None where nobody knows them: a person must look at the submission.
-        compiler: what the compiler said, if anything.
-        notes: what a teacher should know about the submission.
+        points: None if unknown: a person must look at the submission.
+        compiler: the compiler's messages that the student may see.
+        notes: remarks on the submission.
         trouble: why it could not be graded; empty if it was.
+        rubric: what it was scored against.
     """
 
     submission: Submission
@@ -80,6 +92,7 @@ class Grade:
     compiler: str = ""
     notes: tuple[str, ...] = ()
     trouble: str = ""
+    rubric: Rubric | None = attrs.field(default=None, repr=False, eq=False)
 
     @property
     def name(self) -> str:
@@ -88,156 +101,128 @@ class Grade:
 
     @property
     def passed(self) -> int:
-        """How many tests passed."""
+        """The number of tests that passed."""
         return sum(test.passed for test in self.tests)
 
 
-def grade_of(
-    assignment: Assignment, submission: Submission, answers: Sequence[Answer], notes: Sequence[str]
+def score(
+    rubric: Rubric, submission: Submission, results: Sequence[RunResult], notes: Sequence[str]
 ) -> Grade:
-    """Count the points of a submission.
+    """Score a submission. A test of the rubric that has no result fails.
 
     Args:
-        answers: that to the unit tests first, if there are any, then those to the tests by input and output.
+        results: that of the unit tests first, if there are any, then those of the input/output tests.
     """
-    units = answers[0] if assignment.tests else None
-    runs = [run for answer in (answers[1:] if units else answers) for run in answer.runs]
-    tests = [*(_units(units, assignment.settings) if units else ()), *_cases(assignment, runs)]
-    points, points_max = _sum(tests, assignment.settings)
-    left_out = sorted({name for answer in answers for name in answer.left_out})
-    if left_out:
-        notes = (
-            *notes,
-            f"{', '.join(left_out)} ignored: these names are reserved for the tests and their libraries",
-        )
-    compiled = [answer.compilation for answer in answers if answer.compilation]
-    notes = (*notes, *dict.fromkeys(note for each in compiled for note in each.notes))
-    said = filter(None, map(_said, compiled))
+    units = results[0] if rubric.assignment.tests else RunResult("ok")
+    runs = [run for result in results[bool(rubric.assignment.tests) :] for run in result.runs]
+    listed = index_results(units.unit_tests)
+    tests = [_score_unit(item, listed.pop(item.unit, None), units) for item in rubric.items if item.unit]
+    cases = [item for item in rubric.items if not item.unit]
+    tests += [_score_case(item, run) for item, run in zip(cases, runs, strict=True)]
+    points, points_max = _total(rubric, [test.share for test in tests])
     trouble = ""
     if points is None:
-        trouble = next(filter(None, (answer.message for answer in answers)), "") or next(
+        trouble = next(filter(None, (result.message for result in results)), "") or next(
             (f"{test.name}: {test.message or test.verdict}" for test in tests if test.share is None), ""
         )
-    return Grade(submission, points, points_max, tuple(tests), next(said, ""), tuple(notes), trouble)
+    elif extra := [f"{each.test_class}.{each.method}" for each in listed if not rubric.assignment.solution]:
+        points = None
+        trouble = (
+            f"JUnit ran {abbreviate(extra)}, which the assignment's sources do not show: "
+            "add a solution in the folder `solution`, so that it defines the tests"
+        )
+    compilations = [result.compilation for result in results if result.compilation]
+    remarks = [*notes, *dict.fromkeys(note for each in compilations for note in each.notes)]
+    if left_out := sorted({name for result in results for name in result.left_out}):
+        remarks.append(
+            f"{', '.join(left_out)} ignored: these names are reserved for the tests and their libraries"
+        )
+    compiler = next(filter(None, (_public_messages(each, rubric) for each in compilations)), "")
+    return Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)
 
 
-def _said(compiled: Compiled) -> str:
-    """Return the compiler's own words, without what is among the notes."""
-    lines = compiled.text.splitlines(keepends=True)
-    return "".join(line for line in lines if not line.rstrip().endswith(compiled.notes))
-
-
-def even(assignment: Assignment, grades: Iterable[Grade]) -> list[Grade]:
-    """Give each submission the unit tests that others have: a class that can't start lists none."""
-    grades = list(grades)
-    others = max((grade.tests for grade in grades), key=len, default=())
-    units = {test.key: test for test in others if test.group and not _is_stand_in(test)}
-    most = max((grade.points_max for grade in grades), default=0.0)
-    return [_evened(assignment, grade, units, most) for grade in grades]
-
-
-def _evened(assignment: Assignment, grade: Grade, units: Mapping[str, Test], most: float) -> Grade:
-    if not grade.tests:
-        return attrs.evolve(grade, points_max=most)
-    stand_ins = {test.group: test for test in grade.tests if _is_stand_in(test)}
-    missing = units.keys() - {test.key for test in grade.tests}
-    if not stand_ins or not missing:
-        return grade
-    lost = []
-    for key in (key for key in units if key in missing):
-        test = units[key]
-        why = stand_ins.get(test.group) or stand_ins.get("") or next(iter(stand_ins.values()))
-        lost.append(attrs.evolve(why, name=test.name, key=key, points_max=test.points_max, group=test.group))
-    tests = (*lost, *(test for test in grade.tests if not _is_stand_in(test)))
-    points, points_max = _sum(tests, assignment.settings)
-    return attrs.evolve(grade, tests=tests, points=points, points_max=points_max)
-
-
-def _is_stand_in(test: Test) -> bool:
-    """Tell whether this is a class, or all unit tests, in place of the tests that it could not list."""
-    return not test.key or test.key == f"{test.group}."
-
-
-def ungraded(submission: Submission, trouble: str, notes: Sequence[str] = ()) -> Grade:
+def ungraded(rubric: Rubric, submission: Submission, trouble: str) -> Grade:
     """Return the result of a submission that could not be graded."""
-    return Grade(submission, None, 0.0, notes=tuple(notes), trouble=trouble)
+    _points, points_max = _total(rubric, [None] * len(rubric.items))
+    return Grade(submission, None, points_max, notes=submission.notes, trouble=trouble, rubric=rubric)
 
 
-def _units(answer: Answer, settings: Settings) -> Iterator[Test]:
-    """Yield the unit tests; if there is none, as nothing compiled, one that failed stands for all."""
-    if not answer.unit_tests:
-        share = None if answer.verdict in NOBODYS else 0.0
-        yield Test("unit tests", "", answer.verdict, share, 0.0, message=answer.message)
-    for test in answer.unit_tests:
-        short = test.test_class.rpartition(".")[2]
-        name = test.name.partition("(")[0]
-        worth = _worth((f"{short}.{name}", name, short, test.test_class), settings, test.points_max)
-        share = 1.0 if test.verdict in PASSED else 0.0
-        yield Test(
-            name=(test.display_name or test.name).removesuffix("()"),
-            key=f"{short}.{name}",
-            verdict=test.verdict,
-            share=None if test.verdict in NOBODYS else share,
-            points_max=0.0 if test.verdict in UNCOUNTED else worth,
-            group=short,
-            message=test.message,
-            expected=test.expected,
-            actual=test.actual,
-            trace=test.trace,
-            stdout=test.stdout,
-            wall_s=test.wall_s,
-        )
+def split_messages(text: str) -> Iterator[tuple[str, str]]:
+    """Yield each message of javac with the name of its file."""
+    for message in filter(None, _MESSAGE_START.split(text)):
+        yield message.partition(":")[0], message
 
 
-def _cases(assignment: Assignment, runs: Sequence[RunSummary]) -> Iterator[Test]:
-    for case, run in zip(assignment.cases, runs, strict=True):
-        worth = _worth((case.name,), assignment.settings, 1.0 if case.points is None else case.points)
-        yield Test(
-            *(case.name, case.name, run.verdict, _share(run), worth, "", run.message),
-            stdout=run.stdout,
-            wall_s=run.wall_s,
-        )
+def _public_messages(compilation: Compilation, rubric: Rubric) -> str:
+    """Return the compiler's messages, without the notes and without those about private files."""
+    lines = compilation.text.splitlines(keepends=True)
+    text = "".join(line for line in lines if not line.rstrip().endswith(compilation.notes))
+    messages = list(split_messages(text))
+    public = [message for file, message in messages if file not in rubric.private_files]
+    if len(public) == len(messages):
+        return text
+    return "".join(message for message in public if ".java:" in message)  # javac's count no longer applies
 
 
-def _share(run: RunSummary) -> float | None:
-    if run.verdict in NOBODYS:
-        return None
-    if run.points is not None and run.points_max:
-        return run.points / run.points_max
-    return 1.0 if run.verdict in PASSED else 0.0
+def _new_test(item: Item, verdict: str, share: float | None, message: str) -> Test:
+    test = Test(item.name, item.key, verdict, share, item.points, item.group, message)
+    return attrs.evolve(test, hidden=item.hidden, visibility=item.visibility)
 
 
-def _worth(names: Sequence[str], settings: Settings, otherwise: float) -> float:
-    points: Points | Mapping[str, float] | UnsetType = settings.points
-    if isinstance(points, UnsetType):
-        return otherwise
-    if isinstance(points, Mapping):
-        fits = (worth for pattern, worth in points.items() for name in names if fnmatchcase(name, pattern))
-        return next(fits, otherwise)
-    return points
+def _score_unit(item: Item, result: UnitResult | None, whole: RunResult) -> Test:
+    if item.disabled:
+        return _new_test(item, SKIPPED, 0.0, result.message if result else "")
+    result = result or _explain_absence(item, whole)
+    verdict = "not_run" if result.verdict == SKIPPED else result.verdict
+    share = None if verdict in INCONCLUSIVE else float(verdict in PASSED)
+    return attrs.evolve(
+        _new_test(item, verdict, share, result.message),
+        expected=result.expected,
+        actual=result.actual,
+        trace=result.trace,
+        stdout=result.stdout,
+        wall_s=result.wall_s,
+    )
 
 
-def _sum(tests: Sequence[Test], settings: Settings) -> tuple[float | None, float]:
-    """Return the points of all tests, and what they are worth."""
-    left = list(tests)
-    earned: list[float | None] = []
-    worth = 0.0
+def _explain_absence(item: Item, whole: RunResult) -> UnitResult:
+    """Return the failure that kept a test from being listed."""
+    test_class = item.unit.test_class if item.unit else ""
+    for result in whole.unit_tests:
+        if result.is_class_failure and f"{test_class}$".startswith(f"{result.test_class}$"):
+            return result
+    if whole.verdict in INCONCLUSIVE or (not whole.unit_tests and whole.verdict not in PASSED):
+        return UnitResult(test_class, "", whole.verdict, message=whole.message)
+    if whole.compilation and ": error:" in whole.compilation.text:
+        return UnitResult(test_class, "", "compile_error", message="it does not compile with the submission")
+    return UnitResult(test_class, "", "not_run", message="JUnit did not run it")
+
+
+def _score_case(item: Item, run: CaseResult) -> Test:
+    share: float | None = float(run.verdict in PASSED)
+    if run.verdict in INCONCLUSIVE:
+        share = None
+    elif run.points is not None and run.points_max:
+        share = run.points / run.points_max
+    return attrs.evolve(
+        _new_test(item, run.verdict, share, run.message), stdout=run.stdout, wall_s=run.wall_s
+    )
+
+
+def _total(rubric: Rubric, shares: Sequence[float | None]) -> tuple[float | None, float]:
+    """Return the points earned and the maximum, given the share of each item."""
+    settings = rubric.assignment.settings
+    remaining = [(item, share) for item, share in zip(rubric.items, shares, strict=True) if not item.disabled]
+    parts: list[tuple[float | None, float]] = []
     for group in settings.groups:
-        patterns = (group.tests,) if isinstance(group.tests, str) else group.tests
-        members = [test for test in left if any(_is(test, pattern) for pattern in patterns)]
-        taken = {test.key for test in members}
-        left = [test for test in left if test.key not in taken]
-        shares = [test.share for test in members if test.verdict not in UNCOUNTED]
-        worth += group.points
-        known = [share for share in shares if share is not None]
-        whole = None if len(known) < len(shares) and 0.0 not in known else min(known, default=0.0)
-        earned.append(None if whole is None else whole * group.points)
-    earned += [test.points for test in left]
-    worth += sum(test.points_max for test in left)
-    scale = 1.0 if isinstance(settings.out_of, UnsetType) or not worth else settings.out_of / worth
-    total = None if None in earned else sum(filter(None, earned)) * scale
-    return None if total is None else round(total, DECIMALS), round(worth * scale, DECIMALS)
-
-
-def _is(test: Test, pattern: str) -> bool:
-    return any(fnmatchcase(name, pattern) for name in (test.key, test.group, test.key.rpartition(".")[2]))
+        members = [share for item, share in remaining if item.matches(patterns_of(group))]
+        remaining = [(item, share) for item, share in remaining if not item.matches(patterns_of(group))]
+        known = [share for share in members if share is not None]
+        is_unknown = len(known) < len(members) and 0.0 not in known
+        parts.append((None if is_unknown else min(known, default=0.0), group.points))
+    parts += [(share, item.points) for item, share in remaining]
+    maximum = sum(points for _share, points in parts)
+    scale = 1.0 if isinstance(settings.out_of, UnsetType) or not maximum else settings.out_of / maximum
+    earned = [share * points for share, points in parts if share is not None]
+    total = round(sum(earned) * scale, DECIMALS) if len(earned) == len(parts) else None
+    return total, round(maximum * scale, DECIMALS)

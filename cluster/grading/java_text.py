@@ -6,12 +6,21 @@ public type in a file of its name.
 
 from __future__ import annotations
 
-from cluster.java_source import Declarations, is_identifier
+import re
+
+from cluster.java_source import Declarations, is_identifier, scan_tokens, strip_code, strip_comments
 
 ENDING = ".java"
 
 _ENDINGS = (ENDING, f"{ENDING}.txt")
 """Windows hides the second ending, which Notepad adds."""
+
+DESCRIPTORS = frozenset({"module-info.java", "package-info.java"})
+"""Sources that declare no class. A module would hide the class path from its classes."""
+
+_WORD = re.compile(r"[\w$]+")
+_IMPORT = re.compile(r"(?<![\w$])import\s++(?:static\s++)?+([\w$.*\s]++);")
+_HEADER = re.compile(r"(?<![\w$])(?:import|package)\s[\w$.*\s]++;")
 
 
 def is_source(name: str) -> bool:
@@ -35,3 +44,31 @@ def expected_path(declarations: Declarations, file: str) -> str:
     if declarations.public or not is_identifier(stem):
         stem = declarations.public or next(iter(declarations.types), "Main")
     return f"{declarations.folder}{stem}{ENDING}"
+
+
+def find_words(source: str) -> set[str]:
+    """Return the words in the code and the literals of a source: reflection names classes in strings."""
+    return set(_WORD.findall(strip_comments(source)))
+
+
+def find_literals(source: str) -> set[str]:
+    """Return the contents of a source's string literals."""
+    return {token.text.strip('"') for token in scan_tokens(source) if token.text.startswith('"')}
+
+
+def find_imports(source: str) -> set[str]:
+    """Return the qualified names that a source imports, such as `java.util.List` and `java.io.*`."""
+    return {"".join(name.split()) for name in _IMPORT.findall(strip_code(source))}
+
+
+def fingerprint(source: str) -> str:
+    """Return a text that is equal for sources that differ only in comments, layout, package and imports."""
+    return "".join(_HEADER.sub("", strip_comments(source)).split())
+
+
+def is_pure_interface(source: str) -> bool:
+    """Whether a source declares only interfaces and annotations, without method bodies."""
+    code = strip_code(source)
+    keywords = set(_WORD.findall(code.partition("{")[0]))
+    is_annotation = "@interface" in code and not keywords & {"enum", "record"} and "public class" not in code
+    return "interface" in keywords and (is_annotation or code.count("{") == 1)

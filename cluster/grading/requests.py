@@ -1,8 +1,7 @@
-"""Makes requests to a gateway of an assignment and a submission.
+"""Builds the requests that grade a submission.
 
-A request is known by the hash of all that decides its answer. So a result that is there already is not
-computed again, whether the grading was interrupted or one test of many was corrected. Points are left out:
-they are counted here, and changing them runs nothing.
+A request's cache key is the hash of everything that decides its result, including the JDK and the libraries.
+Points are not part of it, so changing them reruns nothing.
 """
 
 from __future__ import annotations
@@ -16,18 +15,40 @@ import attrs
 import msgspec
 from msgspec import UnsetType
 
-from cluster.api.schemas import FILES_MAX, TESTS_MAX
+from cluster.api.schemas import TESTS_MAX
 from cluster.errors import JobError
-from cluster.grading.assignment import Assignment, Case
-from cluster.grading.contents import Contents
-from cluster.grading.settings import CompareSettings, JavaSettings
+from cluster.grading.contents import Contents, abbreviate
+from cluster.grading.environment import Environment
+from cluster.grading.java_text import find_imports, find_words, fingerprint
+from cluster.grading.junit_source import declares_tests
+from cluster.grading.model import Assignment, Case, Role
+from cluster.grading.settings import CompareSettings
+from cluster.grading.source_roles import find_reachable, find_test_words
 from cluster.java_source import read_declarations
 
-LARGE = 4096
+UPLOAD_MIN = 4096
 """Bytes from which an input, an output or a data file is uploaded once instead of being sent each time."""
 
 NAME_MAX = 200
 """Characters of a test's name that a request may have."""
+
+_GRADED_TEST = """package {package};
+import java.lang.annotation.*;
+@Retention(RetentionPolicy.RUNTIME)
+public @interface GradedTest {{
+    String name() default "";
+    String number() default "";
+    double max_score() default 1;
+    double points() default 1;
+    String visibility() default "visible";
+}}
+"""
+_GRADED_TEST_PACKAGES = (
+    "com.gradescope.jh61b.grader",
+    "jh61b.grader",
+    "com.github.tkutcher.jgrade.gradedtest",
+)
+"""Packages of Gradescope's annotation, which is supplied if the assignment lacks it."""
 
 Uploads = dict[str, bytes]
 """Contents by their hashes."""
@@ -59,68 +80,111 @@ class Task:
 
 
 class Requests:
-    """Makes the programs that grade submissions; what all of them share is made once."""
+    """Builds the tasks of each submission. The parts that all submissions share are built once."""
 
-    def __init__(self, assignment: Assignment) -> None:
+    def __init__(self, assignment: Assignment, environment: Environment) -> None:
         self._assignment = assignment
-        given = assignment.given
-        self._given_types = {
-            name for text in given.sources.values() for name in read_declarations(text).names()
+        self._environment = environment
+        provided = assignment.select(Role.PROVIDED)
+        self._provided = {source.name: source.text for source in provided}
+        self._reserved = {
+            name: fingerprint(source.text)
+            for source in provided
+            for name in read_declarations(source.text).names()
         }
+        self._unit_tests = {**_graded_test_sources(assignment), **assignment.tests}
+        self.test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
+        self._data = [(file, _content(file.content, self._uploads)) for file in assignment.data]
+        self._fixed_data = {
+            path: file.content for file in assignment.data if not file.replaceable for path in file.paths
+        }
         self._common = self._options()
-        self._unit_tests = self._files({**given.sources, **assignment.tests}, given.data)
-        self._given = self._files(given.sources, given.data)
-        self._judging = self._judged_by()
+        self._judging = self._judging_options()
         self._tests = tuple(self._test(case) for case in assignment.cases)
         self._hashes = tuple(_hash({**test, "name": ""}) for test in self._tests)
 
     def tasks(self, contents: Contents) -> tuple[list[Task], tuple[str, ...]]:
-        """Return the programs that grade a submission, and its files that the assignment replaces.
+        """Return the tasks that grade a submission, and remarks on files that the assignment replaces.
 
         Raises:
-            JobError: it has no source or too many files, or the assignment has all of its classes.
+            JobError: it has no source of its own, or too many files.
         """
         if not contents.sources:
             raise JobError(contents.trouble)
-        own = {
-            name: text
-            for name, text in contents.sources.items()
-            if not read_declarations(text).names() & self._given_types
-        }
-        replaced = tuple(name for name in contents.sources if name not in own)
+        own, replaced = {}, []
+        for name, text in contents.sources.items():
+            declarations = read_declarations(text)
+            if originals := {self._reserved[each] for each in declarations.names() & self._reserved.keys()}:
+                replaced += [name] * (originals != {fingerprint(text)})
+            elif not self._is_students_test(name, text):
+                own[name] = text
         if not own:
+            raise JobError(f"there are only tests and provided classes: {abbreviate([*contents.sources])}")
+        data = {name: each for name, each in contents.data.items() if name not in self._fixed_data}
+        replaced += [name for name, each in contents.data.items() if self._fixed_data.get(name, each) != each]
+        uploads = dict(self._uploads)
+        files = self._files({self._assignment.source_root + name: own[name] for name in own}, data, uploads)
+        supplied = self._supplied_files(own, files)
+        notes = (
+            (f"{', '.join(replaced)} ignored: the assignment provides its own version",) if replaced else ()
+        )
+        return [
+            *self._unit_tasks(files, supplied, uploads),
+            *self._case_tasks(files, supplied, uploads),
+        ], notes
+
+    def _is_students_test(self, name: str, text: str) -> bool:
+        """Whether a source is a copy of the teacher's tests, or a test that the student wrote."""
+        declarations = read_declarations(text)
+        is_test = declarations.imports_junit and declares_tests(text)
+        return name in self._unit_tests or (is_test and self.test_words.isdisjoint(declarations.types))
+
+    def _supplied_files(self, sources: Mapping[str, str], files: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the assignment's sources and data for a submission that has these sources and files."""
+        declared = {name for text in sources.values() for name in read_declarations(text).types}
+        fallback = [each for each in self._assignment.select(Role.FALLBACK) if not each.types & declared]
+        if fallback:
+            fallback = find_reachable(fallback, self.test_words.union(*map(find_words, sources.values())))
+        supplied: dict[str, Any] = {**self._provided, **{each.name: each.text for each in fallback}}
+        data = [(file, content) for file, content in self._data if files.keys().isdisjoint(file.paths)]
+        supplied |= {file.paths[0]: content for file, content in data}
+        aliases = {path: content for file, content in data for path in file.paths[1:]}
+        count, limit = len(files) + len(supplied) + len(self._unit_tests), self._environment.files_max
+        if count + len(aliases) > limit:
+            aliases = {path: each for path, each in aliases.items() if path.split("/")[0] in self.test_words}
+        if count + len(aliases) > limit:
             raise JobError(
-                f"the assignment has {', '.join(replaced)} itself, so that nothing is left to grade: "
-                "put your solution into a folder `solution`"
+                f"the submission and the assignment have {count + len(aliases)} files, and the gateway "
+                f"accepts {limit}: list unused files under `leave_out` in assignment.yml"
             )
-        return [*self._of_unit_tests(own, contents.data), *self._of_cases(own, contents.data)], replaced
+        return aliases | supplied
 
-    def _of_unit_tests(self, own: Mapping[str, str], data: Mapping[str, bytes]) -> Iterator[Task]:
-        """Yield the program with the unit tests, if there are any; the teacher's files win at the worker."""
-        if not self._assignment.tests:
+    def _unit_tasks(
+        self, files: dict[str, Any], supplied: dict[str, Any], uploads: Uploads
+    ) -> Iterator[Task]:
+        if self._assignment.tests:
+            java = self._common.get("java", {})
+            java = {"assertions": True, **java}  # as in Maven and Gradle
+            unit_tests = {"files": {**supplied, **self._unit_tests}}
+            request = {**self._common, "java": java, "files": files, "unit_tests": unit_tests}
+            yield Task(request, _hash([self._environment.identity, request]), (), (), uploads, False)
+
+    def _case_tasks(
+        self, files: dict[str, Any], supplied: dict[str, Any], uploads: Uploads
+    ) -> Iterator[Task]:
+        """Yield the input/output tests, in batches that fit one request."""
+        if not self._tests:
             return
-        uploads = dict(self._uploads)
-        students = {name: text for name, text in own.items() if not read_declarations(text).imports_junit}
-        files = self._files(students, data, uploads)
-        _check(len(files) + len(self._unit_tests))
-        request = {**self._common, "files": files, "unit_tests": {"files": self._unit_tests}}
-        yield Task(request, _hash(request), (), (), uploads, False)
-
-    def _of_cases(self, own: Mapping[str, str], data: Mapping[str, bytes]) -> Iterator[Task]:
-        """Yield the program with the tests by input and output, in portions that a request may have."""
-        uploads = dict(self._uploads)
-        files = {**self._files(own, data, uploads), **self._given}
-        _check(len(files))
-        request = {**self._common, **self._judging, "files": files}
-        key = _hash(request)
+        request = {**self._common, **self._judging, "files": {**files, **supplied}}
+        key = _hash([self._environment.identity, request])
         stop = self._assignment.settings.stop
         for at in range(0, len(self._tests), TESTS_MAX):
             tests = self._tests[at : at + TESTS_MAX]
             keys = tuple(_hash([key, each]) for each in self._hashes[at : at + TESTS_MAX])
             yield Task(request, key, tests, keys, uploads, stop)
 
-    def _judged_by(self) -> dict[str, Any]:
+    def _judging_options(self) -> dict[str, Any]:
         assignment, settings = self._assignment, self._assignment.settings
         judged: dict[str, Any] = {}
         if settings.main_class:
@@ -136,16 +200,15 @@ class Requests:
 
     def _options(self) -> dict[str, Any]:
         settings = self._assignment.settings
-        java = (
-            settings.java if isinstance(settings.java, JavaSettings) else JavaSettings(version=settings.java)
-        )
         common: dict[str, Any] = {}
-        if asked := _said(java):
-            common["java"] = asked
-        if limits := _said(settings.limits):
+        if java := _non_defaults(self._environment.java):
+            common["java"] = java
+        if limits := _non_defaults(settings.limits):
             common["limits"] = limits
         if settings.libraries:
             common["libraries"] = settings.libraries
+        if jars := self._assignment.jars:
+            common["jars"] = {name: _upload(data, self._uploads) for name, data in jars.items()}
         return common
 
     def _files(
@@ -171,28 +234,39 @@ class Requests:
 
 
 def _content(data: bytes, uploads: Uploads) -> str | dict[str, str]:
-    if len(data) >= LARGE:
-        name = hashlib.sha256(data).hexdigest()
-        uploads[name] = data
-        return {"sha256": name}
+    if len(data) >= UPLOAD_MIN:
+        return _upload(data, uploads)
     try:
         return data.decode()
     except UnicodeDecodeError:
         return {"base64": base64.b64encode(data).decode()}
 
 
-def _check(files: int) -> None:
-    if files > FILES_MAX:
-        raise JobError(
-            f"the submission and the assignment have {files} files: at most {FILES_MAX} are allowed"
+def _upload(data: bytes, uploads: Uploads) -> dict[str, str]:
+    digest = hashlib.sha256(data).hexdigest()
+    uploads[digest] = data
+    return {"sha256": digest}
+
+
+def _graded_test_sources(assignment: Assignment) -> dict[str, str]:
+    """Return the source of `@GradedTest` if the tests import it and the assignment lacks it."""
+    imports = {name for text in assignment.tests.values() for name in find_imports(text)}
+    sources = {}
+    for package in _GRADED_TEST_PACKAGES:
+        path = f"{package.replace('.', '/')}/GradedTest"
+        is_present = any(source.name == f"{path}.java" for source in assignment.sources) or any(
+            f"{path}.class".encode() in jar for jar in assignment.jars.values()
         )
+        if imports & {f"{package}.GradedTest", f"{package}.*"} and not is_present:
+            sources[f"{path}.java"] = _GRADED_TEST.format(package=package)
+    return sources
 
 
 def _comparison(compare: str | CompareSettings) -> dict[str, Any]:
-    return {"mode": compare} if isinstance(compare, str) else _said(compare)
+    return {"mode": compare} if isinstance(compare, str) else _non_defaults(compare)
 
 
-def _said(section: msgspec.Struct) -> dict[str, Any]:
+def _non_defaults(section: msgspec.Struct) -> dict[str, Any]:
     """Return the settings that differ from their defaults."""
     fields = msgspec.structs.fields(section)
     values = {field.name: getattr(section, field.name) for field in fields}

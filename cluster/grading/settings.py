@@ -36,7 +36,7 @@ class JavaSettings(Section, frozen=True):
     preview: bool = False
     lint: tuple[Lint, ...] = ()
     parameters: bool = False
-    assertions: bool = False
+    assertions: bool | UnsetType = UNSET
 
 
 class LimitSettings(Section, frozen=True):
@@ -101,6 +101,13 @@ class Settings(Section, frozen=True):
         out_of: points that all tests together are worth; those of each are raised or lowered to it.
         files: names of the data files that programs get; by default all that are neither tests nor documents.
         leave_out: names of files that are no part of the tests, such as a solution.
+        student_files: sources that students write. The assignment's version is never used for a submission.
+        provided_files: sources that every submission gets and cannot replace.
+        test_files: sources with unit tests, if they are not recognised.
+        solution: the folder of the reference solution; `solution` by default.
+        jars: jar files, in addition to those in `lib`.
+        dependencies: Maven coordinates, which replace those of the build file.
+        hidden: tests of which students see only the name, the verdict and the points.
     """
 
     title: str = ""
@@ -118,6 +125,13 @@ class Settings(Section, frozen=True):
     out_of: Points | UnsetType = UNSET
     files: Names | UnsetType = UNSET
     leave_out: Names = ()
+    student_files: Names = ()
+    provided_files: Names = ()
+    test_files: Names = ()
+    solution: str = ""
+    jars: Names = ()
+    dependencies: Names | UnsetType = UNSET
+    hidden: Names = ()
 
     def problems(self) -> list[str]:
         """Tell which settings contradict each other."""

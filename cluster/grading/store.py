@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 
 from cluster.errors import StorageError
-from cluster.grading.answers import Answer
+from cluster.grading.responses import RunResult
 
 KEPT_RUNS = 20
 """An answer that so many gradings did not need is forgotten."""
@@ -55,16 +55,16 @@ class Store:
         except sqlite3.Error as error:
             raise self._broken(error) from error
 
-    def get(self, key: str) -> Answer | None:
+    def get(self, key: str) -> RunResult | None:
         """Return the answer to a request, by its hash."""
         try:
             row = self._file.execute("SELECT answer FROM answers WHERE key = ?", (key,)).fetchone()
             self._file.execute("UPDATE answers SET used = ? WHERE key = ?", (self._number, key))
-            return None if row is None else msgspec.json.decode(zlib.decompress(row[0]), type=Answer)
+            return None if row is None else msgspec.json.decode(zlib.decompress(row[0]), type=RunResult)
         except (sqlite3.Error, zlib.error, msgspec.DecodeError) as error:
             raise self._broken(error) from error
 
-    def put(self, key: str, answer: Answer) -> None:
+    def put(self, key: str, answer: RunResult) -> None:
         """Keep an answer."""
         self._new += 1
         data = zlib.compress(msgspec.json.encode(answer))

@@ -1,29 +1,23 @@
-"""Finds the submissions in what a teacher has: files, folders, and what learning platforms export.
+"""Finds the submissions in files, folders and zip files.
 
-Each platform names files and folders in its own way, and these names tell whose they are:
-
-* Moodle: `Ann Lee_1234_assignsubmission_file/Bank.java`, in old versions all in one folder;
-* Canvas: `leeann_LATE_1234_5678_Bank.java`;
-* Blackboard: `Sheet 3_ann01_attempt_2026-01-31-08-00-00_Bank.java`, and a text file about each attempt;
-* ILIAS: `Lee_Ann_ann01_1234/Bank.java`.
-
-All others have a folder, a zip file or a single source for each student.
+Unless they are a platform's export, each student has a folder, a zip file or a single source. ILIAS names
+the folders `Lee_Ann_ann01_1234`, GitHub Classroom `bank-ann`.
 """
 
 from __future__ import annotations
 
 import os
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
-from typing import Literal
 
 import attrs
 
 from cluster.errors import JobError
 from cluster.grading.java_text import is_source, stem_of
+from cluster.grading.platforms import Student, Submission, authored, is_superseded, read_export
 from cluster.grading.trees import (
     ARCHIVE,
     BUILT,
@@ -41,19 +35,11 @@ from cluster.grading.trees import (
 from cluster.java_source import Declarations, read_declarations
 from cluster.limits import MIB
 
-Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
+__all__ = ["Student", "Submission", "find_submissions", "submissions_in"]
 
-PEEKED = MIB
+_PEEK_MAX = MIB
 """Bytes of a source in which its declarations are looked for."""
 
-_MOODLE = re.compile(r"(?P<name>.+?)_(?P<number>\d+)_assignsubmission_(?:file|onlinetext)(?:_(?P<file>.*))?")
-_CANVAS = re.compile(
-    r"(?P<name>[^_]+)(?:_LATE)?_(?P<number>\d+|anon_[^\W_]+)_(?:\d+_(?P<file>.+)|(?P<entry>text|link)\.html)"
-)
-_BLACKBOARD = re.compile(
-    r"(?P<sheet>.+)_(?P<login>[^_]+)_attempt_(?P<time>\d{4}(?:-\d\d){5})(?:_(?P<file>.+)|\.txt)"
-)
-_BLACKBOARD_NAME = re.compile(rb"\s*Name:\s*(.+?)\s*\(")
 _ILIAS = re.compile(r"(?P<last>[^_]+)_(?P<first>[^_]+)_(?P<login>.+)_(?P<number>\d+)")
 
 _PROJECT = frozenset({"src", "main", "java", "source", "sources", "pom.xml", "build.xml"})
@@ -62,91 +48,105 @@ _BUILDS = ("build.gradle", "settings.gradle")
 
 _COLLECTIONS = frozenset(
     {
-        *("students", "submission", "submissions", "handin", "handins", "exercise"),
+        *("students", "submission", "submissions", "handin", "handins", "exercise", "class", "export"),
         *("studenten", "abgabe", "abgaben", "einreichungen"),
     }
 )
 """Names of folders that tell nothing about whose submission lies in them."""
 
 
-@attrs.frozen
-class Student:
-    """Whose submission it is, as far as names tell.
+_LATE = re.compile(
+    r"(?<![^\W\d_])(late|resubmi\w+|nachgereicht|nachz\w+|verspätet)(?![^\W\d_])", re.IGNORECASE
+)
+"""Words in the name of a folder with late or repeated submissions."""
 
-    Attributes:
-        name: for people.
-        number: the platform's number of him; empty if it is not known.
-        login: his user name; empty if it is not known.
-        platform: where the submission was exported; empty if that is not known.
-    """
-
-    name: str
-    number: str = ""
-    login: str = ""
-    platform: Platform = ""
-
-
-@attrs.frozen
-class Submission:
-    """The files of one student, or of one group.
-
-    Attributes:
-        files: with names relative to the submission.
-        notes: what a teacher should know about them.
-    """
-
-    student: Student
-    files: Tree
-    notes: tuple[str, ...] = ()
+_UNASSIGNED_MAX = 20
 
 
 def submissions_in(paths: Sequence[Path], apart: Collection[Path] = ()) -> list[Submission]:
-    """Find all submissions in files, folders and zip files, sorted by name.
+    """Return the submissions of `find_submissions`."""
+    return find_submissions(paths, apart)[0]
+
+
+def find_submissions(
+    paths: Sequence[Path], apart: Collection[Path] = ()
+) -> tuple[list[Submission], list[str]]:
+    """Return all submissions, sorted by name, and a warning for each path with files that belong to none.
 
     Args:
-        apart: files and folders that hold none, such as the assignment.
+        apart: files and folders to exclude, such as the assignment.
 
     Raises:
         JobError: there is none, or something can't be read.
     """
-    found: list[Submission] = []
+    found: list[tuple[Submission, bool]] = []
+    warnings = []
+    prefixes: list[str] = []
     for path in paths:
-        whole = composed(Path(os.path.abspath(path)).name)
+        name = composed(Path(os.path.abspath(path)).name)
         if path.is_dir() or is_archive(path.name):
-            label = whole if path.is_dir() else whole[: -len(ARCHIVE)]
-            found += _split(whole_tree_of(path, apart), label)
+            tree = whole_tree_of(path, apart)
+            submissions, prefix = _split(tree, name if path.is_dir() else name[: -len(ARCHIVE)], prefixes)
+            is_repeat = bool(_LATE.search(name)) or prefix in prefixes
+            prefixes += [prefix] if prefix else []
+            warnings += _report_unassigned(path, tree, submissions)
         elif is_other_archive(path.name):
             raise Unreadable(f"{path}: only zip files can be read: unpack it, and name the folder")
         else:
-            one = entry_of(path)
-            found += _exported([one]) or [Submission(Student(Path(whole).stem), (one,))]
+            file, is_repeat = entry_of(path), False
+            submissions = read_export([file]) or [Submission(Student(Path(name).stem), (file,))]
+        found += [(each, is_repeat) for each in submissions]
     if not found:
         raise JobError(f"no submissions in {', '.join(map(str, paths))}")
-    return sorted(_with_own_names(_latest(found)), key=lambda each: each.student.name.casefold())
+    return sorted(_with_own_names(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
 
 
-def _split(whole: Tree, label: str) -> list[Submission]:
-    """Return the submissions of a tree, which may be one."""
-    if exported := _exported(whole):
-        return exported
+def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
+    assigned = {file.identity for each in submissions for file in each.files}
+    names = [
+        file.name
+        for file in by_people(tree)
+        if file.identity not in assigned and not is_superseded(file.name)
+    ]
+    more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
+    return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
+
+
+def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submission], str]:
+    """Return the submissions of a tree, which may be one, and the prefix that was removed from their names.
+
+    Args:
+        prefixes: those of earlier trees.
+    """
+    if exported := read_export(whole):
+        return exported, ""
     tree = by_people(whole)
     while (top := _top(tree)) and len(top) == 1:
         name, files = next(iter(top.items()))
         if [file.name for file in files] == [name] or _is_package(name, files):
             break
         whole = [file.named(file.name[len(name) + 1 :]) for file in whole if file.name.startswith(f"{name}/")]
-        if exported := _exported(whole):
-            return exported
+        if exported := read_export(whole):
+            return exported, ""
         tree = by_people(whole)
-        if label.casefold() in _COLLECTIONS:
+        if _is_collection(label) or name.startswith(tuple(prefixes)):
             label = name
     if not top:
-        return [_single(label, whole)] if files_of(whole) else []
+        return [_single(label, whole)] if files_of(whole) else [], ""
     if len(top) == 1 or _is_one(top):
-        return [_single(next(iter(top)) if label.casefold() in _COLLECTIONS else label, tree)]
+        label = next(iter(top)) if _is_collection(label) else label
+        prefix = next((each for each in prefixes if label.startswith(each)), "")
+        return [_single(label.removeprefix(prefix), tree)], prefix
     students = {name: files for name, files in _top(whole).items() if _may_be_student(name, files)}
-    prefix = _prefix([*students])
-    return [_single(name[len(prefix) :], _below(name, files)) for name, files in students.items()]
+    known = (each for each in prefixes if all(name.startswith(each) for name in students))
+    prefix = next(known, "") or _prefix([*students])
+    return [_single(name[len(prefix) :], _below(name, files)) for name, files in students.items()], prefix
+
+
+def _is_collection(label: str) -> bool:
+    """Whether a folder's name is not that of a student. `ann-late` may be one."""
+    words = {*re.split(r"[\W\d_]+", _LATE.sub("", label.casefold()))} - {""}
+    return words <= _COLLECTIONS and (bool(words) or bool(_LATE.search(label)))
 
 
 def _prefix(names: Sequence[str]) -> str:
@@ -162,12 +162,7 @@ def _single(label: str, tree: Tree) -> Submission:
     if found := _ILIAS.fullmatch(label):
         student = Student(f"{found['first']} {found['last']}", found["number"], found["login"], "ilias")
         return Submission(student, tree)
-    return Submission(Student(stem_of(label).removesuffix(ARCHIVE)), _own(tree))
-
-
-def _own(files: Tree) -> Tree:
-    """Return what the student wrote; where that is nothing, what there is."""
-    return by_people(files) or files_of(files)
+    return Submission(Student(stem_of(label).removesuffix(ARCHIVE)), authored(tree))
 
 
 def _top(tree: Tree) -> dict[str, list[Entry]]:
@@ -196,15 +191,32 @@ def _may_be_student(name: str, files: Sequence[Entry]) -> bool:
 def _is_one(top: Mapping[str, Sequence[Entry]]) -> bool:
     """Tell whether these files and folders are of one student, and not one of each student's."""
     sources = [files[0] for name, files in top.items() if is_source(name)]
-    if sources:
-        types = [_peek(source).names() for source in sources]
-        return len(set().union(*types)) == sum(map(len, types))  # nobody writes the same class twice
+    types = [_peek(source).names() for source in sources]
+    if len(set().union(*types)) < sum(map(len, types)):  # nobody writes the same class twice
+        return False
     if any(name in _PROJECT or name.startswith(_BUILDS) for name in map(str.lower, top)):
         return True
     folders = [(name, files) for name, files in top.items() if _is_folder(name, files)]
+    if sources:
+        return not _has_student_folders(sources, folders, sum(map(is_archive, top)))
     if folders:
         return all(_is_package(name, files) for name, files in folders)
     return not any(is_archive(name) or is_other_archive(name) for name in top)
+
+
+def _has_student_folders(
+    sources: Sequence[Entry], folders: Iterable[tuple[str, Sequence[Entry]]], archives: int
+) -> bool:
+    """Whether the folders beside loose sources are those of other students, not parts or older versions."""
+    counts: Counter[str] = Counter()
+    for name, files in folders:
+        archives += any(is_archive(file.name) for file in files)
+        if not _is_package(name, files):
+            counts.update({file.name.rpartition("/")[2] for file in files if is_source(file.name)})
+    if archives > 1 or any(count > 1 for count in counts.values()):
+        return True
+    public = ((source.name, _peek(source).public) for source in sources)
+    return any(f"{name}.java" in counts and not file.startswith(name) for file, name in public)
 
 
 def _is_package(name: str, files: Sequence[Entry]) -> bool:
@@ -216,75 +228,26 @@ def _is_package(name: str, files: Sequence[Entry]) -> bool:
 def _peek(source: Entry) -> Declarations:
     """Read the declarations of a source; those of one that can't be read are empty."""
     try:
-        return read_declarations(source.read(PEEKED).decode("latin-1"))
+        return read_declarations(source.read(_PEEK_MAX).decode("latin-1"))
     except Unreadable:
         return read_declarations("")
 
 
-def _exported(tree: Tree) -> list[Submission]:
-    """Return the submissions of a learning platform's export; none if it is something else."""
-    return _of_moodle(tree) or _of_blackboard(tree) or _of_canvas(files_of(tree))
+def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:
+    """Keep the newest submission of each person.
 
-
-def _of_moodle(tree: Tree) -> list[Submission]:
-    found: dict[Student, list[Entry]] = defaultdict(list)
-    for file in tree:
-        parts = file.name.split("/")
-        for at, part in enumerate(parts):
-            if told := _MOODLE.fullmatch(part):
-                inner = "/".join([told["file"] or "", *parts[at + 1 :]]).strip("/")
-                student = Student(told["name"], told["number"], platform="moodle")
-                found[student].append(file.named(inner or part if files_of([file]) else "/"))
-                break
-    return _of(found)
-
-
-def _of_canvas(tree: Tree) -> list[Submission]:
-    found: dict[Student, list[Entry]] = defaultdict(list)
-    for file in tree:
-        first, _slash, rest = file.name.partition("/")
-        told = _CANVAS.fullmatch(first)
-        if told is None:
-            return []
-        name = told["file"] or f"{told['entry']}.html"
-        student = Student(told["name"], told["number"], platform="canvas")
-        found[student].append(file.named(f"{name}/{rest}" if rest else name))
-    return _of(found)
-
-
-def _of_blackboard(tree: Tree) -> list[Submission]:
-    attempts: dict[str, dict[str, list[Entry]]] = defaultdict(lambda: defaultdict(list))
-    names: dict[str, str] = {}
-    for file in tree:
-        parts = file.name.split("/")
-        told = next(filter(None, map(_BLACKBOARD.fullmatch, parts)), None)
-        if told is None:
-            continue
-        files = attempts[told["login"]][told["time"]]
-        if told["file"]:
-            files.append(file.named("/".join([told["file"], *parts[parts.index(told[0]) + 1 :]])))
-        elif person := _BLACKBOARD_NAME.match(file.read()):
-            names[told["login"]] = composed(person[1].decode(errors="replace"))
-    found = []
-    for login, times in attempts.items():
-        last = max(times)
-        notes = (f"{len(times)} attempts: that of {last} counts",) if len(times) > 1 else ()
-        student = Student(names.get(login, login), login=login, platform="blackboard")
-        found.append(Submission(student, _own(times[last]), notes))
-    return found
-
-
-def _of(found: Mapping[Student, Sequence[Entry]]) -> list[Submission]:
-    return [Submission(student, _own(files)) for student, files in found.items()]
-
-
-def _latest(found: Iterable[Submission]) -> list[Submission]:
-    """Take the last submission of each person whom a platform knows: late ones are exported again."""
+    Args:
+        found: each submission, and whether it is in a folder of repeated ones. Only then does an equal name
+            without an id mean the same person.
+    """
+    repeated = {each.student.name.casefold() for each, is_repeat in found if is_repeat}
     latest: dict[object, Submission] = {}
     count: dict[object, int] = defaultdict(int)
-    for at, each in enumerate(found):
-        told = each.student
-        person: object = (told.platform, told.number, told.login) if told.number or told.login else at
+    for at, (each, _is_repeat) in enumerate(found):
+        student = each.student
+        person: object = student.name.casefold() if student.name.casefold() in repeated else at
+        if student.number or student.login:
+            person = (student.platform, student.number, student.login)
         count[person] += 1
         if person not in latest or _time_of(each) >= _time_of(latest[person]):
             latest[person] = each

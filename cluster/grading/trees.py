@@ -84,6 +84,11 @@ class Entry:
             raise Unreadable(f"{self.name}: larger than {most / MIB:.3g} MiB")
         return data
 
+    @property
+    def identity(self) -> object:
+        """Equal for the same file under any name."""
+        return self._read
+
     def named(self, name: str) -> Entry:
         """Return the same file with another name."""
         return attrs.evolve(self, name=name)

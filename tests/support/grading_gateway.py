@@ -39,6 +39,8 @@ class GradingGateway:
         self.ran: Counter[str] = Counter()
         self.asked: Counter[str] = Counter()
         self.tokens: set[str] = set()
+        self.jdks = ["17.0.1"]
+        self.last_program: dict[str, Any] = {}
         self._files: dict[str, bytes] = {}
         self._jobs: dict[str, dict[str, Any]] = {}
         self._keys: dict[str, str] = {}
@@ -54,7 +56,9 @@ class GradingGateway:
             if path == "/v1/runtimes":
                 limits = dict.fromkeys(LimitsInfo.__struct_fields__, 1)
                 return 200, {
-                    "runtimes": [],
+                    "runtimes": [
+                        {"language": "java", "version": each, "nodes": [1], "slots": 1} for each in self.jdks
+                    ],
                     "limits": limits,
                     "request": {"request_bytes": 1, "source_bytes": 1},
                 }
@@ -83,8 +87,9 @@ class GradingGateway:
             self.room += 2
             return {"problem": {"title": "x", "status": 503, "detail": "full"}, "retry_after_s": 1}
         self.room -= 1
+        self.last_program = program
         key = program.pop("idempotency_key")
-        if program.get("java"):
+        if program.get("java", {}).get("version") == 99:
             return {
                 "problem": {"title": "x", "status": 422, "detail": "no node has it", "path": "$.java.version"}
             }
@@ -122,6 +127,11 @@ class GradingGateway:
             compilation = {"text": "Bank.java:1: error: no"}
             return {"job": "x", "verdict": "compile_error", "compilation": compilation}
         if "unit_tests" in program:
+            sources = [each for each in program["unit_tests"]["files"].values() if isinstance(each, str)]
+            if "import org.absent." in text + "".join(sources) and not program.get("jars"):
+                compilation = {"text": "BankTest.java:1: error: package org.absent does not exist"}
+                return {"job": "x", "verdict": "compile_error", "compilation": compilation}
+            text += "".join(each for each in sources if "@Test" not in each)
             return {"job": "x", "verdict": "ok", "unit_tests": [*self._units(program, text)]}
         runs = []
         for test in program["tests"]:
@@ -145,6 +155,8 @@ class GradingGateway:
     def _units(self, program: dict[str, Any], text: str) -> Iterator[dict[str, Any]]:
         for file, tests in program["unit_tests"]["files"].items():
             for name in _TEST.findall(tests) if file.endswith(".java") else ():
+                if f"// hides {name}" in text:
+                    continue
                 self.ran[name] += 1
                 passed = name in text
                 yield {

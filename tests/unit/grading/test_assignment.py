@@ -9,6 +9,7 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from cluster.grading.cases import pairs_of
+from cluster.grading.model import Role
 from cluster.grading.settings import CompareSettings, Settings, read_settings
 
 TEST = "import org.junit.jupiter.api.Test; public class BankTest { @Test void pays() { } }"
@@ -97,26 +98,23 @@ def test_files_are_sorted_by_what_they_are(tmp_path: Path) -> None:
         },
     )
     found = read_assignment(tmp_path / "Bank")
-    assert (found.title, list(found.tests), list(found.given.sources)) == (
-        "Bank",
-        ["BankTest.java"],
-        ["Account.java"],
-    )
-    assert (list(found.given.data), [file.name for file in found.solution]) == (
-        ["accounts.csv"],
-        ["Bank.java"],
-    )
+    assert (found.title, [file.name for file in found.solution]) == ("Bank", ["Bank.java"])
+    assert {file.path: file.role for file in found.files if file.role is not Role.IGNORED} == {
+        "BankTest.java": "test",
+        "Account.java": "provided",
+        "accounts.csv": "data",
+        "tests/1.in": "input/output",
+        "tests/1.out": "input/output",
+        "solution/Bank.java": "solution",
+    }
     assert [(case.name, case.stdin, case.expected) for case in found.cases] == [("1", b"3\n", b"9\n")]
 
 
 def test_of_a_project_only_the_tests_are_taken(tmp_path: Path) -> None:
     files = {"src/main/java/Bank.java": "class Bank { }", "src/test/java/BankTest.java": TEST, "pom.xml": ""}
     found = read_assignment(made(tmp_path, **files, **{"src/test/resources/a.csv": "1"}))
-    assert (list(found.tests), list(found.given.sources), list(found.given.data)) == (
-        ["BankTest.java"],
-        [],
-        ["a.csv"],
-    )
+    assert (list(found.tests), found.select(Role.PROVIDED)) == (["BankTest.java"], [])
+    assert [file.paths for file in found.data] == [("a.csv", "src/test/resources/a.csv")]
 
 
 def test_what_is_given_apart_is_no_part_of_the_assignment(tmp_path: Path) -> None:
@@ -125,7 +123,7 @@ def test_what_is_given_apart_is_no_part_of_the_assignment(tmp_path: Path) -> Non
         **{"BankTest.java": TEST, "class.csv": "ann,ann@example.org", "work/Bank.java": "class Bank { }"},
     )
     found = read_assignment(tmp_path, [tmp_path / "class.csv", tmp_path / "work"])
-    assert (found.given.sources, found.given.data) == ({}, {})
+    assert [file.path for file in found.files] == ["BankTest.java"]
 
 
 def test_a_checker_is_a_file_or_a_folder(tmp_path: Path) -> None:
@@ -135,7 +133,7 @@ def test_a_checker_is_a_file_or_a_folder(tmp_path: Path) -> None:
     )
     found = read_assignment(tmp_path)
     assert found.checker is not None
-    assert (list(found.checker.sources), found.given.sources) == (["Check.java"], {})
+    assert (list(found.checker.sources), found.sources) == (["Check.java"], ())
     made(tmp_path, **{"assignment.yml": "title: A\nchecker: Check.java"})
     with pytest.raises(
         ConfigError,

@@ -54,9 +54,13 @@ def test_it_grades_and_writes_what_it_found(url: str, course: Path) -> None:
     assert "solution has" not in ran.stderr
     results = course / "bank-results"
     assert {path.name for path in results.iterdir()} == {
-        *("answers.sqlite", "results.csv", "moodle.csv", "canvas.csv", "ann", "Jürgen"),
+        *("answers.sqlite", "results.csv", "moodle.csv", "canvas.csv", "report.html", "ann", "Jürgen"),
     }
-    assert {path.name for path in (results / "ann").iterdir()} == {"junit.xml", "feedback.txt"}
+    assert {path.name for path in (results / "ann").iterdir()} == {
+        "junit.xml",
+        "feedback.txt",
+        "results.json",
+    }
 
 
 def test_assignment_and_submissions_may_lie_in_one_folder(url: str, course: Path) -> None:
@@ -73,7 +77,7 @@ def test_a_solution_that_fails_is_told(url: str, course: Path) -> None:
 
 def test_points_that_no_test_gets_are_told(url: str, course: Path) -> None:
     tags = '@Tag("points = 3") @Tag("points=two") @Tag("points=2") @Tag("slow")'
-    yml = "points: {BankTest.pays: 2, shop.BankTest: 1, Bank*: 1, BankTest.payz: 4}\n"
+    yml = "points: {BankTest.pays: 2, Bank*: 1, BankTest.payz: 4}\n"
     made(
         course,
         **{

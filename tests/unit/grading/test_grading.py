@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,8 +10,8 @@ import pytest
 from cluster.client import Client
 from cluster.client.grading import InMemory
 from cluster.errors import ConfigError, JobError, StorageError, Unavailable
-from cluster.grading.answers import Answer
 from cluster.grading.grades import Grade
+from cluster.grading.responses import RunResult
 from cluster.grading.store import Store
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.support.listeners import listening
@@ -87,9 +86,9 @@ def test_an_interrupted_grading_goes_on(url: str, gateway: GradingGateway, cours
 def test_two_gradings_at_once_need_two_folders(tmp_path: Path) -> None:
     """A message to delete the file would cost the answers of the other one."""
     store = Store(tmp_path / "answers")
-    store.put("a", Answer("ok"))
+    store.put("a", RunResult("ok"))
     with pytest.raises(StorageError, match=r"another `javacluster grade` writes to .*--results"):
-        Store(tmp_path / "answers").put("b", Answer("ok"))
+        Store(tmp_path / "answers").put("b", RunResult("ok"))
     store.close()
 
 
@@ -171,9 +170,9 @@ def test_a_wrong_package_is_told_to_the_teacher_too(url: str, course: Path) -> N
 def test_a_solution_beside_the_tests_is_no_part_of_them(url: str, course: Path) -> None:
     """Otherwise it would take the place of each student's own classes."""
     made(course, **{"sum/Sum.java": "class Sum { } // prints 9"})
-    for each in Client(url).grade(course / "sum", course / "class"):
-        assert each.points is None
-        assert "put your solution into a folder `solution`" in each.trouble
+    made(course, **{"class/ann/Sum.java": "class Sum { int a; } // prints 8"})
+    made(course, **{"class/bo/Sum.java": "class Sum { int b; } // prints 7"})
+    assert points(Client(url).grade(course / "sum", course / "class")) == {"ann": 1, "bo": 0}
 
 
 def test_unit_tests_and_inputs_may_stand_side_by_side(url: str, course: Path) -> None:
@@ -214,16 +213,7 @@ def test_who_needs_a_token_is_told_where_it_belongs(url: str, gateway: GradingGa
         points(Client(url).grade(course / "sum", course / "class"))
 
 
-def test_requests_are_plain_json(course: Path) -> None:
-    from cluster.grading.assignment import read_assignment
-    from cluster.grading.contents import contents_of
-    from cluster.grading.requests import Requests
-    from cluster.grading.trees import tree_of
-
-    (task,), _replaced = Requests(read_assignment(course / "sum")).tasks(
-        contents_of(tree_of(course / "class/ann"))
-    )
-    assert json.loads(json.dumps(task.body([0]))) == {
-        "files": {"Sum.java": "class Sum { } // prints 9"},
-        "tests": [{"name": "1", "points": 1, "stdin": "1\n", "expected": "9\n"}],
-    }
+def test_requests_are_plain_json(url: str, gateway: GradingGateway, course: Path) -> None:
+    points(Client(url).grade(course / "sum", course / "class/ann"))
+    assert gateway.last_program["files"] == {"Sum.java": "class Sum { } // prints 9"}
+    assert gateway.last_program["tests"][0] == {"name": "1", "points": 1, "stdin": "1\n", "expected": "9\n"}

@@ -12,9 +12,9 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.grading.class_list import read_class_list
-from cluster.grading.csv_output import Dialect, as_text, dialect_of_this_machine, table
+from cluster.grading.csv_output import Dialect, as_text, dialect_of_this_machine, encode_rows
+from cluster.grading.feedback import feedback, feedback_html, junit_xml
 from cluster.grading.grades import Grade, Test
-from cluster.grading.reports import feedback, feedback_html, junit_xml
 from cluster.grading.results import folder_names, write_results
 from cluster.grading.submissions import Student, Submission
 
@@ -23,6 +23,10 @@ def grade(student: Student, points: float | None = 7.5, tests: Sequence[Test] = 
     return Grade(
         Submission(student, ()), points, 10, tuple(tests), trouble="" if points is not None else "lost"
     )
+
+
+def table(*arguments) -> bytes:
+    return b"".join(encode_rows(*arguments))
 
 
 def rows(path: Path, separator: str = ",") -> list[list[str]]:
@@ -61,17 +65,16 @@ BO = Student("Jürgen Groß", "102", platform="moodle")
 
 def test_moodles_worksheet_is_made_of_the_names_in_its_export(tmp_path: Path) -> None:
     assert write_results(tmp_path, "Bank", [grade(ANN), grade(BO, None)], None, Dialect()) == []
-    header, ann, bo = rows(tmp_path / "moodle.csv")
+    header, ann = rows(tmp_path / "moodle.csv")  # a row without a grade would replace the feedback
     assert header == ["Identifier", "Full name", "Grade", "Last modified (grade)", "Feedback comments"]
     assert ann[:4] == ["Participant 101", "Ann Lee", "7.5", "-"]
-    assert bo[:3] == ["Participant 102", "Jürgen Groß", ""], "no grade is better than a wrong one"
     assert not (tmp_path / "canvas.csv").exists()
 
 
 def test_a_table_of_an_earlier_grading_is_told(tmp_path: Path) -> None:
     write_results(tmp_path, "Bank", [grade(Student("Ann"))], None, Dialect())
     notes = write_results(tmp_path, "Bank", [grade(ANN)], None, Dialect())
-    assert notes == ["canvas.csv has the points of an earlier grading: do not import it"]
+    assert notes == ["canvas.csv has the points of an earlier grading: it is now canvas.csv.outdated"]
 
 
 WORKSHEETS = {

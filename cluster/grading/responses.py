@@ -6,7 +6,7 @@ import msgspec
 
 from cluster.wire.jobs import MOVED
 
-KEPT = 4000
+OUTPUT_MAX = 4000
 """Characters of a program's output that are kept."""
 
 
@@ -17,7 +17,7 @@ class Diagnostic(msgspec.Struct, frozen=True, omit_defaults=True):
     message: str = ""
 
 
-class Compiled(msgspec.Struct, frozen=True, omit_defaults=True):
+class Compilation(msgspec.Struct, frozen=True, omit_defaults=True):
     """The compiler's messages."""
 
     text: str = ""
@@ -29,7 +29,7 @@ class Compiled(msgspec.Struct, frozen=True, omit_defaults=True):
         return tuple(said.message for said in self.diagnostics if said.code == MOVED)
 
 
-class RunSummary(msgspec.Struct, frozen=True, omit_defaults=True):
+class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
     """One run of a program, with what a test by input and output made of it."""
 
     verdict: str
@@ -42,7 +42,7 @@ class RunSummary(msgspec.Struct, frozen=True, omit_defaults=True):
     wall_s: float = 0.0
 
 
-class Unit(msgspec.Struct, frozen=True, omit_defaults=True):
+class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     """One unit test."""
 
     test_class: str = msgspec.field(name="class")
@@ -60,12 +60,17 @@ class Unit(msgspec.Struct, frozen=True, omit_defaults=True):
     points_max: float = 0.0
 
     @property
+    def is_class_failure(self) -> bool:
+        """Whether this is the failure of a whole class, not the result of a test method."""
+        return not self.name or self.name.startswith("initializationError")
+
+    @property
     def unlisted(self) -> bool:
         """Whether this stands for a test class that JUnit had no time to list, as on a busy host."""
         return not self.name and self.verdict == "time_limit"
 
 
-class Answer(msgspec.Struct, frozen=True, omit_defaults=True):
+class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     """The result of a program.
 
     Attributes:
@@ -74,9 +79,9 @@ class Answer(msgspec.Struct, frozen=True, omit_defaults=True):
 
     verdict: str
     message: str = ""
-    compilation: Compiled | None = None
-    runs: tuple[RunSummary, ...] = ()
-    unit_tests: tuple[Unit, ...] = ()
+    compilation: Compilation | None = None
+    runs: tuple[CaseResult, ...] = ()
+    unit_tests: tuple[UnitResult, ...] = ()
     left_out: tuple[str, ...] = ()
 
     @property
@@ -99,7 +104,7 @@ class Problem(msgspec.Struct, frozen=True, omit_defaults=True):
     detail: str = ""
     status: int = 0
     path: str = ""
-    result: Answer | None = None
+    result: RunResult | None = None
 
 
 class Job(msgspec.Struct, frozen=True):
@@ -107,7 +112,7 @@ class Job(msgspec.Struct, frozen=True):
 
     job: str
     status: str
-    result: Answer | None = None
+    result: RunResult | None = None
     problem: Problem | None = None
 
 
@@ -119,7 +124,7 @@ class Accepted(msgspec.Struct, frozen=True):
     retry_after_s: float = 0.0
 
 
-def shortened(answer: Answer) -> Answer:
+def truncate(answer: RunResult) -> RunResult:
     """Leave out what no table and no feedback shows, and the end of long output."""
     compiled = answer.compilation
     if compiled is not None:
@@ -129,11 +134,11 @@ def shortened(answer: Answer) -> Answer:
         answer,
         compilation=compiled,
         runs=tuple(
-            msgspec.structs.replace(run, stdout=run.stdout[:KEPT], stderr=run.stderr[:KEPT])
+            msgspec.structs.replace(run, stdout=run.stdout[:OUTPUT_MAX], stderr=run.stderr[:OUTPUT_MAX])
             for run in answer.runs
         ),
         unit_tests=tuple(
-            msgspec.structs.replace(test, stdout=test.stdout[:KEPT], trace=test.trace[:KEPT])
+            msgspec.structs.replace(test, stdout=test.stdout[:OUTPUT_MAX], trace=test.trace[:OUTPUT_MAX])
             for test in answer.unit_tests
         ),
     )

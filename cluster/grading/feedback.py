@@ -1,15 +1,16 @@
-"""Tells the result of one submission: as JUnit's XML, and as feedback for the student."""
+"""Formats one grade for the student: as text, JUnit XML and Gradescope's JSON, without hidden details."""
 
 from __future__ import annotations
 
 import html
+import json
 import re
 from collections.abc import Iterator
 from itertools import groupby
 from xml.etree import ElementTree
 
 from cluster.grading.csv_output import number, shown
-from cluster.grading.grades import PASSED, UNCOUNTED, Grade, Test
+from cluster.grading.grades import PASSED, SKIPPED, Grade, Test
 
 _NOT_XML = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 
@@ -23,10 +24,41 @@ _COMPILER_MAX = 4000
 """Characters of the compiler's messages that a student is shown."""
 
 
+def _redact(test: Test) -> Test:
+    """Reduce a hidden test to its name, verdict and points."""
+    return (
+        Test(test.name, test.key, test.verdict, test.share, test.points_max, test.group)
+        if test.hidden
+        else test
+    )
+
+
+def gradescope_json(grade: Grade) -> bytes:
+    """Return Gradescope's `results.json`. Its `score` overrides the sum of the tests, as `groups` need."""
+    remarks = (grade.trouble and f"Not graded: {grade.trouble}", grade.compiler[:_COMPILER_MAX], *grade.notes)
+    results: dict[str, object] = {"output": "\n".join(filter(None, remarks)), "output_format": "text"}
+    if grade.points is not None:
+        results["score"] = grade.points
+        results["tests"] = [
+            {
+                "name": test.name,
+                "score": test.points or 0,
+                "max_score": test.points_max,
+                "status": "passed" if test.passed else "failed",
+                "output": "\n".join([_redact(test).message, *find_location(_redact(test))]),
+                "output_format": "text",
+                "visibility": test.visibility,
+            }
+            for test in grade.tests
+            if test.verdict != SKIPPED
+        ]
+    return json.dumps(results, indent=2).encode()
+
+
 def junit_xml(grade: Grade) -> bytes:
     """Return the tests as continuous integration reads them."""
     root = ElementTree.Element("testsuites", name=_xml(grade.name))
-    for group, members in groupby(grade.tests, lambda test: test.group):
+    for group, members in groupby(map(_redact, grade.tests), lambda test: test.group):
         tests = list(members)
         suite = ElementTree.SubElement(
             root, "testsuite", {"name": _xml(group or grade.name), **_counts(tests)}
@@ -39,7 +71,7 @@ def junit_xml(grade: Grade) -> bytes:
                 name=_xml(test.name),
                 time=f"{test.wall_s:.3f}",
             )
-            if test.verdict in UNCOUNTED:
+            if test.verdict == SKIPPED:
                 ElementTree.SubElement(case, "skipped", message=_xml(test.message))
             elif test.verdict not in PASSED:
                 kind = "failure" if test.verdict in _FAILED else "error"
@@ -60,7 +92,7 @@ def junit_xml(grade: Grade) -> bytes:
 
 def _counts(tests: list[Test]) -> dict[str, str]:
     failed = sum(test.verdict in _FAILED for test in tests)
-    skipped = sum(test.verdict in UNCOUNTED for test in tests)
+    skipped = sum(test.verdict == SKIPPED for test in tests)
     errors = len(tests) - failed - skipped - sum(test.passed for test in tests)
     counts = {"tests": len(tests), "failures": failed, "errors": errors, "skipped": skipped}
     return {
@@ -95,20 +127,20 @@ def _feedback(grade: Grade, title: str) -> Iterator[str]:
         yield "The compiler says:"
         yield grade.compiler[:_COMPILER_MAX].rstrip()
     classes = {test.group for test in grade.tests}
-    for group, tests in groupby(grade.tests, lambda test: test.group):
+    for group, tests in groupby(map(_redact, grade.tests), lambda test: test.group):
         yield ""
         if group and len(classes) > 1:
             yield f"{group}:"
         for test in tests:
-            yield f"{_told(test)}  {test.name}"
+            yield f"{_describe(test)}  {test.name}"
             if not test.passed:
-                yield from (f"    {line}" for line in (*test.message.splitlines(), *_place(test)))
+                yield from (f"    {line}" for line in (*test.message.splitlines(), *find_location(test)))
     if grade.notes:
         yield ""
         yield from grade.notes
 
 
-def _place(test: Test) -> Iterator[str]:
+def find_location(test: Test) -> Iterator[str]:
     """Yield the line of the program, or of the test, that failed, unless the message names a place.
 
     The compiler names the line of its error. The trace then begins where a test calls what was left out.
@@ -118,7 +150,7 @@ def _place(test: Test) -> Iterator[str]:
         yield f"at {found[1]}"
 
 
-def _told(test: Test) -> str:
+def _describe(test: Test) -> str:
     verdict = "passed" if test.passed else test.verdict.replace("_", " ")
     if test.points is None or not test.points_max:
         return verdict

@@ -1,0 +1,163 @@
+"""What `javacluster grade` prints: the plan, the progress and the table of results."""
+
+from __future__ import annotations
+
+import shutil
+import sys
+from collections import Counter
+from collections.abc import Iterator, Sequence, Sized
+
+import click
+from rich.cells import cell_len, set_cell_size
+from rich.console import Console
+from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
+
+from cluster.grading.contents import abbreviate
+from cluster.grading.csv_output import number, shown
+from cluster.grading.feedback import points_of
+from cluster.grading.grades import Grade
+from cluster.grading.model import Assignment, Role
+from cluster.grading.platforms import Submission
+
+_FILE_WIDTH = 1000
+"""Characters of a line if standard output is not a terminal."""
+
+_LAST_COLUMN_MIN = 10
+_PLATFORMS = {"moodle": "Moodle", "canvas": "Canvas", "blackboard": "Blackboard", "ilias": "ILIAS"}
+_ROLE_LABELS = {
+    Role.STUDENT: "students write",
+    Role.PROVIDED: "provided",
+    Role.FALLBACK: "provided if missing",
+    Role.UNDECIDED: "decided by the submissions",
+    Role.LIBRARY: "libraries",
+    Role.DATA: "data",
+}
+
+
+def print_summary(assignment: Assignment, submissions: Sequence[Submission]) -> None:
+    """Print what will be graded, and with which files."""
+    parts = [f"{_pluralize(assignment.tests, 'file')} of unit tests"] if assignment.tests else []
+    parts += [_pluralize(assignment.cases, "input")] if assignment.cases else []
+    platforms = sorted({_PLATFORMS[each.student.platform] for each in submissions if each.student.platform})
+    origin = f" from {' and '.join(platforms)}" if platforms else ""
+    count = f"; {_pluralize(submissions, 'submission')}{origin}" if submissions else ""
+    click.echo(shown(f"{assignment.title}: {' and '.join(parts)}{count}"))
+    release = f", Java {assignment.java_release}" if assignment.java_release else ""
+    click.echo(f"  layout: {assignment.layout}{release}")
+    files = assignment.files
+    for role, label in _ROLE_LABELS.items():
+        if names := [file.path.rpartition("/")[2] for file in files if file.role is role]:
+            click.echo(shown(f"  {label}: {abbreviate(names)}"))
+
+
+def print_decisions(planned: Assignment, final: Assignment) -> None:
+    """Print the roles that the submissions decided."""
+    undecided = {source.path for source in planned.select(Role.UNDECIDED)}
+    for role, label in _ROLE_LABELS.items():
+        if paths := [source.path for source in final.select(role) if source.path in undecided]:
+            click.echo(shown(f"{label}, judging by the submissions: {', '.join(paths)}"))
+
+
+def print_files(assignment: Assignment) -> None:
+    """Print every file with its role."""
+    rows = ((file.path, str(file.role), file.reason) for file in assignment.files)
+    print_table([("FILE", "ROLE", "REASON"), *rows])
+
+
+def print_tests(grade: Grade) -> None:
+    """Print every test with its points, and its verdict for one submission."""
+    rows = (
+        (test.key, number(test.points_max), "hidden" * test.hidden, f"{test.verdict} {test.message}")
+        for test in grade.tests
+    )
+    print_table([("TEST", "POINTS", "", grade.name.upper()), *rows])
+
+
+def print_grades(grades: Sequence[Grade]) -> None:
+    """Print a line for each submission."""
+    print_table([("STUDENT", "POINTS", "PASSED", "REMARK"), *map(_grade_row, grades)])
+
+
+def print_table(rows: Sequence[Sequence[str]]) -> None:
+    """Print aligned columns. Only the last one is truncated to the width of the terminal."""
+    width = shutil.get_terminal_size().columns if sys.stdout.isatty() else _FILE_WIDTH
+    cells = [[shown(cell).partition("\n")[0].replace("\t", " ").strip() for cell in row] for row in rows]
+    widths = [max(cell_len(row[at]) for row in cells) + 2 for at in range(len(cells[0]) - 1)]
+    room = max(width - sum(widths), _LAST_COLUMN_MIN)
+    for *first, last in cells:
+        text = last if cell_len(last) <= room else f"{set_cell_size(last, room - 1)}…"
+        click.echo(("".join(map(set_cell_size, first, widths)) + text).rstrip())
+
+
+def find_unpassed(grades: Sequence[Grade]) -> Iterator[str]:
+    """Yield a warning if several submissions ran and all fail some test, which may then be wrong itself."""
+    tested = 0
+    failures: Counter[str] = Counter()
+    for grade in grades:
+        tested += bool(grade.tests)
+        failures.update(test.key for test in grade.tests if test.is_failure)
+    if tested > 1 and (keys := [key for key, count in failures.items() if count == tested]):
+        tests = "this test" if len(keys) == 1 else "these tests"
+        yield f"no submission passes {abbreviate(keys)}: check {tests}"
+
+
+def _grade_row(grade: Grade) -> tuple[str, str, str, str]:
+    points = "-" if grade.points is None else f"{number(grade.points)}/{number(grade.points_max)}"
+    remark = grade.trouble or _first_failure(grade) or "; ".join(grade.notes)
+    return grade.name, points, f"{grade.passed}/{len(grade.tests)}", remark[:_FILE_WIDTH]
+
+
+def _first_failure(grade: Grade) -> str:
+    """Describe the first failed test, or else a compile error that no test reached."""
+    failed = next((test for test in grade.tests if test.is_failure), None)
+    if failed is None:
+        return next((line for line in grade.compiler.splitlines() if "error:" in line), "")
+    if not grade.passed and grade.compiler and failed.verdict == "compile_error":
+        return grade.compiler
+    return f"{failed.name}: {failed.message or failed.verdict.replace('_', ' ')}"
+
+
+def _pluralize(things: Sized, name: str) -> str:
+    return f"{len(things)} {name}" if len(things) == 1 else f"{len(things)} {name}s"
+
+
+class ProgressDisplay:
+    """The progress of grading: a bar on a terminal, else a line for each submission."""
+
+    def __init__(self, total: int) -> None:
+        self._total = total
+        self._done = 0
+        self._waiting = False
+        columns = (BarColumn(), MofNCompleteColumn(), TextColumn("{task.description}", markup=False))
+        self._bar = Progress(*columns, console=Console(stderr=True), transient=True)
+        self._task = self._bar.add_task("", total=total)
+        self._live = sys.stderr.isatty()
+
+    def __enter__(self) -> ProgressDisplay:
+        """Show the bar."""
+        if self._live:
+            self._bar.start()
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        """Remove the bar."""
+        if self._live:
+            self._bar.stop()
+
+    def add(self, each: Grade) -> None:
+        """Show that a submission is graded."""
+        self._done += 1
+        self._waiting = False
+        text = shown(f"{each.name}: {points_of(each)}")
+        if self._live:
+            self._bar.update(self._task, advance=1, description=text)
+        else:
+            click.echo(f"{self._done} of {self._total}: {text}", err=True)
+
+    def wait(self, why: str) -> None:
+        """Show why there is no progress."""
+        if self._live:
+            self._bar.update(self._task, description=why)
+        elif not self._waiting:
+            click.echo(why, err=True)
+        self._waiting = True

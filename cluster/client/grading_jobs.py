@@ -1,0 +1,386 @@
+"""Runs the tasks of a grading as jobs on a cluster, with retries, uploads and a result cache.
+
+This module yields steps, which the blocking client and the Twisted client perform. A job's `Idempotency-Key`
+follows from its request and the round, so an interrupted grading finds its earlier jobs.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import deque
+from collections.abc import Callable, Generator, Mapping, Sequence
+from http import HTTPStatus
+from typing import Any, Protocol, TypeVar
+
+import attrs
+import msgspec
+
+from cluster.client.calls import Call, Calls
+from cluster.client.encoding import build_headers, new_key
+from cluster.client.errors import RETRYABLE, Refused, Rejected
+from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
+from cluster.grading.grades import INCONCLUSIVE, PASSED, Grade
+from cluster.grading.requests import Task
+from cluster.grading.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
+
+T = TypeVar("T")
+
+IN_FLIGHT_MAX = 100
+"""Programs that are submitted and unfinished: enough for a large cluster, and few enough to resubmit."""
+
+BATCH_BYTES = 4 * 1024 * 1024
+"""Bytes of programs that are sent at once; a larger one is sent alone."""
+
+ATTEMPTS_MAX = 3
+"""Attempts for a program that the cluster could not finish."""
+
+BAD_RESPONSES_MAX = 20
+"""Consecutive server errors that are tolerated, as a proxy sends them while a gateway starts."""
+
+WAIT_S = 5
+"""Duration of the long poll for one job, before the next job is polled."""
+
+LABEL_MAX = 200
+
+_PROGRAM_ERRORS = frozenset(
+    {HTTPStatus.BAD_REQUEST, HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY}
+)
+"""Statuses that one program of many may cause."""
+
+_ASSIGNMENT_FIELDS = (
+    "$.java",
+    "$.limits",
+    "$.libraries",
+    "$.jars",
+    "$.compare",
+    "$.checker",
+    "$.interactor",
+    "$.main_class",
+)
+"""Request fields that no submission changes."""
+
+
+class Kept(Protocol):
+    """Results of earlier gradings.
+
+    Attributes:
+        round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
+    """
+
+    @property
+    def round(self) -> str:
+        """The name of this round."""
+
+    def finish(self) -> None:
+        """Begin another round."""
+
+    def get(self, key: str) -> RunResult | None:
+        """Return the result of a request, by its hash."""
+
+    def put(self, key: str, result: RunResult) -> None:
+        """Store a result."""
+
+
+class InMemory:
+    """Results that last as long as the process."""
+
+    def __init__(self) -> None:
+        self._cached: dict[str, RunResult] = {}
+        self.round = new_key()
+
+    def finish(self) -> None:
+        """Begin another round."""
+        self.round = new_key()
+
+    def get(self, key: str) -> RunResult | None:
+        """Return the result of a request, by its hash."""
+        return self._cached.get(key)
+
+    def put(self, key: str, result: RunResult) -> None:
+        """Store a result."""
+        self._cached[key] = result
+
+
+@attrs.frozen
+class Pause:
+    """A step: wait."""
+
+    seconds: float
+
+
+@attrs.frozen
+class Work:
+    """A step: call a function that reads files, and send back what it returns."""
+
+    call: Callable[[], Any]
+
+
+Step = Call[Any] | Pause | Work | Grade
+"""A `Grade` is a result; the other steps are to be taken, and their result or error is sent back."""
+
+Steps = Generator[Step, Any, None]
+
+
+@attrs.define
+class _Batch:
+    """The tasks of one submission: their results as they arrive, and the receiver of the complete list."""
+
+    results: list[RunResult | None]
+    done: Callable[[list[RunResult]], Grade | None]
+
+
+@attrs.define
+class _Program:
+    """A task of which something is not known yet.
+
+    Attributes:
+        number: which of its owner's tasks it is.
+        wanted: the numbers of the tests that must be run; empty for unit tests.
+        tries: how many jobs of it failed.
+    """
+
+    owner: _Batch
+    number: int
+    task: Task
+    wanted: list[int]
+    tries: int = 0
+    job: str = ""
+
+    def body(self, label: str, round_: str) -> bytes:
+        """Encode it, with its `Idempotency-Key`."""
+        request = {**self.task.body(self.wanted), "label": label}
+        text = msgspec.json.encode([request, self.task.key, round_, self.tries], order="sorted")
+        key = f"grade-{hashlib.sha256(text).hexdigest()}"
+        return msgspec.json.encode({**request, "idempotency_key": key})
+
+
+class JobQueue:
+    """Submits tasks, polls their jobs and caches the results."""
+
+    def __init__(self, calls: Calls, label: str, kept: Kept) -> None:
+        self._calls = calls
+        self._kept = kept
+        self._label = label[:LABEL_MAX]
+        self._uploaded: set[str] = set()
+        self._waiting: deque[_Program] = deque()
+        self._in_flight: deque[_Program] = deque()
+
+    def add(self, tasks: Sequence[Task], done: Callable[[list[RunResult]], Grade | None]) -> Steps:
+        """Queue what is not cached. When all results are known, call `done` and yield its grade, if any."""
+        known = yield Work(lambda: [_cached(task, self._kept, {}) for task in tasks])
+        owner = _Batch([None] * len(tasks), done)
+        for number, (task, result) in enumerate(zip(tasks, known, strict=True)):
+            if isinstance(result, RunResult):
+                owner.results[number] = result
+            else:
+                self._waiting.append(_Program(owner, number, task, result))
+        yield from self._finish(owner)
+        yield from self.drain(IN_FLIGHT_MAX - 1)
+
+    def drain(self, remaining: int = 0) -> Steps:
+        """Submit and poll until at most so many programs are unfinished."""
+        while len(self._waiting) + len(self._in_flight) > remaining:
+            if self._waiting:
+                yield from self._send()
+            if self._in_flight:
+                yield from self._poll()
+
+    def _finish(self, owner: _Batch) -> Steps:
+        results = [result for result in owner.results if result is not None]
+        if len(results) == len(owner.results) and (grade := owner.done(results)):
+            yield grade
+
+    def _send(self) -> Steps:
+        """Send as many of the waiting programs as one request takes."""
+        batch: list[_Program] = []
+        bodies: list[bytes] = []
+        size = 0
+        while self._waiting:
+            program = self._waiting[0]
+            body = program.body(self._label, self._kept.round)
+            if bodies and size + len(body) > BATCH_BYTES:
+                break
+            yield from self._upload(program.task)
+            batch.append(self._waiting.popleft())
+            bodies.append(body)
+            size += len(body)
+        pause = 0.0
+        for program, result in zip(batch, (yield from self._post(bodies)), strict=True):
+            if result.problem is None:
+                program.job = result.job
+                self._in_flight.append(program)
+            elif result.problem.status in RETRYABLE:
+                pause = max(pause, result.retry_after_s, 1.0)
+                self._waiting.append(program)
+            else:
+                yield from self._handle_rejection(program, result.problem)
+        if pause and not self._in_flight:
+            yield Pause(pause)
+
+    def _post(self, bodies: Sequence[bytes]) -> Generator[Step, Any, Sequence[Accepted]]:
+        """Send programs together; if they are refused together, one by one."""
+        whole = b"[" + b",".join(bodies) + b"]"
+        call = Call("POST", "/v1/jobs", tuple[Accepted, ...], build_headers(self._calls.token), whole)
+        try:
+            results: Sequence[Accepted] = yield from _send_with_retry(call)
+        except Rejected as error:
+            if error.status not in _PROGRAM_ERRORS:
+                raise
+            if len(bodies) == 1:
+                return [Accepted(problem=Problem(error.detail, error.status))]
+            results = []
+            for body in bodies:
+                results = [*results, *(yield from self._post([body]))]
+        return results
+
+    def _handle_rejection(self, program: _Program, problem: Problem) -> Steps:
+        """Retry a program with another key or with its uploads; give up where that does not help.
+
+        Raises:
+            ConfigError: the reason is the assignment, and would be the same for all submissions.
+        """
+        if 'no field "jars"' in problem.detail:
+            raise ConfigError("the gateway's release does not support jars: update it, or use `leave_out`")
+        is_expired = program.tries < 1 and problem.path.startswith("$.jars")  # an upload may have expired
+        if problem.path.startswith(_ASSIGNMENT_FIELDS) and not is_expired:
+            raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
+        program.tries += 1
+        forgotten = problem.status == HTTPStatus.UNPROCESSABLE_ENTITY and program.task.uploads
+        if program.tries < ATTEMPTS_MAX and (forgotten or problem.status == HTTPStatus.CONFLICT):
+            self._uploaded -= program.task.uploads.keys()
+            self._waiting.append(program)
+        else:
+            yield from self._handle_result(program, RunResult("refused", problem.detail))
+
+    def _upload(self, task: Task) -> Steps:
+        """Upload the contents that a request names by their hashes, if the gateway does not have them."""
+        for name, data in task.uploads.items():
+            if name in self._uploaded:
+                continue
+            headers = {**build_headers(self._calls.token), "Content-Type": "application/octet-stream"}
+            try:
+                yield from _send_with_retry(Call("HEAD", f"/v1/files/{name}", type(None), headers))
+            except Rejected:
+                try:
+                    yield from _send_with_retry(Call("PUT", f"/v1/files/{name}", type(None), headers, data))
+                except Rejected as error:
+                    if error.status == HTTPStatus.NOT_FOUND:
+                        raise JobError(
+                            "the gateway's release does not support large tests: update the gateway"
+                        ) from error
+                    raise
+            self._uploaded.add(name)
+
+    def _poll(self) -> Steps:
+        """Poll the oldest job; if it is still pending, move it to the end of the queue."""
+        program = self._in_flight.popleft()
+        call = Call(
+            "GET",
+            f"/v1/jobs/{program.job}?wait={WAIT_S}",
+            Job,
+            build_headers(self._calls.token),
+            search="reachable",
+        )
+        try:
+            job = yield from _send_with_retry(call)
+        except Rejected as error:
+            if error.status != HTTPStatus.NOT_FOUND:
+                raise
+            yield from self._handle_failure(program, Problem("the gateway does not know this job any more"))
+            return
+        result = job.result
+        if result is not None and result.unfinished:
+            yield from self._handle_failure(program, Problem(result.unfinished))
+        elif result is not None:
+            yield from self._handle_result(program, truncate(result))
+        elif job.problem is not None:
+            yield from self._handle_failure(program, job.problem)
+        else:
+            self._in_flight.append(program)
+
+    def _handle_failure(self, program: _Program, problem: Problem) -> Steps:
+        """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
+        program.tries += 1
+        if program.tries < ATTEMPTS_MAX:
+            self._waiting.append(program)
+        else:
+            part = problem.result or RunResult("")
+            whole = msgspec.structs.replace(part, verdict="expired", message=problem.detail)
+            yield from self._handle_result(program, truncate(whole))
+
+    def _handle_result(self, program: _Program, result: RunResult) -> Steps:
+        """Store a result, and yield the grade if it was the last one."""
+        owner = program.owner
+        owner.results[program.number] = yield Work(
+            lambda: _store_result(program.task, program.wanted, result, self._kept)
+        )
+        yield from self._finish(owner)
+
+
+def _send_with_retry(call: Call[T]) -> Generator[Step, Any, T]:
+    """Yield a request, and retry it after server errors."""
+    for number in range(BAD_RESPONSES_MAX):
+        try:
+            result: T = yield call
+            return result
+        except Refused:
+            raise  # the client has exhausted its retries
+        except (Unavailable, RemoteProtocolError):
+            if number == BAD_RESPONSES_MAX - 1:
+                raise
+        yield Pause(min(number + 1.0, 15.0))
+    raise AssertionError("the last attempt returns or raises")
+
+
+def _cached(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> RunResult | list[int]:
+    """Return the result of a task if all of it is known, else the numbers of the tests that must be run.
+
+    Args:
+        fresh: results that were just computed, and may be of a kind that is not kept.
+    """
+    whole = kept.get(task.key)
+    if not task.tests:
+        return [] if whole is None else whole
+    if whole is not None:
+        return _fill_runs(task, whole, {})
+    runs = dict(fresh)
+    missing = []
+    for number, key in enumerate(task.keys):
+        run = runs.get(number)
+        if run is None and (result := kept.get(key)) is not None:
+            run = runs[number] = result.runs[0]
+        if run is None:
+            missing.append(number)
+        elif task.stop and run.verdict not in PASSED:
+            break
+    return missing or _fill_runs(task, RunResult("ok"), runs)
+
+
+def _store_result(task: Task, wanted: Sequence[int], result: RunResult, kept: Kept) -> RunResult:
+    """Store the cacheable parts of a result, and return the result of the whole task."""
+    fresh = dict(zip(wanted, result.runs, strict=False))
+    verdicts = {result.verdict, *(test.verdict for test in result.unit_tests)}
+    if not result.runs and not verdicts & INCONCLUSIVE:
+        kept.put(task.key, result)
+    for number, run in fresh.items():
+        if run.verdict not in INCONCLUSIVE:
+            kept.put(task.keys[number], RunResult(run.verdict, runs=(run,)))
+    if not task.tests:
+        return result
+    known = _cached(task, kept, fresh)
+    if isinstance(known, RunResult):
+        return msgspec.structs.replace(known, compilation=result.compilation)
+    runs = {number: old.runs[0] for number, key in enumerate(task.keys) if (old := kept.get(key)) is not None}
+    return _fill_runs(task, result, runs | fresh)
+
+
+def _fill_runs(task: Task, result: RunResult, runs: Mapping[int, CaseResult]) -> RunResult:
+    """Return a result with a run for each test; one that was not run says why."""
+    why = CaseResult(
+        "not_run"
+        if result.verdict in PASSED or (runs and result.verdict not in INCONCLUSIVE)
+        else result.verdict
+    )
+    return msgspec.structs.replace(
+        result, runs=tuple(runs.get(number, why) for number in range(len(task.tests)))
+    )

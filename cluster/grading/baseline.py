@@ -1,0 +1,176 @@
+"""Verifies an assignment before any submission is graded, with its solution and an empty submission."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from cluster.errors import ConfigError
+from cluster.grading.contents import Contents, abbreviate
+from cluster.grading.csv_output import number
+from cluster.grading.environment import Environment
+from cluster.grading.grades import Grade, score, split_messages
+from cluster.grading.java_text import find_imports, find_words
+from cluster.grading.model import Assignment, Role, SourceFile
+from cluster.grading.platforms import Student, Submission
+from cluster.grading.points_check import check_tags
+from cluster.grading.responses import RunResult
+from cluster.grading.rubric import Rubric, build_items, check_patterns
+from cluster.grading.source_roles import INTERFACE, Survey, describe_settings, find_reachable, find_test_words
+from cluster.java_source import read_declarations
+
+EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
+
+_MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
+_LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
+_COMPILER_LINES = 12
+
+
+def starter_of(assignment: Assignment) -> Contents | None:
+    """Return the assignment's own versions of the classes that students write; None if it has none."""
+    sources = {source.name: source.text for source in assignment.select(Role.STUDENT)}
+    return Contents(sources, {}, ()) if sources else None
+
+
+@attrs.frozen
+class Baseline:
+    """The results of the teacher's own code: for each program, the unit tests' result comes first.
+
+    Attributes:
+        reference: those of the solution, else of the starter code, else of the empty submission.
+        empty: those of the empty submission; none if the assignment provides no code.
+    """
+
+    reference: Sequence[RunResult]
+    empty: Sequence[RunResult]
+
+
+def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[str, set[str]]:
+    """Return the packages that the compiler missed, with the classes that the tests import from them."""
+    test_words = find_test_words(assignment)
+    others = [source for source in assignment.sources if source.role is not Role.TEST]
+    used = [*assignment.select(Role.TEST), *find_reachable(others, test_words)]
+    imports = {name for source in used for name in find_imports(source.text)}
+    results = baseline.reference
+    text = "\n".join(
+        f"{each.compilation.text if each.compilation else ''}\n{each.message}" for each in results
+    )
+    missing = {
+        package: {
+            name[len(package) + 1 :].partition(".")[0] for name in imports if name.startswith(f"{package}.")
+        }
+        for package in find_foreign_packages(assignment, text)
+    }
+    return {package: classes for package, classes in missing.items() if classes}
+
+
+def find_foreign_packages(assignment: Assignment, compiler_output: str) -> list[str]:
+    """Return the packages that do not exist, except those next to the assignment's: students write these."""
+    own = {tuple(read_declarations(source.text).package.split(".")[:2]) for source in assignment.sources}
+    packages = sorted(set(_MISSING_PACKAGE.findall(compiler_output)))
+    return [each for each in packages if each[0].islower() and tuple(each.split(".")[:2]) not in own]
+
+
+def check_libraries(missing: dict[str, set[str]], survey: Survey, environment: Environment) -> None:
+    """Verify that each missing package is one that submissions declare.
+
+    Raises:
+        ConfigError: a library is missing.
+    """
+    unknown = [name for name, classes in missing.items() if not survey.names & {name, *classes}]
+    if unknown:
+        raise ConfigError(
+            f"the assignment needs the package {', '.join(unknown)}, which no library and no submission "
+            "has: put the library's jar into the folder `lib`, or list it under `dependencies` in "
+            "assignment.yml. If students write this package, add your solution in the folder `solution`",
+            *filter(None, [environment.unresolved]),
+        )
+
+
+def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
+    """Return the rubric of a sound assignment.
+
+    Raises:
+        ConfigError: the tests do not compile with the solution, or the teacher's code earns points.
+    """
+    units = baseline.reference[0] if assignment.tests else None
+    if assignment.solution:
+        _check_solution_compiles(baseline.reference)
+    items = build_items(assignment, units, is_solution=bool(assignment.solution))
+    if not items:
+        raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    used = find_reachable(supplied, find_test_words(assignment)) if assignment.tests else supplied
+    unused = {source.name for source in supplied if source not in used}
+    hidden = {_top_level(item.unit.test_class) for item in items if item.hidden and item.unit}
+    private = unused | {source.name for source in assignment.select(Role.TEST) if source.types & hidden}
+    rubric = Rubric(assignment, items, frozenset(private))
+    warnings = [*assignment.warnings, *check_tags(assignment), *check_patterns(assignment.settings, items)]
+    if units and units.compilation:
+        messages = split_messages(units.compilation.text)
+        if broken := sorted({file for file, text in messages if file in unused and ": error:" in text}):
+            warnings.append(f"no test uses {abbreviate(broken)}, which the compiler rejects: see `leave_out`")
+    if assignment.solution:
+        warnings += _check_solution(_score(rubric, baseline.reference))
+    if baseline.empty:
+        warnings += _check_empty(rubric, _score(rubric, baseline.empty))
+    return attrs.evolve(rubric, warnings=tuple(warnings))
+
+
+def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:
+    return score(rubric, Submission(Student(""), ()), results, ())
+
+
+def _top_level(test_class: str) -> str:
+    return test_class.rpartition(".")[2].partition("$")[0]
+
+
+def _check_solution_compiles(results: Sequence[RunResult]) -> None:
+    for result in results:
+        text = result.compilation.text if result.compilation else ""
+        failures = [
+            test.message
+            for test in result.unit_tests
+            if test.verdict == "compile_error" or _LINKAGE_ERROR.search(f"{test.message} {test.trace[:200]}")
+        ]
+        if failures or result.verdict == "compile_error":
+            lines = text.splitlines()[:_COMPILER_LINES] or failures[:1] or [result.message]
+            raise ConfigError(
+                "the tests do not compile or link with the solution, so nothing is graded:", *lines
+            )
+
+
+def _check_solution(solution: Grade) -> Iterator[str]:
+    if solution.points != solution.points_max:
+        failed = ", ".join(test.name for test in solution.tests if test.is_failure) or solution.trouble
+        earned = (
+            "no" if solution.points is None else f"{number(solution.points)} of {number(solution.points_max)}"
+        )
+        yield f"The solution has {earned} points: {failed}"
+
+
+def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
+    assignment = rubric.assignment
+    passed = [
+        item for item, test in zip(rubric.items, empty.tests, strict=True) if test.share and item.points
+    ]
+    if not passed:
+        return
+    names = abbreviate([item.key for item in passed])
+    suspects = [source for source in assignment.select(Role.PROVIDED, Role.FALLBACK) if _may_earn(source)]
+    if all(item.unit for item in passed):
+        classes = {_top_level(item.unit.test_class) for item in passed if item.unit}
+        tests = (source for source in assignment.select(Role.TEST) if source.types & classes)
+        suspects = find_reachable(suspects, {word for source in tests for word in find_words(source.text)})
+    if suspects:
+        raise ConfigError(
+            f"an empty submission passes {names}, so the assignment's own code would earn points",
+            describe_settings(suspects),
+        )
+    yield f"an empty submission passes {names}: to give no points for that, set `points` in assignment.yml"
+
+
+def _may_earn(source: SourceFile) -> bool:
+    return source.inferred and source.reason != INTERFACE

@@ -1,0 +1,118 @@
+"""Chooses the JDK and the libraries for an assignment, and identifies them for the result cache."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import attrs
+import msgspec
+
+from cluster import dependencies
+from cluster.api.schemas import Runtimes
+from cluster.dependencies import Declarations, Dependency, DependencyError
+from cluster.errors import ConfigError
+from cluster.grading.model import Assignment
+from cluster.grading.settings import JavaSettings
+from cluster.version import __version__
+
+_JUNIT = re.compile(r"junit:.*|org\.(junit|opentest4j|apiguardian)\b.*")
+"""Coordinates of JUnit, which always comes from the cluster."""
+
+
+@attrs.frozen
+class Environment:
+    """What a submission runs with, apart from the assignment's files.
+
+    Attributes:
+        identity: everything on the cluster's side that can change a result; part of each cache key.
+        files_max: files that the gateway accepts in one program.
+        unresolved: why declared libraries are missing; empty if the cluster has them all.
+    """
+
+    java: JavaSettings
+    identity: object
+    files_max: int
+    unresolved: str = ""
+
+
+def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:
+    """Return the assignment with the jars of its dependencies, and its environment.
+
+    Raises:
+        ConfigError: the cluster lacks the JDK, or a dependency that only the JVM would miss is unresolved.
+    """
+    java = _choose_java(assignment, runtimes)
+    feature = java.version or runtimes.default_java
+    versions = {each.version for each in runtimes.runtimes if feature in {None, _feature(each.version)}}
+    libraries = sorted(
+        (each.name, each.packages, versions.issubset(each.java)) for each in runtimes.libraries
+    )
+    identity = (__version__, sorted(versions), libraries, msgspec.to_builtins(runtimes.limits))
+    jars, warnings, unresolved = dict(assignment.jars), list(assignment.warnings), ""
+    for origin, declared in _read_declarations(assignment):
+        try:
+            if isinstance(declared, DependencyError):
+                raise declared
+            jars |= {path.name: path.read_bytes() for path in _resolve(declared)}
+        except DependencyError as error:
+            wanted = declared.dependencies if isinstance(declared, Declarations) else ()
+            missing = [each for each in wanted if not _is_built_in(each, runtimes)]
+            if any(origin == "assignment.yml" or each.scope == "runtime" for each in missing):
+                raise ConfigError(f"{origin}: {error}") from error
+            if missing or not wanted:
+                unresolved = f"{origin}: {error}"
+            warnings.append(f"{origin}: the cluster's own libraries are used instead: {error}")
+    resolved = attrs.evolve(assignment, jars=jars, warnings=tuple(warnings))
+    return resolved, Environment(java, identity, runtimes.request.files, unresolved)
+
+
+def _choose_java(assignment: Assignment, runtimes: Runtimes) -> JavaSettings:
+    configured, release = assignment.settings.java, assignment.java_release
+    java = configured if isinstance(configured, JavaSettings) else JavaSettings(version=configured)
+    available = sorted({_feature(each.version) for each in runtimes.runtimes})
+    if java.version or not release or not available or release <= (runtimes.default_java or available[0]):
+        return java
+    if release > available[-1]:
+        raise ConfigError(
+            f"the project needs Java {release}, and the cluster has {', '.join(map(str, available))}: "
+            f"install JDK {release} on the cluster, or set `java: {available[-1]}` in assignment.yml "
+            "if the submissions do not need it"
+        )
+    return msgspec.structs.replace(java, version=min(each for each in available if each >= release))
+
+
+def _feature(version: str) -> int:
+    found = re.match(r"\d+", version)
+    return int(found[0]) if found else 0
+
+
+def _read_declarations(assignment: Assignment) -> Iterator[tuple[str, Declarations | DependencyError]]:
+    configured = assignment.settings.dependencies
+    if isinstance(configured, tuple):
+        try:
+            yield "assignment.yml", Declarations(tuple(map(dependencies.parse_coordinate, configured)))
+        except DependencyError as error:
+            raise ConfigError(f"assignment.yml: dependencies: {error}") from error
+        return
+    for file in assignment.build_files:
+        try:
+            yield file.name, dependencies.read_build_file(file)
+        except DependencyError as error:
+            yield file.name, error
+
+
+def _resolve(declared: Declarations) -> tuple[Path, ...]:
+    """Return the jars. A project that needs only JUnit needs no Maven."""
+    others = tuple(each for each in declared.dependencies if not _JUNIT.fullmatch(str(each)))
+    if not others and not declared.files and declared.parent is None:
+        return ()
+    managed = tuple(each for each in declared.managed if not _JUNIT.fullmatch(str(each)))
+    jars = dependencies.resolve(attrs.evolve(declared, dependencies=others, managed=managed))
+    return tuple(jar for jar in jars if not jar.name.startswith(("junit-", "opentest4j-", "apiguardian-")))
+
+
+def _is_built_in(dependency: Dependency, runtimes: Runtimes) -> bool:
+    names = {library.name for library in runtimes.libraries}
+    return bool(_JUNIT.fullmatch(str(dependency))) or dependency.artifact.partition("-")[0] in names

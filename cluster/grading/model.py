@@ -1,0 +1,148 @@
+"""The assignment model: what the reader of each layout produces, and all that grading consumes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import StrEnum
+from pathlib import Path
+
+import attrs
+
+from cluster.grading.settings import Settings
+from cluster.grading.trees import Entry
+
+
+class Role(StrEnum):
+    """What a file of an assignment is used for."""
+
+    TEST = "test"
+    PROVIDED = "provided"
+    """A source that every submission gets and cannot replace."""
+    FALLBACK = "fallback"
+    """A file that a submission gets if it has no version of its own."""
+    STUDENT = "student"
+    """A source that students write. The assignment's version is never compiled with a submission."""
+    UNDECIDED = "undecided"
+    """A source that may be provided or written by students: the submissions show which."""
+    SOLUTION = "solution"
+    DATA = "data"
+    CASE = "input/output"
+    LIBRARY = "library"
+    CHECKER = "checker"
+    INTERACTOR = "interactor"
+    IGNORED = "ignored"
+
+
+@attrs.frozen
+class FileRole:
+    """The role of a file, by its path in the assignment, and the reason for it."""
+
+    path: str
+    role: Role
+    reason: str
+
+
+@attrs.frozen
+class SourceFile:
+    """A Java source of the assignment.
+
+    Attributes:
+        path: its path in the assignment.
+        name: the path that the compiler expects, such as `shop/Cart.java`.
+        types: simple names of its top-level types.
+        inferred: the role comes from a heuristic, so it is verified before grading.
+        in_main: it is in `src/main` of a project, where students own the files.
+    """
+
+    path: str
+    name: str
+    text: str
+    types: frozenset[str]
+    role: Role
+    reason: str
+    inferred: bool = False
+    in_main: bool = False
+
+
+@attrs.frozen
+class Case:
+    """An input/output test.
+
+    Attributes:
+        expected: None if a checker or an interactor decides, or if any output is accepted.
+        points: None for the default.
+    """
+
+    name: str
+    args: tuple[str, ...] = ()
+    stdin: bytes = b""
+    expected: bytes | None = None
+    points: float | None = None
+
+
+@attrs.frozen
+class DataFile:
+    """A data file of the assignment.
+
+    Attributes:
+        paths: its paths in the working directory: on the class path, then in the project if that differs.
+        replaceable: a submission's file with the same path takes precedence.
+    """
+
+    paths: tuple[str, ...]
+    content: bytes
+    replaceable: bool = False
+
+
+@attrs.frozen
+class ProvidedFiles:
+    """The sources and data files of a checker or an interactor."""
+
+    sources: Mapping[str, str] = attrs.Factory(dict)
+    data: Mapping[str, bytes] = attrs.Factory(dict)
+
+
+@attrs.frozen
+class Assignment:
+    """The tests, files and settings by which submissions are graded.
+
+    Attributes:
+        layout: the name of the project layout, such as `Maven`.
+        jars: contents by file name.
+        build_files: the teacher's Maven and Gradle files, which declare dependencies.
+        java_release: the Java release that the project declares, or None.
+        source_root: the folder in which tests expect the students' sources.
+        solution: the files of the reference solution.
+        other_files: the roles of all files that are not among `sources`.
+    """
+
+    title: str
+    settings: Settings
+    layout: str
+    sources: tuple[SourceFile, ...] = ()
+    cases: tuple[Case, ...] = ()
+    data: tuple[DataFile, ...] = ()
+    jars: Mapping[str, bytes] = attrs.Factory(dict)
+    build_files: tuple[Path, ...] = ()
+    java_release: int | None = None
+    source_root: str = ""
+    checker: ProvidedFiles | None = None
+    interactor: ProvidedFiles | None = None
+    solution: tuple[Entry, ...] = ()
+    other_files: tuple[FileRole, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+    def select(self, *roles: Role) -> list[SourceFile]:
+        """Return the sources that have one of these roles."""
+        return [source for source in self.sources if source.role in roles]
+
+    @property
+    def tests(self) -> dict[str, str]:
+        """The sources with unit tests, by name."""
+        return {source.name: source.text for source in self.select(Role.TEST)}
+
+    @property
+    def files(self) -> list[FileRole]:
+        """Every file with its role, sorted by path."""
+        sources = (FileRole(source.path, source.role, source.reason) for source in self.sources)
+        return sorted([*sources, *self.other_files], key=lambda file: file.path)

@@ -1,0 +1,227 @@
+"""The tests of an assignment and their points. They are the same for every submission."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from fnmatch import fnmatchcase
+from typing import NamedTuple
+
+import attrs
+from msgspec import UnsetType
+
+from cluster.api.points import DEFAULT_POINTS, points_in
+from cluster.errors import ConfigError
+from cluster.grading.junit_source import DeclaredTest, find_tests
+from cluster.grading.model import Assignment, Role
+from cluster.grading.responses import RunResult, UnitResult
+from cluster.grading.settings import GroupSettings, Settings
+
+VISIBLE = "visible"
+_VISIBILITIES = frozenset({VISIBLE, "hidden", "after_due_date", "after_published"})
+"""Gradescope's values."""
+
+
+class TestId(NamedTuple):
+    """Identifies a unit test in the sources and in results; `ordinal` separates overloads."""
+
+    test_class: str
+    method: str
+    parameters: int
+    ordinal: int
+
+
+@attrs.frozen
+class Item:
+    """A test of the rubric.
+
+    Attributes:
+        key: its unique name, such as `BankTest.pays`; with the package if the short one is ambiguous.
+        name: its name in feedback.
+        aliases: the names by which settings may refer to it.
+        unit: None for an input/output test.
+        disabled: the assignment disables it, so it is worth nothing.
+        hidden: students see only its name, verdict and points.
+        visibility: when Gradescope shows it.
+    """
+
+    key: str
+    name: str
+    aliases: tuple[str, ...]
+    points: float
+    group: str = ""
+    unit: TestId | None = None
+    disabled: bool = False
+    hidden: bool = False
+    visibility: str = VISIBLE
+
+    def matches(self, patterns: Iterable[str]) -> bool:
+        """Whether one of the patterns names this test."""
+        return any(fnmatchcase(alias, pattern) for pattern in patterns for alias in self.aliases)
+
+
+@attrs.frozen
+class Rubric:
+    """How submissions are scored.
+
+    Attributes:
+        assignment: with its final roles and its resolved libraries.
+        items: the unit tests, then the input/output tests.
+        private_files: names of the sources whose compiler messages only the teacher may see.
+        warnings: for the teacher.
+    """
+
+    assignment: Assignment
+    items: tuple[Item, ...]
+    private_files: frozenset[str] = frozenset()
+    warnings: tuple[str, ...] = ()
+
+
+def index_results(results: Iterable[UnitResult]) -> dict[TestId, UnitResult]:
+    """Return the results of test methods by id, without the failures of whole classes."""
+    methods = sorted((each for each in results if not each.is_class_failure), key=lambda each: each.name)
+    signatures = []
+    for result in methods:
+        name, _parenthesis, parameters = result.name.partition("(")
+        count = parameters.count(",") + 1 if parameters.strip(")") else 0
+        signatures.append((result.test_class, name, count))
+    return dict(zip(_number(signatures), methods, strict=True))
+
+
+def _number(signatures: Iterable[tuple[str, str, int]]) -> Iterator[TestId]:
+    seen: Counter[tuple[str, str, int]] = Counter()
+    for signature in signatures:
+        yield TestId(*signature, seen[signature])
+        seen[signature] += 1
+
+
+def build_items(assignment: Assignment, baseline: RunResult | None, *, is_solution: bool) -> tuple[Item, ...]:
+    """Return the tests of an assignment.
+
+    Args:
+        baseline: the unit tests' result with the teacher's own code, or with an empty submission.
+        is_solution: the baseline is the reference solution, which runs exactly the tests that count.
+
+    Raises:
+        ConfigError: the points of a test cannot be read.
+    """
+    settings = assignment.settings
+    test_types = {name for source in assignment.select(Role.TEST) for name in source.types}
+    found = [
+        test
+        for test in find_tests(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
+        if test.test_class.rpartition(".")[2].partition("$")[0] in test_types
+    ]
+    declared = dict(zip(_number((t.test_class, t.method, t.parameters) for t in found), found, strict=True))
+    results = baseline.unit_tests if baseline else ()
+    listed = index_results(results)
+    broken = {each.test_class for each in results if each.is_class_failure}
+    ids = [each for each in declared if each in listed or not is_solution or each.test_class in broken]
+    ids += [each for each in listed if each not in declared]
+    keys = _unique_keys(ids)
+    items = [
+        _unit_item(each, keys[each], declared.get(each), listed.get(each), settings, is_solution=is_solution)
+        for each in ids
+    ]
+    for case in assignment.cases:
+        items.append(
+            Item(case.name, case.name, (case.name,), DEFAULT_POINTS if case.points is None else case.points)
+        )
+    return tuple(_apply_settings(item, settings) for item in items)
+
+
+def _unique_keys(ids: Sequence[TestId]) -> dict[TestId, str]:
+    classes = Counter(name.rpartition(".")[2] for name in {each.test_class for each in ids})
+    seen: Counter[str] = Counter()
+    keys = {}
+    for each in ids:
+        short = each.test_class.rpartition(".")[2]
+        key = f"{short if classes[short] == 1 else each.test_class}.{each.method}"
+        seen[key] += 1
+        keys[each] = key if seen[key] == 1 else f"{key} ({seen[key]})"
+    return keys
+
+
+def _unit_item(
+    unit: TestId,
+    key: str,
+    declared: DeclaredTest | None,
+    listed: UnitResult | None,
+    settings: Settings,
+    *,
+    is_solution: bool,
+) -> Item:
+    declared = declared or DeclaredTest(unit.test_class, unit.method, unit.parameters, ())
+    package, _dot, short = unit.test_class.rpartition(".")
+    classes = dict.fromkeys(name.replace("$", each) for name in (short, unit.test_class) for each in "$.")
+    aliases = (key, unit.method, *classes, *(f"{name}.{unit.method}" for name in classes), package)
+    graded = declared.find("GradedTest")
+    tags = listed.tags if listed else [a.text("value") for a in declared.annotations if a.name == "Tag"]
+    points = next((each for each in map(points_in, tags) if each is not None), None)
+    if points is None and graded and _configured_points(aliases, settings) is None:
+        points = _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
+    depends_on_submission = not is_solution and declared.find("EnabledIf", "DisabledIf", "ExtendWith")
+    is_skipped = listed is not None and listed.verdict == "skipped" and not depends_on_submission
+    visibility = (graded.text("visibility") if graded else "").rpartition(".")[2].lower() or VISIBLE
+    return Item(
+        key,
+        (graded and graded.text("name"))
+        or ((listed and listed.display_name) or unit.method).removesuffix("()"),
+        aliases,
+        DEFAULT_POINTS if points is None else points,
+        group=key.rpartition(".")[0],
+        unit=unit,
+        disabled=is_skipped or declared.find("Disabled", "Ignore") is not None,
+        hidden=visibility != VISIBLE,
+        visibility=visibility if visibility in _VISIBILITIES else "hidden",
+    )
+
+
+def _parse_weight(key: str, text: str) -> float:
+    try:
+        weight = float(text.rstrip("dDfF"))
+    except ValueError:
+        weight = math.nan
+    if not 0 <= weight < math.inf:
+        raise ConfigError(
+            f"{key}: cannot read `{text}` in @GradedTest: write a number, or set `points` in assignment.yml"
+        )
+    return weight
+
+
+def _configured_points(aliases: Sequence[str], settings: Settings) -> float | None:
+    points = settings.points
+    if isinstance(points, Mapping):
+        return next((points[key] for key in points if any(fnmatchcase(each, key) for each in aliases)), None)
+    return None if isinstance(points, UnsetType) else points
+
+
+def _apply_settings(item: Item, settings: Settings) -> Item:
+    configured = _configured_points(item.aliases, settings)
+    points = item.points if configured is None else configured
+    hidden = item.hidden or item.matches(settings.hidden)
+    return attrs.evolve(item, points=0.0 if item.disabled else points, hidden=hidden)
+
+
+def patterns_of(group: GroupSettings) -> tuple[str, ...]:
+    """Return the patterns that name the tests of a group."""
+    return (group.tests,) if isinstance(group.tests, str) else group.tests
+
+
+def check_patterns(settings: Settings, items: Sequence[Item]) -> list[str]:
+    """Return a warning for each name in `points` and `groups` that matches no test.
+
+    Raises:
+        ConfigError: a name in `hidden` matches no test, so feedback would reveal the test that was meant.
+    """
+    for pattern in settings.hidden:
+        if not any(item.matches([pattern]) for item in items):
+            raise ConfigError(f"assignment.yml: hidden: no test is called `{pattern}`")
+    patterns = [*settings.points] if isinstance(settings.points, Mapping) else []
+    patterns += [pattern for group in settings.groups for pattern in patterns_of(group)]
+    return [
+        f"assignment.yml: no test is called `{pattern}`, so its points are not given"
+        for pattern in patterns
+        if not any(item.matches([pattern]) for item in items)
+    ]

@@ -1,0 +1,162 @@
+"""What must hold before grades are exported: equal tests, no points for the teacher's code, a sound setup."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+
+from cluster.cli import main
+from cluster.client import Client
+from cluster.client.grading import InMemory
+from cluster.errors import ConfigError
+from tests.support.grading_gateway import GradingGateway, serving
+from tests.unit.grading.test_assignment import made
+
+TESTS = """import org.junit.jupiter.api.Test;
+class Checks { Bank bank; Audit audit; @Test void pays() { } @Test void owes() { } }"""
+FULL = "class Bank { void pays() { } void owes() { } }"
+HALF = "class Bank { void pays() { } }"
+STUB = "class Bank { }"
+
+
+@pytest.fixture
+def gateway():
+    return GradingGateway()
+
+
+@pytest.fixture
+def url(gateway):
+    with serving(gateway) as address:
+        yield address
+
+
+@pytest.fixture
+def grade(url, tmp_path):
+    def run(assignment, kept=None, **students):
+        made(tmp_path / "task", **assignment)
+        made(tmp_path / "class", **{f"{name}/Bank.java": text for name, text in students.items()})
+        grades = Client(url).grade(tmp_path / "task", tmp_path / "class", kept=kept)
+        return {each.name: (each.points, each.points_max) for each in grades}
+
+    return run
+
+
+@pytest.fixture
+def command(url, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    return lambda *arguments: CliRunner().invoke(main, ["grade", "--gateway", url, *arguments])
+
+
+def test_a_test_that_does_not_run_fails_even_for_a_single_submission(grade):
+    assert grade({"Checks.java": TESTS}, ann=f"{FULL} // hides owes") == {"ann": (1, 2)}
+
+
+@pytest.mark.parametrize("folder", ["", "src/", "src/main/java/"])
+def test_the_teachers_version_of_a_class_earns_nothing(grade, folder):
+    tests = "src/test/java/" if "main" in folder else ""
+    assignment = {f"{tests}Checks.java": TESTS, f"{folder}Bank.java": FULL}
+    assert grade(assignment, ann=STUB, bo=HALF) == {"ann": (0, 2), "bo": (1, 2)}
+
+
+def test_a_provided_class_that_passes_tests_by_itself_needs_a_setting(grade):
+    assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { void owes() { } }"}
+    with pytest.raises(
+        ConfigError, match=r"empty submission passes Checks.owes(.|\n)*student_files: \[Audit"
+    ):
+        grade(assignment, ann=HALF)
+    assert grade({"assignment.yml": "student_files: [Audit.java]"}, ann=HALF) == {"ann": (1, 2)}
+
+
+def test_a_student_cannot_replace_a_provided_class(grade, tmp_path):
+    made(tmp_path, **{"class/bo/Audit.java": "class Audit { void owes() { } }"})
+    assignment = {"Checks.java": TESTS, "Audit.java": "class Audit { }"}
+    assert grade(assignment, ann=HALF, bo=HALF) == {"ann": (1, 2), "bo": (1, 2)}
+    made(tmp_path, **{"class/ann/Audit.java": "class Audit { int other; }"})
+    with pytest.raises(ConfigError, match="Of 2 submissions, 2 change it"):
+        grade({})
+
+
+def test_graded_test_gives_weights(grade, gateway):
+    tests = "import com.gradescope.jh61b.grader.GradedTest;\n" + TESTS
+    tests = tests.replace("@Test void pays", '@GradedTest(name = "a, b", max_score = 9) @Test void pays')
+    assert grade({"Checks.java": tests}, ann=HALF) == {"ann": (9, 10)}
+    assert "com/gradescope/jh61b/grader/GradedTest.java" in gateway.last_program["unit_tests"]["files"]
+    assert gateway.last_program["java"] == {"assertions": True}
+
+
+def test_a_new_jdk_or_jar_invalidates_cached_results(grade, gateway):
+    kept, runs = InMemory(), []
+    for jdk, jar in (("17.0.1", "a"), ("17.0.1", "a"), ("17.0.2", "a"), ("17.0.2", "b")):
+        gateway.jdks = [jdk]
+        grade({"Checks.java": TESTS, "lib/course.jar": jar}, kept, ann=HALF)
+        runs.append(gateway.ran["pays"])
+    assert runs == [2, 2, 4, 6]
+
+
+def test_the_projects_java_release_selects_a_jdk(grade, gateway):
+    pom = "<project><properties><maven.compiler.release>21</maven.compiler.release></properties></project>"
+    with pytest.raises(ConfigError, match="needs Java 21, and the cluster has 17"):
+        grade({"pom.xml": pom, "src/test/java/Checks.java": TESTS}, ann=HALF)
+    gateway.jdks += ["25"]
+    grade({})
+    assert gateway.last_program["java"]["version"] == 25
+
+
+def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grade, monkeypatch, tmp_path):
+    monkeypatch.setenv("JAVACLUSTER_MAVEN", str(tmp_path / "no-maven"))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    build = 'dependencies {\n implementation "org.absent:absent:1"\n}'
+    assignment = {"build.gradle": build, "src/test/java/Checks.java": TESTS}
+    assert grade(assignment, ann=HALF, bo=f"import org.absent.A; {HALF}") == {"ann": (1, 2), "bo": (None, 2)}
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [
+        ({"task/Checks.java": f"import org.absent.Check; {TESTS}"}, "needs the package org.absent"),
+        ({"task/solution/Bank.java": "class Bank { does not compile }"}, "do not compile or link"),
+        ({"task/assignment.yml": "hidden: [owez]"}, "no test is called `owez`"),
+    ],
+)
+def test_a_broken_assignment_leaves_no_import_file(command, tmp_path, change, message):
+    made(tmp_path, **{"task/Checks.java": TESTS, "class/Ann Lee_1_assignsubmission_file/Bank.java": HALF})
+    assert command("task", "class").exit_code == 0
+    made(tmp_path, **change)
+    result = command("task", "class")
+    assert (result.exit_code, message in result.stderr) == (78, True), result.output
+    assert not (tmp_path / "task-results/moodle.csv").exists()
+
+
+def test_check_lists_roles_and_runs_the_solution(command, tmp_path):
+    made(tmp_path / "task", **{"Checks.java": TESTS, "Bank.java": STUB, "solution/Bank.java": FULL})
+    result = command("--check", "task")
+    rows = [line.split()[:3] for line in result.stdout.splitlines()]
+    assert result.exit_code == 0, result.output
+    assert ["Bank.java", "student", "the"] in rows
+    assert ["Checks.owes", "1", "passed"] in rows
+    made(tmp_path, **{"task/solution/Bank.java": HALF})
+    assert command("--check", "task").exit_code == 1
+
+
+def test_only_the_teacher_sees_why_a_hidden_test_failed(command, tmp_path):
+    source = f"{HALF} // </pre><script>alert(1)</script>"
+    files = {
+        "task/Checks.java": TESTS,
+        "task/assignment.yml": "hidden: [owes]",
+        "class/ann/Bank.java": source,
+    }
+    made(tmp_path, **files)
+    assert command("task", "class").exit_code == 0
+    results = tmp_path / "task-results"
+    for path in [*(results / "ann").iterdir(), results / "moodle.csv"]:
+        assert "owes" in path.read_text()
+        assert "but was" not in path.read_text(), path
+    gradescope = json.loads((results / "ann/results.json").read_text())
+    assert (gradescope["score"], [test["status"] for test in gradescope["tests"]]) == (
+        1,
+        ["passed", "failed"],
+    )
+    report = (results / "report.html").read_text()
+    assert "but was: &lt;2&gt;" in report
+    assert "&lt;script&gt;alert(1)" in report
+    assert "<script>alert" not in report

@@ -1,0 +1,69 @@
+"""The roles of files in each project layout, and the tests that sources declare."""
+
+import pytest
+
+from cluster.grading.assignment import read_assignment
+from cluster.grading.junit_source import find_tests
+from tests.unit.grading.test_assignment import TEST, made
+
+BANK, UTILITY = "public class Bank { }", "class Fixtures { }"
+CLASSPATH = """<classpath><classpathentry kind="src" path="code"/>
+<classpathentry kind="src" path="checks"><attributes><attribute name="test" value="true"/></attributes>
+</classpathentry><classpathentry kind="con" path="x/JavaSE-21"/><classpathentry kind="lib" path="ext/a.jar"/>
+</classpath>"""
+IML = """<module><component LANGUAGE_LEVEL="JDK_21"><content><sourceFolder url="file://$MODULE_DIR$/code"/>
+<sourceFolder url="file://$MODULE_DIR$/checks" isTestSource="true"/></content></component></module>"""
+POM = """\ufeff<project xmlns="http://maven.apache.org/POM/4.0.0"><properties><jdk>21</jdk></properties><build>
+<sourceDirectory>${project.basedir}/code</sourceDirectory><testSourceDirectory>checks</testSourceDirectory>
+<plugins><plugin><configuration><source>${jdk}</source></configuration></plugin></plugins></build></project>"""
+GRADLE = "java { toolchain { languageVersion = JavaLanguageVersion.of(21) } }"
+
+
+@pytest.mark.parametrize(
+    ("layout", "project", "main", "tests"),
+    [
+        ("Maven", {"pom.xml": POM}, "code", "checks"),
+        ("Gradle", {"app/build.gradle.kts": GRADLE}, "app/src/main/java", "app/src/test/java"),
+        ("Eclipse", {".classpath": CLASSPATH}, "code", "checks"),
+        ("IntelliJ", {"bank.iml": IML}, "code", "checks"),
+    ],
+)
+def test_each_layout_gives_the_same_model(tmp_path, layout, project, main, tests):
+    files = {f"{main}/Bank.java": BANK, f"{tests}/BankTest.java": TEST, f"{tests}/Fixtures.java": UTILITY}
+    fixtures = {f"{tests}/input.txt": "1", f"{tests}/expected.txt": "2"}
+    found = read_assignment(made(tmp_path, **project, **files, **fixtures))
+    assert (found.layout, found.java_release, found.cases) == (layout, 21, ())
+    roles = {source.name: source.role for source in found.sources}
+    assert roles == {"Bank.java": "student", "BankTest.java": "test", "Fixtures.java": "provided"}
+    assert [file.paths[0] for file in found.data] == ["expected.txt", "input.txt"]
+
+
+def test_only_library_jars_are_sent(tmp_path):
+    jars = dict.fromkeys(["lib/algs4.jar", "lib/junit-4.12.jar", "target/bank.jar", "ext/a.jar"], "PK")
+    found = read_assignment(made(tmp_path, **jars, **{".classpath": CLASSPATH, "checks/BankTest.java": TEST}))
+    assert sorted(found.jars) == ["a.jar", "algs4.jar"]
+
+
+def test_a_package_may_have_a_reserved_name(tmp_path):
+    files = {"students/BankTest.java": f"package students; {TEST}", "submissions/ann/BankTest.java": TEST}
+    assert list(read_assignment(made(tmp_path, **files)).tests) == ["students/BankTest.java"]
+
+
+@pytest.mark.parametrize(
+    ("source", "tests"),
+    [
+        ('class A { @Test(expected = X.class) void a() { f("}"); } /* @Test void b() {} */ }', "A.a/0"),
+        ("class A { int[] n = {1}; @ParameterizedTest @X({1, 2}) void a(Map<K, V> m, int b) {} }", "A.a/2"),
+        (
+            "package p; class A { @Nested class B { @Test void b() {} } class C { @Test void c() {} } }",
+            "p.A$B.b/0",
+        ),
+        ("abstract class A<T> { @Test void a() {} } class B extends A<int[]> { }", "B.a/0"),
+        ("class A extends TestCase { public void testA() {} void testB() {} }", "A.testA/0"),
+        ("@Test @interface Fast { } class A { @Fast void a() {} @Test private void b() {} }", "A.a/0"),
+        ("class A { Object o = new Object() { }; @org.junit.Test public void record() {} }", "A.record/0"),
+        ("class A { @Test void a( { ", ""),
+    ],
+)
+def test_tests_are_listed_as_junit_finds_them(source, tests):
+    assert [f"{t.test_class}.{t.method}/{t.parameters}" for t in find_tests([source])] == tests.split()
