@@ -14,5 +14,6 @@ def lend(directory: Path) -> Path:
     """Copy this host's artifact cache to `directory`, for a node under test, which builds what is missing."""
     if os.access(SHARED, os.W_OK):
         with locked(SHARED):
-            shutil.copytree(SHARED, directory, symlinks=True)
+            running = shutil.ignore_patterns("jars-*", "build-jars-*")  # of running nodes, and not listable
+            shutil.copytree(SHARED, directory, symlinks=True, ignore=running)
     return directory

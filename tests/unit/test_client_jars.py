@@ -5,9 +5,13 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+import msgspec
 import pytest
 
+from cluster.api.schemas import BatchAnswer
 from cluster.client import Client, Rejected
+from cluster.client.calls import Calls
+from cluster.client.jars import steps_with_jars
 from cluster.errors import JobError
 from tests.support.jars import sha256
 
@@ -52,6 +56,15 @@ def test_a_jar_is_uploaded_once_and_again_when_it_changes(tmp_path: Path) -> Non
     second.write_bytes(b"22")
     client.run("", jars=[first, second])
     assert client.methods[1:] == ["POST", "HEAD", "HEAD", "PUT", "POST"]
+
+
+def test_a_batch_is_sent_again_with_the_same_keys_after_the_upload() -> None:
+    steps = steps_with_jars(Calls("").submit_all([{"source": "A", "jars": {"a.jar": b"1"}}]))
+    first = next(steps)
+    problem = {"type": "", "title": "", "status": 422, "detail": f"PUT /v1/files/{sha256(b'1')}"}
+    assert steps.send((msgspec.convert({"problem": problem}, BatchAnswer),)).method == "HEAD"
+    assert steps.throw(Rejected(404, "")).body == b"1"
+    assert steps.send(None).body == first.body
 
 
 def test_no_jars_are_no_field() -> None:

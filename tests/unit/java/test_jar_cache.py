@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import io
 import os
+import random
+import zipfile
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
 
+from cluster.api.jars import InvalidJar
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.uploads.jar_contents import prepare_jar
 from tests.support.jars import make_jar, read_jar
@@ -47,6 +52,24 @@ def test_the_directory_of_a_killed_node_is_removed(tmp_path: Path) -> None:
     assert [Path(*cache.mounts).exists() for cache in (running, killed, new)] == [True, False, True]
     running.close()
     new.close()
+
+
+@pytest.mark.parametrize("for_tests", [False, True])
+def test_a_damaged_jar_raises_nothing_but_invalid_jar(for_tests) -> None:
+    packed, chance = io.BytesIO(), random.Random(1)
+    with zipfile.ZipFile(packed, "w") as archive:
+        for name in ("org/junit/jupiter/A.class", "META-INF/services/ü", "b/"):
+            archive.writestr(zipfile.ZipInfo(name), "org.junit.jupiter.A\n" * 3, zipfile.ZIP_DEFLATED)
+    for _ in range(1000):
+        data = bytearray(packed.getvalue())
+        for _ in range(chance.randint(1, 4)):
+            data[chance.randrange(len(data))] = chance.choice((0, 255, chance.randrange(256)))
+        with suppress(InvalidJar):
+            prepare_jar(bytes(data), for_tests=for_tests)
+
+
+def test_mockito_is_recognized() -> None:
+    assert prepare_jar(make_jar({"org/mockito/Mockito.class": ""}), for_tests=True)[1]
 
 
 def test_junit_5_is_removed_for_unit_tests_only() -> None:
