@@ -17,7 +17,9 @@ from cluster.limits import LIBRARIES_MAX, MIB
 from cluster.wire.jobs import LINTS, Comparison, Diagnostic, TestVerdict, Verdict
 
 FILES_MAX = 100
-"""Files of one program, sources and data."""
+"""Files of one program in the drop-in interfaces and in `javacluster run`."""
+PROGRAM_FILES_MAX = 2500
+"""Files of one program in `/v1`, sources and data: 2,000 of a submission, and those of its assignment."""
 TESTS_MAX = 100
 """Inputs that one compilation is run with."""
 ARGS_MAX = 1000
@@ -227,7 +229,7 @@ class DataAsked(Asked, frozen=True):
     sha256: Sha256 | UnsetType = UNSET
 
 
-Files = Annotated[dict[FileName, str | DataAsked], Meta(min_length=1, max_length=FILES_MAX)]
+Files = Annotated[dict[FileName, str | DataAsked], Meta(min_length=1, max_length=PROGRAM_FILES_MAX)]
 JarName = Annotated[
     str,
     # The pattern is published, and not matched by the decoder: `jars_request` has the better message.
@@ -654,7 +656,7 @@ class RequestLimits(msgspec.Struct, frozen=True):
     request_bytes: int
     source_bytes: int
     stdin_bytes: int = STDIN_MAX
-    files: int = FILES_MAX
+    files: int = PROGRAM_FILES_MAX
     tests: int = TESTS_MAX
 
 

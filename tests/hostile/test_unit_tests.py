@@ -116,7 +116,7 @@ def test_a_deed_costs_only_the_test_that_does_it(java: JavaDriver, deed: str) ->
     assert found in [{"deed": verdict, "good": "passed"} for verdict in possible.split()], outcome.message
     assert outcome.verdict is (Verdict.OK if found["deed"] == "passed" else Verdict.TESTS_FAILED)
     (good,) = (test for test in outcome.unit_tests if test.name == "good()")
-    assert good.stdout == b"good"
+    assert good.stdout == (b"" if deed == "replaces standard output" else b"good"), "as under Maven"
 
 
 KINDS = {

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Collection, Iterable
-from itertools import islice
+from itertools import accumulate, islice
 
 import attrs
 import msgspec
@@ -113,12 +113,18 @@ def _key(name: str) -> str:
 
 def _counting(files: Iterable[DataFile], tests: UnitTests) -> Iterable[DataFile]:
     """Return the data files that neither replace one of the tests' nor configure a library."""
-    own = [f"{_key(file.name)}/" for file in tests.files]
+    own = {_key(file.name) for file in tests.files}
+    folders = {folder for name in own for folder in _prefixes(name)}
     for file in files:
         name = _key(file.name)
-        hides = any(f"{name}/".startswith(other) or other.startswith(f"{name}/") for other in own)
+        hides = name in folders or not own.isdisjoint(_prefixes(name))
         if not (hides or _SETTINGS.fullmatch(name)):
             yield file
+
+
+def _prefixes(name: str) -> Iterable[str]:
+    """Return a path and the folders above it."""
+    return accumulate(name.split("/"), lambda folder, part: f"{folder}/{part}")
 
 
 def without_foreign_services(chosen: Chosen, tests: UnitTests, classes: Iterable[str]) -> Chosen:

@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.api.schemas import FILES_MAX, MEMORY_MIN, TESTS_MAX, RunRequest
+from cluster.api.schemas import MEMORY_MIN, PROGRAM_FILES_MAX, TESTS_MAX, RunRequest
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.problems import HttpProblem
@@ -171,7 +171,7 @@ def test_a_bad_limit_is_refused_by_its_path(name: str, value: str) -> None:
         ({"sorce": SOURCE}, "$"),
         ([], "$"),
         ({"files": {}}, "$.files"),
-        ({"files": {f"A{i}.java": "x" for i in range(FILES_MAX + 1)}}, "$.files"),
+        ({"files": {f"A{i}.java": "x" for i in range(PROGRAM_FILES_MAX + 1)}}, "$.files"),
         *(
             ({"files": {name: SOURCE}}, "$.files")
             for name in (

@@ -1,20 +1,19 @@
 package javacluster.tests;
 
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.TimeZone;
 import java.util.function.Supplier;
 
-/** What all tests of a virtual machine share, and one may change. */
+/**
+ * What all tests of a virtual machine share, and one may change.
+ *
+ * <p>The standard streams are not restored: as under Maven, tests may redirect them once for all later tests.
+ */
 record State(
         Properties properties,
         Properties copy,
-        InputStream in,
-        PrintStream out,
-        PrintStream err,
         Locale locale,
         Locale shown,
         Locale format,
@@ -28,9 +27,6 @@ record State(
         return new State(
                 properties,
                 (Properties) properties.clone(),
-                System.in,
-                System.out,
-                System.err,
                 Locale.getDefault(),
                 Locale.getDefault(Locale.Category.DISPLAY),
                 Locale.getDefault(Locale.Category.FORMAT),
@@ -52,9 +48,6 @@ record State(
             properties.clear();
             properties.putAll(copy);
         }
-        System.setIn(in);
-        System.setOut(out);
-        System.setErr(err);
         if (!locale.equals(Locale.getDefault())) {
             Locale.setDefault(locale);
         }
