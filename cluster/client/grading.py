@@ -153,6 +153,12 @@ def _score(
     results: list[RunResult],
 ) -> Grade:
     grade = score(rubric, submission, results, notes)
+    if hint := next(filter(None, (result.hint for result in results)), ""):
+        is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
+        if not is_declared and grade.points != grade.points_max:
+            trouble = f"{hint} Set `java` in assignment.yml to the version that your course uses"
+            return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+        grade = attrs.evolve(grade, notes=(*grade.notes, hint))
     if environment.unresolved and grade.points != grade.points_max:
         packages = baseline.find_foreign_packages(rubric.assignment, grade.compiler)
         if packages:

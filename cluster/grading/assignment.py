@@ -22,7 +22,15 @@ from cluster.grading.layouts import PLAIN, read_layout
 from cluster.grading.model import Assignment, Case, DataFile, FileRole, ProvidedFiles, Role, SourceFile
 from cluster.grading.settings import FILES, read_settings
 from cluster.grading.source_roles import infer_role
-from cluster.grading.trees import BUILT, Entry, Unreadable, composed, is_archive, is_other_archive, tree_of
+from cluster.grading.trees import (
+    BUILD_FOLDERS,
+    Entry,
+    Unreadable,
+    composed,
+    is_archive,
+    is_other_archive,
+    tree_of,
+)
 from cluster.java_source import read_declarations
 from cluster.text_files import json_of, text_of
 
@@ -244,7 +252,7 @@ class _Reader:
         if folder.startswith(roots):
             return ""
         parts = folder.lower().split("/")
-        if layout.name != PLAIN and self._in_module(folder).lower().split("/")[0] in BUILT:
+        if layout.name != PLAIN and self._in_module(folder).lower().split("/")[0] in BUILD_FOLDERS:
             return "build output"
         reserved = next(
             (part for part in parts if part in _RESERVED_FOLDERS or part.endswith("-results")), ""

@@ -23,8 +23,8 @@ _OUTPUT = frozenset(
     }
 )
 _WORDS = re.compile(r"[A-Za-z]+|[0-9]+|[^A-Za-z0-9]")
-_CERTAIN = re.compile(r"\.in[p]?\Z", re.IGNORECASE)
-"""The ending of a file that is an input and nothing else."""
+_INPUT_EXTENSION = re.compile(r"\.in[p]?\Z", re.IGNORECASE)
+"""The extension of a file that is certainly an input."""
 
 _GAP = re.compile(r"([. _-])[. _-]+")
 _EDGES = ". _-"
@@ -64,28 +64,28 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
     """
     grouped: dict[str, _Files] = defaultdict(_Files)
     for file in files:
-        rest, role = _parted(file)
-        group = grouped[rest]
+        stem, role = _split_role(file)
+        group = grouped[stem]
         {"in": group.inputs, "out": group.outputs, "": group.others}[role].append(file)
-    found, alone = [], []
-    for rest, group in grouped.items():
+    found, unpaired = [], []
+    for stem, group in grouped.items():
         inputs = group.inputs or (group.others if group.outputs else [])
         if len(inputs) == 1 and len(group.outputs) == 1:
-            found.append((rest, inputs[0], group.outputs[0]))
+            found.append((stem, inputs[0], group.outputs[0]))
         elif (len(inputs) > 1 and group.outputs) or (len(group.outputs) > 1 and inputs):
             names = ", ".join(sorted([*inputs, *group.outputs]))
             raise ConfigError(f"{names}: can't match inputs and outputs: name them as 1.in and 1.out")
-        elif inputs and not group.outputs and _CERTAIN.search(inputs[0]):
-            alone.append((rest, inputs[0], ""))
-    if alone and not judged:
-        names = ", ".join(sorted(each[1] for each in alone)[:5])
-        example = _CERTAIN.sub(".out", alone[0][1])
+        elif inputs and not group.outputs and _INPUT_EXTENSION.search(inputs[0]):
+            unpaired.append((stem, inputs[0], ""))
+    if unpaired and not judged:
+        names = ", ".join(sorted(each[1] for each in unpaired)[:5])
+        example = _INPUT_EXTENSION.sub(".out", unpaired[0][1])
         raise ConfigError(f"{names}: the expected output is missing, such as {example}")
-    return _named(sorted([*found, *alone], key=lambda each: _natural(each[0])))
+    return _named(sorted([*found, *unpaired], key=lambda each: _natural_key(each[0])))
 
 
-def _parted(name: str) -> tuple[str, str]:
-    """Return a name without the word for input or output, and which of them it has."""
+def _split_role(name: str) -> tuple[str, str]:
+    """Split a file name into its stem and its role: `in`, `out` or empty."""
     kept, role = [], ""
     for word in _WORDS.findall(name.removesuffix(_TEXT)):
         lower = word.lower()
@@ -102,18 +102,18 @@ def _parted(name: str) -> tuple[str, str]:
 
 
 def _named(found: Iterable[tuple[str, str, str]]) -> list[Pair]:
-    """Name tests by what is left of their files' names, without the folders that all of them share."""
+    """Name each test by its stem, without the folders that all tests share."""
     found = list(found)
-    folders = [rest.split("/")[:-1] for rest, _input, _output in found]
+    folders = [stem.split("/")[:-1] for stem, _input, _output in found]
     shared = 0
     while folders and all(len(each) > shared and each[shared] == folders[0][shared] for each in folders):
         shared += 1
     return [
-        Pair("/".join(rest.split("/")[shared:]) or str(number + 1), given, right)
-        for number, (rest, given, right) in enumerate(found)
+        Pair("/".join(stem.split("/")[shared:]) or str(number + 1), given, right)
+        for number, (stem, given, right) in enumerate(found)
     ]
 
 
-def _natural(name: str) -> list[tuple[int, str]]:
+def _natural_key(name: str) -> list[tuple[int, str]]:
     """Order `2` before `10`."""
     return [(int(word), "") if word.isdecimal() else (-1, word) for word in _WORDS.findall(name)]

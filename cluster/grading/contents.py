@@ -1,7 +1,6 @@
-"""Makes a program of a submission: sources under the names that the compiler expects, and data files.
+"""Extracts the program from a submission: sources under the names that javac expects, and data files.
 
-It takes what students hand in: projects of any development environment, a zip file in the zip file, copies
-and earlier versions beside the last one, and sources in old encodings.
+It accepts IDE projects, nested zip files, copies and older versions, and legacy encodings.
 """
 
 from __future__ import annotations
@@ -18,14 +17,14 @@ from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
 from cluster.grading.java_text import DESCRIPTORS, expected_path, is_source
 from cluster.grading.online_text import NAMES, text_in
 from cluster.grading.trees import (
-    BUILT,
+    BUILD_FOLDERS,
     Entry,
     Tree,
     Unreadable,
-    by_people,
     inside,
     is_archive,
     is_other_archive,
+    without_generated,
 )
 from cluster.java_source import Declarations, find_identifiers, read_declarations
 from cluster.limits import MIB
@@ -47,7 +46,7 @@ NAMED_MAX = 3
 """Files that a message names."""
 
 SIMULTANEOUS_S = 60
-"""Files whose times differ by less were written together: by a copy, or by unpacking them."""
+"""Modification times this close come from one copy or extraction, and give no order."""
 
 FILES_MAX = 2000
 """Files of a submission."""
@@ -62,7 +61,7 @@ _VALID_PATH = re.compile(DATA_NAME)
 _STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
 
 _DOCUMENTS = (".pdf", ".doc", ".docx", ".odt", ".md", ".html", ".htm", ".jar", ".exe", ".rtf", ".pages")
-"""No data of a program."""
+"""Documents, which are data only if they are resources or a source names them."""
 
 
 @attrs.frozen
@@ -105,7 +104,7 @@ def contents_of(tree: Tree, tested: Collection[str] = ()) -> Contents:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
     read = [_read(file, notes) for file in found] or [*_read_online_text(files, notes)]
     if not read:
-        return Contents({}, {}, tuple(notes), _without_source(files, notes))
+        return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
     sources = _select_versions(read, tested, notes)
     left = TOTAL_MAX - sum(len(source.text) for source in sources)
     if left < 0:
@@ -114,13 +113,13 @@ def contents_of(tree: Tree, tested: Collection[str] = ()) -> Contents:
     roots = sorted({root for source in sources for root in _roots(source.root)}, key=len, reverse=True)
     whole = "\n".join(texts.values())
     others = [file for file in files if _is_data(file.name, whole)]
-    places = {file.name: _places(file.name, roots, whole) for file in others}
+    places = {file.name: _data_paths(file.name, roots, whole) for file in others}
     data = _data(others, places, FILES_MAX - len(texts), left, notes)
     return Contents(texts, data, _merge_notes(notes))
 
 
 def _merge_notes(notes: Sequence[str]) -> tuple[str, ...]:
-    """Tell once what is the same for many sources."""
+    """Merge the notes about encodings into one."""
     old = [note.removesuffix(_LEGACY_ENCODING) for note in notes if note.endswith(_LEGACY_ENCODING)]
     if len(old) < 2:
         return tuple(notes)
@@ -133,20 +132,20 @@ def abbreviate(names: Sequence[str]) -> str:
     return ", ".join(names[:NAMED_MAX]) + (", ..." if len(names) > NAMED_MAX else "")
 
 
-def _without_source(files: Tree, notes: Iterable[str]) -> str:
-    """Say why there is nothing to compile, so that the student knows what to hand in."""
+def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
+    """Explain why there is nothing to compile."""
     names = [file.name for file in files]
     if notes := [*notes]:
         return "; ".join(["there is no Java source", *notes])
     if not names:
         return "there is no file"
-    if not by_people(files):
+    if not without_generated(files):
         return f"there is no Java source, only what the compiler made of it: {abbreviate(names)}"
     return f"there is no Java source, only {abbreviate(names)}"
 
 
 def _unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
-    """Yield all files, also those in zip files; few are opened, as a small one may hold thousands."""
+    """Yield all files, including those in a bounded number of nested zip files."""
     opened = size = 0
     todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
     while todo:
@@ -180,7 +179,7 @@ def _is_data(name: str, sources: str) -> bool:
     return not (
         is_source(name)
         or (is_document and f'{name.rpartition("/")[2]}"' not in sources)
-        or BUILT.intersection(lower.split("/"))
+        or BUILD_FOLDERS.intersection(lower.split("/"))
         or _TEST_ROOT in f"/{name}"
     )
 
@@ -227,7 +226,7 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     A folder that needs classes of another one is no version of it: only single files in it are left out, or
     take the place of older ones.
     """
-    parts = _parts(sources)
+    parts = _find_partial_roots(sources)
     newest = {source.root: source.file.modified for source in sources}
     for source in sources:
         newest[source.root] = max(newest[source.root], source.file.modified)
@@ -268,7 +267,7 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
         elif rival.root == source.root:
             notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
         elif source.root in parts:
-            if _corrects(source, rival):
+            if _supersedes(source, rival):
                 chosen[chosen.index(rival)] = source
                 taken |= dict.fromkeys(places, source)
                 notes.append(f"{rival.file.name} was left out: {source.file.name} is newer")
@@ -281,7 +280,7 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     return [source for source in chosen if source.root not in older]
 
 
-def _parts(sources: Iterable[_Source]) -> set[str]:
+def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:
     """Return the folders with sources that need classes of other folders, such as one with a single copy."""
     types: dict[str, set[str]] = {}
     used: dict[str, set[str]] = {}
@@ -294,14 +293,14 @@ def _parts(sources: Iterable[_Source]) -> set[str]:
     return {root for root, own in types.items() if used[root] & (every - own)}
 
 
-def _corrects(source: _Source, other: _Source) -> bool:
-    """Tell whether a source was handed in to take the place of another one."""
+def _supersedes(source: _Source, other: _Source) -> bool:
+    """Whether a source is a later replacement of another."""
     newer = source.file.modified > other.file.modified + SIMULTANEOUS_S
     return newer and other.declarations.names() <= source.declarations.names()
 
 
 def _roots(source_root: str) -> list[str]:
-    """Return the folders from which a project with sources there may name its data files."""
+    """Return the base folders to which a project's data paths may be relative."""
     for below in _PROJECT:
         if source_root.endswith(f"/{below}") or source_root == below or not below:
             project = source_root[: len(source_root) - len(below)]
@@ -309,7 +308,7 @@ def _roots(source_root: str) -> list[str]:
     raise AssertionError("the last one ends every name")
 
 
-def _places(file: str, roots: Sequence[str], sources: str) -> list[str]:
+def _data_paths(file: str, roots: Sequence[str], sources: str) -> list[str]:
     """Return where a data file is to lie: below its project, and where else sources name it.
 
     A program in `src` that is started in the project's folder reads `src/accounts.csv`.

@@ -16,13 +16,13 @@ import attrs
 Cell = str | float | int | None
 
 _FORMULA = ("=", "+", "-", "@", "\t", "\r", "\n", "\uff1d", "\uff0b", "\uff0d", "\uff20")
-"""Beginnings of a formula; the last four are the wide forms of the first."""
+"""Prefixes of a spreadsheet formula; the last four are full-width forms."""
 
 _CONTROL = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]")
-"""Characters that control a terminal or turn the direction of a line; tabs and line ends are none of them."""
+"""Control characters and bidirectional overrides, except tabs and line feeds."""
 
 _BEFORE = " '\"\u00a0"
-"""Characters before a formula that spreadsheets pass over."""
+"""Leading characters that spreadsheets skip."""
 
 
 @attrs.frozen
@@ -39,7 +39,7 @@ class Dialect:
 
 
 def dialect_of_this_machine() -> Dialect:
-    """Return what a spreadsheet opens rightly here: with a decimal comma, `7.5` would be a date."""
+    """Return the dialect of this computer's locale: with a decimal comma, `7.5` would be a date."""
     with suppress(locale.Error):
         before = locale.setlocale(locale.LC_NUMERIC)
         try:
@@ -62,7 +62,7 @@ def encode_rows(rows: Iterable[Sequence[Cell]], dialect: Dialect = Dialect()) ->
 
 
 def shown(text: str) -> str:
-    """Return a text of a student's so that it can only be read: it controls no terminal."""
+    """Replace control characters, so that a student's text cannot control a terminal."""
     return _CONTROL.sub("\ufffd", text.replace("\r\n", "\n"))
 
 
@@ -80,7 +80,7 @@ def _cell(cell: Cell, dialect: Dialect) -> str:
 
 
 def as_text(text: str) -> str:
-    """Put an apostrophe before a text that a spreadsheet would take for a formula; numbers stay numbers."""
+    """Escape a text that a spreadsheet would evaluate as a formula; numbers stay numbers."""
     begins = text.startswith(_FORMULA) or text.lstrip(_BEFORE).startswith(_FORMULA)
     return f"'{text}" if begins and text != "-" and not _is_number(text) else text
 

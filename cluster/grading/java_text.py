@@ -1,7 +1,6 @@
-"""Tells from a source's text where it belongs: by its package and its type, whatever the file is called.
+"""Queries on Java source text: its expected path, its words, literals and imports.
 
-Students send `Bank (1).java`, `Übung 3.java` or a project with one folder too many. The compiler wants each
-public type in a file of its name.
+Students submit `Bank (1).java` or misplaced folders, but javac needs each public type in a file of its name.
 """
 
 from __future__ import annotations

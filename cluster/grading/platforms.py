@@ -15,7 +15,7 @@ from typing import Literal
 import attrs
 
 from cluster.grading.java_text import is_source
-from cluster.grading.trees import Entry, Tree, by_people, composed, files_of, is_archive
+from cluster.grading.trees import Entry, Tree, composed, files_of, is_archive, without_generated
 
 Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
 
@@ -83,7 +83,7 @@ def is_superseded(name: str) -> bool:
 
 def authored(files: Tree) -> Tree:
     """Return what the student wrote; if that is nothing, the generated files."""
-    return by_people(files) or files_of(files)
+    return without_generated(files) or files_of(files)
 
 
 def _read_moodle(tree: Tree) -> list[Submission]:

@@ -1,4 +1,4 @@
-"""The parts of a gateway's answer that grading reads and keeps."""
+"""The parts of a gateway's response that grading reads and caches."""
 
 from __future__ import annotations
 
@@ -25,12 +25,12 @@ class Compilation(msgspec.Struct, frozen=True, omit_defaults=True):
 
     @property
     def notes(self) -> tuple[str, ...]:
-        """Changes to the program that its tests needed; no compiler tells them."""
-        return tuple(said.message for said in self.diagnostics if said.code == MOVED)
+        """The worker's own notes, such as that it moved the program to the tests' package."""
+        return tuple(diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == MOVED)
 
 
 class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
-    """One run of a program, with what a test by input and output made of it."""
+    """The result of one input/output test."""
 
     verdict: str
     detail: str = ""
@@ -65,8 +65,8 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
         return not self.name or self.name.startswith("initializationError")
 
     @property
-    def unlisted(self) -> bool:
-        """Whether this stands for a test class that JUnit had no time to list, as on a busy host."""
+    def discovery_timed_out(self) -> bool:
+        """Whether JUnit's discovery of this class timed out, as on an overloaded host."""
         return not self.name and self.verdict == "time_limit"
 
 
@@ -75,6 +75,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         left_out: names of the program's files that did not count.
+        hint: the newer Java release that a compile error calls for.
     """
 
     verdict: str
@@ -83,12 +84,13 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     runs: tuple[CaseResult, ...] = ()
     unit_tests: tuple[UnitResult, ...] = ()
     left_out: tuple[str, ...] = ()
+    hint: str = ""
 
     @property
     def unfinished(self) -> str:
-        """Why a part was not run by nobody's fault: the compiler or JUnit had no time, as on a busy host."""
+        """Why the result is incomplete through no fault of the program; empty if it is complete."""
         for test in self.unit_tests:
-            if test.unlisted:
+            if test.discovery_timed_out:
                 return f"JUnit did not list the tests of {test.test_class}: {test.message}"
         ran = self.unit_tests or any(run.detail != "compile" for run in self.runs)
         return "" if ran or self.verdict in {"ok", "compile_error"} else self.message or self.verdict
@@ -117,28 +119,28 @@ class Job(msgspec.Struct, frozen=True):
 
 
 class Accepted(msgspec.Struct, frozen=True):
-    """The answer to one program of a batch: the job's id, or why there is none."""
+    """The response to one program of a batch: the job's id, or the problem."""
 
     job: str = ""
     problem: Problem | None = None
     retry_after_s: float = 0.0
 
 
-def truncate(answer: RunResult) -> RunResult:
-    """Leave out what no table and no feedback shows, and the end of long output."""
-    compiled = answer.compilation
-    if compiled is not None:
-        moved = tuple(said for said in compiled.diagnostics if said.code == MOVED)
-        compiled = msgspec.structs.replace(compiled, diagnostics=moved)
+def truncate(result: RunResult) -> RunResult:
+    """Drop the fields that no report shows, and truncate long output."""
+    compilation = result.compilation
+    if compilation is not None:
+        moved = tuple(diagnostic for diagnostic in compilation.diagnostics if diagnostic.code == MOVED)
+        compilation = msgspec.structs.replace(compilation, diagnostics=moved)
     return msgspec.structs.replace(
-        answer,
-        compilation=compiled,
+        result,
+        compilation=compilation,
         runs=tuple(
             msgspec.structs.replace(run, stdout=run.stdout[:OUTPUT_MAX], stderr=run.stderr[:OUTPUT_MAX])
-            for run in answer.runs
+            for run in result.runs
         ),
         unit_tests=tuple(
             msgspec.structs.replace(test, stdout=test.stdout[:OUTPUT_MAX], trace=test.trace[:OUTPUT_MAX])
-            for test in answer.unit_tests
+            for test in result.unit_tests
         ),
     )

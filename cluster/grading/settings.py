@@ -20,7 +20,7 @@ FILE = "assignment.yml"
 FILES = (FILE, "assignment.yaml")
 
 _NUMBER_FOR_TEXT = re.compile(r"Expected `str`, got `(?:int|float|bool)`")
-"""A fault that is none: `stdin: 3` is the text 3."""
+"""A type error to ignore: `stdin: 3` is the text 3."""
 
 Points = Annotated[float, Meta(ge=0, le=1_000_000)]
 Seconds = Annotated[float, Meta(gt=0)]
@@ -162,12 +162,14 @@ def read_settings(data: bytes, name: str = FILE) -> Settings:
     if not isinstance(raw, dict):
         raise ConfigError(f"{name}: expected settings such as `java: 21`")
     try:
-        settings = _converted(raw, text)
+        settings = _convert(raw, text)
     except msgspec.ValidationError as error:
         problems = [
-            _worded(fault) for fault in faults(raw, Settings) if not _NUMBER_FOR_TEXT.search(fault.text)
+            _describe_fault(fault)
+            for fault in faults(raw, Settings)
+            if not _NUMBER_FOR_TEXT.search(fault.text)
         ]
-        problems = problems or [_placed(str(error))]
+        problems = problems or [_with_path_first(str(error))]
     else:
         problems = settings.problems()
         if not problems:
@@ -175,14 +177,14 @@ def read_settings(data: bytes, name: str = FILE) -> Settings:
     raise ConfigError(*(f"{name}: {problem.replace('$.', '', 1)}" for problem in with_lines(problems, text)))
 
 
-def _worded(fault: Fault) -> str:
+def _describe_fault(fault: Fault) -> str:
     """Return a problem; what `compare` may be is said in words, as it is a text or a section."""
     if fault.place == ("compare",):
         return "$.compare: expected lines, exact or tokens, or settings such as {absolute: 1e-6}"
     return str(fault)
 
 
-def _converted(raw: Any, text: str) -> Settings:
+def _convert(raw: Any, text: str) -> Settings:
     """Convert the values; where a text is expected, `1.10` and `yes` are the texts that were written."""
     try:
         return msgspec.convert(raw, Settings)
@@ -194,7 +196,7 @@ def _converted(raw: Any, text: str) -> Settings:
         return msgspec.convert(written, Settings, strict=False)
 
 
-def _placed(error: str) -> str:
+def _with_path_first(error: str) -> str:
     """Put the place of a decoder's error first."""
     message, _at, place = error.partition(" - at `")
     return f"{place.rstrip('`') or '$'}: {message}"

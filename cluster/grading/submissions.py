@@ -20,17 +20,17 @@ from cluster.grading.java_text import is_source, stem_of
 from cluster.grading.platforms import Student, Submission, authored, is_superseded, read_export
 from cluster.grading.trees import (
     ARCHIVE,
-    BUILT,
+    BUILD_FOLDERS,
     Entry,
     Tree,
     Unreadable,
-    by_people,
     composed,
     entry_of,
     files_of,
     is_archive,
     is_other_archive,
     whole_tree_of,
+    without_generated,
 )
 from cluster.java_source import Declarations, read_declarations
 from cluster.limits import MIB
@@ -52,7 +52,7 @@ _COLLECTIONS = frozenset(
         *("studenten", "abgabe", "abgaben", "einreichungen"),
     }
 )
-"""Names of folders that tell nothing about whose submission lies in them."""
+"""Names of folders that hold submissions, and identify no student."""
 
 
 _LATE = re.compile(
@@ -98,14 +98,14 @@ def find_submissions(
         found += [(each, is_repeat) for each in submissions]
     if not found:
         raise JobError(f"no submissions in {', '.join(map(str, paths))}")
-    return sorted(_with_own_names(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
+    return sorted(_disambiguate(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
 
 
 def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
     assigned = {file.identity for each in submissions for file in each.files}
     names = [
         file.name
-        for file in by_people(tree)
+        for file in without_generated(tree)
         if file.identity not in assigned and not is_superseded(file.name)
     ]
     more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
@@ -120,7 +120,7 @@ def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submi
     """
     if exported := read_export(whole):
         return exported, ""
-    tree = by_people(whole)
+    tree = without_generated(whole)
     while (top := _top(tree)) and len(top) == 1:
         name, files = next(iter(top.items()))
         if [file.name for file in files] == [name] or _is_package(name, files):
@@ -128,12 +128,12 @@ def _split(whole: Tree, label: str, prefixes: Sequence[str]) -> tuple[list[Submi
         whole = [file.named(file.name[len(name) + 1 :]) for file in whole if file.name.startswith(f"{name}/")]
         if exported := read_export(whole):
             return exported, ""
-        tree = by_people(whole)
+        tree = without_generated(whole)
         if _is_collection(label) or name.startswith(tuple(prefixes)):
             label = name
     if not top:
         return [_single(label, whole)] if files_of(whole) else [], ""
-    if len(top) == 1 or _is_one(top):
+    if len(top) == 1 or _is_single_submission(top):
         label = next(iter(top)) if _is_collection(label) else label
         prefix = next((each for each in prefixes if label.startswith(each)), "")
         return [_single(label.removeprefix(prefix), tree)], prefix
@@ -150,7 +150,7 @@ def _is_collection(label: str) -> bool:
 
 
 def _prefix(names: Sequence[str]) -> str:
-    """Return what names have in common up to a hyphen: GitHub Classroom writes `bank-ann` and `bank-bo`."""
+    """Return the common prefix up to a hyphen: GitHub Classroom writes `bank-ann` and `bank-bo`."""
     first = names[0] if len(names) > 1 else ""
     ends = [at + 1 for at, char in enumerate(first) if char == "-"]
     return next(
@@ -184,12 +184,12 @@ def _is_folder(name: str, files: Sequence[Entry]) -> bool:
 
 def _may_be_student(name: str, files: Sequence[Entry]) -> bool:
     if _is_folder(name, files):
-        return bool(by_people(files)) or name.lower() not in BUILT
+        return bool(without_generated(files)) or name.lower() not in BUILD_FOLDERS
     return is_source(name) or is_archive(name) or is_other_archive(name)
 
 
-def _is_one(top: Mapping[str, Sequence[Entry]]) -> bool:
-    """Tell whether these files and folders are of one student, and not one of each student's."""
+def _is_single_submission(top: Mapping[str, Sequence[Entry]]) -> bool:
+    """Whether the top-level files and folders belong to one student."""
     sources = [files[0] for name, files in top.items() if is_source(name)]
     types = [_peek(source).names() for source in sources]
     if len(set().union(*types)) < sum(map(len, types)):  # nobody writes the same class twice
@@ -220,7 +220,7 @@ def _has_student_folders(
 
 
 def _is_package(name: str, files: Sequence[Entry]) -> bool:
-    """Tell whether a folder is that of a Java package, as a source in it says."""
+    """Whether a folder is a Java package, according to a source in it."""
     source = next((file for file in files if is_source(file.name)), None)
     return source is not None and source.name.rpartition("/")[0] + "/" == _peek(source).folder
 
@@ -265,8 +265,8 @@ def _with_note(last: Submission, count: int) -> Submission:
     return attrs.evolve(last, notes=(*last.notes, f"{count} submissions: that of {time} counts"))
 
 
-def _with_own_names(found: Iterable[Submission]) -> list[Submission]:
-    """Tell students of the same name apart by number or login, else by counting them."""
+def _disambiguate(found: Iterable[Submission]) -> list[Submission]:
+    """Disambiguate equal names by login or id, else by a counter."""
     taken: dict[str, int] = defaultdict(int)
     named = []
     for each in found:

@@ -1,6 +1,6 @@
-"""Files as teachers and students hand them over: in folders and in zip files, also one inside the other.
+"""File trees in folders and zip files, which may be nested.
 
-Nothing is unpacked to disk. A file is read when its contents are needed, and never more of it than allowed.
+Nothing is extracted to disk. Files are read lazily, up to a size limit.
 """
 
 from __future__ import annotations
@@ -32,17 +32,27 @@ INNER_MAX = 64 * MIB
 ARCHIVE = ".zip"
 OTHER_ARCHIVES = (".rar", ".7z", ".tar", ".gz", ".tgz", ".xz", ".bz2")
 
-_OTHERS = frozenset({"__macosx", "thumbs.db", "desktop.ini", "$recycle.bin", "node_modules", "package.bluej"})
-"""Folders and files, in lower case, that systems and tools make beside what people write."""
+_METADATA = frozenset(
+    {"__macosx", "thumbs.db", "desktop.ini", "$recycle.bin", "node_modules", "package.bluej"}
+)
+"""Metadata of operating systems and tools, in lower case."""
 
-BUILT = frozenset({"target", "build", "bin", "out", "dist"})
-"""Folders, in lower case, into which compilers write."""
+BUILD_FOLDERS = frozenset({"target", "build", "bin", "out", "dist"})
+"""Build output folders, in lower case."""
 
-_MADE = (".class", ".ctxt", ".iml", "~")
-"""How names end of what compilers and development environments write."""
+_GENERATED_SUFFIXES = (".class", ".ctxt", ".iml", "~")
+"""Suffixes of files that compilers and IDEs generate."""
 
-_BROKEN = (zipfile.BadZipFile, zlib.error, EOFError, NotImplementedError, RuntimeError, OSError, ValueError)
-"""Python's errors for a zip file that is damaged, encrypted, or packed in a way that it can't unpack."""
+_ZIP_ERRORS = (
+    zipfile.BadZipFile,
+    zlib.error,
+    EOFError,
+    NotImplementedError,
+    RuntimeError,
+    OSError,
+    ValueError,
+)
+"""Exceptions for a zip file that is corrupt, encrypted, or uses an unsupported compression."""
 
 _UTF_8 = 0x800
 """The flag of a member whose name is in UTF-8."""
@@ -78,7 +88,7 @@ class Entry:
         """
         try:
             data = self._read(most + 1) if self.size <= most else None
-        except _BROKEN as error:
+        except _ZIP_ERRORS as error:
             raise Unreadable(f"{self.name}: can't be read: {_reason(error)}") from error
         if data is None or len(data) > most:
             raise Unreadable(f"{self.name}: larger than {most / MIB:.3g} MiB")
@@ -98,7 +108,7 @@ Tree = Sequence[Entry]
 
 
 def tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) -> Tree:
-    """List the files of a folder or of a zip file that people wrote.
+    """List the files of a folder or of a zip file, without generated files.
 
     Args:
         apart: files and folders that are no part of it, wherever they lie.
@@ -108,16 +118,16 @@ def tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) ->
     Raises:
         Unreadable: there are too many, or it can't be read.
     """
-    return by_people(whole_tree_of(path, apart, links=links))
+    return without_generated(whole_tree_of(path, apart, links=links))
 
 
 def whole_tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) -> Tree:
-    """List also what compilers wrote, and empty folders, whose names end in a slash; see `tree_of`."""
+    """Like `tree_of`, with generated files and empty folders, whose names end in a slash."""
     if path.is_dir():
-        return list(_in_folder(path.resolve(), {each.resolve() for each in apart}, links=links))
+        return list(_walk(path.resolve(), {each.resolve() for each in apart}, links=links))
     try:
         return _members(zipfile.ZipFile(path), str(path))
-    except _BROKEN as error:
+    except _ZIP_ERRORS as error:
         raise Unreadable(f"{path}: this zip file can't be read: {_reason(error)}") from error
 
 
@@ -128,10 +138,12 @@ def entry_of(path: Path, name: str = "") -> Entry:
         Unreadable: there is none.
     """
     try:
-        told = path.stat()
+        status = path.stat()
     except OSError as error:
         raise Unreadable(f"{path}: {error.strerror}") from error
-    return Entry(composed(name or path.name), told.st_size, told.st_mtime, lambda most: _start_of(path, most))
+    return Entry(
+        composed(name or path.name), status.st_size, status.st_mtime, lambda most: _read_prefix(path, most)
+    )
 
 
 def inside(archive: Entry) -> Tree:
@@ -147,10 +159,12 @@ def inside(archive: Entry) -> Tree:
     data = archive.read(INNER_MAX)
     try:
         members = _members(zipfile.ZipFile(io.BytesIO(data)), archive.name)
-    except _BROKEN as error:
+    except _ZIP_ERRORS as error:
         raise Unreadable(f"{archive.name}: this zip file can't be read: {_reason(error)}") from error
     folder = archive.name[: -len(ARCHIVE)]
-    return [member.named(f"{folder}/{member.name}") for member in by_people(members) or files_of(members)]
+    return [
+        member.named(f"{folder}/{member.name}") for member in without_generated(members) or files_of(members)
+    ]
 
 
 def is_archive(name: str) -> bool:
@@ -164,31 +178,31 @@ def is_other_archive(name: str) -> bool:
 
 
 def composed(name: str) -> str:
-    """Return a name in Unicode's composed form: macOS writes `ü` as `u` and two dots."""
+    """Return a name in Unicode NFC: macOS stores names decomposed."""
     return unicodedata.normalize("NFC", name)
 
 
-def by_people(tree: Tree) -> Tree:
-    """Leave out what a compiler or a development environment wrote, and folders without files."""
-    return [file for file in tree if not file.name.lower().endswith((*_MADE, "/"))]
+def without_generated(tree: Tree) -> Tree:
+    """Drop generated files and empty folders."""
+    return [file for file in tree if not file.name.lower().endswith((*_GENERATED_SUFFIXES, "/"))]
 
 
 def files_of(tree: Tree) -> Tree:
-    """Leave out folders without files."""
+    """Drop empty folders."""
     return [file for file in tree if not file.name.endswith("/")]
 
 
-def _is_shown(name: str) -> bool:
-    """Tell whether a file or folder is hidden from people, or put there by a system."""
-    return not any(part.startswith((".", "~$")) or part in _OTHERS for part in name.lower().split("/"))
+def _is_visible(name: str) -> bool:
+    """Whether a path is neither hidden nor system metadata."""
+    return not any(part.startswith((".", "~$")) or part in _METADATA for part in name.lower().split("/"))
 
 
-def _in_folder(top: Path, apart: Collection[Path], *, links: bool) -> Iterator[Entry]:
+def _walk(top: Path, apart: Collection[Path], *, links: bool) -> Iterator[Entry]:
     count = 0
     for place, folders, files in os.walk(top):
-        inner = sorted(name for name in folders if _is_shown(name))
+        inner = sorted(name for name in folders if _is_visible(name))
         folders[:] = [name for name in inner if Path(place, name) not in apart]
-        shown = [Path(place, name) for name in sorted(files) if _is_shown(name)]
+        shown = [Path(place, name) for name in sorted(files) if _is_visible(name)]
         found = [path for path in shown if path.is_file() and (links or not path.is_symlink())]
         found = [path for path in found if path not in apart]
         count += len(found)
@@ -204,7 +218,7 @@ def _empty(folder: str) -> Entry:
     return Entry(composed(f"{folder}/"), 0, 0.0, lambda _most: b"")
 
 
-def _start_of(path: Path, most: int) -> bytes:
+def _read_prefix(path: Path, most: int) -> bytes:
     with path.open("rb") as opened:
         return opened.read(most)
 
@@ -216,9 +230,9 @@ def _members(archive: zipfile.ZipFile, name: str) -> Tree:
     found = []
     folders = []
     for member in members:
-        name = _name_of(member)
-        place = _place(name)
-        if not place or not _is_shown(place):
+        name = _decode_name(member)
+        place = _sanitize(name)
+        if not place or not _is_visible(place):
             continue
         if name.endswith(("/", "\\")):
             folders.append(place)
@@ -236,12 +250,12 @@ def _reader(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> Callable[[int]
     return read
 
 
-def _place(name: str) -> str:
-    """Return a member's place below the archive's top, whatever its name says."""
+def _sanitize(name: str) -> str:
+    """Return a member's path, without components that could leave the archive."""
     return "/".join(part for part in name.replace("\\", "/").split("/") if part not in {"", ".", ".."})
 
 
-def _name_of(member: zipfile.ZipInfo) -> str:
+def _decode_name(member: zipfile.ZipInfo) -> str:
     """Decode a member's name.
 
     macOS writes UTF-8 without saying so, and older programs on Windows the encoding of its console.

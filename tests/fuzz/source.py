@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from cluster.gateway.parsing.lost_line_ends import hint_for
+from cluster.grading.java_text import find_imports, fingerprint
+from cluster.grading.junit_source import find_tests
 from cluster.java_source import (
     has_top_level_main,
     normalize,
@@ -33,6 +35,9 @@ def scan(data: bytes) -> None:
     strip_comments(source)
     has_top_level_main(source)
     hint_for(source)
+    find_imports(source)
+    fingerprint(source)
+    require(all(test.method in source for test in find_tests([source])), "tests come from the source")
 
 
 def _seeds() -> tuple[bytes, ...]:
@@ -40,6 +45,7 @@ def _seeds() -> tuple[bytes, ...]:
         b"package a.b; import org.junit.*; /* c */ public class A { String s = \"\\\"}\"; char c = '\\''; }",
         b'record R(int a) { String t = """\n  \\""" // no\n  """; } // \\u000a enum E {}',
         b'void main() { IO.println("\\\\u0022"); } class \\uuD835\\uDC00 {} class \\ud800 {} /* open',
+        b"class A extends B<C> { @Nested class D { @Test(a = 1, b = {2}) void e(int f) { } } }",
     )
 
 

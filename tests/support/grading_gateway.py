@@ -123,6 +123,8 @@ class GradingGateway:
                 "message": "ran longer than 10 s",
             }
             return {"job": "x", "verdict": "tests_failed", "unit_tests": [unlisted]}
+        if "needs Java 21" in text:
+            return {"job": "x", "verdict": "compile_error", "hint": "This needs Java 21."}
         if "does not compile" in text:
             compilation = {"text": "Bank.java:1: error: no"}
             return {"job": "x", "verdict": "compile_error", "compilation": compilation}

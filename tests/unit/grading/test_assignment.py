@@ -65,7 +65,7 @@ def test_an_input_without_its_output_is_a_mistake_unless_a_checker_judges() -> N
         ("title: Grüße".encode("cp1252"), "not UTF-8: line 1"),
     ],
 )
-def test_a_mistake_is_told_with_its_line(text: str | bytes, problem: str) -> None:
+def test_an_error_names_its_line(text: str | bytes, problem: str) -> None:
     with pytest.raises(ConfigError, match=problem):
         read_settings(text if isinstance(text, bytes) else text.encode())
 
@@ -80,7 +80,7 @@ def test_texts_need_no_quotation_marks() -> None:
     assert read_settings(b"") == read_settings(b"# nothing") == Settings()
 
 
-def test_files_are_sorted_by_what_they_are(tmp_path: Path) -> None:
+def test_each_file_gets_a_role(tmp_path: Path) -> None:
     made(
         tmp_path / "Bank",
         **{
@@ -117,7 +117,7 @@ def test_of_a_project_only_the_tests_are_taken(tmp_path: Path) -> None:
     assert [file.paths for file in found.data] == [("a.csv", "src/test/resources/a.csv")]
 
 
-def test_what_is_given_apart_is_no_part_of_the_assignment(tmp_path: Path) -> None:
+def test_excluded_paths_are_not_part_of_the_assignment(tmp_path: Path) -> None:
     made(
         tmp_path,
         **{"BankTest.java": TEST, "class.csv": "ann,ann@example.org", "work/Bank.java": "class Bank { }"},

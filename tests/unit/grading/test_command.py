@@ -69,13 +69,13 @@ def test_assignment_and_submissions_may_lie_in_one_folder(url: str, course: Path
         assert "; 2 submissions" in ran.stdout
 
 
-def test_a_solution_that_fails_is_told(url: str, course: Path) -> None:
+def test_a_solution_that_fails_is_reported(url: str, course: Path) -> None:
     made(course, **{"bank/solution/Bank.java": "class Bank { }"})
     ran = CliRunner().invoke(main, ["grade", "--gateway", url, str(course / "bank"), str(course / "class")])
     assert "The solution has 0 of 1 points: pays" in ran.stderr
 
 
-def test_points_that_no_test_gets_are_told(url: str, course: Path) -> None:
+def test_points_that_no_test_gets_are_reported(url: str, course: Path) -> None:
     tags = '@Tag("points = 3") @Tag("points=two") @Tag("points=2") @Tag("slow")'
     yml = "points: {BankTest.pays: 2, Bank*: 1, BankTest.payz: 4}\n"
     made(
@@ -90,7 +90,7 @@ def test_points_that_no_test_gets_are_told(url: str, course: Path) -> None:
     assert [line.split("`")[1] for line in told] == ["points = 3", "points=two", "BankTest.payz", "loans"]
 
 
-def test_a_test_that_nobody_passes_is_told(url: str, course: Path) -> None:
+def test_a_test_that_nobody_passes_is_reported(url: str, course: Path) -> None:
     """The test may be wrong itself; a solution that passes it shows that it is right."""
     files = {
         "bank/BankTest.java": TEST.replace("@Test", "@Test void owes() { } @Test"),

@@ -73,7 +73,7 @@ def test_only_what_a_corrected_test_changes_is_run_again(
     store.close()
 
 
-def test_an_interrupted_grading_goes_on(url: str, gateway: GradingGateway, course: Path) -> None:
+def test_an_interrupted_grading_resumes(url: str, gateway: GradingGateway, course: Path) -> None:
     """Jobs that were sent are found again by their keys, and answers that came are not asked for."""
     kept = InMemory()
     grades = Client(url).grade(course / "sum", course / "class", kept=kept)
@@ -92,7 +92,9 @@ def test_two_gradings_at_once_need_two_folders(tmp_path: Path) -> None:
     store.close()
 
 
-def test_a_gateway_may_go_away_and_have_no_room(url: str, gateway: GradingGateway, course: Path) -> None:
+def test_requests_are_retried_after_outages_and_overload(
+    url: str, gateway: GradingGateway, course: Path
+) -> None:
     gateway.faults = [200, 0, 0, 502, 500, 429, 503, 200, 0, 0, 503, 200, 0, 502]
     gateway.room = 1
     slept: list[float] = []
@@ -102,14 +104,14 @@ def test_a_gateway_may_go_away_and_have_no_room(url: str, gateway: GradingGatewa
     assert 7.0 in slept, "Retry-After is kept"
 
 
-def test_a_wrong_address_is_told_soon(course: Path) -> None:
+def test_a_wrong_address_fails_fast(course: Path) -> None:
     slept: list[float] = []
     with listening() as down, pytest.raises(Unavailable, match="no gateway answers"):
         points(Client(down, sleep=slept.append).grade(course / "sum", course / "class"))
     assert sum(slept) < 20
 
 
-def test_uploads_that_were_forgotten_are_sent_again(url: str, gateway: GradingGateway, course: Path) -> None:
+def test_expired_uploads_are_sent_again(url: str, gateway: GradingGateway, course: Path) -> None:
     kept = InMemory()
     points(Client(url).grade(course / "sum", course / "class/ann", kept=kept))
     assert gateway.asked["PUT /v1/files"] == 1
@@ -143,7 +145,7 @@ def test_a_submission_that_can_not_be_graded_harms_no_other(url: str, course: Pa
     assert found["ann"].points == 2
 
 
-def test_a_compiler_without_time_is_nobodys_fault(url: str, gateway: GradingGateway, course: Path) -> None:
+def test_a_compiler_timeout_leaves_the_grade_empty(url: str, gateway: GradingGateway, course: Path) -> None:
     made(course, **{"class/ann/Sum.java": "class Sum { compiles slowly }"})
     kept = InMemory()
     for tries in (3, 6):
@@ -152,16 +154,14 @@ def test_a_compiler_without_time_is_nobodys_fault(url: str, gateway: GradingGate
         assert gateway.ran["compiler"] == tries, "it is tried anew"
 
 
-def test_a_class_that_junit_had_no_time_to_list_is_nobodys_fault(
-    url: str, gateway: GradingGateway, course: Path
-) -> None:
+def test_a_discovery_timeout_leaves_the_grade_empty(url: str, gateway: GradingGateway, course: Path) -> None:
     made(course, **{"class/ann/Sum.java": "class Sum { is listed slowly }"})
     (ann,) = Client(url).grade(course / "sum", course / "class/ann")
     assert (ann.points, gateway.ran["JUnit"]) == (None, 3)
     assert ann.trouble == "JUnit did not list the tests of SumTest: ran longer than 10 s"
 
 
-def test_a_wrong_package_is_told_to_the_teacher_too(url: str, course: Path) -> None:
+def test_a_wrong_package_is_reported_to_the_teacher_too(url: str, course: Path) -> None:
     made(course, **{"class/ann/Sum.java": "package ann; class Sum { } // prints 9"})
     (ann,) = Client(url).grade(course / "sum", course / "class/ann")
     assert (ann.points, ann.notes, ann.compiler) == (2, ("not in package ann",), "")
@@ -196,7 +196,7 @@ def test_a_request_that_is_too_large_harms_no_other(url: str, gateway: GradingGa
     assert found["cy"].trouble == "too large"
 
 
-def test_what_the_cluster_does_not_have_is_told_once(url: str, course: Path) -> None:
+def test_what_the_cluster_does_not_have_is_reported_once(url: str, course: Path) -> None:
     made(course, **{"sum/assignment.yml": "java: 99"})
     with pytest.raises(ConfigError, match=r"java\.version of the assignment: no node has it"):
         list(Client(url).grade(course / "sum", course / "class"))
@@ -207,7 +207,9 @@ def test_a_token_is_sent(url: str, gateway: GradingGateway, course: Path) -> Non
     assert gateway.tokens == {"Bearer jc_a"}
 
 
-def test_who_needs_a_token_is_told_where_it_belongs(url: str, gateway: GradingGateway, course: Path) -> None:
+def test_who_needs_a_token_is_reported_where_it_belongs(
+    url: str, gateway: GradingGateway, course: Path
+) -> None:
     gateway.faults = [200, 401, 401]
     with pytest.raises(JobError, match="JAVACLUSTER_TOKEN"):
         points(Client(url).grade(course / "sum", course / "class"))

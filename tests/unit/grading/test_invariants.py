@@ -102,6 +102,11 @@ def test_the_projects_java_release_selects_a_jdk(grade, gateway):
     assert gateway.last_program["java"]["version"] == 25
 
 
+def test_newer_java_costs_points_only_if_the_assignment_names_its_version(grade):
+    assert grade({"Checks.java": TESTS}, ann=f"{FULL} // needs Java 21") == {"ann": (None, 2)}
+    assert grade({"assignment.yml": "java: 17"}) == {"ann": (0, 2)}
+
+
 def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grade, monkeypatch, tmp_path):
     monkeypatch.setenv("JAVACLUSTER_MAVEN", str(tmp_path / "no-maven"))
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))

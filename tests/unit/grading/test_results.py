@@ -71,7 +71,7 @@ def test_moodles_worksheet_is_made_of_the_names_in_its_export(tmp_path: Path) ->
     assert not (tmp_path / "canvas.csv").exists()
 
 
-def test_a_table_of_an_earlier_grading_is_told(tmp_path: Path) -> None:
+def test_a_table_of_an_earlier_grading_is_reported(tmp_path: Path) -> None:
     write_results(tmp_path, "Bank", [grade(Student("Ann"))], None, Dialect())
     notes = write_results(tmp_path, "Bank", [grade(ANN)], None, Dialect())
     assert notes == ["canvas.csv has the points of an earlier grading: it is now canvas.csv.outdated"]
@@ -108,14 +108,14 @@ def test_moodles_worksheet_is_filled_in_in_any_language(tmp_path: Path, language
     assert notes == []
 
 
-def test_a_grade_that_moodle_would_pass_over_is_told(tmp_path: Path) -> None:
+def test_a_grade_that_moodle_would_pass_over_is_reported(tmp_path: Path) -> None:
     listed = read_class_list(WORKSHEETS["english"].encode(), "grades.csv")
     assert write_results(tmp_path, "Bank", [grade(ANN, 11)], listed, Dialect()) == [
         "Moodle accepts no grade above 10: set `out_of: 10` in assignment.yml"
     ]
 
 
-def test_a_maximum_grade_that_the_tests_do_not_reach_is_told_once(tmp_path: Path) -> None:
+def test_a_maximum_grade_that_the_tests_do_not_reach_is_reported_once(tmp_path: Path) -> None:
     worksheet = WORKSHEETS["german"].replace("10.00", "100,00".join('""'))
     listed = read_class_list(worksheet.encode(), "grades.csv")
     assert write_results(tmp_path, "Bank", [grade(ANN), grade(BO, 10)], listed, Dialect()) == [
@@ -143,7 +143,7 @@ def test_canvas_gradebook_has_the_columns_that_it_imports(tmp_path: Path) -> Non
     assert notes == ["not in the class list, or there several times: nobody"]
 
 
-def test_other_points_in_canvas_are_told(tmp_path: Path) -> None:
+def test_other_points_in_canvas_are_reported(tmp_path: Path) -> None:
     listed = read_class_list(GRADEBOOK.replace(",10,(", ",50,(").encode(), "canvas.csv")
     assert write_results(tmp_path, "Bank", [grade(Student("Ann Lee"))], listed, Dialect()) == [
         "the maximum grade in Canvas is 50, and the tests are worth 10: set `out_of: 50` in assignment.yml"

@@ -24,7 +24,7 @@ BANK = "public class Bank { }"
 MAIN = "public class Main { public static void main(String[] a) { } }"
 
 
-def packed(files: Mapping[str, str | bytes]) -> bytes:
+def zip_bytes(files: Mapping[str, str | bytes]) -> bytes:
     written = io.BytesIO()
     with zipfile.ZipFile(written, "w") as archive:
         for name, data in files.items():
@@ -40,7 +40,7 @@ def folder(top: Path, files: Mapping[str, str | bytes]) -> Path:
     return top
 
 
-def told(found: list[Submission]) -> dict[str, list[str]]:
+def sources_by_student(found: list[Submission]) -> dict[str, list[str]]:
     return {each.student.name: sorted(contents_of(each.files).sources) for each in found}
 
 
@@ -93,7 +93,11 @@ LAYOUTS = {
         {("", "", "")},
     ),
     "a zip file each": (
-        {"ann.zip": packed({"Bank.java": BANK}), "bo.zip": packed({"bo/Bank.java": BANK}), "list.csv": "a"},
+        {
+            "ann.zip": zip_bytes({"Bank.java": BANK}),
+            "bo.zip": zip_bytes({"bo/Bank.java": BANK}),
+            "list.csv": "a",
+        },
         {"ann": ["Bank.java"], "bo": ["Bank.java"]},
         {("", "", "")},
     ),
@@ -110,11 +114,11 @@ LAYOUTS = {
 def test_exports_of_learning_platforms_are_understood(tmp_path: Path, layout: str, zipped: bool) -> None:
     files, students, identities = LAYOUTS[layout]
     if zipped:
-        (tmp_path / "export.zip").write_bytes(packed(files))
+        (tmp_path / "export.zip").write_bytes(zip_bytes(files))
         found = submissions_in([tmp_path / "export.zip"])
     else:
         found = submissions_in([folder(tmp_path / "export", files)])
-    assert told(found) == students
+    assert sources_by_student(found) == students
     assert {(each.student.number, each.student.login, each.student.platform) for each in found} == identities
 
 
@@ -133,22 +137,22 @@ ONE = {
     "packages alone": {"de/uni/Bank.java": "package de.uni;" + BANK},
     "two packages": {"a/A.java": "package a; class A { }", "b/B.java": "package b; class B { }"},
     "a main class and a folder": {"Main.java": MAIN, "util/Util.java": "package util; class Util { }"},
-    "a zip file in one": {"x.zip": packed({"y/z.zip": packed({"Bank.java": BANK})})},
+    "a zip file in one": {"x.zip": zip_bytes({"y/z.zip": zip_bytes({"Bank.java": BANK})})},
 }
 
 
 @pytest.mark.parametrize("files", ONE.values(), ids=ONE)
 def test_one_submission_is_one(tmp_path: Path, files: Mapping[str, str | bytes]) -> None:
-    (tmp_path / "Ann.zip").write_bytes(packed(files))
+    (tmp_path / "Ann.zip").write_bytes(zip_bytes(files))
     (found,) = submissions_in([tmp_path / "Ann.zip"])
     assert found.student.name == "Ann"
     assert contents_of(found.files).sources
 
 
 def test_each_path_may_be_a_submission(tmp_path: Path) -> None:
-    folder(tmp_path, {"ann/Bank.java": BANK, "bo.java": BANK, "cy.zip": packed({"Bank.java": BANK})})
+    folder(tmp_path, {"ann/Bank.java": BANK, "bo.java": BANK, "cy.zip": zip_bytes({"Bank.java": BANK})})
     paths = [tmp_path / "ann", tmp_path / "bo.java", tmp_path / "cy.zip"]
-    assert told(submissions_in(paths)) == {name: ["Bank.java"] for name in ("ann", "bo", "cy")}
+    assert sources_by_student(submissions_in(paths)) == {name: ["Bank.java"] for name in ("ann", "bo", "cy")}
     with pytest.raises(JobError, match="no submissions"):
         submissions_in([folder(tmp_path / "none", {".DS_Store": ""})])
 
@@ -169,13 +173,13 @@ def test_students_of_the_same_name_are_told_apart(tmp_path: Path) -> None:
     assert [each.student.name for each in submissions_in([folder(tmp_path, files)])] == ["Ann", "Ann (2)"]
 
 
-def taken(files: Mapping[str, str | bytes], tmp_path: Path) -> contents.Contents:
-    (tmp_path / "one.zip").write_bytes(packed(files))
+def read_zip(files: Mapping[str, str | bytes], tmp_path: Path) -> contents.Contents:
+    (tmp_path / "one.zip").write_bytes(zip_bytes(files))
     return contents_of(trees.tree_of(tmp_path / "one.zip"))
 
 
 def test_what_systems_and_tools_add_is_left_out(tmp_path: Path) -> None:
-    found = taken(
+    found = read_zip(
         {
             "P/src/Bank.java": BANK,
             "P/src/module-info.java": "module p { }",
@@ -198,7 +202,7 @@ def test_what_systems_and_tools_add_is_left_out(tmp_path: Path) -> None:
 )
 def test_sources_are_read_as_editors_saved_them(tmp_path: Path, encoding: str, noted: bool) -> None:
     text = 'public class Bank {\r\n  String s = "Grüße";\r\n}\r\n'
-    found = taken({"Übung 1.java": text.encode(encoding)}, tmp_path)
+    found = read_zip({"Übung 1.java": text.encode(encoding)}, tmp_path)
     assert found.sources == {"Bank.java": text.replace("\r\n", "\n")}
     assert bool(found.notes) == noted
 
@@ -229,12 +233,14 @@ def test_data_lies_where_the_program_looks_for_it(tmp_path: Path, place: str) ->
         f"{place.partition('resources')[0].rpartition('/')[0]}{'/java' if 'main' in place else ''}/Bank.java"
     )
     for text, expected in ((BANK, ["a.csv"]), (f'{BANK} // "{place}"', sorted(["a.csv", place]))):
-        found = taken({f"Shop/{source}": text, f"Shop/{place}": "ann,3"}, tmp_path)
+        found = read_zip({f"Shop/{source}": text, f"Shop/{place}": "ann,3"}, tmp_path)
         assert sorted(found.data) == expected
 
 
-def test_an_old_encoding_of_many_sources_is_told_once(tmp_path: Path) -> None:
-    found = taken({f"{name}.java": f"class {name} {{ }} // ü".encode("cp1252") for name in "ABCD"}, tmp_path)
+def test_an_old_encoding_of_many_sources_is_reported_once(tmp_path: Path) -> None:
+    found = read_zip(
+        {f"{name}.java": f"class {name} {{ }} // ü".encode("cp1252") for name in "ABCD"}, tmp_path
+    )
     assert found.notes == ("A.java, B.java, C.java, ... are not UTF-8, and were read as Windows-1252",)
 
 
@@ -253,10 +259,10 @@ def test_copies_and_earlier_versions_do_not_count(tmp_path: Path) -> None:
 
 def test_a_source_may_be_typed_into_the_platforms_text_field(tmp_path: Path) -> None:
     html = "<title>x</title><p>public class Bank {</p><p>&nbsp; int a = 1 &lt; 2 ? 1 : 0;<br>}</p>"
-    found = taken({"onlinetext.html": html}, tmp_path)
+    found = read_zip({"onlinetext.html": html}, tmp_path)
     assert found.sources == {"Bank.java": "public class Bank {\n  int a = 1 < 2 ? 1 : 0;\n}"}
     assert "text field" in found.notes[0]
-    assert taken({"onlinetext.html": "<p>please be kind</p>"}, tmp_path).sources == {}
+    assert read_zip({"onlinetext.html": "<p>please be kind</p>"}, tmp_path).sources == {}
 
 
 PAGES = {
@@ -277,17 +283,17 @@ def test_of_a_page_the_text_counts_that_a_browser_shows(number: int) -> None:
 def test_zip_files_in_a_submission_are_bounded_together(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    inner = packed({"Bank.java": BANK})
+    inner = zip_bytes({"Bank.java": BANK})
     files = {f"{number}.zip": inner for number in range(3)}
     monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner))
-    assert taken(files, tmp_path).sources
+    assert read_zip(files, tmp_path).sources
     monkeypatch.setattr(contents, "ARCHIVES_BYTES_MAX", 3 * len(inner) - 1)
     with pytest.raises(trees.Unreadable, match="the zip files have more than"):
-        taken(files, tmp_path)
+        read_zip(files, tmp_path)
 
 
 def test_no_member_leads_out_of_its_archive(tmp_path: Path) -> None:
-    found = taken({"../../Bank.java": BANK, "/etc/a.txt": "a", "C:\\b\\..\\c.txt": "c"}, tmp_path)
+    found = read_zip({"../../Bank.java": BANK, "/etc/a.txt": "a", "C:\\b\\..\\c.txt": "c"}, tmp_path)
     assert list(found.sources) == ["Bank.java"]
     assert all(".." not in name and not name.startswith("/") for name in found.data)
 
@@ -302,31 +308,31 @@ def test_a_students_link_leads_to_no_file_of_the_teachers(tmp_path: Path) -> Non
 def test_names_are_decoded_as_they_were_written(tmp_path: Path) -> None:
     """macOS writes UTF-8 in decomposed form without saying so, older Windows the encoding of its console."""
     for raw in (unicodedata.normalize("NFD", "Jürgen/A.java").encode(), "Jürgen/A.java".encode("cp850")):
-        data = packed({"J" * len(raw): MAIN}).replace(b"J" * len(raw), raw)
+        data = zip_bytes({"J" * len(raw): MAIN}).replace(b"J" * len(raw), raw)
         (tmp_path / "a.zip").write_bytes(data)
         (found,) = trees.tree_of(tmp_path / "a.zip")
         assert found.name == "Jürgen/A.java"
 
 
 def test_few_zip_files_are_opened(tmp_path: Path) -> None:
-    inner = packed({f"{number}.zip": packed({"a": "a"}) for number in range(contents.ARCHIVES_MAX)})
+    inner = zip_bytes({f"{number}.zip": zip_bytes({"a": "a"}) for number in range(contents.ARCHIVES_MAX)})
     with pytest.raises(trees.Unreadable, match="more than 20 zip files"):
-        taken({"all.zip": inner}, tmp_path)
+        read_zip({"all.zip": inner}, tmp_path)
 
 
 def test_sizes_are_bounded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(trees.Unreadable, match="larger than 2 MiB"):
-        taken({"A.java": " " * (contents.SOURCE_MAX + 1)}, tmp_path)
+        read_zip({"A.java": " " * (contents.SOURCE_MAX + 1)}, tmp_path)
     monkeypatch.setattr(trees, "ENTRIES_MAX", 2)
     with pytest.raises(trees.Unreadable, match="more than 2 files"):
-        taken(dict.fromkeys("abc", ""), tmp_path)
+        read_zip(dict.fromkeys("abc", ""), tmp_path)
     (tmp_path / "bad.zip").write_bytes(b"PK\3\4 no zip")
     with pytest.raises(trees.Unreadable, match=r"bad\.zip: this zip file"):
         trees.tree_of(tmp_path / "bad.zip")
 
 
 def test_a_size_that_an_archive_tells_is_not_believed(tmp_path: Path) -> None:
-    data = packed({"A.java": " " * 3_000_000})
+    data = zip_bytes({"A.java": " " * 3_000_000})
     size = (3_000_000).to_bytes(4, "little")
     (tmp_path / "a.zip").write_bytes(data.replace(size, (9).to_bytes(4, "little")))
     (entry,) = trees.tree_of(tmp_path / "a.zip")
@@ -369,7 +375,7 @@ def test_nobody_who_handed_something_in_is_missing(
     tmp_path: Path, files: Mapping[str, str], zipped: bool
 ) -> None:
     if zipped:
-        (tmp_path / "all.zip").write_bytes(packed(files))
+        (tmp_path / "all.zip").write_bytes(zip_bytes(files))
     else:
         for name, text in files.items():
             if name.endswith("/"):
@@ -387,27 +393,27 @@ def test_nobody_who_handed_something_in_is_missing(
         ({"a.docx": "x", "b.txt": "x"}, "there is no Java source, only a.docx, b.txt"),
         ({"Bank.class": "x"}, "there is no Java source, only what the compiler made of it: Bank.class"),
         (
-            {"a.zip": packed({"out/Bank.class": "x"})},
+            {"a.zip": zip_bytes({"out/Bank.class": "x"})},
             "there is no Java source, only what the compiler made of it: a/out/Bank.class",
         ),
         ({"bank.rar": "x"}, "there is no Java source; bank.rar is no zip file, and was not unpacked"),
-        ({"a.zip": packed({})}, "there is no file"),
+        ({"a.zip": zip_bytes({})}, "there is no file"),
     ],
 )
-def test_who_hands_in_no_source_is_told_what_came(
+def test_who_hands_in_no_source_is_reported_what_came(
     tmp_path: Path, files: Mapping[str, str | bytes], why: str
 ) -> None:
     (found,) = submissions_in([folder(tmp_path / "ann_1_assignsubmission_file", files)])
     assert contents_of(found.files).trouble == why
 
 
-def test_an_upload_that_failed_is_told(tmp_path: Path) -> None:
+def test_an_upload_that_failed_is_reported(tmp_path: Path) -> None:
     (found,) = submissions_in([folder(tmp_path / "ann", {"bank.zip": ""})])
     with pytest.raises(trees.Unreadable, match=r"bank\.zip is empty: the upload may have failed"):
         contents_of(found.files)
 
 
 def test_an_ending_that_windows_hides_does_not_matter(tmp_path: Path) -> None:
-    found = taken({"Bank.java.txt": BANK, "Line.java.txt": "class Line { }", "notes.txt": "x"}, tmp_path)
+    found = read_zip({"Bank.java.txt": BANK, "Line.java.txt": "class Line { }", "notes.txt": "x"}, tmp_path)
     assert sorted(found.sources) == ["Bank.java", "Line.java"]
     assert sorted(found.data) == ["notes.txt"]
