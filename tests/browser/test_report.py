@@ -1,0 +1,35 @@
+"""The report of `javacluster grade` in Chromium."""
+
+import attrs
+from selenium.webdriver.common.by import By
+
+from cluster.grading.csv_output import Dialect
+from cluster.grading.grades import Grade, Test
+from cluster.grading.results import write_results
+from cluster.grading.submissions import Student, Submission
+from cluster.grading.trees import entry_of
+
+MARKUP = "<img src=x>"
+
+
+def test_the_report_sorts_students_and_shows_their_text_as_text(chrome, tmp_path):
+    (tmp_path / "Bank.java").write_text(f"class Bank {{\n  // </pre>{MARKUP}\n}}")
+    passed = Test("pays", "BankTest.pays", "passed", 1, 10, "BankTest")
+    failed = attrs.evolve(passed, verdict="failed", share=0, message=MARKUP, trace="\tat Bank.x(Bank.java:2)")
+    grades = [
+        Grade(Submission(Student(name), (entry_of(tmp_path / "Bank.java"),)), points, 10, (test,))
+        for name, points, test in (("ann", 10, passed), (MARKUP, 9, failed), ("cy", 2, failed))
+    ]
+    write_results(tmp_path, "Bank", grades, None, Dialect())
+    chrome.get((tmp_path / "report.html").as_uri())
+
+    def texts(selector):
+        return [each.text for each in chrome.find_elements(By.CSS_SELECTOR, selector)]
+
+    chrome.find_element(By.CSS_SELECTOR, "#students th:nth-child(2) button").click()
+    assert texts("#students a") == ["cy", MARKUP, "ann"]
+    chrome.find_element(By.LINK_TEXT, "cy").click()
+    assert texts("details[open] mark")[0].strip() == f"// </pre>{MARKUP}"
+    assert texts("#tests td:last-child") == ["33%"]
+    assert not chrome.find_elements(By.TAG_NAME, "img")
+    chrome.save_screenshot(str(tmp_path / "report.png"))
