@@ -36,7 +36,7 @@ def is_divisible(program: Program) -> bool:
     """
     if program.unit_tests is not None or len(program.inputs) == 1:
         return False
-    return bool(program.uploads) or len(set(program.inputs)) > 1
+    return any(not upload.jar for upload in program.uploads) or len(set(program.inputs)) > 1
 
 
 def split_tests(program: Program, shards: int) -> tuple[range, ...]:
@@ -70,6 +70,8 @@ def _upload_bytes(program: Program) -> tuple[int, list[int]]:
     """Return the bytes of the uploads that all tests have, and of those of each test."""
     of_all, of_tests = 0, [0] * len(program.inputs)
     for upload in program.uploads:
+        if upload.jar:  # frames have separate capacity for jars
+            continue
         if upload.place in OF_ALL_TESTS:
             of_all += upload.size
         else:

@@ -20,6 +20,7 @@ from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.host.startup_steps import in_thread
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.toolchain import Toolchain
+from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.vm.flags import bounded_stack
 from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
@@ -126,6 +127,11 @@ class JobRun:
         """The reactor's timers."""
         clock: IReactorTime = self._reactor
         return clock
+
+    @property
+    def jar_cache(self) -> JarCache:
+        """The requests' jars that this worker has prepared for the job's JDK."""
+        return self._toolchain.sandbox.jar_cache
 
     @property
     def entry_finder(self) -> EntryFinder:

@@ -130,6 +130,7 @@ class Sandbox:
         self._jar = jar.path
         self._libraries = {libraries: INSIDE_LIBRARIES} if libraries else {}
         self._launch = Launch(jdk, jar.path, confined=self.confined, libraries=libraries)
+        self.jar_cache = self._launch.jars
         self._root: Artifact | None = None
         self._held = [jar]
         self._checked_at = -LOOK_S

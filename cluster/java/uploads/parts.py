@@ -120,7 +120,7 @@ def with_uploads(
 def _perform_with_jars(
     work: JobRun, parts: Parts, perform: Perform
 ) -> Generator[Deferred[Any], Any, Outcome]:
-    class_path = ClassPath(work._toolchain.sandbox._launch.jars)
+    class_path = ClassPath(work.jar_cache)
     try:
         try:
             work.program = yield work.in_thread(class_path.link, work.program, parts.read_blocking)
