@@ -43,6 +43,9 @@ nothing else causes it."""
 _REGIONS = 24
 """Approximate number of regions in the heap; an object larger than half a region fills whole ones."""
 _REGION_MAX = 32 * MIB
+_YOUNG_DIVISOR = 5
+"""The young generation has at most a fifth of the heap: collecting it is cheaper than the page faults of a
+larger one."""
 
 CLASSES_BYTES = 48 * MIB
 """Size of the memory file system that holds a program's own classes and its standard input."""
@@ -208,6 +211,7 @@ def program_flags(
     parts = budget(limits.memory_bytes)
     return (
         *_heap(parts),
+        f"-XX:MaxNewSize={parts.heap // _YOUNG_DIVISOR}",
         *_COMMON,
         *_ARCHIVE,
         *_SILENT,
