@@ -10,13 +10,26 @@ import click
 import msgspec
 
 from cluster.local.cluster import PEERS_MAX
-from cluster.tools.bench import calls, failover, java, jdks, report, soak, submission, survival, unit_tests
+from cluster.tools.bench import (
+    calls,
+    compute,
+    engines,
+    failover,
+    java,
+    jdks,
+    report,
+    soak,
+    submission,
+    survival,
+    unit_tests,
+)
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 
 EXIT_GROWN = 1
 
-JAVA, JDKS, TESTS, CALLS, SURVIVAL, FAILOVER = "java", "jdks", "tests", "calls", "survival", "failover"
+JAVA, JDKS, COMPUTE, TESTS = "java", "jdks", "compute", "tests"
+CALLS, SURVIVAL, FAILOVER = "calls", "survival", "failover"
 
 
 def _log(text: str) -> None:
@@ -27,9 +40,10 @@ def _log(text: str) -> None:
 @click.option(
     "--part",
     "parts",
-    type=click.Choice([JAVA, JDKS, TESTS, CALLS, SURVIVAL, FAILOVER]),
+    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, CALLS, SURVIVAL, FAILOVER]),
     multiple=True,
-    help="Measure only this part. java: programs beside plain java. jdks: JDKs and libraries. tests: unit "
+    help="Measure only this part. java: programs beside plain java. jdks: JDKs and libraries. "
+    "compute: CPU-bound programs and large input beside plain java. tests: unit "
     "tests beside JUnit's console, and fifty inputs beside plain java. calls: a thousand calls at the same "
     "time. survival: the loss of a leader. failover: each kind of loss, many times.  "
     "[default: all but failover]",
@@ -46,7 +60,8 @@ def _log(text: str) -> None:
     "homes",
     type=click.Path(exists=True, file_okay=False),
     multiple=True,
-    help="Part jdks: directory of another JDK to measure.",
+    help="Parts jdks, compute and tests: directory of another JDK to measure.  "
+    "[default: each installed release]",
 )
 @click.option(
     "--kills",
@@ -93,6 +108,7 @@ def bench(
     The command starts clusters of its own. Each part compares them with plain java, or measures failures.
     """
     results: dict[str, Any] = {}
+    homes = ("", *(homes or engines.find_other_homes()))
 
     def publish(name: str, page: str) -> None:
         if output:
@@ -107,11 +123,15 @@ def bench(
         if output:
             (output / "java.svg").write_text(report.format_plot(measured), encoding="utf-8")
     if JDKS in parts or not parts:
-        compared = jdks.measure(("", *homes), programs, _log)
+        compared = jdks.measure(homes, programs, _log)
         results[JDKS] = attrs.asdict(compared)
         publish("jdks.md", jdks.format_page(compared))
+    if COMPUTE in parts or not parts:
+        computed = compute.measure(homes, _log)
+        results[COMPUTE] = attrs.asdict(computed)
+        publish("compute.md", compute.format_page(computed))
     if TESTS in parts or not parts:
-        tested = unit_tests.measure(programs, _log)
+        tested = unit_tests.measure(homes, programs, _log)
         spread = submission.measure(base_port, _log)
         results[TESTS] = {**attrs.asdict(tested), "submission": spread}
         publish("unit-tests.md", f"{unit_tests.format_page(tested)}\n{submission.format_line(spread)}.\n")

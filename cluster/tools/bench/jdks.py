@@ -14,9 +14,10 @@ import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.host import libraries
-from cluster.java.jdk.find import Jdk, find
+from cluster.java.jdk.find import Jdk
 from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
+from cluster.tools.bench.engines import start_engines
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
@@ -78,13 +79,7 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
         jars = sorted((found.path / LIBRARY).glob("*.jar")) if found.path else []
         if jars:
             programs.append((Workload("hello with JUnit 5", _ASSERTING, "hello TAG"), True))
-        engines: list[tuple[Jdk, RunnerProcess]] = []
-        for number, home in enumerate(homes):
-            runner = RunnerProcess(directory / f"engine-{number}", slots=1, java={"home": home})
-            stack.callback(runner.stop)
-            if not runner.start.started:
-                raise Unavailable(runner.start.text)
-            engines.append((find(home), runner))
+        engines = stack.enter_context(start_engines(homes, slots=1))
         rows = {
             (jdk.version, each.name): Row(jdk.version, each.name)
             for jdk, _ in engines
@@ -147,8 +142,7 @@ def format_page(report: Report) -> str:
     return markdown.page(
         "JDKs and libraries, measured",
         "The *engine* is a worker without a cluster. It runs different programs, one after another.",
-        "Command: `javacluster bench --part jdks --output docs/benchmarks`, with `--jdk DIRECTORY` for each "
-        "further JDK",
+        "Command: `javacluster bench --part jdks --output docs/benchmarks`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows, text_columns=2),
     )

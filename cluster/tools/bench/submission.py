@@ -20,7 +20,7 @@ from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
 
 TESTS = 50
-REPETITIONS = 5
+REPETITIONS = 3
 """How often each method is measured; the median counts."""
 TIMEOUT_S = 300.0
 

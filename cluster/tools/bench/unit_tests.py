@@ -2,28 +2,30 @@
 
 from __future__ import annotations
 
-import contextlib
+import os
 import secrets
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import attrs
 
 from cluster.errors import Unavailable
-from cluster.java.jdk.find import find
+from cluster.java.jdk.find import Jdk
 from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
 from cluster.tools.bench.driver import RunnerProcess
-from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench.engines import start_engines
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
 from cluster.wire.jobs import Options, Program, Source, UnitTests, Verdict
 
 CONSOLE = Path("/usr/share/java/junit-platform-console-standalone.jar")
+COMMANDS, SUSTAINED, PACED = "commands", "engine, sustained", "engine, with pauses"
 TESTS = 10
-COLD_DIVISOR = 5
-"""Commands are measured this many times less often: each is some ten times slower, and as steady."""
+COLD_DIVISOR = 8
+"""The slow methods get this many times fewer submissions: their times vary little."""
 CALL_S = 120.0
 WARM_UP_S = 10.0
 """How long a program waits for a JVM warmed up for unit tests: on a busy host there may be none."""
@@ -48,93 +50,124 @@ class BankTest {{
 """
 
 
-@attrs.define
+@attrs.frozen
 class Row:
-    """One way to run the tests: its times, and its CPU time in all."""
+    """One method on one JDK.
 
-    way: str
-    seconds: list[float] = attrs.Factory(list)
-    cpu_s: float = 0.0
+    Attributes:
+        seconds: the time of each submission.
+        per_s: submissions per second; 0 if there were pauses between them.
+        cpu_s: CPU time of all submissions together.
+    """
+
+    java: str
+    method: str
+    seconds: tuple[float, ...]
+    per_s: float
+    cpu_s: float
 
 
 @attrs.frozen
 class Report:
-    """The measurements, the machine, and how many programs found a warm JVM."""
+    """The measurements, and the machine."""
 
     machine: str
     load: tuple[float, float]
-    rehearsed: int
     rows: tuple[Row, ...]
 
 
-def measure(count: int, log: Callable[[str], None]) -> Report:
-    """Measure each backend; commands get fewer programs.
+def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Report:
+    """Measure each method on each JDK.
 
     Args:
-        count: programs for the engine, in each of its rows.
-        log: called with a line of text for each backend.
+        homes: see `start_engines`.
+        count: submissions without pauses; the other methods get fewer.
+        log: called with a line of text for each JDK.
 
     Raises:
-        ClusterError: the engine does not start, or a test fails.
+        ClusterError: an engine does not start, or a test fails.
     """
-    before = load()
-    paced, steady, commands = Row("engine, with pauses"), Row("engine, one after another"), Row("commands")
-    rehearsed = 0
-    with contextlib.ExitStack() as stack:
-        directory = stack.enter_context(temporary_directory())
-        runner = RunnerProcess(directory / "engine", slots=2)
-        stack.callback(runner.stop)
-        if not runner.start.started:
-            raise Unavailable(runner.start.text)
-        for _ in range(4):  # from then on, the warm pool has JVMs for unit tests
-            _engine(runner, Row(""))
+    before, cores = load(), os.cpu_count() or 1
+    fewer = max(count // COLD_DIVISOR // cores, 1) * cores
+    rows = []
+    with start_engines(homes, slots=cores) as engines:
+        for jdk, runner in engines:  # from then on, the warm pool has JVMs for unit tests
+            _measure_sustained(jdk, runner, 4 * cores, cores)
         time.sleep(SETTLE_S)
-        for _ in range(count):
-            rehearsed += _wait_until_warm(runner)
-            _engine(runner, paced)
-        log(paced.way)
-        for _ in range(count):
-            _engine(runner, steady)
-        log(steady.way)
-    for _ in range(max(count // COLD_DIVISOR, 1)):
-        _commands(commands)
-    log(commands.way)
-    return Report(machine(), (before, load()), rehearsed, (paced, steady, commands))
+        for jdk, runner in engines:
+            rows += [
+                _measure_commands(jdk, fewer, cores),
+                _measure_sustained(jdk, runner, count, cores),
+                _measure_paced(jdk, runner, fewer),
+            ]
+            log(f"unit tests on {jdk.version}")
+    return Report(machine(), (before, load()), tuple(rows))
 
 
-def _wait_until_warm(runner: RunnerProcess) -> bool:
-    """Wait until all JVMs of the pool are warm; return whether they are."""
+def _measure_sustained(jdk: Jdk, runner: RunnerProcess, count: int, at_once: int) -> Row:
+    cpu, began = cpu_seconds([runner.pid]), time.perf_counter()
+    seconds: list[float] = []
+    sent = 0
+    while len(seconds) < count:
+        while sent < min(len(seconds) + at_once, count):
+            runner.submit(_make_submission())
+            sent += 1
+        seconds.append(_receive(runner))
+    per_s = count / (time.perf_counter() - began)
+    return Row(jdk.version, SUSTAINED, tuple(seconds), per_s, cpu_seconds([runner.pid]) - cpu)
+
+
+def _measure_paced(jdk: Jdk, runner: RunnerProcess, count: int) -> Row:
+    _wait_until_warm(runner)
+    cpu, seconds = cpu_seconds([runner.pid]), []
+    for _ in range(count):
+        runner.submit(_make_submission())
+        seconds.append(_receive(runner))
+        _wait_until_warm(runner)
+    return Row(jdk.version, PACED, tuple(seconds), 0.0, cpu_seconds([runner.pid]) - cpu)
+
+
+def _measure_commands(jdk: Jdk, count: int, at_once: int) -> Row:
+    cpu, began = children_cpu_seconds(), time.perf_counter()
+    with ThreadPoolExecutor(at_once) as pool:
+        seconds = tuple(pool.map(_run_commands, [jdk] * count))
+    per_s = count / (time.perf_counter() - began)
+    return Row(jdk.version, COMMANDS, seconds, per_s, children_cpu_seconds() - cpu)
+
+
+def _wait_until_warm(runner: RunnerProcess) -> None:
+    """Wait until all JVMs of the pool have done their warm-up, or for `WARM_UP_S`."""
     deadline = time.monotonic() + WARM_UP_S
     while time.monotonic() < deadline:
         counters = runner.snapshot().snapshot or {}
-        if counters.get("waiting") == counters.get("rehearsed") == 2:
-            return True
+        if counters.get("waiting") == counters.get("rehearsed") == (os.cpu_count() or 1):
+            return
         time.sleep(0.1)
-    return False
 
 
-def _engine(runner: RunnerProcess, row: Row) -> None:
-    tests = UnitTests((Source("BankTest.java", _TESTS),))
-    program = Program(
+def _make_submission() -> Program:
+    return Program(
         (Source("Bank.java", _BANK.replace("TAG", secrets.token_hex(6))),),
         options=Options(libraries=("junit5",)),
-        unit_tests=tests,
+        unit_tests=UnitTests((Source("BankTest.java", _TESTS),)),
     )
-    cpu, begin = cpu_seconds([runner.pid]), time.perf_counter()
-    outcome = runner.outcome(program)
-    row.seconds.append(time.perf_counter() - begin)
-    row.cpu_s += cpu_seconds([runner.pid]) - cpu
-    if outcome.verdict is not Verdict.OK or len(outcome.unit_tests) != TESTS:
-        raise Unavailable(f"unit tests: {outcome.verdict}: {outcome.message}")
 
 
-def _commands(row: Row) -> None:
-    jdk = find("")
+def _receive(runner: RunnerProcess) -> float:
+    """Wait for the next outcome, and return how long its submission took."""
+    reply = runner.read()
+    outcome = reply.outcome
+    if outcome is None or outcome.verdict is not Verdict.OK or len(outcome.unit_tests) != TESTS:
+        raise Unavailable(f"unit tests: {outcome.message if outcome else 'no outcome'}")
+    return reply.took_s
+
+
+def _run_commands(jdk: Jdk) -> float:
     with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as directory:
         files = {"Bank.java": _BANK, "BankTest.java": _TESTS}
         for name, text in files.items():
             (Path(directory) / name).write_text(text)
-        before, begin = children_cpu_seconds(), time.perf_counter()
+        began = time.perf_counter()
         for argv in (
             (jdk.javac, "-cp", CONSOLE, "-d", ".", *files),
             (jdk.java, "-jar", CONSOLE, "-cp", ".", "-c", "BankTest"),
@@ -142,22 +175,24 @@ def _commands(row: Row) -> None:
             subprocess.run(
                 list(map(str, argv)), cwd=directory, capture_output=True, timeout=CALL_S, check=True
             )
-        row.seconds.append(time.perf_counter() - begin)
-        row.cpu_s += children_cpu_seconds() - before
+        return time.perf_counter() - began
 
 
 def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
-    spreads = [Percentiles.of(row.seconds) for row in report.rows]
+    plain = {row.java: row.per_s for row in report.rows if row.method == COMMANDS}
     rows = []
-    for row, spread in zip(report.rows, spreads, strict=True):
-        times = (f"{ms:.0f}" for ms in (spread.p50_ms, spread.p90_ms, 1000 * row.cpu_s / spread.count))
-        rows.append((row.way, *times, f"{spreads[-1].p50_ms / spread.p50_ms:.1f}"))
+    for row in report.rows:
+        p50_ms, cpu_ms = Percentiles.of(list(row.seconds)).p50_ms, 1000 * row.cpu_s / len(row.seconds)
+        rates = (f"{row.per_s:.2f}", f"{row.per_s / plain[row.java]:.1f}") if row.per_s else ("", "")
+        rows.append((row.java, row.method, f"{p50_ms:.0f}", f"{cpu_ms:.0f}", *rates))
+    header = ("JDK", "method", "p50 ms", "CPU ms", "submissions per second", "times the throughput")
     return markdown.page(
         "Unit tests, measured",
-        f"Each program has a class with {TESTS} tests of JUnit 5. The *engine* is a worker without a "
-        "cluster. The *commands* are `javac` and JUnit's console launcher.",
+        f"Each submission has a class with {TESTS} tests of JUnit 5. The *commands* are `javac` and JUnit's "
+        "console launcher. The *engine* is a worker without a cluster. Both work on one submission per CPU "
+        "core. *With pauses*, the engine gets one at a time, and its next JVM has time to warm up.",
         "Command: `javacluster bench --part tests --output docs/benchmarks`",
         markdown.machine_line(report.machine, report.load),
-        markdown.table(("method", "p50 ms", "p90 ms", "CPU ms", "times faster"), rows),
+        markdown.table(header, rows, text_columns=2),
     )
