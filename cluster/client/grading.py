@@ -163,7 +163,8 @@ def _score(
         packages = baseline.find_foreign_packages(rubric.assignment, grade.compiler)
         if packages:
             trouble = (
-                f"it needs {', '.join(packages)}, which may be a missing library: {environment.unresolved}"
+                f"it needs {', '.join(packages)}, which may be a missing library: add it, or set "
+                f"`dependencies: []` in assignment.yml to grade without it. {environment.unresolved}"
             )
             return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
     return grade
