@@ -121,12 +121,21 @@ def _verify(
             raise ConfigError(f"the {name} cannot be run: {error}") from error
         yield from queue.add(tasks, partial(results.__setitem__, name))
     yield from queue.drain()
-    for name in programs:
+    for name in list(programs):
         for result in results[name]:
             if result.verdict == "refused":
                 raise ConfigError(f"the gateway refuses the assignment: {result.message}")
-            if result.verdict in INCONCLUSIVE and not result.runs:
-                raise _BaselineUnfinished(f"the {name} has no result: {result.message}: repeat the command")
+        problem = next(
+            (each for each in results[name] if each.verdict in INCONCLUSIVE and not each.runs), None
+        )
+        if problem is None:
+            continue
+        message = f"the {name} has no result: {problem.message}"
+        # Without any student class, each test has a compile error, which can make javac time out.
+        if name != "empty submission" or len(programs) == 1 or baseline.find_suspects(assignment):
+            raise _BaselineUnfinished(f"{message}: repeat the command, or raise `limits` in assignment.yml")
+        assignment = attrs.evolve(assignment, warnings=(*assignment.warnings, message))
+        del results[name], programs[name]
     runs = baseline.Baseline(
         next((results[name] for name in programs), []), results.get("empty submission", [])
     )

@@ -63,7 +63,10 @@ def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[st
         }
         for package in find_foreign_packages(assignment, text)
     }
-    return {package: classes for package, classes in missing.items() if classes}
+    # A qualified name needs no import. It counts if a test reaches it, not if it is only in a `main` method.
+    failures = "\n".join(test.message for each in results for test in each.unit_tests)
+    reached = {package for package in _MISSING_PACKAGE.findall(failures) if "." in package}
+    return {package: classes for package, classes in missing.items() if classes or package in reached}
 
 
 def find_foreign_packages(assignment: Assignment, compiler_output: str) -> list[str]:
@@ -160,7 +163,7 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
     if not passed:
         return
     names = abbreviate([item.key for item in passed])
-    suspects = [source for source in assignment.select(Role.PROVIDED, Role.FALLBACK) if _may_earn(source)]
+    suspects = find_suspects(assignment)
     if all(item.unit for item in passed):
         classes = {_top_level(item.unit.test_class) for item in passed if item.unit}
         tests = (source for source in assignment.select(Role.TEST) if source.types & classes)
@@ -173,5 +176,7 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[str]:
     yield f"an empty submission passes {names}: to give no points for that, set `points` in assignment.yml"
 
 
-def _may_earn(source: SourceFile) -> bool:
-    return source.inferred and source.reason != INTERFACE
+def find_suspects(assignment: Assignment) -> list[SourceFile]:
+    """Return the sources that submissions get by inference, and that could earn them points."""
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    return [source for source in supplied if source.inferred and source.reason != INTERFACE]

@@ -39,6 +39,7 @@ class GradingGateway:
         self.ran: Counter[str] = Counter()
         self.asked: Counter[str] = Counter()
         self.tokens: set[str] = set()
+        self.slow_marker = "compiles slowly"
         self.jdks = ["17.0.1"]
         self.last_program: dict[str, Any] = {}
         self._files: dict[str, bytes] = {}
@@ -110,7 +111,7 @@ class GradingGateway:
             for name, value in program["files"].items()
             if name.endswith(".java") and isinstance(value, str)
         )
-        if "compiles slowly" in text:
+        if self.slow_marker in text:
             self.ran["compiler"] += 1
             run = {"verdict": "time_limit", "detail": "compile", "message": "compiling took longer than 10 s"}
             return {"job": "x", "verdict": "time_limit", "message": run["message"], "runs": [run]}

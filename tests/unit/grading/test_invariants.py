@@ -8,7 +8,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.client.grading import InMemory
-from cluster.errors import ConfigError
+from cluster.errors import ConfigError, Unavailable
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.unit.grading.test_assignment import made
 
@@ -74,6 +74,13 @@ def test_a_student_cannot_replace_a_provided_class(grade, tmp_path):
     made(tmp_path, **{"class/ann/Audit.java": "class Audit { int other; }"})
     with pytest.raises(ConfigError, match="Of 2 submissions, 2 change it"):
         grade({})
+
+
+def test_an_empty_submission_may_time_out_only_if_no_provided_code_is_in_doubt(grade, gateway):
+    gateway.slow_marker = "EmptySubmission"
+    assert grade({"Checks.java": TESTS, "solution/Bank.java": FULL}, ann=HALF) == {"ann": (1, 2)}
+    with pytest.raises(Unavailable, match="the empty submission has no result"):
+        grade({"Audit.java": "class Audit { }"})
 
 
 def test_graded_test_gives_weights(grade, gateway):
