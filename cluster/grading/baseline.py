@@ -99,6 +99,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
         ConfigError: the tests do not compile with the solution, or the teacher's code earns points.
     """
     units = baseline.reference[0] if assignment.tests else None
+    _check_lombok(assignment)
     if assignment.solution:
         _check_solution_compiles(baseline.reference)
     items = build_items(assignment, units, is_solution=bool(assignment.solution))
@@ -128,6 +129,16 @@ def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:
 
 def _top_level(test_class: str) -> str:
     return test_class.rpartition(".")[2].partition("$")[0]
+
+
+def _check_lombok(assignment: Assignment) -> None:
+    """Refuse tests that use Lombok: the compiler runs no annotation processor, so they would always fail."""
+    supplied = find_reachable(assignment.select(Role.PROVIDED, Role.FALLBACK), find_test_words(assignment))
+    for source in [*assignment.select(Role.TEST), *supplied]:
+        if any(name.startswith("lombok.") for name in find_imports(source.text)):
+            raise ConfigError(
+                f"{source.path}: Lombok is not supported: replace its annotations with plain Java"
+            )
 
 
 def _check_solution_compiles(results: Sequence[RunResult]) -> None:

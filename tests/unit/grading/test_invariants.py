@@ -127,6 +127,7 @@ def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grad
     [
         ({"task/Checks.java": f"import org.absent.Check; {TESTS}"}, "needs the package org.absent"),
         ({"task/solution/Bank.java": "class Bank { does not compile }"}, "do not compile or link"),
+        ({"task/Checks.java": f"import lombok.SneakyThrows; {TESTS}"}, "Lombok is not supported"),
         ({"task/assignment.yml": "hidden: [owez]"}, "no test is called `owez`"),
     ],
 )
