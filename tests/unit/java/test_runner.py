@@ -282,6 +282,9 @@ class Jdks:
         self.doubted: list[tuple[Any, bool]] = []
         self.all = tuple(found.values())
 
+    def find_lazy(self, _program: Any) -> int:
+        return 0
+
     def doubt(self, toolchain: Any, *, compiles: bool) -> None:
         self.doubted.append((toolchain, compiles))
 
