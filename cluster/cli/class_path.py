@@ -22,9 +22,13 @@ BUILD_FILES = ("pom.xml", "build.gradle", "build.gradle.kts")
 """As in `cluster.dependencies`, which is imported only when it is needed, to keep start-up fast."""
 
 
-def select_jars(files: Sequence[Path], sources: Iterable[str]) -> list[Path]:
-    """Return the jars among a program's files. One whose name is in the code is data that it opens."""
-    jars = [file for file in files if file.suffix == JAR_ENDING]
+def select_jars(files: Sequence[Path]) -> list[Path]:
+    """Return the jars among a program's files."""
+    return [file for file in files if file.suffix == JAR_ENDING]
+
+
+def select_unnamed(jars: Sequence[Path], sources: Iterable[str]) -> list[Path]:
+    """Return the jars whose names are not in the code; the program may open the others as files."""
     code = "\n".join(map(strip_comments, sources)) if jars else ""
     return [jar for jar in jars if jar.name not in code]
 
@@ -51,6 +55,18 @@ def build_class_path(jars: Sequence[Path], coordinates: Sequence[str], given: Se
     if len(unique) > JARS_MAX:
         raise JobError(f"the class path has {len(unique)} jars, over the limit of {JARS_MAX}: remove some")
     return unique
+
+
+def add_resources(
+    data: Mapping[str, bytes], files: Sequence[Path], given: Sequence[Path]
+) -> dict[str, bytes]:
+    """Return the data files; with a build file, its resources are also at the root of the class path."""
+    build = next((path for path in given if path.name in BUILD_FILES), None)
+    if build is None:
+        return dict(data)
+    root = build.absolute().parent / "src/main/resources"
+    resources = [file.absolute() for file in files if file.absolute().is_relative_to(root)]
+    return {**data, **{file.relative_to(root).as_posix(): file.read_bytes() for file in resources}}
 
 
 def unread_build_hint(files: Sequence[Path], given: Sequence[Path], compiler_text: str) -> str:

@@ -22,7 +22,14 @@ from cluster.api.schemas import (
     RestartedEvent,
     RunResult,
 )
-from cluster.cli.class_path import build_class_path, run_with_uploads, select_jars, unread_build_hint
+from cluster.cli.class_path import (
+    add_resources,
+    build_class_path,
+    run_with_uploads,
+    select_jars,
+    select_unnamed,
+    unread_build_hint,
+)
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.sources import files_of, read_data, read_sources, sources_of
@@ -178,10 +185,11 @@ def run(
     found = files_of(files)
     sources = sources_of(found, files)
     texts = read_sources(sources)
-    named_jars = select_jars(found, texts.values())
+    named_jars = select_jars(found)
     class_path = build_class_path([*jars, *named_jars], coordinates, files)
+    data = read_data(found, [*sources, *select_unnamed(named_jars, texts.values())])
     request = {
-        **_read_program(found, sources, texts, named_jars),
+        **_encode_program(texts, add_resources(data, found, files)),
         "main_class": main_class,
         "args": ctx.meta.get("rest", ()),
         "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
@@ -292,16 +300,12 @@ def _event_bytes(event: OutputEvent) -> bytes:
     return event.text.encode() if isinstance(event.text, str) else b""
 
 
-def _read_program(
-    files: list[Path], sources: list[Path], texts: dict[str, str], jars: list[Path]
-) -> dict[str, Any]:
+def _encode_program(texts: dict[str, str], files: dict[str, bytes]) -> dict[str, Any]:
     """Return the files for a request; several sources keep their names and folders.
 
     A single one is sent without its name, as the compiler names it after its public class.
     """
-    data = {
-        name: client.content_of(contents) for name, contents in read_data(files, [*sources, *jars]).items()
-    }
+    data = {name: client.content_of(contents) for name, contents in files.items()}
     if len(texts) > 1:
         return {"files": texts | data}
     return {"source": next(iter(texts.values())), **({"files": data} if data else {})}

@@ -25,7 +25,7 @@ def run(shared, tmp_path, monkeypatch):
     return run
 
 
-def test_jars_go_on_the_class_path_in_order_unless_the_program_opens_them(run, tmp_path):
+def test_jars_go_on_the_class_path_in_order_and_the_program_may_open_them(run, tmp_path):
     for name in ("one", "two"):
         (tmp_path / f"{name}.jar").write_bytes(make_jar({"which.txt": name}))
     read = 'System.out.print(new String(Main.class.getResourceAsStream("/which.txt").readAllBytes()));'
@@ -34,6 +34,7 @@ def test_jars_go_on_the_class_path_in_order_unless_the_program_opens_them(run, t
     assert run(read, ".").stdout == "one"
     assert run(read, "--jar", "two.jar", ".").stdout == "two"
     assert run('System.out.print(new java.util.zip.ZipFile("one.jar").size());', ".").stdout == "1"
+    assert run(f'String usage = "-cp one.jar"; {read}', ".").stdout == "one"
 
 
 @pytest.mark.exhaustive
@@ -51,3 +52,7 @@ def test_a_coordinate_and_a_build_file_bring_a_library(run, tmp_path, tmp_path_f
     result = run(code, "pom.xml", "Main.java")
     assert (result.stdout, result.stderr) == ("txt", "")
     assert "hint: To use the dependencies of pom.xml" in run(code, ".").stderr
+    (tmp_path / "src/main/resources").mkdir(parents=True)
+    (tmp_path / "src/main/resources/a.txt").write_text("found")
+    read = 'System.out.write(Main.class.getResourceAsStream("/a.txt").readAllBytes()); System.out.flush();'
+    assert run(read, "pom.xml", "Main.java", "src/main").stdout == "found"
