@@ -19,7 +19,16 @@ from cluster.grading.contents import contents_of, is_valid_path, source_text
 from cluster.grading.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
 from cluster.grading.junit_source import declares_tests, find_tests
 from cluster.grading.layouts import PLAIN, read_layout
-from cluster.grading.model import Assignment, Case, DataFile, FileRole, ProvidedFiles, Role, SourceFile
+from cluster.grading.model import (
+    JUNIT_JAR,
+    Assignment,
+    Case,
+    DataFile,
+    FileRole,
+    ProvidedFiles,
+    Role,
+    SourceFile,
+)
 from cluster.grading.settings import FILES, read_settings
 from cluster.grading.source_roles import infer_role
 from cluster.grading.trees import (
@@ -46,7 +55,8 @@ _RESERVED_FOLDERS = _SOLUTION_FOLDERS | {
 
 _LIBRARY_FOLDERS = frozenset({"lib", "libs", "+libs", "javalib", "library", "libraries", "jars"})
 _TEST_FRAMEWORK_JAR = re.compile(
-    r"(junit|hamcrest|opentest4j|apiguardian|org\.(junit|hamcrest)).*", re.IGNORECASE
+    rf"{JUNIT_JAR.pattern}|hamcrest(-core|-library|-all)?([-_]\d.*)?\.jar|org\.(junit|hamcrest)[._].*",
+    re.IGNORECASE,
 )
 _PLAIN_CLASS_PATH = ("test/", "src/")
 _DOCUMENTS = (

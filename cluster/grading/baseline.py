@@ -11,7 +11,7 @@ from cluster.errors import ConfigError
 from cluster.grading.contents import Contents, abbreviate
 from cluster.grading.csv_output import number
 from cluster.grading.environment import Environment
-from cluster.grading.grades import Grade, score, split_messages
+from cluster.grading.grades import Grade, find_mock_limit, score, split_messages
 from cluster.grading.java_text import find_imports, find_words
 from cluster.grading.model import Assignment, Role, SourceFile
 from cluster.grading.platforms import Student, Submission
@@ -102,6 +102,8 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     _check_lombok(assignment)
     if assignment.solution:
         _check_solution_compiles(baseline.reference)
+        if units and (limit := find_mock_limit(units)):
+            raise ConfigError(limit)
     items = build_items(assignment, units, is_solution=bool(assignment.solution))
     if not items:
         raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")

@@ -13,11 +13,11 @@ from cluster import dependencies
 from cluster.api.schemas import Runtimes
 from cluster.dependencies import Declarations, Dependency, DependencyError
 from cluster.errors import ConfigError
-from cluster.grading.model import Assignment
+from cluster.grading.model import JUNIT_JAR, Assignment
 from cluster.grading.settings import JavaSettings
 from cluster.version import __version__
 
-_JUNIT = re.compile(r"junit:.*|org\.(junit|opentest4j|apiguardian)\b.*")
+_JUNIT = re.compile(r"junit:.*|org\.(junit|opentest4j|apiguardian)[.:].*")
 """Coordinates of JUnit, which always comes from the cluster."""
 
 
@@ -110,9 +110,11 @@ def _resolve(declared: Declarations) -> tuple[Path, ...]:
         return ()
     managed = tuple(each for each in declared.managed if not _JUNIT.fullmatch(str(each)))
     jars = dependencies.resolve(attrs.evolve(declared, dependencies=others, managed=managed))
-    return tuple(jar for jar in jars if not jar.name.startswith(("junit-", "opentest4j-", "apiguardian-")))
+    return tuple(jar for jar in jars if not JUNIT_JAR.fullmatch(jar.name))
 
 
 def _is_built_in(dependency: Dependency, runtimes: Runtimes) -> bool:
     names = {library.name for library in runtimes.libraries}
-    return bool(_JUNIT.fullmatch(str(dependency))) or dependency.artifact.partition("-")[0] in names
+    name = dependency.artifact.partition("-")[0]
+    is_official = dependency.group.rpartition(".")[2] == name  # not an add-on such as junit-dataprovider
+    return bool(_JUNIT.fullmatch(str(dependency))) or (is_official and name in names)

@@ -25,6 +25,7 @@ INCONCLUSIVE = frozenset(
 DECIMALS = 2
 """Decimal places that learning platforms show."""
 
+_MOCK_LIMIT = re.compile("Cannot mock/spy|does not support the creation of")
 _MESSAGE_START = re.compile(r"^(?=\S[^\n:]*\.java:\d+: |\d+ (?:error|warning)s?$)", re.MULTILINE)
 
 
@@ -125,6 +126,8 @@ def score(
         trouble = next(filter(None, (result.message for result in results)), "") or next(
             (f"{test.name}: {test.message or test.verdict}" for test in tests if test.share is None), ""
         )
+    elif limit := find_mock_limit(units):
+        points, trouble = None, limit
     elif extra := [f"{each.test_class}.{each.method}" for each in listed if not rubric.assignment.solution]:
         points = None
         trouble = (
@@ -139,6 +142,17 @@ def score(
         )
     compiler = next(filter(None, (_public_messages(each, rubric) for each in compilations)), "")
     return Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)
+
+
+def find_mock_limit(result: RunResult) -> str:
+    """Describe a test that failed because of the cluster's mock maker; empty if none did."""
+    for test in result.unit_tests:
+        if _MOCK_LIMIT.search(f"{test.message} {test.trace[:400]}"):
+            return (
+                f"{test.name} mocks a final class, a static method or a constructor, which Mockito's "
+                "subclass mock maker cannot do: mock an interface instead"
+            )
+    return ""
 
 
 def ungraded(rubric: Rubric, submission: Submission, trouble: str) -> Grade:

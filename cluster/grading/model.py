@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from enum import StrEnum
 from pathlib import Path
@@ -10,6 +11,12 @@ import attrs
 
 from cluster.grading.settings import Settings
 from cluster.grading.trees import Entry
+
+JUNIT_JAR = re.compile(
+    r"(junit4?|junit-(jupiter(-(api|engine|params|migrationsupport))?|platform-[a-z-]+|vintage-engine)"
+    r"|opentest4j|apiguardian-api)([-_]\d.*)?\.jar"
+)
+"""File names of JUnit itself, which always comes from the cluster. Add-ons such as JUnitParams do not."""
 
 
 class Role(StrEnum):

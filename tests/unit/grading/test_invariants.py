@@ -9,6 +9,8 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.client.grading import InMemory
 from cluster.errors import ConfigError, Unavailable
+from cluster.grading.grades import find_mock_limit
+from cluster.grading.responses import RunResult, UnitResult
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.unit.grading.test_assignment import made
 
@@ -173,3 +175,12 @@ def test_only_the_teacher_sees_why_a_hidden_test_failed(command, tmp_path):
     assert "but was: &lt;2&gt;" in report
     assert "&lt;script&gt;alert(1)" in report
     assert "<script>alert" not in report
+
+
+@pytest.mark.parametrize(
+    ("trace", "found"),
+    [("MockitoException: \nCannot mock/spy class Point\n", True), ("AssertionError: expected 2", False)],
+)
+def test_a_limit_of_the_mock_maker_is_told_from_a_failure(trace, found):
+    result = RunResult("tests_failed", unit_tests=(UnitResult("Checks", "pays()", "error", trace=trace),))
+    assert bool(find_mock_limit(result)) is found

@@ -44,6 +44,13 @@ def test_only_library_jars_are_sent(tmp_path):
     assert sorted(found.jars) == ["a.jar", "algs4.jar"]
 
 
+def test_add_ons_of_junit_are_libraries(tmp_path):
+    add_ons = ["JUnitParams-1.1.1.jar", "hamcrest-date-2.0.8.jar", "junit-dataprovider-1.13.1.jar"]
+    own = ["hamcrest-core-1.3.jar", "junit-platform-console-standalone-1.9.3.jar", "junit.jar"]
+    jars = {f"lib/{name}": "PK" for name in add_ons + own}
+    assert sorted(read_assignment(made(tmp_path, **jars, **{"BankTest.java": TEST})).jars) == add_ons
+
+
 def test_a_package_may_have_a_reserved_name(tmp_path):
     files = {"students/BankTest.java": f"package students; {TEST}", "submissions/ann/BankTest.java": TEST}
     assert list(read_assignment(made(tmp_path, **files)).tests) == ["students/BankTest.java"]
