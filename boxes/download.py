@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from pathlib import Path
-from urllib.parse import urlsplit, urlunsplit
+from urllib.parse import unquote, urlsplit, urlunsplit
 
 from boxes.tools import BoxError, require_tool, run_tool
 
@@ -18,6 +18,7 @@ STALL_S = 60
 """A download that receives nothing for this long has failed."""
 
 _SHA512 = re.compile(r"[0-9a-fA-F]{128}")
+_REMEDY = "check the network and retry, or set JAVACLUSTER_MIRROR or JAVACLUSTER_IMAGE"
 _CHUNK_BYTES = 1 << 20
 
 
@@ -37,6 +38,12 @@ def fetch_image(source: str, sha512: str, work: Path) -> Path:
     if sha512 and not _SHA512.fullmatch(sha512):
         raise BoxError("JAVACLUSTER_SHA512 is not a SHA-512 checksum: set it to 128 hexadecimal digits")
     if "://" in source:
+        try:
+            urlsplit(source)
+        except ValueError as error:
+            raise BoxError(
+                f"the image's URL is invalid ({error}): correct JAVACLUSTER_IMAGE or JAVACLUSTER_MIRROR"
+            ) from error
         sha512 = sha512 or _fetch_checksum(source, work)
         image = work / "download"
         print(f"Downloading {_redact(source)}", flush=True)
@@ -60,8 +67,9 @@ def _fetch_checksum(image_url: str, work: Path) -> str:
     parts = urlsplit(image_url)
     directory, _, name = parts.path.rpartition("/")
     url = urlunsplit(parts._replace(path=f"{directory}/{CHECKSUMS}", query=""))
-    _download(url, work / CHECKSUMS, "--max-filesize", str(CHECKSUMS_BYTES_MAX))
-    return _find_checksum(work / CHECKSUMS, name, _redact(url))
+    remedy = f"{_REMEDY}, or give the checksum in JAVACLUSTER_SHA512"
+    _download(url, work / CHECKSUMS, "--max-filesize", str(CHECKSUMS_BYTES_MAX), remedy=remedy)
+    return _find_checksum(work / CHECKSUMS, unquote(name), _redact(url))
 
 
 def _find_checksum(checksums: Path, name: str, origin: str) -> str:
@@ -75,7 +83,7 @@ def _find_checksum(checksums: Path, name: str, origin: str) -> str:
     )
 
 
-def _download(url: str, target: Path, *options: str) -> None:
+def _download(url: str, target: Path, *options: str, remedy: str = _REMEDY) -> None:
     """Download with curl, which Vagrant needs too, so that its proxy and certificate settings apply."""
     require_tool("curl", "install the package curl")
     # Debian does not sign the checksums of these images: only TLS protects them.
@@ -86,7 +94,7 @@ def _download(url: str, target: Path, *options: str) -> None:
         *("--speed-limit", "1", "--speed-time", str(STALL_S), *options),
         *("--output", str(target), "--url", url),
         failure=f"can't download {_redact(url)}",
-        remedy="check the network and retry, or set JAVACLUSTER_MIRROR or JAVACLUSTER_IMAGE",
+        remedy=remedy,
     )
 
 

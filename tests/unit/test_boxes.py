@@ -151,6 +151,17 @@ def test_a_truncated_response_is_a_failed_download(tmp_path, mirror, tools):
     assert_refused(tmp_path, build(tmp_path, mirror, path=tools), "can't download .*retry")
 
 
+def test_an_invalid_url_is_refused(tmp_path, mirror, tools):
+    done = build(tmp_path, mirror, "--image=http://[mirror/a", path=tools)
+    assert_refused(tmp_path, done, "URL is invalid.*JAVACLUSTER_IMAGE")
+
+
+def test_an_image_is_listed_under_its_decoded_name(tmp_path, mirror, tools):
+    mirror.files = {"/my%20image": b"other", "/SHA512SUMS": f"{sha512(DISK)}  my image\n".encode()}
+    done = build(tmp_path, mirror, f"--image={mirror.url}/my%20image", path=tools)
+    assert_refused(tmp_path, done, "does not match its SHA-512 checksum")
+
+
 def test_credentials_in_a_url_are_not_printed(tmp_path, mirror, tools):
     url = mirror.url.replace("//", "//ann:secret@") + "/image?token=secret"
     done = build(tmp_path, mirror, f"--image={url}", f"--sha512={sha512(b'')}", path=tools)
