@@ -105,6 +105,7 @@ nav:
       - Drills: drills/README.md
       - The Java engine: benchmarks/java.md
       - JDKs and libraries: benchmarks/jdks.md
+      - CPU-bound programs: benchmarks/compute.md
       - Unit tests: benchmarks/unit-tests.md
       - Reinforcement learning: benchmarks/calls.md
       - Gossip at scale: benchmarks/gossip.md
