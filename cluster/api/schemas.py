@@ -48,7 +48,8 @@ PROPERTIES_MAX = 64
 """System properties of one program."""
 PROPERTY_NAME_MAX = 200
 PROPERTY_VALUE_MAX = 2000
-PROPERTY_NAME = r"^[!-<>-~]+$"
+PROPERTY_NAME = rf"^[!-<>-~]+{END}"
+_PROPERTY_VALUE = rf"^[^\u0000]*{END}"
 
 Seconds = Annotated[float, Meta(gt=0)]
 Amount = Annotated[float, Meta(ge=1, multiple_of=1)]
@@ -120,7 +121,7 @@ Properties = Annotated[
     dict[
         # The pattern is published, and not matched by the decoder: `system_properties` says what is wrong.
         Annotated[str, Meta(max_length=PROPERTY_NAME_MAX, extra_json_schema={"pattern": PROPERTY_NAME})],
-        Annotated[str, Meta(max_length=PROPERTY_VALUE_MAX)],
+        Annotated[str, Meta(max_length=PROPERTY_VALUE_MAX, extra_json_schema={"pattern": _PROPERTY_VALUE})],
     ],
     Meta(max_length=PROPERTIES_MAX, examples=[{"ONLINE_JUDGE": "true"}]),
 ]

@@ -116,6 +116,7 @@ def _run(
     told["components"]["schemas"]["LimitsAsked"]["properties"]["output_bytes"]["maximum"] = LEAST_OUTPUT
     for schema in ("RunRequest", "JobAsked", "BatchedJob"):
         request = told["components"]["schemas"][schema]
+        del request["properties"]["jars"]  # a schema cannot say that bytes must be a zip archive
         for name in JUDGED:
             del request["properties"][name]
         request["allOf"] = [rule for rule in request["allOf"] if not _names_any(rule, JUDGED)]
