@@ -169,6 +169,18 @@ _OF_OTHERS = re.compile(r"^\S+ (/run/netns|\S*/pytest-of-[^/]+/\S+) | nsfs ")
 """Network namespaces, and disks of other tests, which come and go meanwhile: no program makes them."""
 
 
+_JAR_CACHE = re.compile(r"/jars-[0-9a-f]{16}")
+"""Each node has its own. Those of other nodes change at any time, and no sandbox of this node mounts them."""
+
+
+def _open_jar_caches(pid: int) -> set[str]:
+    found = set()
+    for descriptor in Path(f"/proc/{pid}/fd").iterdir():
+        with suppress(FileNotFoundError):  # closed meanwhile
+            found.update(_JAR_CACHE.findall(os.readlink(descriptor)))
+    return found
+
+
 def host(node: JavaDriver, state: Path) -> dict[str, Any]:
     """Return the state of everything on the host that no program may change.
 
@@ -177,6 +189,8 @@ def host(node: JavaDriver, state: Path) -> dict[str, Any]:
     """
     mounts = Path(f"/proc/{node.pid}/mounts").read_text().splitlines()
     shown = {path: found for directory in (state, SHARED) for path, found in _whole(directory).items()}
+    own_jars = _open_jar_caches(node.pid)
+    shown = {path: found for path, found in shown.items() if set(_JAR_CACHE.findall(path)) <= own_jars}
     return {
         "mounts": [line for line in mounts if not _OF_OTHERS.search(line)],
         "kept": {path: found for path, found in shown.items() if UNFINISHED not in path},

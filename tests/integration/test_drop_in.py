@@ -215,9 +215,12 @@ def service(shared: Live) -> judge0.Client:
     return judge0.Client(f"http://127.0.0.1:{shared.http_port}")
 
 
-def test_judge0s_own_client_gets_judge0s_statuses(service: judge0.Client) -> None:
+def test_judge0s_own_client_gets_judge0s_statuses(service: judge0.Client, shared: Live) -> None:
     service.retry_strategy = judge0.RegularPeriodRetry(wait_time_sec=0.1)
-    assert [one.id for one in service.get_languages()] == [62, 91, 89]
+    runtimes = json.loads(shared.request("GET", "/v1/runtimes").text)["runtimes"]
+    releases = sorted({int(runtime["version"].partition(".")[0]) for runtime in runtimes})
+    by_release = [1000 + release for release in releases] if len(releases) > 1 else []  # the host's JDKs
+    assert [one.id for one in service.get_languages()] == [62, 91, 89, *by_release]
     assert service.is_language_supported(judge0.JAVA_JDK)
     assert service.get_language(62).name.startswith("Java (OpenJDK")
     assert len(service.get_statuses()) == 14
