@@ -27,6 +27,20 @@ def test_an_array_of_nearly_the_whole_memory_limit_fits(java: JavaDriver) -> Non
 
 
 @pytest.mark.exhaustive
+def test_exceptions_in_compiled_code_keep_their_messages(java: JavaDriver) -> None:
+    source = """public class M {
+        static int at(int[] v, int i) { return v[i]; }
+        public static void main(String[] a) {
+            int[] v = new int[1]; int described = 0;
+            for (int i = 0; i < 300_000; i++)
+                try { at(v, i % 2); } catch (RuntimeException e) { if (e.getMessage() != null) described++; }
+            System.out.print(described);
+        } }"""
+    run = java.run(source, cpu_s=20, wall_s=50)
+    assert run.stdout == b"150000", run.message
+
+
+@pytest.mark.exhaustive
 def test_a_compiled_loop_does_not_hold_up_other_threads(java: JavaDriver) -> None:
     """Without safepoints in counted loops, the collection and the exit would wait for the loop's end."""
     body = """

@@ -112,6 +112,7 @@ _JIT = (
     "-XX:Tier4BackEdgeThreshold=160000",
     "-XX:FreqInlineSize=120",
     "-XX:InlineSmallCode=1000",
+    "-XX:-OmitStackTraceInFastThrow",  # else an exception's message would depend on when C2 finishes
 )
 """The JIT compilers C1 (tier 3) and C2 (tier 4) start later than by default, and C2 inlines less: their CPU
 time counts as the program's, and a short program never regains it."""
@@ -130,8 +131,8 @@ _COLLECTOR = (
 """Garbage collector for programs: on JDK 17, only G1 can use the objects in a CDS archive (decision 12).
 
 The flags turn off G1's work to shorten pauses: no client waits for a single pause, and a short run never
-regains what that work costs. The serial collector is no faster than this, and it divides the heap: an object
-of more than two thirds of the memory limit would not fit.
+regains what that work costs. The serial collector is faster for very large maps, but it divides the heap: an
+object of more than two thirds of the memory limit would not fit.
 """
 
 _NO_REFINEMENT = ("-XX:-G1UseConcRefinement",)
@@ -142,6 +143,7 @@ _NO_REFINEMENT_17 = (
     "-XX:G1ConcRefinementThreads=0",
     "-XX:-G1UseAdaptiveConcRefinement",
     "-XX:G1ConcRefinementGreenZone=100000",  # in buffers of 256 cards: enough for a heap of 12 GiB
+    "-XX:-ResizePLAB",  # with growing promotion buffers, one pause takes seconds for a map of 2 million keys
 )
 """The same for JDKs that lack that flag."""
 
