@@ -1,4 +1,4 @@
-"""What counts as a usable jar, for gateways, workers and clients alike."""
+"""Validates jars by the same rules for gateways, workers and clients."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ JAR_UNPACKED_MAX = 256 * MIB
 """Uncompressed bytes of one jar."""
 
 ZIP_ERRORS = (zipfile.BadZipFile, NotImplementedError, ValueError, EOFError, OverflowError)
-"""What `zipfile` raises for a damaged archive."""
+"""Exceptions that `zipfile` raises for a damaged archive."""
 
 _METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _ENCRYPTED = 1

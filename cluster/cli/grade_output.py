@@ -1,4 +1,4 @@
-"""What `javacluster grade` prints: the plan, the progress and the table of results."""
+"""The output of `javacluster grade`: the plan, the progress and the table of results."""
 
 from __future__ import annotations
 

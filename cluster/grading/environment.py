@@ -23,7 +23,7 @@ _JUNIT = re.compile(r"junit:.*|org\.(junit|opentest4j|apiguardian)[.:].*")
 
 @attrs.frozen
 class Environment:
-    """What a submission runs with, apart from the assignment's files.
+    """The JDK and libraries of a submission, apart from the assignment's files.
 
     Attributes:
         identity: everything on the cluster's side that can change a result; part of each cache key.

@@ -20,7 +20,7 @@ JUNIT_JAR = re.compile(
 
 
 class Role(StrEnum):
-    """What a file of an assignment is used for."""
+    """The purpose of a file in an assignment."""
 
     TEST = "test"
     PROVIDED = "provided"

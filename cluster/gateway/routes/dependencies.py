@@ -1,4 +1,4 @@
-"""What the routes of a gateway share, and how they run a program for a waiting client."""
+"""Shared dependencies of a gateway's routes, which run programs for waiting clients."""
 
 from __future__ import annotations
 

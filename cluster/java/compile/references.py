@@ -25,7 +25,7 @@ try-with-resources (JLS 14.20.3.1), and one that wraps a record pattern's failur
 
 @attrs.frozen
 class References:
-    """What one class refers to. Class names have slashes.
+    """The references of one class. Class names have slashes.
 
     Attributes:
         supertypes: its superclass and its interfaces.

@@ -34,7 +34,7 @@ _CACHED = "cached"
 _NOT_LISTABLE = 0o311
 """Also for the owner: programs run as this user unless the node is root, and their mount is read-only."""
 _MIN_BYTES = 64 * 1024
-"""What a small jar counts as, which bounds their number."""
+"""Minimum size charged for a jar, which bounds their number."""
 
 
 @attrs.define
@@ -88,7 +88,7 @@ class JarCache:
 
     @property
     def mounts(self) -> dict[str, str]:
-        """What sandboxes mount, and where."""
+        """The directories that sandboxes mount, with their mount points."""
         return {str(self._directory / _MOUNTED): INSIDE_JARS} if self._descriptor >= 0 else {}
 
     def _create(self) -> None:

@@ -1,4 +1,4 @@
-"""What `JobStore` needs from a database: statements, transactions, a clock and leases."""
+"""The database interface of `JobStore`: statements, transactions, a clock and leases."""
 
 from __future__ import annotations
 

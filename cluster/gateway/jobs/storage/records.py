@@ -165,7 +165,7 @@ class ClaimedJob:
 
 
 class Ownership(Enum):
-    """Who runs a job, as seen by one of several gateways."""
+    """The owner of a job, as seen by one of several gateways."""
 
     LOCAL = "local"
     ELSEWHERE = "elsewhere"
