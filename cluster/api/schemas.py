@@ -681,11 +681,13 @@ class LibraryInfo(msgspec.Struct, frozen=True):
     Attributes:
         packages: prefixes of its package names.
         java: versions of the JDKs on the workers that have it.
+        digests: hashes of its jars, one for each version that workers have. They change with every update.
     """
 
     name: str
     packages: tuple[str, ...]
     java: tuple[str, ...]
+    digests: tuple[str, ...] = ()
 
 
 class Runtimes(msgspec.Struct, frozen=True):

@@ -47,7 +47,7 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     feature = java.version or runtimes.default_java
     versions = {each.version for each in runtimes.runtimes if feature in {None, _feature(each.version)}}
     libraries = sorted(
-        (each.name, each.packages, versions.issubset(each.java)) for each in runtimes.libraries
+        (each.name, each.packages, each.digests, versions.issubset(each.java)) for each in runtimes.libraries
     )
     identity = (__version__, sorted(versions), libraries, msgspec.to_builtins(runtimes.limits))
     jars, warnings, unresolved = dict(assignment.jars), list(assignment.warnings), ""

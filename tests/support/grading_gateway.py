@@ -41,6 +41,7 @@ class GradingGateway:
         self.tokens: set[str] = set()
         self.slow_marker = "compiles slowly"
         self.jdks = ["17.0.1"]
+        self.libraries: list[dict[str, Any]] = []
         self.last_program: dict[str, Any] = {}
         self._files: dict[str, bytes] = {}
         self._jobs: dict[str, dict[str, Any]] = {}
@@ -60,6 +61,7 @@ class GradingGateway:
                     "runtimes": [
                         {"language": "java", "version": each, "nodes": [1], "slots": 1} for each in self.jdks
                     ],
+                    "libraries": self.libraries,
                     "limits": limits,
                     "request": {"request_bytes": 1, "source_bytes": 1},
                 }

@@ -211,7 +211,14 @@ def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.
         "limits": limits,
         "request": {"request_bytes": 1, "source_bytes": 1},
         "default_java": 21,
-        "libraries": [{"name": "junit4", "packages": ["org.junit", "junit.framework"], "java": ["21.0.5"]}],
+        "libraries": [
+            {
+                "name": "junit4",
+                "packages": ["org.junit", "junit.framework"],
+                "java": ["21.0.5"],
+                "digests": ["d1"],
+            }
+        ],
     }
     _answer(monkeypatch, 200, json.dumps(told))
     lines = _ran("runtimes", "--gateway", gateway).stdout.splitlines()

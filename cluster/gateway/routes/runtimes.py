@@ -36,9 +36,13 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
 
 def _libraries(offers: Iterable[Offer]) -> Iterator[LibraryInfo]:
     packages, versions = defaultdict[str, set[str]](set), defaultdict[str, set[str]](set)
+    digests = defaultdict[str, set[str]](set)
     for offer in offers:
         for library in offer.libraries:
             packages[library.name].update(library.packages)
             versions[library.name].update(offer.java)
+            digests[library.name].update(filter(None, [library.digest]))
     for name in sorted(packages):
-        yield LibraryInfo(name, tuple(sorted(packages[name])), tuple(in_order(versions[name])))
+        yield LibraryInfo(
+            name, tuple(sorted(packages[name])), tuple(in_order(versions[name])), tuple(sorted(digests[name]))
+        )

@@ -315,7 +315,8 @@ def test_each_jdk_of_a_node_and_each_library_is_a_runtime(gateway: Gateway) -> N
         NodeView(2, Role.PEER, State.FOLLOWING, Status.ALIVE, java="21.0.5", slots=1),
     )
     junit = Library("junit5", ("org.junit.jupiter",), "d1")
-    offers = (Offer(("17.0.9", "9.0.1"), (junit,)), Offer(("21.0.5",), (Library("algs4"), junit)))
+    older = Library("junit5", ("org.junit.jupiter",), "d0")
+    offers = (Offer(("17.0.9", "9.0.1"), (junit,)), Offer(("21.0.5",), (Library("algs4"), older)))
     gateway.view = a_view(nodes=nodes, offers=offers, default_java=17)
     told = document(gateway, "GET", "/v1/runtimes")
     assert [(one["version"], one["nodes"], one["slots"]) for one in told["runtimes"]] == [
@@ -325,8 +326,13 @@ def test_each_jdk_of_a_node_and_each_library_is_a_runtime(gateway: Gateway) -> N
     ]
     assert told["default_java"] == 17
     assert told["libraries"] == [
-        {"name": "algs4", "packages": [], "java": ["21.0.5"]},
-        {"name": "junit5", "packages": ["org.junit.jupiter"], "java": ["9.0.1", "17.0.9", "21.0.5"]},
+        {"name": "algs4", "packages": [], "java": ["21.0.5"], "digests": []},
+        {
+            "name": "junit5",
+            "packages": ["org.junit.jupiter"],
+            "java": ["9.0.1", "17.0.9", "21.0.5"],
+            "digests": ["d0", "d1"],
+        },
     ]
 
 

@@ -102,6 +102,15 @@ def test_a_new_jdk_or_jar_invalidates_cached_results(grade, gateway):
     assert runs == [2, 2, 4, 6]
 
 
+def test_a_new_version_of_a_built_in_library_invalidates_cached_results(grade, gateway):
+    kept, runs = InMemory(), []
+    for digest in ("a", "a", "b"):
+        gateway.libraries = [{"name": "junit5", "packages": [], "java": gateway.jdks, "digests": [digest]}]
+        grade({"Checks.java": TESTS}, kept, ann=HALF)
+        runs.append(gateway.ran["pays"])
+    assert runs == [2, 2, 4]
+
+
 def test_the_projects_java_release_selects_a_jdk(grade, gateway):
     pom = "<project><properties><maven.compiler.release>21</maven.compiler.release></properties></project>"
     with pytest.raises(ConfigError, match="needs Java 21, and the cluster has 17"):
