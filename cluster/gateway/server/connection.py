@@ -123,6 +123,17 @@ class Server(Protocol):
     proxies: Proxies
 
 
+class Upgraded(Protocol):
+    """Receiver of a connection's events after a WebSocket handshake; `server.websocket` implements it."""
+
+    def attach(self, wire: Any) -> None: ...
+    def dataReceived(self, data: bytes) -> None: ...
+    def pauseProducing(self) -> None: ...
+    def resumeProducing(self) -> None: ...
+    def shut_down(self) -> None: ...
+    def connectionLost(self, reason: Failure) -> None: ...
+
+
 @implementer(IHalfCloseableProtocol)
 class HttpConnection(HTTPChannel):
     """One HTTP/1.1 connection with bounded headers and a bounded time for each request to arrive.
@@ -130,11 +141,13 @@ class HttpConnection(HTTPChannel):
     Attributes:
         address: where it comes from, as the name of a holder in a quota.
         proxied: a trusted proxy opened it, and each request in it says whose it is.
+        upgraded: the WebSocket that has taken over the connection, if any.
     """
 
     maxHeaders = HEADERS_MAX
     totalHeadersSize = HEADER_BYTES_MAX
     site: Server
+    upgraded: Upgraded | None = None
     _path = b""
     """Path of the arriving request; HTTPChannel sets it on the instance, and deletes it once all is here."""
 
@@ -173,7 +186,23 @@ class HttpConnection(HTTPChannel):
         if self._reset_timer is not None:
             self._reset_timer.cancel()
             self._reset_timer = None
+        if self.upgraded is not None:
+            self.upgraded.connectionLost(reason)
         super().connectionLost(reason)
+
+    def loseConnection(self) -> None:
+        """Close once everything is written."""
+        if self.upgraded is None:
+            super().loseConnection()
+        else:
+            self.upgraded.shut_down()
+
+    def _protocolUpgradeForWebsockets(self, protocol: Any) -> None:
+        """Hand over to `upgraded`. Twisted would replace `connectionLost`, which releases the limits."""
+        assert self.upgraded is not None  # noqa: S101 (for the type checker: `websocket.accept` sets it)
+        self.upgraded.attach(protocol)
+        if self._half_closed or self._dataBuffer:  # a client must wait for the handshake's response
+            self.disconnect()
 
     def getHost(self) -> IAddress:
         """Return the server's address; it does not change, so the kernel is asked once, not per request."""
@@ -186,6 +215,9 @@ class HttpConnection(HTTPChannel):
     def dataReceived(self, data: bytes) -> None:
         """Receive data; a request's first byte starts its time limit, unless all of it came at once."""
         if self._refused:
+            return
+        if self.upgraded is not None:
+            self.upgraded.dataReceived(data)
             return
         self._begun = True
         super().dataReceived(data)
@@ -278,6 +310,8 @@ class HttpConnection(HTTPChannel):
 
     def pauseProducing(self) -> None:
         super().pauseProducing()
+        if self.upgraded is not None:
+            self.upgraded.pauseProducing()
         if self._stall_timer is None:
             self._taken = self._acknowledged()
             self._checks_left = STALL_LOOKS
@@ -286,6 +320,8 @@ class HttpConnection(HTTPChannel):
     def resumeProducing(self) -> None:
         self._stop_stall_timer()
         super().resumeProducing()
+        if self.upgraded is not None:
+            self.upgraded.resumeProducing()
         untaken, self._untaken = self._untaken, None
         if untaken is not None:
             self.requestDone(untaken)
@@ -387,7 +423,9 @@ class HttpConnection(HTTPChannel):
     def readConnectionLost(self) -> None:
         """Handle the end of the client's data: the client is gone, or it waits for its response."""
         self._half_closed = True
-        if not self._responding:
+        if self.upgraded is not None:
+            self.disconnect()
+        elif not self._responding:
             cast(ITCPTransport, self.transport).loseConnection()
         else:
             self._send_something()
