@@ -5,6 +5,7 @@ The embedded cluster, which exists on Linux only, is imported when a command wor
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -13,6 +14,7 @@ import click
 
 from cluster.cli.systems import LINUX, require, system
 from cluster.client.address import normalize_url
+from cluster.client.trust import CA_VARIABLE, read_authorities
 from cluster.errors import RemoteProtocolError
 
 if TYPE_CHECKING:
@@ -38,7 +40,7 @@ def gateway_option(command: Callable[..., None]) -> Callable[..., None]:
         metavar="URL",
         callback=_parse_gateway,
         help="Use this gateway, such as http://HOST:8888, instead of the local cluster.",
-    )(command)
+    )(_ca_file_option(command))
 
 
 def gateways_option(command: Callable[..., None]) -> Callable[..., None]:
@@ -51,7 +53,27 @@ def gateways_option(command: Callable[..., None]) -> Callable[..., None]:
         callback=lambda ctx, option, texts: tuple(_parse_gateway(ctx, option, text) for text in texts),
         help="Use this gateway, such as http://HOST:8888, instead of the local cluster. Repeat it for "
         "gateways that share their jobs.",
+    )(_ca_file_option(command))
+
+
+def _ca_file_option(command: Callable[..., None]) -> Callable[..., None]:
+    return click.option(
+        "--ca-file",
+        metavar="FILE",
+        expose_value=False,
+        callback=_trust_ca_file,
+        help=f"Verify an https:// gateway with the CA certificates in this PEM file (also ${CA_VARIABLE}).",
     )(command)
+
+
+def _trust_ca_file(ctx: click.Context, _option: click.Parameter, name: str | None) -> None:
+    """Set the variable that every client of this command reads, until the command ends."""
+    if not name or ctx.resilient_parsing:
+        return
+    read_authorities(name)
+    previous = os.environ.get(CA_VARIABLE, "")
+    os.environ[CA_VARIABLE] = name
+    ctx.call_on_close(lambda: os.environ.update({CA_VARIABLE: previous}))
 
 
 def _parse_gateway(_ctx: click.Context, _option: click.Parameter, text: str | None) -> str | None:

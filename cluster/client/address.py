@@ -94,8 +94,8 @@ def _in_networks(host: str, networks: str) -> bool:
 
 
 def hint_for(address: str) -> str:
-    """Suggest a gateway's default address if this one has no port, or has TLS, which only a proxy adds."""
+    """Suggest a gateway's default address if this one has no port, or has TLS, which is optional."""
     parts = urlsplit(normalize_url(address))
     if parts.scheme == "https":
-        return f"; a gateway itself has no TLS, only a proxy before it: try http://{parts.netloc}"
+        return f"; if the gateway has no TLS, try http://{parts.netloc}"
     return "" if parts.port else f"; a gateway's own port is {PORT}: try http://{parts.netloc}:{PORT}"

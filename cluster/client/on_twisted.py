@@ -106,6 +106,8 @@ class TwistedClient:
         token: sent as `Authorization: Bearer`; empty for none.
         patience_s: the timeout of one attempt.
         retry: the retry policy.
+        ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default
+            $JAVACLUSTER_CA_FILE, or the system's CAs.
         http: sends the requests; by default a new one, whose connections `close` ends.
     """
 
@@ -117,15 +119,18 @@ class TwistedClient:
         token: str = "",
         patience_s: float = PATIENCE_S,
         retry: Retry | None = None,
+        ca_file: str | Path = "",
         http: HTTPClient | None = None,
     ) -> None:
+        if ca_file and http is not None:
+            raise ValueError("`ca_file` has no effect with `http`: configure the agent of `http` instead")
         self._reactor = reactor
         self._calls = Calls(token)
         self._gateways = Gateways(urls)
         self._retry = retry or Retry()
         self._patience_s = patience_s
         self._pool = HTTPConnectionPool(reactor)
-        self._http = http or HTTPClient(EnvironmentAgent(reactor, self._pool))
+        self._http = http or HTTPClient(EnvironmentAgent(reactor, self._pool, ca_file))
 
     def run(
         self,

@@ -36,6 +36,8 @@ class Client:
         token: sent as `Authorization: Bearer`; empty for none.
         patience_s: the read timeout.
         retry: the retry policy.
+        ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default
+            $JAVACLUSTER_CA_FILE, or the system's CAs.
         sleep: waits between two attempts.
     """
 
@@ -46,12 +48,14 @@ class Client:
         token: str = "",
         patience_s: float = PATIENCE_S,
         retry: Retry | None = None,
+        ca_file: str | Path = "",
         sleep: Callable[[float], None] = time.sleep,
     ) -> None:
         self._calls = Calls(token)
         self._gateways = Gateways(urls)
         self._retry = retry or Retry()
         self._patience_s = patience_s
+        self._ca_file = ca_file
         self._sleep = sleep
 
     def run(
@@ -199,4 +203,4 @@ class Client:
         from cluster.client.transport import send  # urllib3 is slow to import
 
         attempts = Attempts(self._gateways, retry or self._retry, call.search)
-        return send(call, attempts, self._patience_s, self._sleep)
+        return send(call, attempts, self._patience_s, self._sleep, ca_file=self._ca_file)

@@ -11,6 +11,7 @@ import ssl
 import time
 from collections.abc import Callable, Iterator
 from http.client import BadStatusLine
+from pathlib import Path
 from typing import Any, TypeVar
 
 import urllib3
@@ -21,11 +22,15 @@ from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX, decode_response
 from cluster.client.errors import NotHttp, Refused, Response, ResponseLost, Unreachable
 from cluster.client.retry import Attempts
+from cluster.client.trust import UNTRUSTED_ADVICE, ssl_context
 from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
 
 T = TypeVar("T")
 
 _CHUNK_BYTES = 64 * 1024
+
+_UNKNOWN_ISSUER = frozenset({2, 18, 19, 20, 21})
+"""OpenSSL's verification errors for a chain that ends at no trusted CA."""
 
 
 class Cancellation:
@@ -55,11 +60,12 @@ def send(
     timeout_s: float,
     sleep: Callable[[float], None] = time.sleep,
     cancellation: Cancellation | None = None,
+    ca_file: str | Path = "",
 ) -> T:
     """Send a request, retry it as `attempts` allows, and decode the response."""
     while cancellation is None or not cancellation.cancelled:
         try:
-            with open_stream(attempts.url, call, timeout_s, cancellation) as stream:
+            with open_stream(attempts.url, call, timeout_s, cancellation, ca_file) as stream:
                 return decode_response(read_response(stream), call.response_type, call.path)
         except ClusterError as error:
             if delay_s := attempts.fail(error):
@@ -69,18 +75,28 @@ def send(
 
 @contextlib.contextmanager
 def open_stream(
-    url: str, call: Call[Any], timeout_s: float | None, cancellation: Cancellation | None = None
+    url: str,
+    call: Call[Any],
+    timeout_s: float | None,
+    cancellation: Cancellation | None = None,
+    ca_file: str | Path = "",
 ) -> Iterator[urllib3.BaseHTTPResponse]:
     """Make one attempt, and yield the response with its body unread.
 
     Args:
         timeout_s: for sending the request and for each read; None for no limit.
+        ca_file: see `trust.ssl_context`.
 
     Raises:
         Refused: the connection failed, also while the body was read.
     """
     proxy = find_proxy(url)
-    manager = urllib3.ProxyManager(proxy.url, proxy_headers=proxy.headers) if proxy else urllib3.PoolManager()
+    context = ssl_context(ca_file) if url.startswith("https:") else None
+    manager = (
+        urllib3.ProxyManager(proxy.url, proxy_headers=proxy.headers, ssl_context=context)
+        if proxy
+        else urllib3.PoolManager(ssl_context=context)
+    )
     stream = None
     try:
         _hook_connect(manager.connection_from_url(url), timeout_s, cancellation)
@@ -128,7 +144,8 @@ def _translate_error(error: BaseException, url: str, proxy: Proxy | None) -> Ref
     if isinstance(error, BadStatusLine) and not isinstance(error, OSError):
         return NotHttp(f"{url}: {error!r}")
     if isinstance(error, ssl.SSLCertVerificationError):
-        return Unreachable(url, f"this host does not trust its certificate: {error.verify_message}")
+        advice = UNTRUSTED_ADVICE if error.verify_code in _UNKNOWN_ISSUER else ""
+        return Unreachable(url, f"this host does not trust its certificate: {error.verify_message}{advice}")
     reason = getattr(error, "strerror", None) or str(error)
     if proxy is not None:
         return Unreachable(url, f"{reason}, through the proxy {proxy.url}")

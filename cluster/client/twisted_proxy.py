@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import cached_property
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -9,27 +11,29 @@ from twisted.internet.defer import Deferred
 from twisted.internet.endpoints import HostnameEndpoint, connectProtocol, wrapClientTLS
 from twisted.internet.error import ConnectError
 from twisted.internet.protocol import Protocol, connectionDone
-from twisted.internet.ssl import optionsForClientTLS
+from twisted.internet.ssl import Certificate, optionsForClientTLS, trustRootFromCertificates
 from twisted.python.failure import Failure
 from twisted.web.client import URI, Agent, HTTPConnectionPool, ProxyAgent
 from twisted.web.http_headers import Headers
-from twisted.web.iweb import IAgent, IAgentEndpointFactory, IResponse
+from twisted.web.iweb import IAgent, IAgentEndpointFactory, IPolicyForHTTPS, IResponse
 from zope.interface import implementer
 
 from cluster.client.address import Proxy, find_proxy
 from cluster.client.calls import CONNECT_S
+from cluster.client.trust import read_authorities
 
 _HEAD_MAX = 64 * 1024
 
 
-@implementer(IAgent, IAgentEndpointFactory)
+@implementer(IAgent, IAgentEndpointFactory, IPolicyForHTTPS)
 class EnvironmentAgent:
     """Sends each request directly, or through the proxy that the environment sets for it."""
 
-    def __init__(self, reactor: Any, pool: HTTPConnectionPool) -> None:
+    def __init__(self, reactor: Any, pool: HTTPConnectionPool, ca_file: str | Path = "") -> None:
+        self._ca_file = ca_file
         self._reactor = reactor
         self._pool = pool
-        self._direct = Agent(reactor, connectTimeout=CONNECT_S, pool=pool)
+        self._direct = Agent(reactor, self, connectTimeout=CONNECT_S, pool=pool)
         self._tunneled = Agent.usingEndpointFactory(reactor, self, pool)
         self._forwarders: dict[str, ProxyAgent] = {}  # reused, because the pool's key is their endpoint
 
@@ -57,7 +61,16 @@ class EnvironmentAgent:
         headers = "".join(f"{name}: {value}\r\n" for name, value in {"Host": target, **proxy.headers}.items())
         request = f"CONNECT {target} HTTP/1.1\r\n{headers}\r\n".encode()
         tunnel: Any = _Tunnel(self._reactor, self._endpoint(proxy), request)
-        return wrapClientTLS(optionsForClientTLS(host), tunnel)
+        return wrapClientTLS(self.creatorForNetloc(uri.host, uri.port), tunnel)
+
+    def creatorForNetloc(self, hostname: bytes, port: int) -> Any:
+        """Return the TLS options that verify a gateway."""
+        return optionsForClientTLS(hostname.decode(), self._trust_root)
+
+    @cached_property
+    def _trust_root(self) -> Any:
+        authorities = [Certificate.loadPEM(each.encode()) for each in read_authorities(self._ca_file)]
+        return trustRootFromCertificates(authorities) if authorities else None
 
     def _endpoint(self, proxy: Proxy) -> Any:
         parts = urlsplit(proxy.url)
