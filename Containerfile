@@ -26,9 +26,15 @@ RUN python3 -m venv /opt/javacluster \
         >requirements.txt \
     && /opt/javacluster/bin/pip install --no-cache-dir --constraint constraints.txt --requirement requirements.txt \
         'psycopg[binary]' mcp httpx2
+
+# The web page's libraries come from an npm registry: `--build-arg NPM_CONFIG_REGISTRY=...` names your own.
+ARG NPM_CONFIG_REGISTRY=""
+COPY frontend frontend
+RUN python3 -B -m frontend build --optional && rm -rf /root/.cache
+
 COPY LICENSE README.md setup.py ./
 COPY cluster cluster
-RUN /opt/javacluster/bin/pip install --no-cache-dir --no-deps . && rm -rf build *.egg-info
+RUN /opt/javacluster/bin/pip install --no-cache-dir --no-deps . && rm -rf build *.egg-info /root/.cache
 
 ENV PATH=/opt/javacluster/bin:$PATH
 USER javacluster

@@ -29,7 +29,7 @@ APT := DEBIAN_FRONTEND=noninteractive apt-get -q -o Dpkg::Use-Pty=0 -o DPkg::Loc
 ##@ Use it
 
 .PHONY: up
-up: $(VENV)/.runtime system ## start a cluster on this machine and run an example; PEERS=7 for more peers
+up: $(VENV)/.runtime system bundle ## start a cluster on this machine and run an example; PEERS=7 for more peers
 	@$(BIN)/javacluster up $(if $(PEERS),--peers $(PEERS)) --set gateway.mcp=true --example examples/Hello.java
 
 .PHONY: down
@@ -54,11 +54,11 @@ drill: $(VENV)/.runtime system ## load a cluster of its own, strike it for MINUT
 ##@ Work on it
 
 .PHONY: test
-test: $(VENV)/.tests system ## what should pass before each commit; five minutes on two processors
+test: $(VENV)/.tests system bundle ## what should pass before each commit; five minutes on two processors
 	$(PYTEST)
 
 .PHONY: test-all
-test-all: $(VENV)/.development system ## these and what takes longer: faults of hosts, attacks, every page of the docs
+test-all: $(VENV)/.development system bundle ## these and what takes longer: faults of hosts, attacks, every page of the docs
 	$(PYTEST) -m 'not by_hand' --durations=40
 
 .PHONY: sim
@@ -134,6 +134,11 @@ help: ## this list
 .PHONY: system
 system:
 	@scripts/prepare system
+
+# pip's build hook makes it too, but pip hides the warning of a failed download, and does not try again.
+.PHONY: bundle
+bundle: $(VENV)/.runtime
+	@$(BIN)/python -m frontend build --optional
 
 $(BIN)/python:
 	@scripts/prepare python $(VENV) $(PYTHON)

@@ -93,6 +93,12 @@ def test_programs_run_in_a_whole_sandbox() -> None:
         )
 
 
+def test_the_image_has_the_libraries_of_the_web_page() -> None:
+    listing = "ls /opt/javacluster/lib/*/site-packages/cluster/gateway/pages/bundle"
+    files = podman("run", "--rm", *CONFINED, IMAGE, "sh", "-c", listing)
+    assert sorted(files.split()) == ["libraries.js", "licences.txt"]
+
+
 @pytest.mark.usefixtures("cluster")
 def test_a_node_has_no_rights_beyond_its_own_state() -> None:
     assert podman("exec", container(1), "id", "--user", "--name").strip() == "javacluster"

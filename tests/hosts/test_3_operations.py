@@ -56,7 +56,9 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
     source.mkdir()
     for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, source)
-    shutil.copytree(ROOT / "cluster", source / "cluster", ignore=shutil.ignore_patterns("__pycache__"))
+    ignored = shutil.ignore_patterns("__pycache__", "node_modules")
+    for name in ("cluster", "frontend"):
+        shutil.copytree(ROOT / name, source / name, ignore=ignored)
     version = source / "cluster" / "version.py"
     version.write_text(re.sub(r'__version__ = "(.*)"', rf'__version__ = "\1{suffix}"', version.read_text()))
     with (source / "cluster" / "node_process.py").open("a") as file:
