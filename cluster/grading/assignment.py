@@ -15,7 +15,7 @@ from msgspec import UNSET
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.grading.cases import pairs_of
-from cluster.grading.contents import contents_of, is_valid_path, source_text
+from cluster.grading.contents import abbreviate, contents_of, is_valid_path, source_text
 from cluster.grading.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
 from cluster.grading.junit_source import declares_tests, find_tests
 from cluster.grading.layouts import PLAIN, read_layout
@@ -117,7 +117,8 @@ class _Reader:
         if not cases and not has_tests:
             raise ConfigError(
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
-                "output such as 1.in and 1.out"
+                "output such as 1.in and 1.out",
+                *_explain_empty_tests(sources),
             )
         self._check_unique(sources)
         data = tuple(self._take_data())
@@ -350,6 +351,15 @@ class _Reader:
             replaceable = in_project.startswith("src/main/") and layout.name != PLAIN
             content = self._take(path, Role.FALLBACK if replaceable else Role.DATA).read()
             yield DataFile(tuple(dict.fromkeys([on_class_path, in_project])), content, replaceable)
+
+
+def _explain_empty_tests(sources: Iterable[SourceFile]) -> Iterator[str]:
+    """Name the test classes without a test method, as in exercises in which students write the tests."""
+    if empty := [each.path for each in sources if each.role is Role.PROVIDED and "Test" in each.name]:
+        yield (
+            f"no test method in {abbreviate(empty)}: add your own tests. "
+            "Tests that students write are not run"
+        )
 
 
 def _normalize(path: str) -> str:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from cluster.grading.junit_source import find_tests
 from tests.unit.grading.test_assignment import TEST, made
@@ -74,3 +75,12 @@ def test_a_package_may_have_a_reserved_name(tmp_path):
 )
 def test_tests_are_listed_as_junit_finds_them(source, tests):
     assert [f"{t.test_class}.{t.method}/{t.parameters}" for t in find_tests([source])] == tests.split()
+
+
+def test_a_test_class_that_students_are_to_fill_is_named(tmp_path):
+    files = {
+        "src/test/java/StackTest.java": "class StackTest { }",
+        "src/main/java/Stack.java": "class Stack { }",
+    }
+    with pytest.raises(ConfigError, match=r"no test method in src/test/java/StackTest.java: add your own"):
+        read_assignment(made(tmp_path, **files))
