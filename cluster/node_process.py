@@ -284,7 +284,8 @@ class Node:
         keyring = load_keyring(Path(config.key_file))
         members = [NodeId(member.id) for member in config.members]
         hosts = {NodeId(member.id): member.host for member in config.members}
-        addresses = Addresses(self._reactor, hosts, self._reactor.resolve)
+        addresses = Addresses(self._reactor, hosts, self._reactor.resolve, dynamic=config.dynamic_addresses)
+        self._addresses = addresses
         self._opened.append(("addresses", addresses.stop))
         addresses.start()
         ports = {NodeId(member.id): member.udp for member in config.members}
@@ -312,7 +313,7 @@ class Node:
             self._reactor,
             config.cluster,
             self._me,
-            endpoints_of(self._reactor, peers),
+            endpoints_of(self._reactor, peers, self._addresses.get if config.dynamic_addresses else None),
             frozenset(NodeId(member.id) for member in config.members),
             contexts(config.tls),
             SystemRandom(),

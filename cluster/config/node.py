@@ -245,6 +245,8 @@ class NodeConfig(Section, frozen=True):
     state_directory: str = "state"
     listen: str = ""
     """Address to bind; empty: this member's own host."""
+    dynamic_addresses: bool = False
+    """Whether members whose `host` is a name may come back with another IP address at any time."""
     profile: str = "lan"
     timing: TimingSettings = TimingSettings()
     gossip: GossipSettings = GossipSettings()

@@ -15,6 +15,7 @@ from twisted.internet.interfaces import (
     IDelayedCall,
     IListeningPort,
     IProtocol,
+    IProtocolFactory,
     IReactorTCP,
     IReactorTime,
     IStreamClientEndpoint,
@@ -24,6 +25,7 @@ from twisted.internet.ssl import CertificateOptions
 from twisted.logger import Logger
 from twisted.protocols.tls import TLSMemoryBIOFactory
 from twisted.python.failure import Failure
+from zope.interface import implementer
 
 from cluster.config import Member
 from cluster.core.events import (
@@ -69,12 +71,32 @@ CONNECT_S = 2.0
 """How long a TCP connection may take to be made."""
 
 
-def endpoints_of(reactor: IReactorTime, members: Iterable[Member]) -> dict[NodeId, IStreamClientEndpoint]:
-    """Return an endpoint for each member that accepts channels; names are resolved at each attempt."""
+AddressOf = Callable[[NodeId], str | None]
+
+
+@implementer(IStreamClientEndpoint)
+class _MemberEndpoint:
+    def __init__(self, reactor: IReactorTime, member: Member, address_of: AddressOf | None) -> None:
+        self._reactor = reactor
+        self._member = member
+        self._address_of = address_of
+
+    def connect(self, factory: IProtocolFactory) -> Deferred[IProtocol]:
+        member = self._member
+        address = self._address_of(NodeId(member.id)) if self._address_of else None
+        endpoint = HostnameEndpoint(self._reactor, address or member.host, member.tcp, timeout=CONNECT_S)
+        return endpoint.connect(factory)
+
+
+def endpoints_of(
+    reactor: IReactorTime, members: Iterable[Member], address_of: AddressOf | None = None
+) -> dict[NodeId, IStreamClientEndpoint]:
+    """Return an endpoint for each member that accepts channels.
+
+    Each attempt connects to the address that `address_of` returns; without one, it resolves the name.
+    """
     return {
-        NodeId(member.id): HostnameEndpoint(reactor, member.host, member.tcp, timeout=CONNECT_S)
-        for member in members
-        if member.tcp
+        NodeId(member.id): _MemberEndpoint(reactor, member, address_of) for member in members if member.tcp
     }
 
 

@@ -16,7 +16,7 @@ from cluster.net.throttled_log import LimitedLog
 
 RESOLVE_EVERY_S = 60.0
 RESOLVE_AGAIN_S = 2.0
-"""Shorter interval used while a member's name has never been resolved."""
+"""Shorter interval used while a member's name has never been resolved, and for dynamic addresses."""
 
 Resolve = Callable[[str], Deferred[str]]
 """Resolves a name to one IP address, outside the reactor's thread: `reactor.resolve`."""
@@ -32,21 +32,35 @@ def is_literal(host: str) -> bool:
 
 
 class Addresses:
-    """Members' IP addresses. A name that does not resolve any longer keeps its last address."""
+    """Members' IP addresses. A name that does not resolve any longer keeps its last address.
 
-    def __init__(self, reactor: IReactorTime, hosts: Mapping[NodeId, str], resolve: Resolve) -> None:
+    With `dynamic`, a named member has the source address of its latest authentic datagram: DNS caches are
+    out of date for longer than an election may take. Only the names of silent members are resolved then.
+    """
+
+    def __init__(
+        self, reactor: IReactorTime, hosts: Mapping[NodeId, str], resolve: Resolve, *, dynamic: bool = False
+    ) -> None:
         """Literals are known at once, names from `start` on."""
         self._reactor = reactor
         self._resolve = resolve
         self._log = LimitedLog(reactor, Logger(namespace="cluster.net.udp.addresses"))
         self._known = {node: host for node, host in hosts.items() if is_literal(host)}
         self._names = {node: host for node, host in hosts.items() if not is_literal(host)}
+        self._dynamic = dynamic
+        self._heard: set[NodeId] = set()
         self._timer: IDelayedCall | None = None
         self._running = False
 
     def get(self, node: NodeId) -> str | None:
         """The node's address, if it is known."""
         return self._known.get(node)
+
+    def heard(self, node: NodeId, source: str) -> None:
+        """Note the source address of an authentic datagram."""
+        if self._dynamic and node in self._names:
+            self._known[node] = source
+            self._heard.add(node)
 
     def start(self) -> Deferred[None]:
         """Resolve every name, repeatedly until `stop`; the Deferred fires when all were tried once."""
@@ -60,14 +74,16 @@ class Addresses:
             self._timer.cancel()
 
     def _round(self) -> Deferred[None]:
-        tried = gatherResults([self._try(host) for host in sorted(set(self._names.values()))])
+        silent = {host for node, host in self._names.items() if node not in self._heard}
+        self._heard.clear()
+        tried = gatherResults([self._try(host) for host in sorted(silent)])
         return tried.addCallback(self._arm)
 
     def _arm(self, _tried: Iterable[None]) -> None:
         if self._running and self._names:
-            complete = self._names.keys() <= self._known.keys()
+            settled = not self._dynamic and self._names.keys() <= self._known.keys()
             self._timer = self._reactor.callLater(
-                RESOLVE_EVERY_S if complete else RESOLVE_AGAIN_S, self._round
+                RESOLVE_EVERY_S if settled else RESOLVE_AGAIN_S, self._round
             )
 
     def _try(self, host: str) -> Deferred[None]:
@@ -77,7 +93,7 @@ class Addresses:
 
     def _resolved(self, host: str, address: str) -> None:
         for node, name in self._names.items():
-            if name == host:
+            if name == host and node not in self._heard:
                 self._known[node] = address
 
     def _failed(self, host: str, failure: Failure) -> None:

@@ -155,6 +155,7 @@ class DatagramPort(DatagramProtocol):
             )
             return
         self._guard.heard(opened.sender, addr)
+        self._addresses.heard(opened.sender, addr[0])
         if opened.sender not in self._ports:  # a worker that joined: keep its latest address
             self._strangers[opened.sender] = addr
         self.received[type(opened.message).__name__] += 1

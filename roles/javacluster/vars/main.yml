@@ -89,6 +89,7 @@ __javacluster_document: >-
 # Settings that have come since release 0.1.0: an earlier release gets a node.yml without them.
 __javacluster_newer_settings:
   - cache.nondeterministic
+  - dynamic_addresses
   - java.compiler_warmup_rounds
   - java.default
   - java.homes

@@ -75,13 +75,13 @@ class UdpClock(Clock):
 class World:
     """Node 1's socket, and node 2 to talk to it."""
 
-    def __init__(self, hosts: dict[NodeId, str] | None = None) -> None:
+    def __init__(self, hosts: dict[NodeId, str] | None = None, *, dynamic: bool = False) -> None:
         self.reactor = UdpClock()
         self.names: dict[str, str] = {}
         self.events: list[DatagramArrived] = []
         self.traffic: list[Any] = []
         hosts = hosts or dict.fromkeys(MEMBERS, "127.0.0.1")
-        self.addresses = Addresses(self.reactor, hosts, self.resolve)
+        self.addresses = Addresses(self.reactor, hosts, self.resolve, dynamic=dynamic)
         self.port = DatagramPort(
             self.reactor,
             NodeId(1),
@@ -270,6 +270,28 @@ def test_names_are_resolved_again_and_keep_their_last_address() -> None:
     assert seen == ["10.0.0.1", "10.0.0.2", "10.0.0.2"]
     world.addresses.stop()
     assert world.reactor.getDelayedCalls() == []
+
+
+@pytest.mark.parametrize(("dynamic", "expected"), [(True, "10.0.0.7"), (False, "10.0.0.1")])
+def test_a_dynamic_address_follows_authentic_datagrams_despite_stale_dns(dynamic, expected) -> None:
+    world = World({NodeId(1): "127.0.0.1", NodeId(2): "two.test"}, dynamic=dynamic).listening()
+    world.names["two.test"] = "10.0.0.1"
+    success_result_of(world.addresses.start())
+    for _ in range(3):
+        datagram = world.peer.seal(NodeId(1), Resign(7))
+        world.port.datagramReceived(datagram, ("10.0.0.7", 9002))
+        world.port.datagramReceived(datagram, ("10.0.0.8", 9002))  # replayed
+        world.reactor.advance(where.RESOLVE_AGAIN_S)
+        assert world.addresses.get(NodeId(2)) == expected
+
+
+def test_a_silent_member_with_a_dynamic_address_is_resolved_again_soon() -> None:
+    world = World({NodeId(1): "127.0.0.1", NodeId(2): "two.test"}, dynamic=True).listening()
+    success_result_of(world.addresses.start())
+    world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), ("10.0.0.7", 9002))
+    world.names["two.test"] = "10.0.0.9"
+    world.reactor.pump([where.RESOLVE_AGAIN_S] * 2)
+    assert world.addresses.get(NodeId(2)) == "10.0.0.9"
 
 
 def test_literals_need_no_resolver_and_no_timer() -> None:
