@@ -55,7 +55,8 @@ nav:
       - Python client: how-to/python.md
       - Let an assistant run Java: how-to/assistants.md
       - Tokens for clients: how-to/tokens.md
-      - Put TLS in front: how-to/proxy.md
+      - Turn on TLS: how-to/tls.md
+      - Use a reverse proxy: how-to/proxy.md
       - Share jobs between gateways: how-to/several-gateways.md
   - Drop-in interfaces:
       - Replace another server: drop-in.md

@@ -59,6 +59,7 @@ from cluster.net.driver import Driver, Ports
 from cluster.net.fd_limits import joined_of, slots_of, within_descriptors
 from cluster.net.tcp_listen import listen
 from cluster.net.tls.connections import Channels, endpoints_of
+from cluster.net.tls.https_certificate import HttpsCertificate
 from cluster.net.tls.identity import Identity, certificate_ends, contexts, load_keyring, require_identity
 from cluster.net.udp.addresses import Addresses, is_literal
 from cluster.net.udp.flood_guard import FloodGuard
@@ -70,6 +71,7 @@ from cluster.telemetry.readings import (
     access_readings,
     callback_readings,
     http_readings,
+    https_readings,
     java_readings,
     job_readings,
     loop_readings,
@@ -179,6 +181,7 @@ class Node:
         self._weak_sandbox: bool | None = None
         self._sandbox_level = ""
         self._site: BoundedSite | None = None
+        self._https: HttpsCertificate | None = None
         self._callbacks: Callbacks | None = None
         self._jobs: Jobs | None = None
         self._refusals = RefusalReport(
@@ -363,12 +366,22 @@ class Node:
             *(resource, bounds, self._reactor, responded),
             *(resource.check_early, resource.refuse_body, origins),
         )
+        if config.me.role is Role.GATEWAY and config.gateway.tls_certificate_file:
+            self._serve_https(site)
         listening, inherited = listen(self._reactor, host, port, site, self._sockets.get(HTTP))
         if not inherited and config.me.role is Role.GATEWAY:
             self._notifier.forget(HTTP)
             self._notifier.keep(HTTP, listening.fileno())  # type: ignore[attr-defined]  # (any TCP port has it)
         self._http.append(listening)
         self._opened.append(("http", self._close_http))
+
+    def _serve_https(self, site: BoundedSite) -> None:
+        self._https = certificate = HttpsCertificate(self._config.gateway, unix_seconds)
+        site.tls_options = lambda: certificate.options
+        try:
+            certificate.require_current()
+        except EnvironmentFault as error:
+            self._logs.write(Level.SUMMARY, f"{self._me}: clients will refuse the HTTPS certificate: {error}")
 
     def _runner_started(self, report: SandboxReport) -> None:
         self._logs.write(Level.SUMMARY, f"{self._me}: {report.text}")
@@ -396,6 +409,8 @@ class Node:
         self._reread("keys", lambda: self._datagrams.rekey(load_keyring(Path(self._config.key_file))))
         if name := self._config.gateway.tokens_file:
             self._reread("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
+        if self._https is not None:
+            self._reread("HTTPS certificate and key", self._https.reload)
 
     def _reread(self, what: str, read: Callable[[], None]) -> None:
         try:
@@ -444,6 +459,8 @@ class Node:
             yield from http_readings(self._site.connections, self._site.table.evicted, self._site.body_bytes)
         if self._config.me.role is Role.GATEWAY:
             yield from access_readings(len(self._access), self._access.counters)
+        if self._https is not None:
+            yield from https_readings(self._https.ends, self._https.reload_ok)
         if self._callbacks is not None:
             yield from callback_readings(self._callbacks.results)
         if self._jobs is not None:

@@ -14,7 +14,9 @@ from cluster.gateway.auth.tokens_and_rate_limits import access_of
 from cluster.gateway.callbacks.delivery import callbacks_of
 from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.ids import NodeId, Role
+from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
+from cluster.net.tls.https_certificate import HttpsCertificate
 from cluster.net.tls.identity import Identity, contexts, load_keyring, require_identity
 
 
@@ -48,6 +50,11 @@ def _readers(config: NodeConfig) -> Iterator[tuple[str, Callable[[], object]]]:
         compat = config.gateway.compat
         yield "$.gateway.compat.callback_key_file", lambda: callbacks_of(compat, clock, read_secret)
         yield "$.gateway.jobs_store_file", lambda: create_shared_engine(config, clock, read_secret)
+        if config.gateway.tls_certificate_file:
+            yield (
+                "$.gateway.tls_certificate_file",
+                lambda: HttpsCertificate(config.gateway, unix_seconds).require_current(),
+            )
 
 
 def _missing_java(config: NodeConfig) -> Iterator[str]:

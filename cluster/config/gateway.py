@@ -88,6 +88,10 @@ class GatewaySettings(Section, frozen=True):
     `host=... dbname=... user=... password=...` or `postgresql://...`. Empty: each has its own on its disk."""
     connections_max: Count = 4000
     idle_timeout_s: Seconds = 75.0
+    tls_certificate_file: str = ""
+    """PEM file with the certificate for HTTPS, followed by intermediate certificates. Empty: no TLS."""
+    tls_key_file: str = ""
+    """PEM file with that certificate's private key."""
     tokens_file: str = ""
     """File with the tokens that clients need to send programs. Empty: none is needed, which is allowed only
     on loopback or with `allow_anonymous`."""
@@ -120,6 +124,9 @@ class GatewaySettings(Section, frozen=True):
             for entry in self.trusted_proxies
             if not is_network(entry)
         )
+        if bool(self.tls_certificate_file) != bool(self.tls_key_file):
+            missing = "tls_key_file" if self.tls_certificate_file else "tls_certificate_file"
+            found.append(f"$.gateway.{missing}: HTTPS needs both a certificate and its key")
         return [*found, *self.compat.problems()]
 
 

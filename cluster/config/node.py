@@ -494,6 +494,10 @@ def load(path: Path) -> NodeConfig:
         gateway=msgspec.structs.replace(
             config.gateway,
             compat=compat,
+            tls_certificate_file=absolute(config.gateway.tls_certificate_file)
+            if config.gateway.tls_certificate_file
+            else "",
+            tls_key_file=absolute(config.gateway.tls_key_file) if config.gateway.tls_key_file else "",
             tokens_file=absolute(config.gateway.tokens_file) if config.gateway.tokens_file else "",
             jobs_store_file=absolute(config.gateway.jobs_store_file)
             if config.gateway.jobs_store_file

@@ -156,6 +156,11 @@ class GatewaySite(NodeSite):
         known = self._dependencies.view().node(node)
         if known is None:
             raise HttpProblem(HTTPStatus.NOT_FOUND, f"node={node}: there is no such node")
+        if known.role is Role.GATEWAY and self._gateway.settings.tls_certificate_file:
+            # Logs are fetched by plain HTTP, which would expose the client's token.
+            raise HttpProblem(
+                HTTPStatus.BAD_GATEWAY, f"node {node} is a gateway: ask it for its log by HTTPS"
+            )
         # Send no token to a node that merely claims to be a gateway: it would get the token of every client
         # that reads its log.
         token = authorization if known.configured and known.role is Role.GATEWAY else None

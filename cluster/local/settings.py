@@ -16,6 +16,8 @@ READ_BY_GATEWAYS = (
     "gateway.jobs_max",
     "gateway.jobs_s",
     "gateway.pending_max",
+    "gateway.tls_certificate_file",
+    "gateway.tls_key_file",
     "gateway.tokens_file",
     "work.jobs_wait_s",
 )

@@ -119,6 +119,14 @@ def job_readings(pending: int, ended: int, size: int) -> Iterator[Reading]:
     yield _gauge("stored_jobs_bytes", "Bytes of the jobs that this gateway stores.", size)
 
 
+def https_readings(certificate_ends: float, reload_ok: bool) -> Iterator[Reading]:
+    """Yield the state of a gateway's HTTPS certificate; `certificate_ends` is Unix time."""
+    text = "When this gateway's HTTPS certificate expires, in Unix time."
+    yield _gauge("https_certificate_ends_timestamp_seconds", text, certificate_ends)
+    text = "0 if the last reload of the HTTPS certificate failed, so that the previous one is in use."
+    yield _gauge("https_reload_ok", text, reload_ok)
+
+
 def machine_readings(certificate_ends: float, weak_sandbox: bool | None) -> Iterator[Reading]:
     """Yield what the core does not know: when the certificate ends, and whether the sandbox is weak.
 

@@ -41,6 +41,7 @@ from cluster.gateway.auth.proxies import Proxies
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.connection_table import ConnectionTable
+from cluster.gateway.server.plain_http import HTTPS_REQUIRED, TLS_HANDSHAKE, allows_plain
 from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.tcp_acked import acknowledged
 from cluster.gateway.server.time_budget import TimeBudget
@@ -109,6 +110,7 @@ class Server(Protocol):
         time_budget: the time that requests may take in each turn of the reactor.
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
+        tls_options: returns the TLS options for a new connection; None: the port has no HTTPS.
     """
 
     settings: GatewaySettings
@@ -121,6 +123,7 @@ class Server(Protocol):
     time_budget: TimeBudget
     origins: Origins
     proxies: Proxies
+    tls_options: Callable[[], object] | None
 
 
 class Upgraded(Protocol):
@@ -163,6 +166,11 @@ class HttpConnection(HTTPChannel):
         self._lost = False
         self.proxied = site.proxies.trusts(address.removeprefix("@"))
         self._host: IAddress | None = None
+        self._may_start_tls = site.tls_options is not None
+        self._tls: Any = None
+        """The TLS layer between the transport and this protocol, if there is one."""
+        self._socket: Any = None
+        """The socket below the TLS layer, which hides it."""
         self._half_closed = False
         self._parsing: tuple[str, bytes | None] = ("", None)
         self._begun = False
@@ -193,7 +201,7 @@ class HttpConnection(HTTPChannel):
     def loseConnection(self) -> None:
         """Close once everything is written."""
         if self.upgraded is None:
-            super().loseConnection()
+            self.close_transport()
         else:
             self.upgraded.shut_down()
 
@@ -210,6 +218,28 @@ class HttpConnection(HTTPChannel):
             self._host = super().getHost()
         return self._host
 
+    # --- TLS ----------------------------------------------------------------------------------------
+
+    def _start_tls(self, options: object, hello: bytes) -> None:
+        """Put a TLS layer below this protocol, and give it the client's first bytes."""
+        transport = cast(Any, self.transport)
+        self._socket = transport.getHandle()
+        transport.startTLS(options)
+        self._tls = transport.protocol
+        self._tls.dataReceived(hello)
+
+    def needs_https(self, path: bytes) -> bool:
+        """Whether a request for this path must be refused because the connection is not encrypted."""
+        if self.site.tls_options is None or self._tls is not None:
+            return False
+        return not allows_plain(path, cast(Any, self.getPeer()).host, cast(Any, self.getHost()).host)
+
+    def close_transport(self) -> None:
+        """Close once everything is written. Twisted alone would wait for a TLS client's `close_notify`."""
+        super().loseConnection()
+        if self._tls is not None and not self._lost:
+            self._tls.transport.loseConnection()
+
     # --- a request arrives --------------------------------------------------------------------------
 
     def dataReceived(self, data: bytes) -> None:
@@ -219,6 +249,11 @@ class HttpConnection(HTTPChannel):
         if self.upgraded is not None:
             self.upgraded.dataReceived(data)
             return
+        if self._may_start_tls:
+            self._may_start_tls = False
+            if self.site.tls_options is not None and data.startswith(TLS_HANDSHAKE):
+                self._start_tls(self.site.tls_options(), data)
+                return
         self._begun = True
         super().dataReceived(data)
         self._start_request_timer()
@@ -346,7 +381,7 @@ class HttpConnection(HTTPChannel):
             self.disconnect()
 
     def _acknowledged(self) -> int:
-        return acknowledged(cast(Any, self.transport).getHandle())
+        return acknowledged(self._socket or cast(Any, self.transport).getHandle())
 
     # --- refusals -----------------------------------------------------------------------------------
 
@@ -506,6 +541,9 @@ class BoundedRequest(Request):
         # The request's own path is set only once all of the request is here; until then the channel has it.
         path = self.channel._path
         self._takes_json = (unquote_to_bytes(path) if b"%" in path else path).startswith(JSON_PATHS)
+        if self.channel.needs_https(path):
+            self._refuse(HTTPS_REQUIRED)
+            return
         if self.channel.proxied:
             self._find_client()
         if any(map(self.requestHeaders.hasHeader, OF_BROWSERS)) and self._respond_to_origin(path, length):

@@ -11,6 +11,7 @@ after a pause in which the client can read the answer: closing at once, with byt
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from http import HTTPStatus
 
 from twisted.internet.interfaces import IAddress, IProtocol, IReactorTime
@@ -37,14 +38,14 @@ _FULL = (
 
 
 class _Full(Protocol):
-    """A connection above the limit: it gets a refusal, with further headers, and is closed."""
+    """A connection above the limit: it gets a refusal, and is closed."""
 
-    def __init__(self, headers: bytes) -> None:
-        self._headers = headers
+    def __init__(self, refusal: bytes) -> None:
+        self._refusal = refusal
 
     def connectionMade(self) -> None:
         assert self.transport is not None  # noqa: S101 (for the type checker: set before this call)
-        self.transport.write(b"%b%b\r\n%b" % (_FULL, self._headers, _FULL_TEXT))
+        self.transport.write(self._refusal)
         self.transport.loseConnection()
 
 
@@ -58,6 +59,7 @@ class BoundedSite(Site):
         bodies: bytes of the bodies that are arriving or wait for their responses, by tenant or address.
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
+        tls_options: returns the TLS options for a new connection; None: the port has no HTTPS.
     """
 
     def __init__(
@@ -82,6 +84,7 @@ class BoundedSite(Site):
         self.time_budget = TimeBudget(reactor)
         self.table = ConnectionTable(settings.connections_max, reactor)
         self.bodies = Quota(settings.pending_bytes)
+        self.tls_options: Callable[[], object] | None = None
 
     @property
     def body_bytes(self) -> int:
@@ -105,7 +108,8 @@ class BoundedSite(Site):
         address = from_address(addr)
         if not self.table.evict_idle(address):
             self.count_response(OTHER, HTTPStatus.SERVICE_UNAVAILABLE)
-            return _Full(self.origins.full_headers)
+            refusal = b"%b%b\r\n%b" % (_FULL, self.origins.full_headers, _FULL_TEXT)
+            return _Full(b"" if self.tls_options else refusal)  # a TLS client can't read plain text
         channel = HttpConnection(self, address)
         channel.timeOut = self.timeOut  # type: ignore[assignment]  # a float will do
         channel.callLater = self.reactor.callLater  # type: ignore[assignment,method-assign]  # as Site does

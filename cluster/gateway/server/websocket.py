@@ -28,7 +28,6 @@ from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.interfaces import IDelayedCall
 from twisted.logger import Logger
 from twisted.python.failure import Failure
-from twisted.web.http import HTTPChannel
 from twisted.web.server import Request
 from twisted.web.websocket import WebSocketResource
 
@@ -270,7 +269,7 @@ class WebSocket:
             self._backlog.clear()
             self._discard()
             self._set_timer(STALLED_S, self._channel.disconnect)
-            HTTPChannel.loseConnection(self._channel)  # the channel's own method calls `shut_down`
+            self._channel.close_transport()
 
     def _set_timer(self, seconds: float | None, call: Callable[[], None]) -> None:
         if self._timer is not None and self._timer.active():

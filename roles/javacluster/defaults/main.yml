@@ -20,6 +20,10 @@ javacluster_token: ""
 javacluster_jobs_database: ""
 # The key that signs callbacks (docs/http/call-backs.md), 16 characters or more.
 javacluster_callback_key: ""
+# On the controller: PEM files with a gateway's HTTPS certificate chain and its key, which ansible-vault may
+# have encrypted (docs/how-to/tls.md). Empty: no TLS.
+javacluster_tls_certificate_file: ""
+javacluster_tls_key_file: ""
 
 # The source tree that the wheel is built from, on the controller.
 javacluster_source: "{{ playbook_dir | dirname }}"

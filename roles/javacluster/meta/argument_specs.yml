@@ -64,6 +64,14 @@ argument_specs:
         description: The key with which gateways sign callbacks, 16 characters or more. Empty means none.
         no_log: true
         default: ""
+      javacluster_tls_certificate_file:
+        type: str
+        description: PEM file on the controller with a gateway's HTTPS certificate chain. Empty means no TLS.
+        default: ""
+      javacluster_tls_key_file:
+        type: str
+        description: PEM file on the controller with that certificate's key; ansible-vault may encrypt it.
+        default: ""
       javacluster_source:
         type: str
         description: The source tree that the wheel is built from, on the controller.

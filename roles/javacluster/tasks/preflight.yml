@@ -24,6 +24,15 @@
       `openssl rand -hex 32` into the inventory's vault.yml, in quotes
     quiet: true
 
+- name: Preflight | Check that the HTTPS certificate and its key are there
+  ansible.builtin.assert:
+    that: javacluster_tls_certificate_file is file and javacluster_tls_key_file is file
+    fail_msg: javacluster_tls_certificate_file and javacluster_tls_key_file must both name a file
+    quiet: true
+  when:
+    - javacluster_role == 'gateway'
+    - (javacluster_tls_certificate_file ~ javacluster_tls_key_file) | length > 0
+
 - name: Preflight | Check that the tokens are there
   ansible.builtin.assert:
     that: javacluster_tokens_file | length == 0 or javacluster_tokens_file is file

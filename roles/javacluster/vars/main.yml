@@ -79,11 +79,18 @@ __javacluster_jobs_database:
   gateway: {jobs_store_file: "{{ javacluster_directory }}/jobs-database"}
 __javacluster_callback_key:
   gateway: {compat: {callback_key_file: "{{ javacluster_directory }}/callback.key"}}
+# Certificate and key share one file on the host, so that they are validated and replaced together.
+__javacluster_has_tls: "{{ javacluster_role == 'gateway' and javacluster_tls_certificate_file | length > 0 }}"
+__javacluster_tls:
+  gateway:
+    tls_certificate_file: "{{ javacluster_directory }}/https.pem"
+    tls_key_file: "{{ javacluster_directory }}/https.pem"
 # The whole of it with the inventory's settings.
 __javacluster_document: >-
   {{ __javacluster_node | combine(__javacluster_tokens if javacluster_tokens_file else {},
      __javacluster_jobs_database if __javacluster_secrets['jobs-database'] else {},
      __javacluster_callback_key if __javacluster_secrets['callback.key'] else {},
+     __javacluster_tls if __javacluster_has_tls else {},
      __javacluster_downloaded_jdk if java_download | default(0) | int > 0 else {},
      javacluster_settings, javacluster_role_settings, recursive=true) }}
 # Settings that have come since release 0.1.0: an earlier release gets a node.yml without them.
@@ -106,6 +113,8 @@ __javacluster_newer_settings:
   - gateway.cors_origins
   - gateway.jobs_store_file
   - gateway.local_only
+  - gateway.tls_certificate_file
+  - gateway.tls_key_file
   - gateway.trusted_proxies
 
   - gateway.mcp

@@ -1,0 +1,31 @@
+"""Which requests a gateway with TLS still serves as plain HTTP.
+
+HTTPS and HTTP share one port, so that health checks and Prometheus need no certificate authority.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+from http import HTTPStatus
+
+from cluster.gateway.problems import HttpProblem
+
+TLS_HANDSHAKE = b"\x16"
+"""The first byte of a TLS connection; no HTTP request begins with it."""
+
+_PROBES = frozenset({b"/livez", b"/readyz", b"/metrics", b"/cluster-info", b"/v1/cluster"})
+"""Paths that take no token, and that every node serves without TLS."""
+
+HTTPS_REQUIRED = HttpProblem(
+    HTTPStatus.BAD_REQUEST,
+    "this gateway needs HTTPS: use https:// with the same port. "
+    "If this request had a token, it was sent unencrypted: replace it",
+)
+
+
+def allows_plain(path: bytes, peer: str, local: str) -> bool:
+    """Whether a request is a probe, or never left this host; `peer` and `local` are the socket's ends."""
+    if path.partition(b"?")[0] in _PROBES or peer == local:
+        return True
+    address = ipaddress.ip_address(peer)
+    return (getattr(address, "ipv4_mapped", None) or address).is_loopback
