@@ -12,6 +12,7 @@ from twisted.web.server import Request
 from zope.interface import implementer
 
 from cluster.core.effects import Level
+from cluster.core.shared.private_text import redact
 
 LINES_DEFAULT = 5_000
 LINES_MAX = 50_000
@@ -31,6 +32,19 @@ class LogSource(Protocol):
     def follow(self, kind: Level, callback: Callable[[bytes], None]) -> Callable[[], None]:
         """Call back with whole lines as they come, until the returned function is called."""
         ...
+
+
+class PublicLogs:
+    """A node's logs without the private part of each line, for clients."""
+
+    def __init__(self, logs: LogSource) -> None:
+        self._logs = logs
+
+    def tail(self, kind: Level, lines: int) -> bytes:
+        return redact(self._logs.tail(kind, lines))
+
+    def follow(self, kind: Level, callback: Callable[[bytes], None]) -> Callable[[], None]:
+        return self._logs.follow(kind, lambda lines: callback(redact(lines)))
 
 
 @implementer(IPushProducer)

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from http import HTTPStatus
 from types import MappingProxyType
 
 import attrs
 
+from twisted.internet.defer import Deferred, succeed
 from twisted.web.server import Request
 
 from cluster.core.effects import Level
@@ -68,10 +69,12 @@ class GatewaySite(NodeSite):
         gateway.jobs.on_response = self._gateway.record_response
         self._page = Page()
         self._interfaces = compat_interfaces(self._gateway)
+        self._mcp = None
         if gateway.settings.mcp:
             from cluster.gateway.mcp.endpoint import Mcp  # starts a thread and an event loop
 
-            self._interfaces["mcp"] = WithSlashes(Mcp(self._gateway))
+            self._mcp = Mcp(self._gateway)
+            self._interfaces["mcp"] = WithSlashes(self._mcp)
         gateway.callbacks.serve(gateway.jobs)
         guarded_routes = (
             one for interface in self._interfaces.values() for one in interface.guarded_routes()
@@ -147,6 +150,15 @@ class GatewaySite(NodeSite):
         """Refuse clients that may not send programs, or are over their rate for reading jobs and logs."""
         access = self._gateway.access
         access.read(caller_of(request, access))
+
+    def watch(self, request: Request) -> Callable[[], object]:
+        return self._gateway.access.watch(
+            lambda: getattr(request, "caller", None), lambda: request.channel.forceAbortClient()
+        )
+
+    def drain(self, timeout_s: float) -> Deferred[None]:
+        """Return a Deferred that fires once the MCP calls have their responses, or after the timeout."""
+        return succeed(None) if self._mcp is None else self._mcp.drain(timeout_s)
 
     def holder(self, request: Request) -> str:
         return self._gateway.holder(request)

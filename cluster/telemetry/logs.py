@@ -25,6 +25,7 @@ from zope.interface import implementer
 
 from cluster.config import LogSettings
 from cluster.core.effects import Level
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import EnvironmentFault
 from cluster.wire.messages import Datagram
 
@@ -235,10 +236,10 @@ class LogObserver:
         if level not in {LogLevel.warn, LogLevel.error, LogLevel.critical}:
             return
         failure = event.get("log_failure")
-        text = formatEvent(event) or ("" if failure is None else failure.getErrorMessage())
-        if failure is not None:
-            text = f"{text}: {failure.type.__name__}: {failure.getErrorMessage()}"
-            self._logs.write(Level.VERBOSE, failure.getTraceback())
+        text = formatEvent(event)
+        if failure is not None:  # an exception's message may quote a request
+            text = f"{text or 'failure'}: {failure.type.__name__}{PRIVATE}{failure.getErrorMessage()}"
+            self._logs.write(Level.VERBOSE, f"Traceback{PRIVATE}{failure.getTraceback()}")
         self._logs.write(Level.SUMMARY, f"{level.name}: {text}")
 
 

@@ -11,7 +11,8 @@ from collections.abc import Callable
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.effects import Answer
-from cluster.wire.jobs import Refusal, Verdict
+from cluster.core.shared.private_text import PRIVATE
+from cluster.wire.jobs import Reason, Refusal, Verdict
 
 EVERY_S = 60.0
 """Seconds between two lines."""
@@ -46,12 +47,19 @@ class RefusalReport:
             kind = f"not finished, {result.verdict}"
         else:
             return
+        # These messages can quote the request or the program.
+        private = (
+            result.reason is Reason.UNSUPPORTED
+            if isinstance(result, Refusal)
+            else result.verdict is Verdict.INTERNAL_ERROR
+        )
+        message = f"{PRIVATE if private else ' '}{result.message}"
         if self._timer is None:
-            self._log(f"job {answer.job[:8]} {kind}: {result.message}")
+            self._log(f"job {answer.job[:8]} {kind}:{message}")
             self._timer = self._clock.callLater(EVERY_S, self._tell)
         else:
             self._counts[kind] += 1
-            self._last = result.message
+            self._last = message
 
     def close(self) -> None:
         """Log what was counted, and leave no timer."""
@@ -67,5 +75,5 @@ class RefusalReport:
     def _sum_up(self) -> None:
         if self._counts:
             counts = ", ".join(f"{count} {kind}" for kind, count in self._counts.most_common())
-            self._log(f"more jobs within {EVERY_S:g} s: {counts}; the last: {self._last}")
+            self._log(f"more jobs within {EVERY_S:g} s: {counts}; the last:{self._last}")
             self._counts.clear()

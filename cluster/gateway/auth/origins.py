@@ -19,6 +19,7 @@ from urllib.parse import unquote_to_bytes
 
 from twisted.logger import Logger
 
+from cluster.core.shared.private_text import PRIVATE
 from cluster.gateway.auth.tokens_and_rate_limits import Header
 from cluster.gateway.problems import HttpProblem
 
@@ -170,7 +171,7 @@ class Origins:
         shown = _FILES if origin == "null" else ascii(origin[:_SHOWN])[1:-1]
         if shown not in self._logged and len(self._logged) < LOGGED_MAX:
             self._logged.add(shown)
-            self._log.warn(text, origin=shown)
+            self._log.warn("a web page is refused" + PRIVATE + text, origin=shown)
         return HttpProblem(HTTPStatus.FORBIDDEN, text.format(origin=shown))
 
 

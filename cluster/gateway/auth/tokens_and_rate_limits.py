@@ -9,7 +9,7 @@ import hmac
 import ipaddress
 import math
 from collections import Counter, OrderedDict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from http import HTTPStatus
 from pathlib import Path
 
@@ -53,12 +53,14 @@ class Caller:
         checked: the `Access.generation` that knew the token.
         share: how many of the tenant's jobs are started in each of its turns.
         address: where a client without a token is, for its rate.
+        digest: the hash of the token.
     """
 
     name: str | None = None
     share: int = 1
     checked: int = attrs.field(default=0, eq=False)
     address: str = attrs.field(default="", eq=False)
+    digest: str = attrs.field(default="", eq=False, repr=False)
 
 
 @attrs.define
@@ -80,6 +82,7 @@ class Access:
 
     Attributes:
         needed: a request without a token is refused.
+        has_tenants: tenants are identified by tokens, even if all of these are revoked now.
         generation: number of the present list of tokens; `replace` raises it.
         counters: for each tenant, programs `taken` and requests over a rate (`limited`); under the empty
             name, requests `refused` for their token, and those of clients without one.
@@ -92,17 +95,21 @@ class Access:
         *,
         anonymous: bool,
         anonymous_rate: float = 0.0,
+        has_tenants: bool = False,
     ) -> None:
         """With `anonymous`, accept requests without a token, but never one with a wrong token.
 
         `anonymous_rate` is the number of programs a second that one address may send without a token; 0: any.
         """
         self.needed = not anonymous
+        self.has_tenants = has_tenants
         self.counters: Counter[tuple[str, str]] = Counter()
         self.generation = 0
         self._clock = clock
         self._tokens: dict[str, list[Token]] = {}
         self._by_name: dict[str, Token] = {}
+        self._digests: dict[str, list[str]] = {}
+        self._watchers: dict[object, tuple[Callable[[], Caller | None], Callable[[], object]]] = {}
         self._buckets: dict[str, _Bucket] = {}
         self._reads: dict[str, _Bucket] = {}
         self._anonymous_rate = anonymous_rate
@@ -117,23 +124,42 @@ class Access:
         self.generation += 1
         self._tokens.clear()
         self._by_name.clear()
+        self._digests.clear()
         for token in tokens:
             self._tokens.setdefault(token.sha256[:_KEY_DIGITS], []).append(token)
             self._by_name[token.name] = token
+            self._digests.setdefault(token.name, []).append(token.sha256)
+            self.has_tenants = True
         for buckets in (self._buckets, self._reads):
             for name in buckets.keys() - self._by_name.keys():
                 del buckets[name]
+        for key, (get_caller, close) in tuple(self._watchers.items()):
+            caller = get_caller()
+            revoked = caller and caller.name is not None and caller.digest not in self.digests_of(caller.name)
+            if revoked and self._watchers.pop(key, None):
+                close()
 
-    def names(self, tenant: str) -> bool:
-        """Whether this name belongs to a tenant with a token, and so to no other client."""
-        return tenant in self._by_name
+    def watch(
+        self, get_caller: Callable[[], Caller | None], close: Callable[[], object]
+    ) -> Callable[[], object]:
+        """Call `close` once if the caller's token is revoked, until the returned function is called.
+
+        `get_caller` returns None as long as the client is not authenticated.
+        """
+        key = object()
+        self._watchers[key] = get_caller, close
+        return lambda: self._watchers.pop(key, None)
+
+    def digests_of(self, tenant: str) -> Sequence[str]:
+        """Return the hashes of a tenant's tokens, the oldest first."""
+        return self._digests.get(tenant, ())
 
     def hides(self, tenant: str, caller: Caller) -> bool:
         """Whether this tenant's jobs are hidden from the caller.
 
-        They are if the caller is another tenant, or if it has no token and the tenant has one.
+        Where there are tokens, all clients without one are the tenant with the empty name.
         """
-        return self.names(tenant) if caller.name is None else caller.name != tenant
+        return self.has_tenants and tenant != (caller.name or "")
 
     def caller(self, authorization: str | None, address: str = "") -> Caller:
         """Return the sender of this `Authorization` header, who is at this address.
@@ -150,7 +176,7 @@ class Access:
                 "unknown or revoked token: if it is new, run `systemctl reload javacluster` on the gateway",
                 ', error="invalid_token"',
             )
-        return Caller(found.name, found.share, self.generation)
+        return Caller(found.name, found.share, self.generation, digest=found.sha256)
 
     def name_of(self, authorization: str | None) -> str | None:
         """Return the tenant whose token this is, or None. Nothing is counted, and no request refused."""
@@ -245,6 +271,7 @@ def access_of(settings: GatewaySettings, clock: Callable[[], float]) -> Access:
         clock,
         anonymous=settings.allow_anonymous or not settings.tokens_file,
         anonymous_rate=settings.anonymous_rate,
+        has_tenants=bool(settings.tokens_file),
     )
 
 

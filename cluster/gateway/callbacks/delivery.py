@@ -1,57 +1,35 @@
 """Callbacks: signed PUT requests, sent in the background so that no client waits for them.
 
 They are sent a few at a time and tried a few times, also after a restart of the gateway. One that still fails
-is given up and counted, as its client can still ask for the result. A host's name is resolved here, and the
-connection goes to the very address that was checked (`callback_policy`), so that the name can't resolve to
-another address in between. Redirects are not followed.
+is given up and counted, as its client can still ask for the result.
 """
 
 from __future__ import annotations
 
-import hashlib
-import hmac
-from collections.abc import Callable, Mapping, Sequence
-from io import BytesIO
+import re
+from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 from urllib.parse import urlsplit
 
-import attrs
-
-from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred, DeferredLock, succeed
-from twisted.internet.endpoints import TCP4ClientEndpoint, TCP6ClientEndpoint, wrapClientTLS
-from twisted.internet.error import ConnectError
 from twisted.internet.interfaces import (
-    IAddress,
     IDelayedCall,
-    IHostResolution,
-    IProtocol,
-    IProtocolFactory,
     IReactorTime,
-    IResolutionReceiver,
-    IStreamClientEndpoint,
 )
-from twisted.internet.protocol import Protocol
-from twisted.internet.ssl import optionsForClientTLS
-from twisted.internet.task import Cooperator
 from twisted.logger import Logger
 from twisted.python.failure import Failure
-from twisted.web.client import URI, Agent, FileBodyProducer
-from twisted.web.http_headers import Headers
-from twisted.web.iweb import IAgentEndpointFactory, IResponse
-from zope.interface import implementer
 
 from cluster.config import CompatSettings
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
+from cluster.gateway.callbacks.http_client import Put, guarded_put
+from cluster.gateway.callbacks.signatures import Signer
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.callbacks import CallbackAttempt, DueCallbacks
 from cluster.gateway.jobs.storage.records import LARGE, CallbackState
 from cluster.gateway.jobs.stored_job import StoredJob
-
-SIGNATURE = "X-Javacluster-Signature"
-"""`sha256=` and, in hexadecimal, the HMAC-SHA-256 of the body under `gateway.compat.callback_key_file`."""
 
 KEY_BYTES_MIN = 16
 CONCURRENCY_MAX = 16
@@ -74,9 +52,6 @@ LOGGED_MAX = 100
 
 _OK = range(200, 300)
 
-Put = Callable[[str, bytes, Mapping[str, str]], Deferred[int]]
-"""Puts a body to a URL and gives the status."""
-
 Describe = Callable[[StoredJob], bytes | None]
 """Returns the callback body for an ended job; None if it came through another interface."""
 
@@ -95,7 +70,7 @@ class Callbacks:
         """Sign with `key`, deliver by `put`; nothing is sent before `serve`."""
         self._clock = clock
         self._settings = settings
-        self._key = key
+        self.signer = Signer(key)
         self._put = put
         self._jobs: Jobs | None = None
         self._running: dict[str, Deferred[None]] = {}
@@ -120,10 +95,10 @@ class Callbacks:
         The operator reads of each host once, as only he can allow it.
         """
         why = self._policy.refusal(url)
-        host = ascii(url.partition("://")[2].partition("/")[0][:80])
+        host = ascii(re.split("[/?#]", url.partition("://")[2])[0].rpartition("@")[2][:80])
         if LISTS in why and host not in self._refused and len(self._refused) < LOGGED_MAX:
             self._refused.add(host)
-            self._log.warn("a callback to {host} is refused: {lists}", host=host, lists=LISTS)
+            self._log.warn("a callback is refused: {lists}" + PRIVATE + "{host}", host=host, lists=LISTS)
         return why
 
     @property
@@ -208,7 +183,8 @@ class Callbacks:
         elif why:
             state = CallbackState.FAILED
             self.failed += 1
-            self._log.warn("a callback to {url} was not delivered: {why}", url=call.url[:200], why=why[:200])
+            text = "the callback of job {job:.8} was not delivered" + PRIVATE + "to {host}: {why}"
+            self._log.warn(text, job=call.job, host=_host(call), why=why[:200])
         else:
             self.sent += 1
         now = jobs.now()
@@ -222,8 +198,9 @@ class Callbacks:
             return None
         await job.wait()  # the database may know a moment earlier than the job itself
         body = next(filter(None, (describe(job) for describe in reversed(self.describe))), b"")
-        signature = hmac.new(self._key, body, hashlib.sha256).hexdigest()
-        headers = {"Content-Type": "application/json", SIGNATURE: f"sha256={signature}"}
+        message_id = f"msg_{job.id}_{int(job.created)}"  # an idempotency key can bring an expired id back
+        signatures = self.signer.sign(job.tenant, message_id, jobs.now(), body)
+        headers = {"Content-Type": "application/json", **signatures}
         try:
             response = self._put(call.url, body, headers)
             status = await response.addTimeout(self._settings.callback_timeout_s, self._clock)
@@ -275,96 +252,6 @@ def callbacks_of(
             f"$.gateway.compat.callback_key_file: {path} has {len(key)} bytes: write {KEY_BYTES_MIN} or more"
         )
     return Callbacks(reactor, settings, key, guarded_put(reactor, settings.callback_allow))
-
-
-def guarded_put(reactor: Any, allowed: Sequence[str]) -> Put:
-    """Make a `Put` that connects only to addresses that the `Policy` of `allowed` admits."""
-    agent = Agent.usingEndpointFactory(reactor, _Endpoints(reactor, Policy(allowed)))
-    client = HTTPClient(agent)
-    steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
-
-    def put(url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[int]:
-        response = client.put(
-            url,
-            data=FileBodyProducer(BytesIO(body), steps),
-            headers=Headers({name: [value] for name, value in headers.items()}),
-            allow_redirects=False,
-            unbuffered=True,
-        )
-        return cast("Deferred[int]", response.addCallback(_status))
-
-    return put
-
-
-def _status(response: IResponse) -> int:
-    """Return the status; the connection is closed without reading the body, which nothing needs."""
-    nobody = Protocol()
-    response.deliverBody(nobody)
-    cast(Any, nobody.transport).loseConnection()
-    status: int = response.code
-    return status
-
-
-@implementer(IAgentEndpointFactory)
-@attrs.frozen
-class _Endpoints:
-    """Makes the endpoints that the agent connects to."""
-
-    _reactor: Any
-    _policy: Policy
-
-    def endpointForURI(self, uri: URI) -> IStreamClientEndpoint:
-        """Return an endpoint that checks the address before it connects."""
-        host = uri.host.decode("ascii")
-        endpoint = _ResolvingEndpoint(self._reactor, self._policy, host, uri.port)
-        if uri.scheme == b"https":
-            return wrapClientTLS(optionsForClientTLS(host), endpoint)
-        return endpoint
-
-
-@implementer(IStreamClientEndpoint)
-@attrs.frozen
-class _ResolvingEndpoint:
-    """Resolves a name and connects to the first of its addresses that is admitted."""
-
-    _reactor: Any
-    _policy: Policy
-    _host: str
-    _port: int
-
-    def connect(self, protocolFactory: IProtocolFactory) -> Deferred[IProtocol]:
-        """Connect; fails with ConnectError when no address is admitted."""
-        receiver = _Receiver()
-        self._reactor.nameResolver.resolveHostName(receiver, self._host, portNumber=self._port)
-
-        def connect(addresses: list[IAddress]) -> Deferred[IProtocol]:
-            for address in cast("list[Any]", addresses):
-                if self._policy.admits(address.host):
-                    kind = TCP6ClientEndpoint if ":" in address.host else TCP4ClientEndpoint
-                    endpoint = kind(self._reactor, address.host, self._port)
-                    return cast("Deferred[IProtocol]", endpoint.connect(protocolFactory))
-            raise ConnectError(string=f"{self._host} has no permitted address: {LISTS}")
-
-        return receiver.done.addCallback(connect)
-
-
-@implementer(IResolutionReceiver)
-class _Receiver:
-    """Collects the addresses of a name."""
-
-    def __init__(self) -> None:
-        self._addresses: list[IAddress] = []
-        self.done: Deferred[Any] = Deferred()
-
-    def resolutionBegan(self, resolutionInProgress: IHostResolution) -> None:
-        """Do nothing, as no address is known yet."""
-
-    def addressResolved(self, address: IAddress) -> None:
-        self._addresses.append(address)
-
-    def resolutionComplete(self) -> None:
-        if not self.done.called:
-            self.done.callback(self._addresses)
 
 
 def _no_put(_url: str, _body: bytes, _headers: Mapping[str, str]) -> Deferred[int]:

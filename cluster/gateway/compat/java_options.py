@@ -16,6 +16,7 @@ import msgspec
 from twisted.logger import Logger
 
 from cluster.api.schemas import MEMORY_MIN, PROPERTIES_MAX
+from cluster.core.shared.private_text import PRIVATE
 from cluster.gateway.parsing.ignored_input import Ignored, ignored_headers
 from cluster.gateway.parsing.java_request import feature_release_of
 from cluster.gateway.parsing.system_properties import already_holds, property_error
@@ -78,7 +79,9 @@ class IgnoredOptions:
         shown = ascii(word[:_SHOWN])
         if shown not in self._logged and len(self._logged) < LOGGED_MAX:
             self._logged.add(shown)
-            self._log.warn("an option or a field that a client sends is ignored: {option}", option=shown)
+            self._log.warn(
+                "an option or a field that a client sends is ignored" + PRIVATE + "{option}", option=shown
+            )
 
 
 def read_options(

@@ -53,7 +53,8 @@ class Bridge:
         self._waiting: list[Deferred[None]] = []
         self.failure: Exception | None = None
         thread = Thread(target=self._run, name="mcp", daemon=True)
-        reactor.addSystemEventTrigger("before", "shutdown", self._stop)
+        # Not "before": in that phase the node drains, and calls still need their responses.
+        reactor.addSystemEventTrigger("during", "shutdown", self._stop)
         reactor.callWhenRunning(thread.start)
 
     async def answer(self, scope: Message, body: bytes) -> Response:

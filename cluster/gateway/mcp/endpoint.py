@@ -14,7 +14,7 @@ from typing import Any
 
 import msgspec
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import Deferred, succeed
 from twisted.logger import Logger
 from twisted.web.server import Request
 
@@ -23,8 +23,10 @@ from cluster.errors import JobError, Unavailable
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
+from cluster.gateway.jobs.jobs import shielded
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.mcp.asgi import Application, Bridge
+from cluster.gateway.parsing.json_body import check_json_limits
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.dependencies import RouteDependencies
@@ -32,7 +34,7 @@ from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.gateway.server.requests import body_of
-from cluster.wire.jobs import Refusal
+from cluster.wire.jobs import Reason, Refusal
 
 PATH = "/mcp"
 
@@ -60,6 +62,8 @@ class Mcp:
         # The protocol asks for this check of every request; the gateway's own leaves some to browsers.
         self._origins = Origins(dependencies.settings.cors_origins, lambda: dependencies.access.needed)
         self._bridge: Bridge | None = None
+        self._calls = 0
+        self._drained: Deferred[None] | None = None
         if importlib.util.find_spec("mcp") is None:
             self._log.warn("/mcp is not available: {why}", why=MISSING)
         else:
@@ -71,6 +75,18 @@ class Mcp:
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute(PATH, self._dependencies.authorization, refused),)
 
+    def drain(self, timeout_s: float) -> Deferred[None]:
+        """Return a Deferred that fires once all calls have their responses, or after the timeout.
+
+        The core's own drain ends earlier: a result still has to pass through the SDK's thread.
+        """
+        if not self._calls:
+            return succeed(None)
+        self._drained = Deferred()
+        return shielded(self._drained).addTimeout(
+            timeout_s, self._dependencies.node.clock, lambda _result, _timeout_s: None
+        )
+
     async def message(self, request: Request) -> Reply:
         """Respond to a message of the Model Context Protocol."""
         try:
@@ -80,6 +96,8 @@ class Mcp:
                 )
                 raise HttpProblem(HTTPStatus.FORBIDDEN, text)
             caller = self._dependencies.sender(request)
+            body = body_of(request)
+            check_json_limits(body)
             if self._bridge is None:
                 raise HttpProblem(HTTPStatus.NOT_IMPLEMENTED, MISSING)
         except HttpProblem as problem:
@@ -97,7 +115,14 @@ class Mcp:
             ],
             _CALLER: caller,
         }
-        response = await self._bridge.answer(scope, body_of(request))
+        self._calls += 1
+        try:
+            response = await self._bridge.answer(scope, body)
+        finally:
+            self._calls -= 1
+            if not self._calls and self._drained is not None:
+                drained, self._drained = self._drained, None
+                self._dependencies.node.clock.callLater(0, drained.callback, None)  # after the response
         return Reply(response.status, response.body, response.headers.get("content-type", TEXT))
 
     @asynccontextmanager
@@ -137,8 +162,9 @@ class Mcp:
         view = await self._bridge.in_reactor(known.node.view)
         result = result_of(response, lambda: view)
         if isinstance(result, Problem):
-            if isinstance(response.result, Refusal) and result.status == HTTPStatus.SERVICE_UNAVAILABLE:
-                raise NotTaken(result.detail, response.result.retry_after_s)
+            refusal = response.result if result.status == HTTPStatus.SERVICE_UNAVAILABLE else None
+            if isinstance(refusal, Refusal) and refusal.reason is not Reason.STOPPING:
+                raise NotTaken(result.detail, refusal.retry_after_s)
             if result.status == HTTPStatus.UNPROCESSABLE_ENTITY:
                 raise JobError(result.detail)
             raise Unavailable(f"{result.detail}; try again")

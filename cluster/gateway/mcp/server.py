@@ -9,7 +9,9 @@ from typing import Any, Protocol
 
 import msgspec
 from mcp.server.lowlevel import Server
+from mcp.shared.exceptions import MCPError
 from mcp_types import (
+    INVALID_PARAMS,
     CallToolRequestParams,
     CallToolResult,
     ListToolsResult,
@@ -78,7 +80,7 @@ def server_of(cluster: Cluster) -> Server[Any]:
                 return _on_response(format_environment(await cluster.runtimes()))
             if (tool := tools.get(params.name)) is None:
                 known = ", ".join((*tools, ENVIRONMENT))
-                return _failed(f"There is no tool `{params.name[:80]}`, only {known}.")
+                raise MCPError(INVALID_PARAMS, f"There is no tool `{params.name[:80]}`, only {known}.")
             arguments = read(params.arguments, tool.arguments)
             result = await _insisted(cluster, arguments.request(), context.request)
             return _on_response(tool.read(result, arguments.texts()))

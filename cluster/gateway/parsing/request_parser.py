@@ -6,7 +6,6 @@ from collections.abc import Callable
 from http import HTTPStatus
 
 import attrs
-import msgspec
 from msgspec import UNSET
 
 from twisted.web.server import Request
@@ -28,10 +27,6 @@ class ParsedRequest(JobRequest):
     """A decoded request; `has_tests` is whether it has `tests`, for the JSON paths in error messages."""
 
     has_tests: bool = False
-
-
-_JOB = msgspec.json.Decoder(JobAsked)
-_BATCHED = msgspec.json.Decoder(BatchedJob)
 
 
 @attrs.frozen
@@ -68,7 +63,7 @@ class RequestParser:
         body = json_of(body_of(request), *_kind_of(request))
         if body.lstrip(b" \t\r\n")[:1] == b"[":
             return body
-        return self._job(request, caller, decode_json(body, _JOB), _key_of(request))
+        return self._job(request, caller, decode_json(body, JobAsked), _key_of(request))
 
     def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request.
@@ -76,7 +71,7 @@ class RequestParser:
         Raises:
             HttpProblem: as `read` does.
         """
-        asked = decode_json(body, _BATCHED)
+        asked = decode_json(body, BatchedJob)
         return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
 
     def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> ParsedRequest:
@@ -93,7 +88,7 @@ class RequestParser:
         if tenant is None:
             # If the gateway has tokens, all clients without one share a queue: otherwise a client could get
             # more queues by inventing tenant names.
-            tenant = "" if len(self._access) else asked.tenant
+            tenant = "" if self._access.has_tenants else asked.tenant
         options = SubmitOptions(read_cache=read, write_cache=write, tenant=tenant, share=caller.share)
         return ParsedRequest(
             program, options, asked.progress, key, label=asked.label, has_tests=asked.tests is not UNSET

@@ -16,6 +16,7 @@ from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
+from cluster.gateway.parsing.json_body import parse_json
 from cluster.gateway.parsing.program_files import program_files
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
 from cluster.gateway.parsing.tests_request import UploadTarget, source_bytes, tests_of
@@ -25,8 +26,6 @@ from cluster.wire.jobs import Program, Upload
 
 RequestT = TypeVar("RequestT", bound=RunRequest)
 
-_DECODER = msgspec.json.Decoder(RunRequest)
-
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
     """Decode a body against the schema.
@@ -34,7 +33,7 @@ def read_request(body: bytes, content_type: str | None, content_encoding: str | 
     Raises:
         HttpProblem: 415 for another type; 400 if the body is not JSON; 422 if it breaks the schema.
     """
-    return decode_json(json_of(body, content_type, content_encoding), _DECODER)
+    return decode_json(json_of(body, content_type, content_encoding), RunRequest)
 
 
 def json_of(body: bytes, content_type: str | None, content_encoding: str | None) -> bytes:
@@ -55,14 +54,14 @@ def json_of(body: bytes, content_type: str | None, content_encoding: str | None)
     return body
 
 
-def decode_json(body: bytes, decoder: msgspec.json.Decoder[RequestT]) -> RequestT:
+def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
     """Decode JSON against the schema.
 
     Raises:
-        HttpProblem: 400 if it is not JSON; 422 if it breaks the schema.
+        HttpProblem: 400 if it is not JSON; 422 if it breaks the schema or the limits of `json_body`.
     """
     try:
-        return decoder.decode(body)
+        return parse_json(body, schema)
     except msgspec.ValidationError as error:
         raise invalid(*explain_validation_error(error, body)) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:

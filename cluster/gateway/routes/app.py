@@ -8,7 +8,7 @@ disconnect cancels the method at its `await`.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from http import HTTPStatus
 from types import MappingProxyType
 from typing import cast
@@ -33,6 +33,7 @@ from cluster.gateway.logs import (
     LINES_DEFAULT,
     LINES_MAX,
     LogStream,
+    PublicLogs,
     beginning,
 )
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
@@ -69,6 +70,7 @@ class NodeSite:
 
     def __init__(self, dependencies: NodeDependencies) -> None:
         self._dependencies = dependencies
+        self._logs = PublicLogs(dependencies.logs)
         self._followers = Quota(FOLLOWERS_MAX)
         self._outgoing = Outgoing(dependencies.clock)
         self.klein = Klein()
@@ -150,6 +152,10 @@ class NodeSite:
     def guard(self, request: Request) -> None:
         """Refuse clients that may not read the logs: here, every client may."""
 
+    def watch(self, _request: Request) -> Callable[[], object]:
+        """Abort a request if its token is revoked, until the returned function is called: here, never."""
+        return lambda: None
+
     def holder(self, request: Request) -> str:
         """Return the name under which quotas count this request: here, the client's address."""
         return address_of(request)
@@ -173,12 +179,12 @@ class NodeSite:
                 )
             return await self.peer_log(node, kind, lines, request.getHeader("Authorization"))
         if not follow or request.method == b"HEAD":
-            return Reply(HTTPStatus.OK, self._dependencies.logs.tail(kind, lines))
+            return Reply(HTTPStatus.OK, self._logs.tail(kind, lines))
         with within_quota(self._followers, self.holder(request), "streams of logs"):
             begin_stream(request, TEXT)
-            request.write(beginning(self._dependencies.logs.tail(kind, lines)))
+            request.write(beginning(self._logs.tail(kind, lines)))
             self._dependencies.observer.responded(f"/logs/{kind.value}", HTTPStatus.OK)
-            await LogStream(request, self._dependencies.logs, kind).done
+            await LogStream(request, self._logs, kind).done
         return None
 
     def _add(self, path: str, methods: set[str], endpoint: Endpoint) -> None:
@@ -186,6 +192,13 @@ class NodeSite:
         known = self.query_parameters.get((min(methods), path))
 
         async def handle(request: IRequest, **variables: str) -> bytes | None:
+            stop_watching = self.watch(cast(Request, request))
+            try:
+                return await respond(request, **variables)
+            finally:
+                stop_watching()
+
+        async def respond(request: IRequest, **variables: str) -> bytes | None:
             observer.opened(path)
             began = clock.seconds()
             if known is not None and request.args:
@@ -223,10 +236,14 @@ class NodeSite:
         return reply.body
 
     def _refuse(self, request: Request, path: str, reply: Reply) -> bytes:
+        return self._send(request, self._route_of(path), reply)
+
+    def _route_of(self, path: str) -> str:
+        """Return a path without the ids and other text of the client, for metrics and logs."""
         route = path
         for pattern, known in self.variables:
             route = pattern.sub(known, route)
-        return self._send(request, route if route in self._methods else OTHER, reply)
+        return route if route in self._methods else OTHER
 
     def failed(self, request: IRequest, failure: Failure) -> bytes:
         """Turn every error of every endpoint into a response."""
@@ -244,7 +261,7 @@ class NodeSite:
         else:
             problem = problem_of(ClusterError("unexpected"))
         if problem.status == HTTPStatus.INTERNAL_SERVER_ERROR:
-            self._log.failure("answering {path} failed", failure, path=path)
+            self._log.failure("answering {route} failed", failure, route=self._route_of(path))
         return self._refuse(known, path, problem_reply(problem, plain=path == COMPILE_AND_RUN))
 
     def _wrong_method(self, request: Request, path: str, error: MethodNotAllowed) -> bytes:

@@ -35,6 +35,7 @@ from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
 from cluster.gateway.jobs.storage.records import JobRecord, NewJob
+from cluster.gateway.parsing.json_body import BATCH_VALUES_MAX, parse_json
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply, problem_document, problem_of
 from cluster.gateway.routes.dependencies import RouteDependencies
@@ -61,7 +62,6 @@ _FAILED = frozenset(verdict.value for verdict in OURS)
 _VERDICTS = {"pending": frozenset({""}), "finished": _ENDED - _FAILED, "failed": _FAILED}
 """The verdicts of the jobs with each status; it is empty while a job is pending."""
 
-_RAW = msgspec.json.Decoder(list[msgspec.Raw])
 _Moment = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
@@ -165,7 +165,7 @@ class ManyJobRoutes:
 
 def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     try:
-        programs = _RAW.decode(body)
+        programs = parse_json(body, list[msgspec.Raw], values_max=BATCH_VALUES_MAX)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
     if not 1 <= len(programs) <= BATCH_MAX:

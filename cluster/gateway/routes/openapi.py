@@ -39,6 +39,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.logs import LINES_MAX
 from cluster.gateway.parsing.tests_request import NOT_FOR_UNIT_TESTS
 from cluster.gateway.problems import JSON, PROBLEM, Reply
+from cluster.gateway.routes.callback_key import CALLBACK_KEY, CallbackKey
 from cluster.gateway.routes.cluster_info import ClusterInfo
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.job_batches import CURSOR, PAGE_MAX
@@ -64,7 +65,7 @@ _EVENT_TYPES = {
 
 TYPES = (
     *(RunRequest, JobAsked, BatchedJob, BatchAnswer, JobList, DeletedJobs),
-    *(ProgramResult, Problem, FileInfo, Runtimes, Stats, ClusterInfo, *_EVENT_TYPES.values()),
+    *(ProgramResult, Problem, FileInfo, Runtimes, Stats, CallbackKey, ClusterInfo, *_EVENT_TYPES.values()),
 )
 
 _JOB_HEADERS = {
@@ -201,6 +202,15 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                 (401, 404, 429, 503),
                 guarded=True,
             ),
+        },
+        CALLBACK_KEY: {
+            "get": _operation(
+                "getCallbackKey",
+                "Return the key that verifies the Standard Webhooks signatures of the tenant's callbacks.",
+                {"200": _answer("The key of the request's token.", CallbackKey)},
+                (401, 404, 429),
+                guarded=True,
+            )
         },
         "/v1/runtimes": _read("getRuntimes", "List JDKs, libraries and limits.", Runtimes),
         "/v1/stats": _read("getStats", "Show throughput and latency of the last minutes.", Stats),

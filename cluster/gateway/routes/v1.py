@@ -14,6 +14,7 @@ from twisted.web.server import Request
 from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import JSON, Reply, encode_reply
+from cluster.gateway.routes.callback_key import CallbackKeyRoute
 from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FileRoutes
@@ -34,6 +35,7 @@ class Api:
         )
         self._files = FileRoutes(dependencies.jobs, access, maximum, settings.request_bytes)
         self._job_routes = JobRoutes(dependencies, self._reader, self._files.complete)
+        self._callback_key = CallbackKeyRoute(dependencies)
         dependencies.callbacks.describe.append(self._job_routes.describe)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
@@ -41,6 +43,7 @@ class Api:
             (RUN, "POST", self.run),
             *self._job_routes.endpoints(),
             *self._files.endpoints(),
+            *self._callback_key.endpoints(),
             ("/v1/runtimes", "GET", self.runtimes),
             ("/v1/stats", "GET", self.stats),
         )

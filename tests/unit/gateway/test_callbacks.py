@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import hmac
 import json
 import socket
@@ -12,27 +13,25 @@ from typing import Any
 import attrs
 import msgspec
 import pytest
+from standardwebhooks import Webhook, WebhookVerificationError
 
 from twisted.internet.address import IPv4Address
 from twisted.internet.error import ConnectError
 from twisted.internet.interfaces import IHostnameResolver
 from twisted.internet.protocol import Factory, Protocol
 from twisted.internet.testing import MemoryReactorClock, StringTransport
+from twisted.python.failure import Failure
 from zope.interface import implementer
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.gateway import ANYBODY
+from cluster.config.tokens import Token, digest_of
 from cluster.errors import ConfigError
 from cluster.gateway.callbacks.allowed_urls import NOT_ALLOWED, NOT_LISTED, Policy
-from cluster.gateway.callbacks.delivery import (
-    CONCURRENCY_MAX,
-    SIGNATURE,
-    SPARE_S,
-    Callbacks,
-    _ResolvingEndpoint,
-    callbacks_of,
-    guarded_put,
-)
+from cluster.gateway.callbacks.delivery import CONCURRENCY_MAX, SPARE_S, Callbacks, callbacks_of
+from cluster.gateway.callbacks.http_client import _ResolvingEndpoint, guarded_put
+from cluster.gateway.callbacks.signatures import SIGNATURE
+from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from tests.support.deferreds import failure_result_of, success_result_of
 from tests.unit.gateway.fakes import JOB, Gateway, returned
@@ -352,3 +351,79 @@ def test_a_key_that_others_can_read_is_refused(tmp_path: Path, mode: int, good: 
         return
     with pytest.raises(ConfigError, match=r"callback_key_file: .*chmod 600"):
         callbacks_of(settings, MemoryReactorClock(), read_secret)
+
+
+def receive(reactor: MemoryReactorClock, response: bytes) -> bytes:
+    """Accept the latest connection and respond; return the request."""
+    host, port, factory, *_rest = reactor.tcpClients[-1]
+    connection = StringTransport()
+    protocol = factory.buildProtocol(IPv4Address("TCP", host, port))
+    protocol.makeConnection(connection)
+    reactor.pump([0.0] * 3)
+    protocol.dataReceived(response)
+    return connection.value()
+
+
+def test_no_cookie_is_sent_back() -> None:
+    reactor = MemoryReactorClock()
+    reactor.nameResolver = _Names(["10.1.0.5"])
+    put = guarded_put(reactor, ALLOWED)
+    for _tenant in range(2):
+        status = put(URL, b"{}", {})
+        sent = receive(reactor, b"HTTP/1.1 200 OK\r\nSet-Cookie: session=ann\r\nContent-Length: 0\r\n\r\n")
+        assert (success_result_of(status), b"cookie" in sent.lower()) == (200, False)
+
+
+def test_each_admitted_address_is_tried() -> None:
+    """The first refuses, the second is not admitted, the third never responds."""
+    reactor = MemoryReactorClock()
+    reactor.nameResolver = _Names(["10.1.0.1", "127.0.0.1", "10.1.0.3", "10.1.0.4"])
+    status = guarded_put(reactor, ALLOWED)(URL, b"{}", {})
+    reactor.tcpClients[0][2].clientConnectionFailed(None, Failure(ConnectError()))
+    reactor.pump([0.3] * 3)
+    receive(reactor, b"HTTP/1.1 204 No Content\r\n\r\n")
+    assert success_result_of(status) == 204
+    assert [host for host, *_rest in reactor.tcpClients] == ["10.1.0.1", "10.1.0.3", "10.1.0.4"]
+
+
+def test_the_reference_library_verifies_with_the_tenants_keys_alone(gateway: Gateway) -> None:
+    tokens = [Token(name=secret[:3], sha256=digest_of(secret)) for secret in ("ann", "ann2", "bob")]
+    gateway.access.replace(tokens)
+    gateway.clock.advance(unix_seconds() - gateway.utc())  # the library checks the timestamp
+
+    def verifier(token: str) -> Webhook:
+        body = gateway.fetch("GET", "/v1/callback-key", headers={"Authorization": f"Bearer {token}"})[1]
+        return Webhook(json.loads(body)["key"])
+
+    old, new, other = map(verifier, ("ann", "ann2", "bob"))
+    sent = msgspec.json.encode({"source": "class A {}", "callback": URL})
+    gateway.fetch(
+        "POST",
+        "/v1/jobs",
+        data=sent,
+        headers={"Content-Type": "application/json", "Authorization": "Bearer ann"},
+    )
+    gateway.answer(returned(b"x"))
+    _url, body, first, status = gateway.puts.pop()
+    assert old.verify(body, first)["job"] == new.verify(body, first)["job"] == JOB
+    for wrong in (other, Webhook(b"0123456789abcdef")):
+        with pytest.raises(WebhookVerificationError):
+            wrong.verify(body, first)
+
+    gateway.access.replace(tokens[1:])
+    status.callback(500)
+    gateway.clock.advance(1)
+    _url, body, retry, _status = gateway.puts.pop()
+    assert retry["webhook-id"] == first["webhook-id"]
+    assert int(retry["webhook-timestamp"]) == int(first["webhook-timestamp"]) + 1
+    new.verify(body, retry)
+    with pytest.raises(WebhookVerificationError):
+        old.verify(body, retry)
+
+
+def test_without_a_token_the_gateways_key_signs(gateway: Gateway) -> None:
+    gateway.clock.advance(unix_seconds() - gateway.utc())
+    finish(gateway)
+    _url, body, headers, _status = gateway.puts.pop()
+    key = "whsec_" + base64.b64encode(b"0123456789abcdef").decode()
+    assert Webhook(key).verify(body, headers)["job"] == JOB

@@ -16,7 +16,7 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned, RequestArrived
-from cluster.gateway.callbacks.delivery import SIGNATURE
+from cluster.gateway.callbacks.signatures import SIGNATURE
 from cluster.gateway.compat.judge0.parameters import UNEVEN
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Timestamps, document
 from cluster.gateway.compat.judge0.translate import Submission
@@ -662,7 +662,10 @@ def test_a_callback_is_signed_and_holds_the_default_attributes(gateway: Gateway)
     decoded = json.loads(sent)
     assert (tuple(decoded), decoded["stdout"]) == (DEFAULT_FIELDS, "eA==\n")
     signature = hmac.new(b"0123456789abcdef", sent, hashlib.sha256).hexdigest()
-    assert headers == {"Content-Type": "application/json", SIGNATURE: f"sha256={signature}"}
+    assert {name: headers[name] for name in ("Content-Type", SIGNATURE)} == {
+        "Content-Type": "application/json",
+        SIGNATURE: f"sha256={signature}",
+    }
     answer.callback(200)
     assert gateway.callbacks.sent == 1
 

@@ -80,8 +80,15 @@ def test_an_error_of_the_cluster_is_the_tools_response(error: Exception, told: s
 
 
 def test_an_unknown_tool_and_an_unknown_argument_are_named() -> None:
-    assert answer(Cluster(), "run_python", {}) == (
-        True,
+    from mcp.shared.exceptions import MCPError
+
+    with pytest.RaisesGroup(MCPError, flatten_subgroups=True, allow_unwrapped=True) as caught:
+        answer(Cluster(), "run_python", {})
+    error: Any = caught.value
+    while isinstance(error, ExceptionGroup):
+        error = error.exceptions[0]
+    assert (error.code, error.message) == (
+        -32602,
         "There is no tool `run_python`, only run_java, run_junit, java_environment.",
     )
     assert answer(Cluster(), "java_environment", {"x": 1})[1].startswith(

@@ -275,6 +275,6 @@ def test_each_refused_origin_is_logged_once_and_no_more_than_some(monkeypatch: p
     lines = [formatEvent(event) for event in events]
     assert len(lines) == 3
     assert lines[0] == (
-        "pages of https://1.example may not call this gateway: "
+        "a web page is refused [private] pages of https://1.example may not call this gateway: "
         "`gateway.cors_origins` lists the permitted ones"
     )

@@ -231,7 +231,7 @@ def test_warnings_and_failures_go_into_both_logs(logs: NodeLogs, logged_failures
     summary = logs.tail(Level.SUMMARY, 9).decode().splitlines()
     assert summary == [
         f"{STAMP} warn: disk is 99 % full",
-        f"{STAMP} critical: reading x: ValueError: bad | number",
+        f"{STAMP} critical: reading x: ValueError [private] bad | number",
     ]
     verbose = logs.tail(Level.VERBOSE, 9).decode()
     assert "Traceback" in verbose

@@ -16,6 +16,7 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
+from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers
@@ -139,8 +140,10 @@ class Jobe:
                 "put: the file id must be 8 to 128 letters and digits", HTTPStatus.BAD_REQUEST
             )
         try:
-            sent = msgspec.json.decode(json_of(body_of(request)), type=_Upload)
-        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+            sent = parse_json(json_of(body_of(request)), _Upload)
+        except JsonLimitError as error:
+            return encode_reply(f"put: {error}", HTTPStatus.BAD_REQUEST)
+        except (msgspec.DecodeError, UnicodeDecodeError):
             return encode_reply("put: missing file_contents parameter", HTTPStatus.BAD_REQUEST)
         try:
             data = binascii.a2b_base64(sent.file_contents, strict_mode=True)

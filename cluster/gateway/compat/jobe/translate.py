@@ -22,6 +22,7 @@ from cluster.gateway.compat.submitted_files import is_source_name, size_error, s
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
+from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.suite_results import as_run
 from cluster.java_source import read_declarations
 from cluster.limits import Limits
@@ -228,8 +229,10 @@ def valid_file_id(file_id: str) -> bool:
 
 def _run_spec(body: bytes) -> dict[str, Any]:
     try:
-        data = msgspec.json.decode(json_of(body))
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        data = parse_json(json_of(body))
+    except JsonLimitError as error:
+        raise JobeError(f"Non-JSON post data received: {error}") from error
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
         raise JobeError("Non-JSON post data received") from error
     if not isinstance(data, dict):
         raise JobeError("Non-JSON post data received")

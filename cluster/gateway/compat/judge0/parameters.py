@@ -15,6 +15,7 @@ from werkzeug.exceptions import RequestEntityTooLarge
 from werkzeug.formparser import FormDataParser
 from werkzeug.http import parse_options_header
 
+from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.parsing.source_request import FORMS
 from cluster.text_files import json_of
 
@@ -86,8 +87,10 @@ def _text(data: bytes) -> str:
 
 def _decoded(body: bytes) -> Parameters:
     try:
-        data = msgspec.json.decode(json_of(body))
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        data = parse_json(json_of(body))
+    except JsonLimitError as error:
+        raise ValueError(error.detail) from error
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
         raise ValueError(NO_JSON) from error
     if not isinstance(data, dict):
         raise ValueError(NO_JSON)  # one kind of error for one kind of refusal

@@ -21,6 +21,7 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
+from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.suite_results import as_run
 from cluster.java_source import read_declarations
 from cluster.limits import Limits, written
@@ -243,8 +244,8 @@ def execution_of(response: JobResponse, version: str) -> Execution:
 
 def _decoded(body: bytes) -> dict[str, Any]:
     try:
-        asked = msgspec.json.decode(json_of(body))
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+        asked = parse_json(json_of(body))
+    except (msgspec.DecodeError, UnicodeDecodeError, JsonLimitError) as error:
         raise PistonError(f"the body is not JSON: {error}") from error
     if not isinstance(asked, dict):
         raise PistonError("language is required as a string")

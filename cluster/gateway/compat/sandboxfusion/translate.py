@@ -16,6 +16,7 @@ from cluster.gateway.compat.submitted_files import size_error, sort_contents
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
+from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.java_source import read_declarations
 from cluster.limits import MIB, Limits
 from cluster.text_files import json_of
@@ -162,9 +163,7 @@ def call_of(
     )
     if words := size_error(program, source_bytes):
         raise Unprocessable(words, "code")
-    report_unknown(
-        msgspec.json.decode(json_of(body), type=dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored
-    )
+    report_unknown(parse_json(json_of(body), dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored)
     if asked.fetch_files:
         ignored("fetch_files")
     return Call(program, _memory(asked, maximum))
@@ -172,7 +171,7 @@ def call_of(
 
 def _decoded(body: bytes) -> RunCode:
     try:
-        return msgspec.json.decode(json_of(body), type=RunCode, strict=False)
+        return parse_json(json_of(body), RunCode, strict=False)
     except msgspec.ValidationError as error:
         text = str(error)
         place = _PLACE.search(text)
@@ -180,7 +179,7 @@ def _decoded(body: bytes) -> RunCode:
         if missing := _MISSING.match(text):
             raise Unprocessable("Field required", *names, missing[1], kind="missing") from error
         raise Unprocessable(_PLACE.sub("", text), *names) from error
-    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
+    except (msgspec.DecodeError, UnicodeDecodeError, JsonLimitError) as error:
         raise Unprocessable(f"JSON decode error: {error}", kind="json_invalid") from error
 
 

@@ -1,0 +1,55 @@
+"""`GET /v1/callback-key`: the key with which a tenant verifies its callbacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from http import HTTPStatus
+
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.gateway.callbacks.signatures import KEYS_MAX
+from cluster.gateway.problems import HttpProblem, Reply, encode_reply
+from cluster.gateway.routes.dependencies import RouteDependencies
+from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.server.requests import caller_of
+
+CALLBACK_KEY = "/v1/callback-key"
+
+
+class CallbackKey(msgspec.Struct, frozen=True):
+    """The key that signs the callbacks of a tenant.
+
+    Attributes:
+        key: the secret for a library of Standard Webhooks. It is valid as long as the request's token.
+    """
+
+    key: str
+
+
+class CallbackKeyRoute:
+    """The endpoint."""
+
+    def __init__(self, dependencies: RouteDependencies) -> None:
+        self._access = dependencies.access
+        self._signer = dependencies.callbacks.signer
+        self._signer.digests_of = self._access.digests_of
+        self._enabled = bool(dependencies.settings.compat.callback_allow)
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        return ((CALLBACK_KEY, "GET", self.get),)
+
+    async def get(self, request: Request) -> Reply:
+        """Return the key of the request's token."""
+        caller = caller_of(request, self._access)
+        self._access.read(caller)
+        if caller.name is None:
+            raise self._access.refusal("a callback key needs a token: `Authorization: Bearer TOKEN`")
+        if not self._enabled:
+            text = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
+            raise HttpProblem(HTTPStatus.NOT_FOUND, text)
+        if (key := self._signer.export_key(caller.name, caller.digest)) is None:
+            text = f"only the newest {KEYS_MAX} tokens of a tenant have a callback key: use one of them"
+            raise HttpProblem(HTTPStatus.NOT_FOUND, text)
+        return encode_reply(CallbackKey(key))
