@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import os
 import re
+import signal
 import sys
-from collections.abc import Callable, Iterator
+import textwrap
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +18,7 @@ import msgspec
 
 from cluster import client
 from cluster.api.schemas import (
+    SOURCE_ENDING,
     STDIN_MAX,
     LimitsAsked,
     OutputEvent,
@@ -32,13 +36,17 @@ from cluster.cli.class_path import (
 )
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
-from cluster.cli.sources import files_of, read_data, read_sources, sources_of
+from cluster.cli.source_finder import choose_start, find_sources
+from cluster.cli.sources import common_names, files_of, read_data, read_sources, sources_of
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.errors import JobError, Unavailable
-from cluster.wire.jobs import Verdict
+from cluster.java_source import read_declarations
+from cluster.wire.jobs import TestVerdict, Verdict
 
 _FILE_NAME = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)
 """Matches the file name in a message of the compiler, and in a note about the whole file."""
+
+_FRAME = re.compile(r"\s*at |Caused by: ")
 
 EXIT_PROGRAM_FAILED = 1
 EXIT_SIGNALLED = 128
@@ -91,7 +99,7 @@ def _parse_properties(
     "--stdin",
     "stdin",
     type=click.File("rb"),
-    help="File with the standard input.  [default: this command's own, unless it is a terminal]",
+    help="File with the standard input.  [default: this command's own]",
 )
 @click.option(
     "--limit",
@@ -171,20 +179,22 @@ def run(
 ) -> None:
     """Compile and run Java source files on the cluster.
 
-    The program gets the arguments after -- and the standard input. Files that are no Java sources are data:
-    the program finds them in its working directory, by their paths from the nearest common folder. From a
-    folder, all files are sent except hidden files and compiled classes. Jars go on the class path. If you
-    name a pom.xml or a Gradle script, so do its dependencies.
+    The program gets the arguments after -- and the standard input. In a terminal, it reads your typing.
+    Further sources that the named ones use are found as javac finds them.
+
+    Files that are no Java sources are data: the program finds them in its working directory, by their paths
+    from the nearest common folder. From a folder, all files are sent except hidden files and compiled
+    classes. Jars go on the class path. If you name a pom.xml or a Gradle script, so do its dependencies.
 
     Output appears while the program runs. Ctrl-C cancels the program. If the gateway requires a token, set
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
 
     The exit status is that of the program. It is 1 if the program does not compile or exceeds a limit, 65 if
-    the gateway refuses the request, and 75 if the cluster is unavailable.
+    the gateway refuses the request, and 75 if the cluster is unavailable. After Ctrl-C in a terminal it is 130.
     """
     found = files_of(files)
     sources = sources_of(found, files)
-    texts = read_sources(sources)
+    texts, start = _read_with_needed(sources, files)
     named_jars = select_jars(found)
     class_path = build_class_path([*jars, *named_jars], coordinates, files)
     data = read_data(found, [*sources, *select_unnamed(named_jars, texts.values())])
@@ -194,6 +204,7 @@ def run(
         "args": ctx.meta.get("rest", ()),
         "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
         "limits": limits,
+        **({} if main_class else start),
     }
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
     # Only the given options are sent: a gateway of an earlier release rejects fields that it does not know.
@@ -207,6 +218,10 @@ def run(
     where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
 
     def attempt() -> ProgramResult:
+        if stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty():
+            result = _run_interactively(where, request, list(texts.values()), fresh=fresh, token=token)
+            if result is not None:
+                return result
         if not as_json:
             return _follow(client.follow_program(where, request, fresh=fresh, token=token))
         with _spinner():
@@ -216,13 +231,45 @@ def run(
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
-        _show(result, sources)
+        _show(result, sources if len(texts) == 1 else [])
         compiler_text = result.compilation.text if result.compilation else ""
         if hint := result.hint or unread_build_hint(found, files, compiler_text):
             click.echo(f"hint: {hint}", err=True)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
+
+
+def _read_with_needed(sources: list[Path], given: Sequence[Path]) -> tuple[dict[str, str], dict[str, object]]:
+    """Return the texts of the sources, with those that they need, and the fields for the entry point."""
+    texts = read_sources(sources)
+    by_file = dict(zip(sources, texts.values(), strict=True))
+    named = {file: text for file, text in by_file.items() if file in given}
+    needed = find_sources(named, by_file)
+    if not needed:
+        return texts, {}
+    if len(sources) == 1:  # a single file may have any name
+        file, text = by_file.popitem()
+        by_file[file.with_name(f"{read_declarations(text).public or file.stem}{SOURCE_ENDING}")] = text
+    by_file |= needed
+    names = common_names([Path(os.path.abspath(file)) for file in by_file])
+    return dict(zip(names, by_file.values(), strict=True)), choose_start(named, needed)
+
+
+def _run_interactively(
+    gateway: str, request: dict[str, Any], sources: list[str], *, fresh: bool, token: str | None
+) -> ProgramResult | None:
+    """Run a program that reads from the terminal; return None if the cluster does not support that."""
+    from cluster.cli.terminal_dialogue import reads_keyboard, run_in_terminal  # only terminals need wsproto
+
+    try:
+        return run_in_terminal(gateway, request, sources, fresh=fresh, token=token)
+    except KeyboardInterrupt:
+        raise click.exceptions.Exit(EXIT_SIGNALLED + signal.SIGINT) from None
+    except client.NotInteractive as error:
+        if reads_keyboard(sources):
+            click.echo(f"warning: {error}. The program gets no input, unless you use --stdin", err=True)
+        return None
 
 
 def _follow(events: Iterator[OutputEvent | RestartedEvent | ProgramResult]) -> ProgramResult:
@@ -344,6 +391,8 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
             click.echo(("null" if one.value is None else one.value).encode())
     if compilation is not None and compilation.text:
         click.echo(_restore_file_name(compilation.text, sources), err=True, nl=False)
+    for failure in _list_failed_tests(result):
+        click.echo(failure, err=True)
     for warning in _list_warnings(result):
         click.echo(f"warning: {warning}", err=True)
     run = _deciding_run(result)
@@ -352,6 +401,18 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
         return  # the program's own output or exit status explains it
     if result.verdict is not Verdict.COMPILE_ERROR or not (compilation and compilation.text):
         click.echo(f"{result.verdict}: {result.message}".removesuffix(": "), err=True)
+
+
+def _list_failed_tests(result: ProgramResult) -> Iterator[str]:
+    """Yield each unit test that did not pass, with its message, its stack frames and its output."""
+    for test in result.unit_tests or ():
+        if test.verdict in {TestVerdict.PASSED, TestVerdict.SKIPPED}:
+            continue
+        yield f"{test.verdict}: {test.test_class}.{test.name}"
+        frames = [line.strip() for line in test.trace.splitlines() if _FRAME.match(line)]
+        output = ["standard output:", textwrap.indent(test.stdout.rstrip(), "    ")] if test.stdout else []
+        if details := "\n".join(filter(None, [test.message, *frames, *output])):
+            yield textwrap.indent(details, "    ")
 
 
 def _list_warnings(result: ProgramResult) -> Iterator[str]:

@@ -87,7 +87,7 @@ def read_sources(files: Sequence[Path]) -> dict[str, str]:
         JobError: a file can't be read as text, or the files have no folder in common.
     """
     names = common_names([Path(os.path.abspath(file)) for file in files])
-    return {name: _text(file) for name, file in zip(names, files, strict=True)}
+    return {name: read_source(file) for name, file in zip(names, files, strict=True)}
 
 
 def common_names(files: Sequence[PurePath]) -> list[str]:
@@ -102,7 +102,8 @@ def common_names(files: Sequence[PurePath]) -> list[str]:
     raise JobError("the files are on different drives: put them into one folder")
 
 
-def _text(file: Path) -> str:
+def read_source(file: Path) -> str:
+    """Return the text of a source file, with line feeds; raise JobError if it can't be read as text."""
     try:
         return text_of(file.read_bytes()).replace("\r\n", "\n").replace("\r", "\n")
     except OSError as error:

@@ -9,6 +9,7 @@
 not load Twisted.
 """
 
+from cluster.api.interactive import Compiled, Output, Restarted, Waiting
 from cluster.api.schemas import (
     BatchAnswer,
     CompareAsked,
@@ -47,7 +48,7 @@ from cluster.client.encoding import (
     input_of,
     new_key,
 )
-from cluster.client.errors import Refused, Rejected, Unfinished
+from cluster.client.errors import NotInteractive, Refused, Rejected, Unfinished
 from cluster.client.retry import Retry
 from cluster.client.session import Client
 from cluster.wire.jobs import Diagnostic, Verdict
@@ -62,6 +63,7 @@ __all__ = (
     "ClusterView",
     "CompareAsked",
     "CompilationResult",
+    "Compiled",
     "DataAsked",
     "Diagnostic",
     "HelperAsked",
@@ -70,11 +72,14 @@ __all__ = (
     "JobRow",
     "LimitsAsked",
     "NodeView",
+    "NotInteractive",
+    "Output",
     "ProgramParts",
     "ProgramResult",
     "Refused",
     "Rejected",
     "Reply",
+    "Restarted",
     "Retry",
     "RunResult",
     "TestInput",
@@ -82,6 +87,7 @@ __all__ = (
     "UnitTestsAsked",
     "Uploaded",
     "Verdict",
+    "Waiting",
     "content_of",
     "follow_program",
     "input_of",

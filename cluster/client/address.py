@@ -30,6 +30,12 @@ class Proxy(NamedTuple):
     url: str
     headers: dict[str, str]
 
+    def tunnel_request(self, host: str, port: int) -> bytes:
+        """Return the CONNECT request for a server."""
+        target = f"[{host}]:{port}" if ":" in host else f"{host.encode('idna').decode()}:{port}"
+        headers = "".join(f"{name}: {value}\r\n" for name, value in {"Host": target, **self.headers}.items())
+        return f"CONNECT {target} HTTP/1.1\r\n{headers}\r\n".encode()
+
 
 def normalize_url(text: str) -> str:
     """Return an address as a base URL: `host:8888/java/` becomes `http://host:8888/java`.

@@ -154,7 +154,7 @@ def follow_program(
     """
     headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
     call = Call("POST", "/v1/run", Response, headers, msgspec.json.encode(request))
-    attempts, job = _attempts(gateway), ""
+    attempts, job = create_attempts(gateway), ""
     while True:
         try:
             with _stream_lines(gateway, call, patience_s, _EVENT_STREAM) as lines:
@@ -231,11 +231,12 @@ def send_to(node: str, call: Call[T], timeout_s: float, cancellation: Cancellati
     """Send a request to one node, and decode the response."""
     from cluster.client.transport import send  # urllib3 is slow to import
 
-    with _explain_errors(node):
-        return send(call, _attempts(node), timeout_s, cancellation=cancellation)
+    with explain_errors(node):
+        return send(call, create_attempts(node), timeout_s, cancellation=cancellation)
 
 
-def _attempts(node: str) -> Attempts:
+def create_attempts(node: str) -> Attempts:
+    """Return the command line's retry policy for one request."""
     return Attempts(Gateways(node), RETRY, retryable=ResponseLost)
 
 
@@ -246,7 +247,7 @@ def _stream_lines(
     """Make one attempt, and yield the lines of a successful response."""
     from cluster.client.transport import open_stream, read_lines, read_response  # as in `send_to`
 
-    with _explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
+    with explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
         if stream.status != HTTPStatus.OK:
             raise_for_status(read_response(stream), call.path)
         if not (content_type := stream.headers.get("Content-Type", "")).startswith(media_type):
@@ -255,7 +256,7 @@ def _stream_lines(
 
 
 @contextlib.contextmanager
-def _explain_errors(node: str) -> Iterator[None]:
+def explain_errors(node: str) -> Iterator[None]:
     """Give connection errors the messages and exit statuses of the command line."""
     try:
         yield

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import Generic, Literal, TypedDict, TypeVar, cast
+from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
 from urllib.parse import quote, urlencode
 
 import msgspec
 
+from cluster.api.interactive import CONNECT, Start
 from cluster.api.schemas import (
     BatchAnswer,
     DeletedJobs,
@@ -78,6 +79,19 @@ class Calls(msgspec.Struct, frozen=True):
         jars: dict[str, LocalJar] = {}
         body = encode_request(source, _hash_jars(parts, jars))
         return Call("POST", "/v1/run", ProgramResult, headers, body, jars=jars)
+
+    def connect(self, source: str, parts: ProgramParts, *, fresh: bool) -> Call[Any]:
+        """Build the handshake of an interactive run; its body is the first message."""
+        jars: dict[str, LocalJar] = {}
+        call = self.connect_encoded(encode_request(source, _hash_jars(parts, jars)), fresh=fresh)
+        return msgspec.structs.replace(call, jars=jars)
+
+    def connect_encoded(self, request: bytes, *, fresh: bool) -> Call[Any]:
+        """Build the same for the JSON of a `RunRequest`."""
+        headers = {"Authorization": f"Bearer {self.token}"} if self.token else {}
+        return Call(
+            "GET", CONNECT, object, headers, msgspec.json.encode(Start(msgspec.Raw(request), fresh=fresh))
+        )
 
     def submit(self, source: str, parts: ProgramParts, key: str) -> Call[JobDocument]:
         """Build the request to submit a program; without a `key` it gets a new one."""

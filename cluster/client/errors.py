@@ -57,6 +57,10 @@ class Rejected(JobError):
         self.detail = detail
 
 
+class NotInteractive(Unavailable):
+    """The gateway, its proxy or its workers do not support interactive programs; `run` may work."""
+
+
 class Unfinished(Unavailable):
     """The cluster did not finish a program, such as one that reached its deadline.
 

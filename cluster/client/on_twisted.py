@@ -12,12 +12,14 @@ from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
 from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeout
+from twisted.internet.endpoints import connectProtocol
 from twisted.internet.error import ConnectError, ConnectingCancelledError, ConnectionClosed
 from twisted.internet.protocol import Protocol, connectionDone
 from twisted.internet.task import deferLater
 from twisted.internet.threads import deferToThreadPool
 from twisted.python.failure import Failure
 from twisted.web.client import (
+    URI,
     HTTPConnectionPool,
     RequestGenerationFailed,
     RequestTransmissionFailed,
@@ -28,12 +30,14 @@ from twisted.web.client import (
 from twisted.web.http import PotentialDataLoss
 from twisted.web.http_headers import Headers
 
+from cluster.api.interactive import CONNECT
 from cluster.api.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Rejected, Response, Unreachable
 from cluster.client.jars import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
 
@@ -108,7 +112,8 @@ class TwistedClient:
         retry: the retry policy.
         ca_file: a PEM file with the CAs that may sign the gateways' certificates; by default
             $JAVACLUSTER_CA_FILE, or the system's CAs.
-        http: sends the requests; by default a new one, whose connections `close` ends.
+        http: sends the requests, except those of `connect`; by default a new one, whose connections
+            `close` ends.
     """
 
     def __init__(
@@ -130,7 +135,8 @@ class TwistedClient:
         self._retry = retry or Retry()
         self._patience_s = patience_s
         self._pool = HTTPConnectionPool(reactor)
-        self._http = http or HTTPClient(EnvironmentAgent(reactor, self._pool, ca_file))
+        self._agent = EnvironmentAgent(reactor, self._pool, ca_file)
+        self._http = http or HTTPClient(self._agent)
 
     def run(
         self,
@@ -142,6 +148,12 @@ class TwistedClient:
     ) -> Deferred[ProgramResult]:
         """Run a program; fires with its result, or fails as `session.Client.run` raises."""
         return self._start(self._calls.run(source, parts, key, fresh=fresh))
+
+    def connect(
+        self, source: str = "", *, fresh: bool = False, **parts: Unpack[ProgramParts]
+    ) -> Deferred[TwistedDialogue]:
+        """Start a program that gets its input while it runs; see `session.Client.connect`."""
+        return self._start(self._calls.connect(source, parts, fresh=fresh))
 
     def submit(
         self,
@@ -286,12 +298,23 @@ class TwistedClient:
                     await deferLater(self._reactor, delay_s)
 
     async def _attempt(self, url: str, call: Call[T]) -> T:
+        if call.path == CONNECT:
+            return cast(T, await self._open_dialogue(url, call))
         exchange: Deferred[Response] = Deferred.fromCoroutine(self._exchange(url, call))
         try:
             response = await exchange.addTimeout(self._patience_s, self._reactor)
         except DeferredTimeout as error:
             raise Unreachable(url, "no response in time") from error
         return decode_response(response, call.response_type, call.path)
+
+    async def _open_dialogue(self, url: str, call: Call[Any]) -> TwistedDialogue:
+        dialogue = TwistedDialogue(self._reactor, url, call, self._patience_s)
+        try:
+            await connectProtocol(self._agent.endpointForURI(URI.fromBytes(url.encode())), dialogue)
+        except (*_CONNECTION_ERRORS, DeferredTimeout) as error:
+            raise Unreachable(url, str(error)) from error
+        await dialogue.wait_until_started()
+        return dialogue
 
     async def _exchange(self, url: str, call: Call[T]) -> Response:
         """Send one request and read the whole response."""

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar, Unpack, cast
 
+from cluster.api.interactive import CONNECT
 from cluster.api.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
@@ -20,6 +21,7 @@ from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import ClusterError
 
 if TYPE_CHECKING:
+    from cluster.client.dialogue import Dialogue
     from cluster.client.grading import Kept
     from cluster.grading.assignment import Assignment
     from cluster.grading.grades import Grade
@@ -80,6 +82,14 @@ class Client:
             RemoteProtocolError: the gateway failed, or the server is not a gateway.
         """
         return self._send(self._calls.run(source, parts, key, fresh=fresh))
+
+    def connect(self, source: str = "", *, fresh: bool = False, **parts: Unpack[ProgramParts]) -> Dialogue:
+        """Start a program that gets its input while it runs; return once it is compiled.
+
+        Arguments and errors are those of `run`; `NotInteractive` means that only `run` is supported.
+        """
+        dialogue: Dialogue = self._send(self._calls.connect(source, parts, fresh=fresh))
+        return dialogue
 
     def submit(
         self,
@@ -203,4 +213,8 @@ class Client:
         from cluster.client.transport import send  # urllib3 is slow to import
 
         attempts = Attempts(self._gateways, retry or self._retry, call.search)
+        if call.path == CONNECT:
+            from cluster.client.dialogue import open_dialogue  # other calls don't need wsproto
+
+            return cast(T, open_dialogue(call, attempts, self._patience_s, self._sleep, self._ca_file))
         return send(call, attempts, self._patience_s, self._sleep, ca_file=self._ca_file)

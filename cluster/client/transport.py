@@ -116,7 +116,7 @@ def open_stream(
     except (HTTPError, OSError) as error:
         if stream is not None:
             raise ResponseLost(f"the connection to {url} broke during the response: try again") from error
-        raise _translate_error(error, url, proxy) from error
+        raise translate_error(error, url, proxy) from error
     finally:
         if stream is not None:
             stream.close()
@@ -137,7 +137,7 @@ def _hook_connect(pool: Any, timeout_s: float | None, cancellation: Cancellation
     pool.ConnectionCls = Connection
 
 
-def _translate_error(error: BaseException, url: str, proxy: Proxy | None) -> Refused:
+def translate_error(error: BaseException, url: str, proxy: Proxy | None) -> Refused:
     """Return the exception for a connection that failed before the response, with its root cause."""
     while isinstance(error, HTTPError) and (cause := error.__cause__ or error.__context__):
         error = cause

@@ -54,14 +54,16 @@ class EnvironmentAgent:
         return response
 
     def endpointForURI(self, uri: URI) -> Any:
-        """Return an endpoint that speaks TLS with the gateway through a tunnel."""
+        """Return an endpoint for a byte stream to the gateway: through a tunnel, if there is a proxy."""
         proxy, host = find_proxy(uri.toBytes().decode()), uri.host.decode()
-        assert proxy is not None  # noqa: S101 (for the type checker: `request` has found it)
-        target = f"[{host}]:{uri.port}" if ":" in host else f"{host}:{uri.port}"
-        headers = "".join(f"{name}: {value}\r\n" for name, value in {"Host": target, **proxy.headers}.items())
-        request = f"CONNECT {target} HTTP/1.1\r\n{headers}\r\n".encode()
-        tunnel: Any = _Tunnel(self._reactor, self._endpoint(proxy), request)
-        return wrapClientTLS(self.creatorForNetloc(uri.host, uri.port), tunnel)
+        endpoint: Any
+        if proxy is None:
+            endpoint = HostnameEndpoint(self._reactor, host, uri.port, CONNECT_S)
+        else:
+            endpoint = _Tunnel(self._reactor, self._endpoint(proxy), proxy.tunnel_request(host, uri.port))
+        if uri.scheme == b"https":
+            return wrapClientTLS(self.creatorForNetloc(uri.host, uri.port), endpoint)
+        return endpoint
 
     def creatorForNetloc(self, hostname: bytes, port: int) -> Any:
         """Return the TLS options that verify a gateway."""

@@ -1,0 +1,88 @@
+"""Connects a running program to the terminal, for `javacluster run`."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import sys
+import threading
+import time
+from collections.abc import Iterable, Mapping
+from typing import Any, cast
+
+import click
+import msgspec
+
+from cluster.api.interactive import INPUT_BYTES_MAX, Output, Restarted, Waiting
+from cluster.api.schemas import ProgramResult
+from cluster.client.blocking import create_attempts, explain_errors
+from cluster.client.calls import PATIENCE_S, Calls
+from cluster.client.dialogue import Dialogue, open_dialogue
+from cluster.errors import JobError
+from cluster.java_source import strip_code
+
+_POLLS = re.compile(r"\.\s*+(?:available|ready)\s*+\(")
+_READS = re.compile(r"\bSystem\s*+\.\s*+(?:in|console)\b|\breadln\b")
+
+
+def reads_keyboard(sources: Iterable[str]) -> bool:
+    """Whether the sources refer to standard input."""
+    return any(_READS.search(strip_code(text)) for text in sources)
+
+
+def run_in_terminal(
+    gateway: str, request: Mapping[str, Any], sources: Iterable[str], *, fresh: bool, token: str | None
+) -> ProgramResult:
+    """Run a program with the terminal as its standard input and output.
+
+    Raises:
+        NotInteractive: the cluster can't; nothing was printed or read.
+    """
+    call = Calls(token or "").connect_encoded(msgspec.json.encode(request), fresh=fresh)
+    with explain_errors(gateway):
+        dialogue = open_dialogue(call, create_attempts(gateway), PATIENCE_S, time.sleep)
+    polls = any(_POLLS.search(strip_code(text)) for text in sources if reads_keyboard([text]))
+    keyboard = _Keyboard(dialogue, eager=polls)
+    with dialogue:
+        for event in dialogue:
+            if isinstance(event, Output):
+                stream = (sys.stdout if event.stream == "stdout" else sys.stderr).buffer
+                stream.write(event.data)
+                stream.flush()
+            elif isinstance(event, Waiting):
+                keyboard.request_line()
+            elif isinstance(event, Restarted):
+                click.echo(f"\njavacluster: {event.reason}", err=True)
+    return cast(ProgramResult, dialogue.result)
+
+
+class _Keyboard:
+    """A thread that sends typed lines to the program.
+
+    As with `java`, the terminal is read only when the program reads: so lines typed ahead are left to the
+    shell, and a background job is not stopped. `eager` is for programs that poll, which never wait.
+    """
+
+    def __init__(self, dialogue: Dialogue, *, eager: bool) -> None:
+        self._dialogue = dialogue
+        self._eager = eager
+        self._wanted = threading.Event()
+        if eager:
+            self._wanted.set()
+        threading.Thread(target=self._forward, daemon=True).start()
+
+    def request_line(self) -> None:
+        self._wanted.set()
+
+    def _forward(self) -> None:
+        # Unbuffered: a daemon thread that holds the buffer's lock aborts the interpreter at its exit.
+        terminal = cast(Any, sys.stdin.buffer).raw
+        while self._wanted.wait():
+            try:
+                line = terminal.read(INPUT_BYTES_MAX)
+            except OSError:  # the terminal is gone
+                line = b""
+            if not (self._eager and line):
+                self._wanted.clear()
+            with contextlib.suppress(JobError):  # the input has ended
+                self._dialogue.send(line) if line else self._dialogue.end_input()

@@ -1,0 +1,211 @@
+"""A blocking connection to a program that gets its input while it runs."""
+
+from __future__ import annotations
+
+import contextlib
+import selectors
+import socket
+import ssl
+import threading
+from collections.abc import Callable, Iterator
+from http.client import HTTPException, HTTPResponse
+from pathlib import Path
+from typing import Any, Self
+from urllib.parse import urlsplit
+
+from cluster.api.interactive import Output, Restarted, Waiting
+from cluster.api.schemas import ProgramResult
+from cluster.client.address import Proxy, find_proxy
+from cluster.client.calls import CONNECT_S, Call
+from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
+from cluster.client.errors import NotInteractive, Unreachable
+from cluster.client.retry import Attempts
+from cluster.client.trust import ssl_context
+from cluster.errors import ClusterError, Unavailable
+
+POLL_S = 0.1
+"""Longest wait in one system call: Windows delivers Ctrl-C only between them."""
+_CHUNK_BYTES = 64 * 1024
+
+
+class Dialogue:
+    """A running program. Iterate over it for its events; closing it cancels the program.
+
+    One thread may read while others send.
+    """
+
+    def __init__(self, connected: Any, protocol: DialogueProtocol, url: str, timeout_s: float) -> None:
+        self._socket = connected
+        self._protocol = protocol
+        self._url = url
+        self._timeout_s = timeout_s
+        self._lock = threading.Lock()  # neither a TLS socket nor the protocol is thread-safe
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.close()
+
+    @property
+    def result(self) -> ProgramResult | None:
+        """The program's result; None until all events are read."""
+        return None if self._protocol.events else self._protocol.result
+
+    def __iter__(self) -> Iterator[DialogueEvent]:
+        """Yield the events until the program ends.
+
+        Raises:
+            Unavailable: the cluster could not finish the program, or the connection was lost.
+            JobError: the gateway refused the input.
+        """
+        protocol = self._protocol
+        while True:
+            with self._lock:
+                event = protocol.next_event()
+            if event is not None:
+                yield event
+            elif protocol.error is not None:
+                raise protocol.error
+            elif protocol.ended:
+                return
+            else:
+                self._receive()
+
+    def read(self) -> str:
+        """Return the output of both streams until the program waits for input or ends.
+
+        Raises:
+            Unavailable: as in iteration; also if the program was restarted and its input discarded.
+        """
+        output = bytearray()
+        for event in self:
+            if isinstance(event, Waiting):
+                break
+            if isinstance(event, Restarted):
+                raise Unavailable(event.reason)
+            if isinstance(event, Output):
+                output += event.data
+        return output.decode(errors="replace")
+
+    def send(self, data: str | bytes) -> None:
+        """Send standard input; no line end is added. After the program's end, it has no effect."""
+        with self._lock:
+            for frame in self._protocol.encode_input(data):
+                self._write(frame)
+
+    def end_input(self) -> None:
+        """End standard input, as Ctrl-D does."""
+        with self._lock:
+            self._write(self._protocol.encode_end())
+
+    def close(self) -> None:
+        """Close the connection; this cancels the program if it is still running."""
+        with self._lock:
+            self._protocol.fail(Unavailable("the program was cancelled"))
+            self._socket.close()
+
+    def _start(self) -> None:
+        self._write(self._protocol.open())
+        while not self._protocol.started:
+            self._receive()
+        if self._protocol.error is not None and not self._protocol.events:
+            raise self._protocol.error
+
+    def _write(self, data: bytes) -> None:
+        with contextlib.suppress(OSError):  # reading reports the failure, after the gateway's last message
+            self._socket.settimeout(self._timeout_s)
+            self._socket.sendall(data)
+
+    def _receive(self) -> None:
+        """Receive some bytes; the gateway's pings keep a silent program within the timeout."""
+        for _ in range(int(self._timeout_s / POLL_S) + 2):
+            with self._lock:
+                if self._protocol.ended or self._try_receive():
+                    return
+            with contextlib.suppress(OSError, ValueError), selectors.DefaultSelector() as selector:
+                selector.register(self._socket, selectors.EVENT_READ)  # fails if another thread closed it
+                selector.select(POLL_S)
+        self._protocol.fail(Unreachable(self._url, "no response in time"))
+
+    def _try_receive(self) -> bool:
+        try:
+            self._socket.settimeout(0)
+            data = self._socket.recv(_CHUNK_BYTES)
+        except (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError):
+            return False
+        except OSError:
+            data = b""
+        if reply := self._protocol.receive(data):
+            self._write(reply)
+        if self._protocol.ended:
+            self._socket.close()
+        return True
+
+
+def open_dialogue(
+    call: Call[Any],
+    attempts: Attempts,
+    timeout_s: float,
+    sleep: Callable[[float], None],
+    ca_file: str | Path = "",
+) -> Dialogue:
+    """Connect and wait until the program is compiled; until then, failures are retried."""
+    while True:
+        url = attempts.url
+        try:
+            with contextlib.ExitStack() as cleanup:
+                dialogue = Dialogue(_connect(url, ca_file), DialogueProtocol(url, call), url, timeout_s)
+                cleanup.enter_context(dialogue)._start()
+                cleanup.pop_all()
+            return dialogue
+        except ClusterError as error:
+            sleep(attempts.fail(error))
+
+
+def _connect(url: str, ca_file: str | Path) -> Any:
+    """Return a socket to the gateway, through the proxy of the environment if there is one."""
+    proxy = find_proxy(url)
+    context = ssl_context(ca_file) if url.startswith("https:") else None
+    first = urlsplit(proxy.url if proxy else url)
+    try:
+        with contextlib.ExitStack() as cleanup:
+            connected = cleanup.enter_context(socket.create_connection(_address(first), CONNECT_S))
+            connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if first.scheme == "https":
+                connected = cleanup.enter_context(
+                    _start_tls(connected, first.hostname, None if proxy else context)
+                )
+            if proxy is not None:
+                target = urlsplit(url)
+                _open_tunnel(connected, proxy, *_address(target))
+                if target.scheme == "https":
+                    connected = _start_tls(connected, target.hostname, context)
+            cleanup.pop_all()
+            return connected
+    except (OSError, HTTPException) as error:
+        from cluster.client.transport import translate_error  # urllib3 is slow to import
+
+        raise translate_error(error, url, proxy) from error
+
+
+def _address(parts: Any) -> tuple[str, int]:
+    return parts.hostname, parts.port or (443 if parts.scheme == "https" else 80)
+
+
+def _start_tls(connected: Any, host: str | None, context: ssl.SSLContext | None) -> Any:
+    context = context or ssl.create_default_context()
+    if isinstance(connected, ssl.SSLSocket):
+        from urllib3.util.ssltransport import SSLTransport  # the standard library has no TLS in TLS
+
+        return SSLTransport(connected, context, host)
+    return context.wrap_socket(connected, server_hostname=host)
+
+
+def _open_tunnel(connected: Any, proxy: Proxy, host: str, port: int) -> None:
+    """Send CONNECT, which a WebSocket needs even without TLS (RFC 6455, section 4.1)."""
+    connected.sendall(proxy.tunnel_request(host, port))
+    with HTTPResponse(connected, method="CONNECT") as response:
+        response.begin()
+    if response.status != 200:
+        raise NotInteractive(f"the proxy {proxy.url} opens no tunnel to {host} ({response.status})")
