@@ -1,0 +1,97 @@
+"""`javacluster grade` on a real cluster: Maven dependencies, large data, and the results of release 0.2.1."""
+
+import csv
+import os
+import subprocess
+import sys
+
+import pytest
+from click.testing import CliRunner
+
+from cluster.cli import main
+from tests.support.maven import offline_maven
+from tests.support.releases import source_of
+from tests.unit.grading.test_assignment import made
+
+pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
+
+RELEASE_0_2_1 = "d8ed58d0"
+POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
+<version>debian</version></dependency></dependencies></project>"""
+CLASS = {
+    "class/Ann Lee_11_assignsubmission_file/Names.java": 'class Names { static String type = "txt"; }',
+    "class/Bo Kim_12_assignsubmission_file/Names.java": 'class Names { static String type = "a"; }',
+}
+
+
+def source_of_test(statement):
+    return f"class NamesTest {{ @org.junit.jupiter.api.Test void type() throws Exception {{ {statement} }} }}"
+
+
+def read_points(name="results.csv", student="Student", points="Points"):
+    with open(f"task-results/{name}", encoding="utf-8-sig", newline="") as file:
+        return {row[student]: row[points] for row in csv.DictReader(file)}
+
+
+@pytest.fixture
+def arguments(shared, tmp_path, monkeypatch):
+    monkeypatch.chdir(made(tmp_path, **CLASS))
+    return [
+        "grade",
+        "--gateway",
+        f"http://127.0.0.1:{shared.http_port}",
+        "--decimal",
+        "point",
+        "task",
+        "class",
+    ]
+
+
+@pytest.mark.parametrize(
+    "declaration",
+    [{"pom.xml": POM}, {"assignment.yml": "dependencies: ['commons-io:commons-io:debian']"}],
+    ids=["pom.xml", "assignment.yml"],
+)
+def test_maven_resolves_the_assignments_dependencies(arguments, declaration, tmp_path, monkeypatch):
+    for name, value in offline_maven(tmp_path / "maven").items():
+        monkeypatch.setenv(name, value)
+    test = source_of_test('assert org.apache.commons.io.FilenameUtils.isExtension("a.txt", Names.type);')
+    made(tmp_path / "task", **declaration, **{"src/test/java/NamesTest.java": test})
+    result = CliRunner().invoke(main, arguments)
+    assert result.exit_code == 0, result.output
+    assert "cluster's own libraries" not in result.output
+    assert read_points() == {"Ann Lee": "1", "Bo Kim": "0"}
+
+
+def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp_path):
+    test = source_of_test('assert new java.io.File("words." + Names.type).length() == 9_000_000;')
+    made(tmp_path / "task", **{"NamesTest.java": test, "words.txt": "a" * 9_000_000})
+    result = CliRunner().invoke(main, arguments)
+    assert result.exit_code == 0, result.output
+    assert read_points() == {"Ann Lee": "1", "Bo Kim": "0"}
+
+
+def test_a_results_folder_of_release_0_2_1_opens_and_is_regraded(arguments, tmp_path):
+    """That release ran tests without assertions, so it cached a pass for the wrong submission."""
+    test = "import org.junit.jupiter.api.Test;\n" + source_of_test('assert Names.type.equals("txt");')
+    made(tmp_path / "task", **{"NamesTest.java": test, "assignment.yml": "title: Names\nout_of: 10\n"})
+    old = subprocess.run(
+        [sys.executable, "-m", "cluster.cli", *arguments],
+        env={**os.environ, "PYTHONPATH": str(source_of(RELEASE_0_2_1))},
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+    assert old.returncode == 0, old.stderr
+    assert read_points() == {"Ann Lee": "10", "Bo Kim": "10"}
+    folder = made(tmp_path / "task-results", **{"Bo Kim/notes.txt": "the teacher's own"})
+    before = set(folder.rglob("*"))
+
+    result = CliRunner().invoke(main, arguments)
+    assert result.exit_code == 0, result.output
+    assert (
+        read_points() == read_points("moodle.csv", "Full name", "Grade") == {"Ann Lee": "10", "Bo Kim": "0"}
+    )
+    assert "\n0 of 10 points" in (folder / "Bo Kim/feedback.txt").read_text()
+    assert before < set(folder.rglob("*"))
