@@ -124,7 +124,10 @@ def _verify(
     for name in list(programs):
         for result in results[name]:
             if result.verdict == "refused":
-                raise ConfigError(f"the gateway refuses the assignment: {result.message}")
+                raise ConfigError(
+                    f"the gateway refuses the assignment: {result.message}",
+                    "if it is too large, list unused files under `leave_out` in assignment.yml",
+                )
         problem = next(
             (each for each in results[name] if each.verdict in INCONCLUSIVE and not each.runs), None
         )
@@ -147,7 +150,7 @@ def _verify(
 
 
 def _build_tasks(requests: Requests, submission: Submission) -> tuple[list[Task], tuple[str, ...]]:
-    contents = contents_of(submission.files, requests.test_words)
+    contents = contents_of(submission.files, requests.test_words, requests.fixed_data)
     if submission.is_reference and not submission.files:
         contents = baseline.EMPTY
     tasks, notes = requests.tasks(contents)

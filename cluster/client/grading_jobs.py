@@ -162,6 +162,7 @@ class JobQueue:
         self._kept = kept
         self._label = label[:LABEL_MAX]
         self._uploaded: set[str] = set()
+        self._batch_max = IN_FLIGHT_MAX
         self._waiting: deque[_Program] = deque()
         self._in_flight: deque[_Program] = deque()
 
@@ -195,7 +196,7 @@ class JobQueue:
         batch: list[_Program] = []
         bodies: list[bytes] = []
         size = 0
-        while self._waiting:
+        while self._waiting and len(batch) < self._batch_max:
             program = self._waiting[0]
             body = program.body(self._label, self._kept.round)
             if bodies and size + len(body) > BATCH_BYTES:
@@ -205,12 +206,17 @@ class JobQueue:
             bodies.append(body)
             size += len(body)
         pause = 0.0
-        for program, result in zip(batch, (yield from self._post(bodies)), strict=True):
+        results = yield from self._post(bodies)
+        for program, result in zip(batch, results, strict=True):
             if result.problem is None:
                 program.job = result.job
                 self._in_flight.append(program)
             elif result.problem.status in RETRYABLE:
                 pause = max(pause, result.retry_after_s, 1.0)
+                self._waiting.append(program)
+            elif result.problem.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE and len(batch) > 1:
+                # The gateway limits the uploaded data files of a whole batch, so this one may fit another.
+                self._batch_max = max(1, sum(each.problem is None for each in results))
                 self._waiting.append(program)
             else:
                 yield from self._handle_rejection(program, result.problem)

@@ -17,7 +17,7 @@ from cluster.grading.model import Assignment, Role, SourceFile
 from cluster.grading.platforms import Student, Submission
 from cluster.grading.points_check import check_tags
 from cluster.grading.responses import RunResult
-from cluster.grading.rubric import Rubric, build_items, check_patterns
+from cluster.grading.rubric import Item, Rubric, build_items, check_patterns
 from cluster.grading.source_roles import INTERFACE, Survey, describe_settings, find_reachable, find_test_words
 from cluster.java_source import read_declarations
 
@@ -96,7 +96,8 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     """Return the rubric of a sound assignment.
 
     Raises:
-        ConfigError: the tests do not compile with the solution, or the teacher's code earns points.
+        ConfigError: the tests do not compile with the solution, all are disabled, or the teacher's code earns
+            points.
     """
     units = baseline.reference[0] if assignment.tests else None
     _check_lombok(assignment)
@@ -107,6 +108,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     items = build_items(assignment, units, is_solution=bool(assignment.solution))
     if not items:
         raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")
+    disabled = _check_disabled(items)
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     used = find_reachable(supplied, find_test_words(assignment)) if assignment.tests else supplied
     unused = {source.name for source in supplied if source not in used}
@@ -114,6 +116,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     private = unused | {source.name for source in assignment.select(Role.TEST) if source.types & hidden}
     rubric = Rubric(assignment, items, frozenset(private))
     warnings = [*assignment.warnings, *check_tags(assignment), *check_patterns(assignment.settings, items)]
+    warnings += disabled
     if units and units.compilation:
         messages = split_messages(units.compilation.text)
         if broken := sorted({file for file, text in messages if file in unused and ": error:" in text}):
@@ -131,6 +134,15 @@ def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:
 
 def _top_level(test_class: str) -> str:
     return test_class.rpartition(".")[2].partition("$")[0]
+
+
+def _check_disabled(items: Sequence[Item]) -> list[str]:
+    """Warn of disabled tests: starter projects often leave it to students to enable them."""
+    keys = [item.key for item in items if item.disabled]
+    remedy = f"({abbreviate(keys)}): to count them, remove `@Disabled` or `@Ignore` from the assignment"
+    if len(keys) == len(items):
+        raise ConfigError(f"all tests are disabled or skipped {remedy}")
+    return [f"{len(keys)} of {len(items)} tests are disabled or skipped {remedy}"] if keys else []
 
 
 def _check_lombok(assignment: Assignment) -> None:

@@ -88,11 +88,14 @@ class _Source(NamedTuple):
     root: str
 
 
-def contents_of(tree: Tree, tested: Collection[str] = ()) -> Contents:
+def contents_of(
+    tree: Tree, tested: Collection[str] = (), supplied: Mapping[str, bytes] | None = None
+) -> Contents:
     """Read a submission.
 
     Args:
         tested: names that the tests use. Of several projects, the one with most of these classes is chosen.
+        supplied: the assignment's data files by path. Copies of them are omitted, and count towards no limit.
 
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
@@ -114,6 +117,7 @@ def contents_of(tree: Tree, tested: Collection[str] = ()) -> Contents:
     whole = "\n".join(texts.values())
     others = [file for file in files if _is_data(file.name, whole)]
     places = {file.name: _data_paths(file.name, roots, whole) for file in others}
+    others = [file for file in others if not _is_copy(file, places[file.name], supplied or {})]
     data = _data(others, places, FILES_MAX - len(texts), left, notes)
     return Contents(texts, data, _merge_notes(notes))
 
@@ -318,10 +322,18 @@ def _data_paths(file: str, roots: Sequence[str], sources: str) -> list[str]:
     return [usual, *named]
 
 
+def _is_copy(file: Entry, paths: Iterable[str], supplied: Mapping[str, bytes]) -> bool:
+    return all(
+        path in supplied and len(supplied[path]) == file.size and supplied[path] == file.read()
+        for path in paths
+    )
+
+
 def _data(
     files: Iterable[Entry], places: Mapping[str, Sequence[str]], most: int, left: int, notes: list[str]
 ) -> dict[str, bytes]:
     found: dict[str, bytes] = {}
+    excess = []
     for file in sorted(files, key=lambda file: file.size):
         names = [name for name in places[file.name] if is_valid_path(name)]
         if not names:
@@ -329,10 +341,15 @@ def _data(
             continue
         room = min(left // max(1, file.size), most - len(found))
         if room < 1:
-            notes.append(f"{file.name} was left out: there are too many data files, or too large ones")
+            excess.append(file.name)
             continue
         data = file.read()
         for name in names[:room]:
             left -= len(data)
             found.setdefault(name, data)
+    if excess:
+        verb = "was" if len(excess) == 1 else "were"
+        notes.append(
+            f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
+        )
     return found

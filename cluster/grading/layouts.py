@@ -235,4 +235,4 @@ def _read_xml(folder: Path, name: str) -> ElementTree.Element:
     try:
         return ElementTree.fromstring(text)  # noqa: S314  (the teacher's own file)
     except ElementTree.ParseError as error:
-        raise ConfigError(f"{folder.name}/{name}: not valid XML: {error}") from error
+        raise ConfigError(f"{folder.name}/{name}: not valid XML: {error}: correct or delete it") from error

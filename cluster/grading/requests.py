@@ -96,7 +96,7 @@ class Requests:
         self.test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, _content(file.content, self._uploads)) for file in assignment.data]
-        self._fixed_data = {
+        self.fixed_data = {
             path: file.content for file in assignment.data if not file.replaceable for path in file.paths
         }
         self._common = self._options()
@@ -121,8 +121,8 @@ class Requests:
                 own[name] = text
         if not own:
             raise JobError(f"there are only tests and provided classes: {abbreviate([*contents.sources])}")
-        data = {name: each for name, each in contents.data.items() if name not in self._fixed_data}
-        replaced += [name for name, each in contents.data.items() if self._fixed_data.get(name, each) != each]
+        data = {name: each for name, each in contents.data.items() if name not in self.fixed_data}
+        replaced += [name for name, each in contents.data.items() if self.fixed_data.get(name, each) != each]
         uploads = dict(self._uploads)
         files = self._files({self._assignment.source_root + name: own[name] for name in own}, data, uploads)
         supplied = self._supplied_files(own, files)

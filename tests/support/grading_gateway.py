@@ -28,6 +28,7 @@ class GradingGateway:
 
     Attributes:
         faults: statuses of the next answers, whatever is asked; 0 breaks the connection.
+        batch_max: programs of a batch whose uploaded data files fit; the others are too large.
         ran: the names of the tests that were run, one for each time.
         asked: how often which method and kind of path was asked.
     """
@@ -36,6 +37,7 @@ class GradingGateway:
         self.faults: list[int] = []
         self.room = 1000
         self.most = 10_000_000
+        self.batch_max = 1000
         self.ran: Counter[str] = Counter()
         self.asked: Counter[str] = Counter()
         self.tokens: set[str] = set()
@@ -75,7 +77,11 @@ class GradingGateway:
             if method == "POST" and len(body) > self.most:
                 return 413, {"detail": "too large"}
             if method == "POST":
-                return 202, [self._accepted(program) for program in json.loads(body)]
+                too_large = {"problem": {"title": "x", "status": 413, "detail": "too many bytes"}}
+                return 202, [
+                    self._accepted(program) if at < self.batch_max else too_large
+                    for at, program in enumerate(json.loads(body))
+                ]
             job = path.rpartition("/")[2].partition("?")[0]
             if job not in self._jobs:
                 return 404, {"detail": "no such job"}

@@ -111,6 +111,17 @@ def test_a_new_version_of_a_built_in_library_invalidates_cached_results(grade, g
     assert runs == [2, 2, 4]
 
 
+def test_data_files_that_exceed_the_limit_of_a_batch_cost_nobody_a_grade(grade, gateway):
+    gateway.batch_max = 2
+    students = {name: f"{HALF} // {name}" for name in ("ann", "bo", "cy", "di", "ed")}
+    assert grade({"Checks.java": TESTS, "words.txt": "a" * 5000}, **students) == dict.fromkeys(
+        students, (1, 2)
+    )
+    gateway.batch_max = 0
+    with pytest.raises(ConfigError, match=r"too many bytes(.|\n)*list unused files under `leave_out`"):
+        grade({})
+
+
 def test_the_projects_java_release_selects_a_jdk(grade, gateway):
     pom = "<project><properties><maven.compiler.release>21</maven.compiler.release></properties></project>"
     with pytest.raises(ConfigError, match="needs Java 21, and the cluster has 17"):
@@ -139,6 +150,7 @@ def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grad
         ({"task/Checks.java": f"import org.absent.Check; {TESTS}"}, "needs the package org.absent"),
         ({"task/solution/Bank.java": "class Bank { does not compile }"}, "do not compile or link"),
         ({"task/Checks.java": f"import lombok.SneakyThrows; {TESTS}"}, "Lombok is not supported"),
+        ({"task/Checks.java": TESTS.replace("@Test", "@Disabled @Test")}, "all tests are disabled"),
         ({"task/assignment.yml": "hidden: [owez]"}, "no test is called `owez`"),
     ],
 )
@@ -193,3 +205,21 @@ def test_only_the_teacher_sees_why_a_hidden_test_failed(command, tmp_path):
 def test_a_limit_of_the_mock_maker_is_told_from_a_failure(trace, found):
     result = RunResult("tests_failed", unit_tests=(UnitResult("Checks", "pays()", "error", trace=trace),))
     assert bool(find_mock_limit(result)) is found
+
+
+def test_the_teacher_is_told_of_disabled_tests(command, tmp_path):
+    tests = TESTS.replace("@Test void owes", "@Disabled @Test void owes")
+    made(tmp_path, **{"task/Checks.java": tests, "class/ann/Bank.java": HALF})
+    assert "1 of 2 tests are disabled or skipped (Checks.owes)" in command("task", "class").stderr
+
+
+def test_a_students_copy_of_the_assignments_data_counts_towards_no_limit(command, tmp_path, monkeypatch):
+    monkeypatch.setattr("cluster.grading.contents.TOTAL_MAX", 1000)
+    copies = {f"{folder}/words.txt": "a" * 2000 for folder in ("task", "class/ann")}
+    own = {f"class/bo/{number}.txt": "b" * 2000 for number in range(5)}
+    sources = {"task/Checks.java": TESTS, "class/ann/Bank.java": FULL, "class/bo/Bank.java": FULL}
+    made(tmp_path, **copies, **own, **sources)
+    rows = [line.split(maxsplit=3) for line in command("task", "class").stdout.splitlines()]
+    assert ["ann", "2/2", "2/2"] in rows
+    remark = "0.txt, 1.txt, 2.txt, ... were left out: there are too many data files, or too large ones"
+    assert ["bo", "2/2", "2/2", remark] in rows
