@@ -6,7 +6,7 @@ import re
 import unicodedata
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
+from itertools import combinations, pairwise
 
 from cluster.grading.class_list import ClassList, Row
 from cluster.grading.platforms import GROUP_NAME, Student
@@ -17,6 +17,9 @@ _DISAMBIGUATION = re.compile(r" \([^()]*\)\Z")
 """The suffix that separates students of the same name."""
 
 _NAME_COLUMNS = 3
+"""Leading columns that may hold the parts of a name, whatever their headings."""
+
+_NAME_PART = re.compile(r"(first|last|given|family|sur|fore|vor|nach)name|prenom|nom|nombre|apellidos?")
 
 
 def match_rows(class_list: ClassList, students: Sequence[Student]) -> tuple[dict[int, int], list[str]]:
@@ -51,6 +54,9 @@ class _Index:
 
     def __init__(self, class_list: ClassList) -> None:
         self._list = class_list
+        self._name_parts = [
+            at for at, name in enumerate(class_list.header) if _NAME_PART.fullmatch(_joined(name))
+        ]
         self._rows: dict[tuple[str, object], set[int]] = defaultdict(set)
         for at, row in enumerate(class_list.rows):
             for key in self._keys(row):
@@ -68,7 +74,8 @@ class _Index:
             yield "login", cell.casefold().partition("@")[0]
             yield "name", frozenset(_words(cell))
             yield "name", _joined(cell)  # Canvas writes `leeann`
-        for first, second in pairwise(cells[:_NAME_COLUMNS]):
+        parts = (row[at] for at in self._name_parts)
+        for first, second in (*pairwise(cells[:_NAME_COLUMNS]), *combinations(parts, 2)):
             yield "name", frozenset(_words(f"{first} {second}"))
 
     def _get(self, kind: str, key: object) -> set[int]:

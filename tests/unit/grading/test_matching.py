@@ -94,3 +94,11 @@ def test_each_file_is_assigned_or_reported(tmp_path, names, students, reported):
     found, warnings = find_submissions(sorted(tmp_path.iterdir()))
     assert [f"{each.student.name}:{each.student.number}" for each in found] == students.split()
     assert [warning.rpartition(": ")[2] for warning in warnings] == reported.split()
+
+
+def test_the_parts_of_a_name_may_be_in_any_columns():
+    text = "First name,Room,Enrolled,Tutor,Last name\nAnn,1,2025,Bo,Lee\nCy,1,2025,Ann,Kim\n"
+    found, _warnings = match_rows(
+        read_class_list(text.encode(), "list"), [Student("Ann Lee"), Student("Ann Kim")]
+    )
+    assert found == {0: 0}
