@@ -179,7 +179,7 @@ def run(
 ) -> None:
     """Compile and run Java source files on the cluster.
 
-    The program gets the arguments after -- and the standard input. In a terminal, it reads your typing.
+    The program gets the arguments after -- and the standard input. In a terminal, you can type it.
     Further sources that the named ones use are found as javac finds them.
 
     Files that are no Java sources are data: the program finds them in its working directory, by their paths
@@ -190,7 +190,8 @@ def run(
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
 
     The exit status is that of the program. It is 1 if the program does not compile or exceeds a limit, 65 if
-    the gateway refuses the request, and 75 if the cluster is unavailable. After Ctrl-C in a terminal it is 130.
+    the gateway refuses the request, and 75 if the cluster is unavailable. After Ctrl-C in a terminal, it is
+    130.
     """
     found = files_of(files)
     sources = sources_of(found, files)
