@@ -14,6 +14,9 @@ DATAGRAM_PAYLOAD_MAX = 1200
 FRAME_MAX = 32 * MIB
 """Most bytes of one channel frame: enough for 8 MiB of input, or for three streams of output."""
 
+INPUT_MAX = 64 * MIB
+"""Bytes of one run's standard input, if it consists of several uploads."""
+
 FACTS_MAX = 700
 """Bytes of one node's encoded metadata, so that it always fits a datagram (G5)."""
 

@@ -51,10 +51,12 @@ _EXAMPLES = {
     "$.java.lint": ': ["all"]',
     "$.java.properties": ': {"ONLINE_JUDGE": "true"}',
     "$.libraries": ': ["junit5"]',
+    "$.compare.flags": ': ["float_tolerance", "1e-6"]',
 }
 """Examples for the fields that are often sent with the wrong type."""
 
 _PATTERNS = {
+    "return_files": "write a relative path with `/`, such as `out/*.png`, without `..`, `:` or `\\`",
     "tenant": "only letters from a to z, digits, `.`, `_` and `-` are allowed",
     "libraries": "a library's name has only letters, digits, `.`, `_` and `-`",
     "args": "an argument can't contain the character of number 0",
@@ -64,7 +66,11 @@ _PATTERNS = {
 }
 """The schema's patterns in words, by the name of the field, wherever it is."""
 
-_ENUM_VALUES = {"$.compare.mode": tuple(Comparison), "$.stop": ("first_failure",)}
+_ENUM_VALUES = {
+    "$.compare.mode": tuple(Comparison),
+    "$.stop": ("first_failure",),
+    **dict.fromkeys(("$.checker.convention", "$.interactor.convention"), ("icpc",)),
+}
 """The allowed values of enum fields."""
 
 _FIELDS = {
@@ -94,6 +100,7 @@ _ALIASES = {
     **dict.fromkeys(("junit", "unittest", "unittests", "testfiles", "testclasses"), "unit_tests"),
     **dict.fromkeys(("comparison", "tolerance"), "compare"),
     **dict.fromkeys(("validator", "judge"), "checker"),
+    **dict.fromkeys(("fetchfiles", "outputfiles"), "return_files"),
     **dict.fromkeys(("expected", "expectedoutput", "answer"), "tests[0].expected"),
 }
 """Names that people and other services give to our fields, in lower case without `_` and `-`."""

@@ -6,26 +6,32 @@ refused like every other value of the wrong type.
 
 from __future__ import annotations
 
+import base64
 from datetime import datetime
 from typing import Annotated, Literal
 
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api import returned_files
+from cluster.api.comparisons import FLAGS_MAX, STANDARDS
 from cluster.api.jars import JARS_MAX
-from cluster.limits import LIBRARIES_MAX, MIB
-from cluster.wire.jobs import LINTS, Comparison, Diagnostic, TestVerdict, Verdict
+from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
+from cluster.wire.jobs import LINTS, Comparison, Diagnostic, OmittedFile, TestVerdict, Verdict
 
 FILES_MAX = 100
 """Files of one program in the drop-in interfaces and in `javacluster run`."""
 PROGRAM_FILES_MAX = 2500
 """Files of one program in `/v1`, sources and data: 2,000 of a submission, and those of its assignment."""
 TESTS_MAX = 100
-"""Inputs that one compilation is run with."""
+"""Tests of one request that gateways of all releases accept."""
+REQUEST_TESTS_MAX = 1000
+"""Tests of one request."""
 ARGS_MAX = 1000
 ARG_CHARACTERS_MAX = 64 * 1024
 STDIN_MAX = 8 * MIB
-"""Standard input of one run."""
+"""Standard input of one run, if it is in the request or is one upload."""
+INPUT_PARTS_MAX = INPUT_MAX // STDIN_MAX
 MEMORY_MIN = 32 * MIB
 """Minimum heap of a run: a JVM does not start with less."""
 KEY_CHARACTERS_MAX = 255
@@ -154,6 +160,7 @@ class LimitsAsked(Asked, frozen=True):
             the data files need more.
         compile_s: time for the compilation.
         stack_bytes: stack of the main thread; 8 MiB by default.
+        thread_stack_bytes: stack of each thread that the program starts; 1 MiB by default.
     """
 
     wall_s: Seconds | UnsetType = UNSET
@@ -164,6 +171,7 @@ class LimitsAsked(Asked, frozen=True):
     tmp_bytes: Amount | UnsetType = UNSET
     compile_s: Seconds | UnsetType = UNSET
     stack_bytes: Amount | UnsetType = UNSET
+    thread_stack_bytes: Amount | UnsetType = UNSET
 
 
 class JavaAsked(Asked, frozen=True):
@@ -193,9 +201,9 @@ class JavaAsked(Asked, frozen=True):
 
 
 class Uploaded(Asked, frozen=True):
-    """An uploaded file, by the SHA-256 of its bytes."""
+    """An uploaded file, by the SHA-256 of its bytes; for `stdin` also a list of files to concatenate."""
 
-    sha256: Sha256
+    sha256: Sha256 | Annotated[tuple[Sha256, ...], Meta(min_length=2, max_length=INPUT_PARTS_MAX)]
 
 
 class TestInput(Asked, frozen=True):
@@ -248,11 +256,21 @@ class CompareAsked(Asked, frozen=True):
             ignores all whitespace, `exact` ignores nothing.
         relative, absolute: tolerance for numbers. If both are given, one of them must hold. The mode is then
             `tokens`.
+        ignore_case: ignore the case of ASCII letters.
+        standard: compare as the ICPC default validator, CMS or one of testlib's standard checkers does,
+            instead of by the fields above.
+        flags: arguments of the ICPC default validator, such as `["float_tolerance", "1e-6"]`.
     """
 
     mode: Comparison | UnsetType = UNSET
     relative: Tolerance | UnsetType = UNSET
     absolute: Tolerance | UnsetType = UNSET
+    ignore_case: bool | UnsetType = UNSET
+    # The names are published, and not matched by the decoder: `compare_request` has the better message.
+    standard: Annotated[str, Meta(max_length=64, extra_json_schema={"enum": list(STANDARDS)})] | UnsetType = (
+        UNSET
+    )
+    flags: Annotated[tuple[Annotated[str, Meta(max_length=64)], ...], Meta(max_length=FLAGS_MAX)] = ()
 
 
 class HelperAsked(Asked, frozen=True):
@@ -260,6 +278,8 @@ class HelperAsked(Asked, frozen=True):
 
     Attributes:
         source, files, main_class, java, libraries: as in RunRequest.
+        convention: `icpc` calls it as an output validator of the ICPC problem package format.
+        args: further arguments, after the names of its files.
     """
 
     source: Annotated[str, Meta(min_length=1)] | UnsetType = UNSET
@@ -267,6 +287,14 @@ class HelperAsked(Asked, frozen=True):
     main_class: Annotated[str, Meta(max_length=1000)] = ""
     java: JavaAsked = JavaAsked()
     libraries: Annotated[tuple[LibraryName, ...], Meta(max_length=LIBRARIES_MAX)] = ()
+    convention: Literal["icpc"] | UnsetType = UNSET
+    args: Args = ()
+
+
+FilePatterns = Annotated[
+    tuple[Annotated[str, Meta(max_length=FILE_NAME_CHARACTERS_MAX, pattern=returned_files.NAME)], ...],
+    Meta(min_length=1, max_length=returned_files.PATTERNS_MAX, examples=[["out/*.png"]]),
+]
 
 
 class UnitTestsAsked(Asked, frozen=True):
@@ -307,6 +335,8 @@ class RunRequest(Asked, frozen=True):
         java: the JDK, and options of its compiler and its JVM.
         libraries: libraries on the class path. Those that the sources import need not be named.
         jars: jars for the program and its unit tests, by file name, in class path order.
+        return_files: files that each run returns from its working directory: `true` for the new and changed
+            ones, or paths with the wildcards `*`, `?` and `**`.
         progress: send the job's events while it runs, not at its end.
         tenant: name of the client, if the gateway has no tokens. Queuing is fair between tenants.
     """
@@ -317,7 +347,9 @@ class RunRequest(Asked, frozen=True):
     args: Args | UnsetType = UNSET
     stdin: Stdin | Uploaded | UnsetType = UNSET
     stdin_base64: Base64 | UnsetType = UNSET
-    tests: Annotated[tuple[TestInput, ...], Meta(min_length=1, max_length=TESTS_MAX)] | UnsetType = UNSET
+    tests: Annotated[tuple[TestInput, ...], Meta(min_length=1, max_length=REQUEST_TESTS_MAX)] | UnsetType = (
+        UNSET
+    )
     compare: CompareAsked | UnsetType = UNSET
     checker: HelperAsked | UnsetType = UNSET
     interactor: HelperAsked | UnsetType = UNSET
@@ -327,6 +359,7 @@ class RunRequest(Asked, frozen=True):
     java: JavaAsked = JavaAsked()
     libraries: Annotated[tuple[LibraryName, ...], Meta(max_length=LIBRARIES_MAX)] = ()
     jars: Annotated[dict[JarName, DataAsked], Meta(max_length=JARS_MAX)] | UnsetType = UNSET
+    return_files: bool | FilePatterns = False
     progress: bool = False
     tenant: Annotated[str, Meta(max_length=64, pattern=rf"^[A-Za-z0-9._-]*{END}")] = ""
     label: Label = ""
@@ -370,6 +403,27 @@ class CompilationResult(msgspec.Struct, frozen=True):
     entry: str
 
 
+class ReturnedFile(msgspec.Struct, frozen=True):
+    """A file from the working directory of a run.
+
+    Attributes:
+        name: its relative path.
+        size: its size.
+        media_type: its type, by its content.
+        base64: its content.
+    """
+
+    name: str
+    size: int = msgspec.field(name="bytes")
+    media_type: returned_files.MediaType
+    base64: str
+
+    @property
+    def data(self) -> bytes:
+        """The content."""
+        return base64.b64decode(self.base64, validate=True)
+
+
 class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     """One run of the compiled program.
 
@@ -389,6 +443,9 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
         name: name of the test, if it has one.
         points, points_max: points of the run, and the points that are possible; present if the test has
             points. `points` is null if the checker failed.
+        score: the number that an ICPC output validator wrote to `score.txt`.
+        files_omitted: files that `return_files` selects but that are not returned; present if there are any.
+        files: the returned files; present if there are any.
     """
 
     verdict: Verdict
@@ -410,6 +467,9 @@ class RunResult(msgspec.Struct, frozen=True, kw_only=True):
     name: str | UnsetType = UNSET
     points: float | UnsetType | None = UNSET
     points_max: float | UnsetType = UNSET
+    score: float | UnsetType = UNSET
+    files_omitted: tuple[OmittedFile, ...] | UnsetType = UNSET
+    files: tuple[ReturnedFile, ...] | UnsetType = UNSET
 
 
 class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_class": "class"}):
@@ -485,6 +545,32 @@ class FileInfo(msgspec.Struct, frozen=True):
     """An uploaded file."""
 
     sha256: str
+    bytes: int
+
+
+class UploadUsage(msgspec.Struct, frozen=True):
+    """The uploads of a client.
+
+    Attributes:
+        files: their number.
+        bytes: their share of the quota: their sizes, and 4096 bytes for each.
+        bytes_max: the quota, given the uploads of other clients.
+    """
+
+    files: int
+    bytes: int
+    bytes_max: int
+
+
+class DeletedFiles(msgspec.Struct, frozen=True):
+    """Response to the deletion of all unused uploads.
+
+    Attributes:
+        deleted: number of files.
+        bytes: their size.
+    """
+
+    deleted: int
     bytes: int
 
 
@@ -652,13 +738,20 @@ class LimitsInfo(msgspec.Struct, frozen=True):
 
 
 class RequestLimits(msgspec.Struct, frozen=True):
-    """Maximum sizes and numbers in a request."""
+    """Maximum sizes and numbers in a request.
+
+    Attributes:
+        input_bytes: standard input that consists of several uploads; null up to release 0.2.1.
+        uploads_bytes: the most that one client may upload; null up to release 0.2.1.
+    """
 
     request_bytes: int
     source_bytes: int
     stdin_bytes: int = STDIN_MAX
     files: int = PROGRAM_FILES_MAX
     tests: int = TESTS_MAX
+    input_bytes: int | None = None
+    uploads_bytes: int | None = None
 
 
 class Runtime(msgspec.Struct, frozen=True):

@@ -83,6 +83,8 @@ class GatewaySettings(Section, frozen=True):
     jobs_s: LongSeconds = 7 * 86400.0
     """`jobs_max`, `jobs_bytes` and `jobs_s` bound the jobs on disk, which clients can ask for later. Beyond
     them ended jobs are deleted: the oldest ones of the tenant that has most."""
+    uploads_bytes: Bytes = 4096 * MIB
+    """Size of all uploaded files; one client may use half of what the others leave free."""
     jobs_store_file: str = ""
     """File with the address of a PostgreSQL database in which several gateways keep their jobs together:
     `host=... dbname=... user=... password=...` or `postgresql://...`. Empty: each has its own on its disk."""

@@ -19,6 +19,7 @@ READ_BY_GATEWAYS = (
     "gateway.tls_certificate_file",
     "gateway.tls_key_file",
     "gateway.tokens_file",
+    "gateway.uploads_bytes",
     "work.jobs_wait_s",
 )
 """Settings that mean nothing to a peer; the others in `gateway` also bound a peer's own HTTP server."""

@@ -12,7 +12,7 @@ import msgspec
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import DATAGRAM_PAYLOAD_MAX, FRAME_MAX
-from cluster.wire.features import JARS
+from cluster.wire.features import JARS, LARGE_INPUTS
 from cluster.wire.framing import FRAME_WITH_JARS_MAX
 from cluster.wire.jobs import Job
 from cluster.wire.messages import Datagram, Frame, Gossip, PlainDatagram
@@ -61,8 +61,8 @@ def encode_frame(message: Frame) -> bytes:
         LocalProtocolError: the body is larger than a frame may be.
     """
     job = getattr(message, "job", None)
-    has_jars = isinstance(job, Job) and JARS in job.needs
-    return _encode(message, FRAME_WITH_JARS_MAX if has_jars else FRAME_MAX)
+    is_large = isinstance(job, Job) and (JARS in job.needs or LARGE_INPUTS in job.needs)
+    return _encode(message, FRAME_WITH_JARS_MAX if is_large else FRAME_MAX)
 
 
 def decode_frame(body: bytes) -> Frame:

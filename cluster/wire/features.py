@@ -7,7 +7,7 @@ A node lists its features in HELLO, a leader its own in WELCOME. A job that uses
 
 from __future__ import annotations
 
-from cluster.wire.jobs import Options, Program
+from cluster.wire.jobs import Judging, Options, Program
 from cluster.wire.runtimes import java_need, library_need
 
 ASSERTIONS = "assertions"
@@ -40,6 +40,18 @@ PROPERTIES = "properties"
 JARS = "jars"
 """Support for `Upload.jar`, and for the larger frames that carry jars."""
 
+CONTEST_JUDGING = "contest-judging"
+"""Support for `Judging.ignore_case`, `Judging.standard`, `Helper.icpc` and `Helper.args`."""
+
+THREAD_STACK = "thread-stack"
+"""Support for `Program.options.thread_stack_bytes`."""
+
+LARGE_INPUTS = "large-inputs"
+"""Support for inputs that consist of several uploads."""
+
+RETURNED_FILES = "returned-files"
+"""Support for `Program.return_files`."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -51,6 +63,10 @@ FEATURES = (
     WERROR,
     PROPERTIES,
     JARS,
+    CONTEST_JUDGING,
+    THREAD_STACK,
+    LARGE_INPUTS,
+    RETURNED_FILES,
 )
 """All features of this release."""
 
@@ -82,6 +98,13 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         needs.append(JARS)
     if program.support is not None:
         needs.append(SUPPORT_FILES)
+    used = {
+        CONTEST_JUDGING: program.judging is not None and _is_contest_judging(program.judging),
+        THREAD_STACK: options.thread_stack_bytes,
+        LARGE_INPUTS: has_large_input(program),
+        RETURNED_FILES: program.return_files is not None,
+    }
+    needs += [feature for feature, is_used in used.items() if is_used]
     asked = (options, *_options_of_helpers(program))
     if any(each.werror for each in asked):
         needs.append(WERROR)
@@ -92,6 +115,17 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
     needs += [java_need(each.java) for each in asked if each.java]
     needs += [library_need(name) for each in asked for name in each.libraries]
     return tuple(dict.fromkeys(needs))
+
+
+def has_large_input(program: Program) -> bool:
+    """Return whether the input of a test consists of several uploads."""
+    tests = [upload.number for upload in program.uploads if upload.place == "stdin"]
+    return len(set(tests)) < len(tests)
+
+
+def _is_contest_judging(judging: Judging) -> bool:
+    helpers = [helper for helper in (judging.checker, judging.interactor) if helper is not None]
+    return judging.ignore_case or bool(judging.standard) or any(each.icpc or each.args for each in helpers)
 
 
 def _options_of_helpers(program: Program) -> tuple[Options, ...]:

@@ -74,6 +74,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         lint: names of warnings, as with `javac -Xlint` (`LINTS`).
         parameters: the names of parameters are kept, as with `javac -parameters`.
         stack_bytes: stack of the main thread; 0: the default.
+        thread_stack_bytes: stack of the threads that the program starts; 0: the default.
         werror: a warning fails the compilation, as with `javac -Werror`.
         properties: system properties as pairs of name and value, sorted by name, as with `java -D`.
         expected_class: the class that `java NAME` would start, for programs without `main_class`. If the
@@ -91,6 +92,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     werror: bool = False
     properties: tuple[tuple[str, str], ...] = ()
     expected_class: str = ""
+    thread_stack_bytes: int = 0
 
 
 DEFAULT_OPTIONS = Options()
@@ -138,12 +140,19 @@ class TestCase(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Helper(msgspec.Struct, frozen=True, omit_defaults=True):
-    """A Java program of the client's that judges other programs: a checker or an interactor."""
+    """A Java program of the client's that judges other programs: a checker or an interactor.
+
+    Attributes:
+        icpc: it is called as an output validator of the ICPC problem package format.
+        args: further arguments, after the names of its files.
+    """
 
     sources: tuple[Source, ...]
     files: tuple[DataFile, ...] = ()
     main_class: str = ""
     options: Options = Options()
+    icpc: bool = False
+    args: tuple[str, ...] = ()
 
 
 class Judging(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -159,6 +168,9 @@ class Judging(msgspec.Struct, frozen=True, omit_defaults=True):
             way round.
         stop: no test after the first that is not right is run.
         returned_bytes: how much of each output of a run is returned; 0: all of it.
+        ignore_case: the comparison ignores the case of ASCII letters.
+        standard, flags: a reference program whose comparison is used instead, and its arguments
+            (`cluster.api.comparisons`).
     """
 
     cases: tuple[TestCase, ...]
@@ -169,6 +181,9 @@ class Judging(msgspec.Struct, frozen=True, omit_defaults=True):
     interactor: Helper | None = None
     stop: bool = False
     returned_bytes: int = 0
+    ignore_case: bool = False
+    standard: str = ""
+    flags: tuple[str, ...] = ()
 
 
 class Upload(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -176,6 +191,7 @@ class Upload(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         place: `stdin` or `expected`, for the test of this `number`; `files` for a data file of this `name`.
+            Several uploads for one test's `stdin` are concatenated in their order.
         sha256: of the bytes, in hexadecimal.
         size: how many bytes there are.
         jar: this entry of `files` is a jar on the class path, not a data file. Jars are listed in class path
@@ -206,6 +222,37 @@ class Support(msgspec.Struct, frozen=True, omit_defaults=True):
     binaries: tuple[DataFile, ...] = ()
 
 
+class ReturnFiles(msgspec.Struct, frozen=True):
+    """The files that each run returns from its working directory.
+
+    Attributes:
+        bytes_max, count_max: limits for the files of one run.
+        patterns: paths with wildcards; empty: all new or changed files.
+    """
+
+    bytes_max: int
+    count_max: int
+    patterns: tuple[str, ...] = ()
+
+
+class OmissionReason(enum.StrEnum):
+    """The reason why a file is not returned."""
+
+    TOO_LARGE = "too_large"
+    TOO_MANY = "too_many"
+    TOO_DEEP = "too_deep"
+    NOT_REGULAR = "not_regular"
+    BAD_NAME = "bad_name"
+    UNREADABLE = "unreadable"
+
+
+class OmittedFile(msgspec.Struct, frozen=True):
+    """A file that is not returned; the name `.` stands for files that are not listed."""
+
+    name: str
+    reason: OmissionReason
+
+
 class Program(msgspec.Struct, frozen=True):
     """Sources, inputs, limits, data files, options, and the class to start.
 
@@ -230,6 +277,7 @@ class Program(msgspec.Struct, frozen=True):
     uploads: tuple[Upload, ...] = ()
     contents: tuple[bytes, ...] = ()
     support: Support | None = None
+    return_files: ReturnFiles | None = None
 
 
 class Job(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -334,6 +382,8 @@ class Run(msgspec.Struct, frozen=True):
         value_truncated: whether `value` is only the beginning of what was returned and judged.
         interleaving: sizes of the segments of stdout and stderr in the order in which they were written. They
             alternate and begin with stdout (`cluster.wire.interleaving`).
+        score: the number that an ICPC output validator wrote to `score.txt`.
+        files, files_omitted: those that `Program.return_files` selects.
     """
 
     verdict: Verdict
@@ -354,6 +404,9 @@ class Run(msgspec.Struct, frozen=True):
     points_max: float | None = None
     value_truncated: bool = False
     interleaving: tuple[int, ...] = ()
+    score: float | None = None
+    files: tuple[DataFile, ...] = ()
+    files_omitted: tuple[OmittedFile, ...] = ()
 
 
 class TestVerdict(enum.StrEnum):

@@ -19,7 +19,8 @@ def outcome_bytes(outcome: Outcome) -> int:
         total += (
             len(run.stdout) + len(run.stderr) + len(run.value or b"") + _utf8(run.message) + len(run.detail)
         )
-        total += _SEGMENT_BYTES * len(run.interleaving)
+        total += _SEGMENT_BYTES * len(run.interleaving) + _files_bytes((), run.files)
+        total += sum(_utf8(file.name) for file in run.files_omitted)
     if outcome.compilation is not None:
         total += _utf8(outcome.compilation.text)
         total += sum(_utf8(found.message) + _utf8(found.file) for found in outcome.compilation.diagnostics)

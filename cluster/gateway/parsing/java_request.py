@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from msgspec import UNSET, UnsetType
 
 from cluster.api.schema_errors import quoted
-from cluster.api.schemas import JAVA_VERSION, JavaAsked
+from cluster.api.schemas import JAVA_VERSION, JavaAsked, LimitsAsked
 from cluster.gateway.parsing.system_properties import already_holds, property_error
 from cluster.gateway.problems import invalid
 from cluster.limits import Limits, written
@@ -21,7 +21,7 @@ _VERSION = re.compile(JAVA_VERSION)
 def options_of(
     requested: JavaAsked,
     libraries: Iterable[str],
-    stack_bytes: float | UnsetType,
+    limits: LimitsAsked,
     maximum: Limits,
     where: str = "$",
 ) -> Options:
@@ -50,7 +50,8 @@ def options_of(
         preview=requested.preview,
         lint=_lint(requested, f"{where}.java.lint"),
         parameters=requested.parameters,
-        stack_bytes=_stack_bytes(stack_bytes, maximum),
+        stack_bytes=_stack_bytes(limits.stack_bytes, "stack_bytes", maximum),
+        thread_stack_bytes=_stack_bytes(limits.thread_stack_bytes, "thread_stack_bytes", maximum),
         werror=requested.werror,
         properties=_read_properties(requested, f"{where}.java.properties"),
     )
@@ -89,11 +90,11 @@ def _read_properties(requested: JavaAsked, where: str) -> tuple[tuple[str, str],
     return tuple(sorted(pair for pair in given.items() if not already_holds(*pair)))
 
 
-def _stack_bytes(requested: float | UnsetType, maximum: Limits) -> int:
+def _stack_bytes(requested: float | UnsetType, name: str, maximum: Limits) -> int:
     if requested is UNSET:
         return 0
     if requested > maximum.memory_bytes:
         limit = f"{written(maximum.memory_bytes)}, as for memory"
         text = f"{written(requested)} is more than this gateway allows ({limit})"
-        raise invalid("$.limits.stack_bytes", text)
+        raise invalid(f"$.limits.{name}", f"{text}: its setting is `limits_max.memory_bytes`")
     return int(requested)

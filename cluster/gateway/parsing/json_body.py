@@ -15,7 +15,7 @@ from cluster.gateway.problems import HttpProblem
 
 DEPTH_MAX = 64
 VALUES_MAX = 200_000
-"""Values of one program: twice as many as the most tests with the most arguments have."""
+"""Values of one program: twice as many as 100 tests with the most arguments have."""
 BATCH_VALUES_MAX = 750_000
 """Values of a list of programs, which are decoded one at a time."""
 

@@ -18,6 +18,7 @@ from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.json_body import parse_json
 from cluster.gateway.parsing.program_files import program_files
+from cluster.gateway.parsing.return_files_request import parse_return_files
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
 from cluster.gateway.parsing.tests_request import UploadTarget, source_bytes, tests_of
 from cluster.gateway.problems import JSON, HttpProblem, invalid
@@ -97,7 +98,7 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
             f"{size} bytes of source: at most {source_bytes_max} are allowed",
         )
-    options = options_of(request.java, request.libraries, request.limits.stack_bytes, maximum)
+    options = options_of(request.java, request.libraries, request.limits, maximum)
     limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, total_disk_usage(found.files)))
     uploads = (
         *tests.uploads,
@@ -115,6 +116,7 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         tests.judging,
         (*uploads, *jars),
         inline_jars,
+        return_files=parse_return_files(request, len(tests.inputs)),
     )
     return detect_unit_tests(program)
 
@@ -125,7 +127,7 @@ def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:
         value, cap = getattr(requested, name), getattr(maximum, name)
         if value is not UNSET and value > cap:
             text = f"{written(value)} is more than this gateway allows ({written(cap)})"
-            raise invalid(f"$.limits.{name}", text)
+            raise invalid(f"$.limits.{name}", f"{text}: its setting is `limits_max.{name}`")
         chosen[name] = getattr(default, name) if value is UNSET else type(cap)(value)
     if requested.wall_s is UNSET:
         chosen["wall_s"] = default_wall_s(chosen["cpu_s"], default, maximum)

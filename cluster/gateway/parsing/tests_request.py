@@ -5,22 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 import attrs
+import msgspec
 from msgspec import UNSET, UnsetType
 
 from cluster.api.schemas import (
     STDIN_MAX,
-    CompareAsked,
     HelperAsked,
+    LimitsAsked,
     RunRequest,
     TestInput,
     Uploaded,
 )
+from cluster.gateway.parsing.compare_request import parse_comparison
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import data_of, from_base64, program_files, sources_of
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
-    Comparison,
     Helper,
     Input,
     Judging,
@@ -86,7 +87,10 @@ def tests_of(request: RunRequest, output_bytes: int, maximum: Limits) -> Tests:
         expected = _read_stream(test.expected, test.expected_base64, f"{where}.expected")
         for place, part in ((UploadTarget.STDIN, stdin), (UploadTarget.EXPECTED, expected)):
             if isinstance(part, Uploaded):
-                uploads.append(Upload(place, part.sha256, number))
+                hashes = (part.sha256,) if isinstance(part.sha256, str) else part.sha256
+                if place == UploadTarget.EXPECTED and len(hashes) > 1:
+                    raise invalid(f"{where}.expected.sha256", "only `stdin` may consist of several uploads")
+                uploads.extend(Upload(place, sha256, number) for sha256 in hashes)
         inputs.append(Input(test.args, stdin if isinstance(stdin, bytes) else b""))
         points = None if isinstance(test.points, UnsetType) else test.points
         cases.append(TestCase(expected if isinstance(expected, bytes) else None, test.name, points))
@@ -148,12 +152,9 @@ def _judging(
     returned = returned_share(len(cases), output_bytes)
     if not judged and not named and not returned and request.stop is UNSET:
         return None
-    mode, relative, absolute = _comparison(request.compare)
-    return Judging(
+    return msgspec.structs.replace(
+        parse_comparison(request.compare),
         cases=tuple(cases),
-        comparison=mode,
-        relative=relative,
-        absolute=absolute,
         checker=_helper(checker, "$.checker", maximum),
         interactor=_helper(interactor, "$.interactor", maximum),
         stop=request.stop is not UNSET,
@@ -167,28 +168,13 @@ def returned_share(runs: int, output_bytes: int) -> int:
     return share if share < output_bytes else 0
 
 
-def _comparison(requested: CompareAsked | UnsetType) -> tuple[Comparison, float, float]:
-    """Return the mode, and the relative and the absolute tolerance."""
-    if isinstance(requested, UnsetType):
-        return Comparison.LINES, 0.0, 0.0
-    given = [name for name in ("relative", "absolute") if getattr(requested, name) is not UNSET]
-    mode = requested.mode
-    if isinstance(mode, UnsetType):
-        mode = Comparison.TOKENS if given else Comparison.LINES
-    if given and mode is not Comparison.TOKENS:
-        raise invalid(f"$.compare.{given[0]}", 'a tolerance needs `"mode": "tokens"`')
-    relative, absolute = (
-        0.0 if isinstance(value, UnsetType) else value for value in (requested.relative, requested.absolute)
-    )
-    return mode, relative, absolute
-
-
 def _helper(requested: HelperAsked | UnsetType, where: str, maximum: Limits) -> Helper | None:
     if isinstance(requested, UnsetType):
         return None
     found = program_files(requested.source, requested.files, maximum.tmp_bytes, where)
-    options = options_of(requested.java, requested.libraries, UNSET, maximum, where)
-    return Helper(found.sources, found.files, requested.main_class, options)
+    options = options_of(requested.java, requested.libraries, LimitsAsked(), maximum, where)
+    is_icpc = requested.convention is not UNSET
+    return Helper(found.sources, found.files, requested.main_class, options, is_icpc, requested.args)
 
 
 def _uploads(place: str, requested: HelperAsked | UnsetType, maximum: Limits) -> Iterator[Upload]:
@@ -211,6 +197,8 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     for name in NOT_FOR_UNIT_TESTS:
         if getattr(request, name) is not UNSET:
             raise invalid(f"$.{name}", "it has no meaning for unit tests: leave it out, or send two requests")
+    if request.return_files:
+        raise invalid("$.return_files", "unit tests return no files: leave it out, or send two requests")
     if request.main_class:
         raise invalid("$.main_class", "no class is started: name those to test in `unit_tests.classes`")
     requested = request.unit_tests

@@ -19,27 +19,32 @@ from twisted.internet.defer import Deferred, DeferredLock
 from twisted.web.server import Request
 
 from cluster.api.schema_errors import quoted
-from cluster.api.schemas import STDIN_MAX, FileInfo
+from cluster.api.schemas import STDIN_MAX, DeletedFiles, FileInfo, UploadUsage
+from cluster.config import GatewaySettings
 from cluster.core.shared.sizes import program_bytes
-from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens_and_rate_limits import Access
-from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
+from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
-from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, invalid
+from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, encode_reply, invalid
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
-from cluster.limits import FRAME_MAX, MIB, Limits
+from cluster.limits import FRAME_MAX, INPUT_MAX, MIB, Limits
+from cluster.wire.features import has_large_input
 from cluster.wire.jobs import DataFile, Helper, Program, Upload
 
+FILES = "/v1/files"
 FILE = "/v1/files/<sha256>"
 BYTES = "application/octet-stream"
 
 PROGRAM_MAX = FRAME_MAX - 8 * MIB
 """Maximum size of a program with one test and the files of both: it is sent in one frame."""
+
+DELETE_BATCH = 16
+"""Files that one transaction deletes: other work on the store waits meanwhile."""
 
 _HASH = re.compile("[0-9a-f]{64}")
 _INLINED = (UploadTarget.UNIT_TESTS, UploadTarget.CHECKER, UploadTarget.INTERACTOR)
@@ -51,9 +56,10 @@ T = TypeVar("T")
 class FileRoutes:
     """The upload endpoints, and the resolution of the uploads that programs reference."""
 
-    def __init__(self, jobs: Jobs, access: Access, limits_max: Limits, request_bytes: int) -> None:
+    def __init__(self, jobs: Jobs, access: Access, limits_max: Limits, settings: GatewaySettings) -> None:
         """Store files in the database of `jobs`; inlined files count towards `request_bytes`."""
-        self._request_bytes = request_bytes
+        self._request_bytes = settings.request_bytes
+        self._is_open = not (settings.tokens_file or settings.allow_anonymous)
         self._reading = DeferredLock()
         """One file is read at a time, so that many requests don't fill the memory."""
         self._jobs = jobs
@@ -63,7 +69,13 @@ class FileRoutes:
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the path, method and handler of each endpoint."""
-        return (FILE, "PUT", self.put), (FILE, "GET", self.get)
+        return (
+            (FILE, "PUT", self.put),
+            (FILE, "GET", self.get),
+            (FILE, "DELETE", self.delete),
+            (FILES, "GET", self.usage),
+            (FILES, "DELETE", self.delete_unused),
+        )
 
     async def put(self, request: Request, sha256: str) -> Reply:
         """Store a file; 201 if it is new, 200 if it already exists."""
@@ -88,9 +100,7 @@ class FileRoutes:
             )
             raise HttpProblem(HTTPStatus.CONFLICT, text)
         if created is None:
-            raise Unavailable(
-                "your part of this gateway's store of files is full: try again later", RETRY_FULL_S
-            )
+            raise await self._explain_quota(caller.name or "", len(data))
         info = msgspec.json.encode(FileInfo(name, len(data)))
         return Reply(HTTPStatus.CREATED if created else HTTPStatus.OK, info, JSON)
 
@@ -116,6 +126,52 @@ class FileRoutes:
             return Reply(HTTPStatus.OK, b"", BYTES, headers, BodyChunks(iter(()), None, 0))
         return Reply(HTTPStatus.OK, data, BYTES)
 
+    async def usage(self, request: Request) -> Reply:
+        """Return the caller's use of its quota."""
+        tenant = self._authorize(request)
+        return encode_reply(UploadUsage(*await self._do(lambda database: database.measure_files(tenant))))
+
+    async def delete(self, request: Request, sha256: str) -> Reply:
+        """Delete a file of the caller's, unless an unfinished job needs it."""
+        tenant, name = self._authorize(request), sha256.lower()
+        found = await self._delete(tenant, [name]) if _HASH.fullmatch(name) else {}
+        if name not in found:
+            raise HttpProblem(HTTPStatus.NOT_FOUND, "you have no file with this SHA-256")
+        if (size := found[name]) is None:
+            text = "an unfinished job needs this file: wait for the job, or cancel it"
+            raise HttpProblem(HTTPStatus.CONFLICT, text)
+        return encode_reply(FileInfo(name, size))
+
+    async def delete_unused(self, request: Request) -> Reply:
+        """Delete all files of the caller's that no unfinished job needs."""
+        tenant = self._authorize(request)
+        if not tenant and not self._is_open:  # the clients without a token share their uploads
+            raise self._access.refusal("deleting all uploads needs a token: `Authorization: Bearer TOKEN`")
+        hashes = await self._do(lambda database: database.list_files(tenant))
+        sizes: list[int] = []
+        for start in range(0, len(hashes), DELETE_BATCH):
+            found = await self._delete(tenant, hashes[start : start + DELETE_BATCH])
+            sizes += [size for size in found.values() if size is not None]
+        return encode_reply(DeletedFiles(len(sizes), sum(sizes)))
+
+    def _authorize(self, request: Request) -> str:
+        caller = caller_of(request, self._access)
+        self._access.read(caller)
+        return caller.name or ""
+
+    def _delete(self, tenant: str, hashes: Sequence[str]) -> Deferred[Mapping[str, int | None]]:
+        in_use = frozenset(name for name in hashes if name in self._jobs.requests.uploads_in_use)
+        return self._do(lambda database: database.delete_files(tenant, hashes, in_use))
+
+    async def _explain_quota(self, tenant: str, size: int) -> HttpProblem:
+        """Return the error for a full quota: 413, which no client retries. Waiting may take an hour."""
+        _count, used, quota = await self._do(lambda database: database.measure_files(tenant))
+        return HttpProblem(
+            HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
+            f"your quota for uploads is full: {used} of {quota} bytes are used, and the file has {size}. "
+            f"Delete unused uploads with DELETE {FILES}, or raise the setting `gateway.uploads_bytes`",
+        )
+
     # --- programs -----------------------------------------------------------------------------------------
 
     async def complete(self, request: Request, parsed: ParsedRequest) -> ParsedRequest:
@@ -130,9 +186,7 @@ class FileRoutes:
         tenant, now = caller_of(request, self._access).name or "", self._jobs.now()
         for data in parsed.program.contents:  # inline jars: as uploads they reach each worker only once
             if await self._do(partial(_store, tenant, data, now)) is None:
-                raise Unavailable(
-                    "your quota for uploads on this gateway is used up: try again later", RETRY_FULL_S
-                )
+                raise await self._explain_quota(tenant, len(data))
         hashes = [upload.sha256 for upload in uploads]
         sizes = await self._do(lambda database: database.file_sizes(tenant, hashes, now))
         for upload in uploads:
@@ -158,7 +212,7 @@ class FileRoutes:
         await self._jars.validate([upload for upload in sized if upload.jar])
         data_uploads = [upload for upload in sized if not upload.jar]
         program = msgspec.structs.replace(program, contents=())
-        self._check(program, data_uploads, parsed.has_tests)
+        self._check(program, sized, parsed.has_tests)
         usage = sum(
             disk_usage(upload.name, upload.size)
             for upload in data_uploads
@@ -175,18 +229,25 @@ class FileRoutes:
     @staticmethod
     def _check(program: Program, uploads: Sequence[Upload], has_tests: bool) -> None:
         """Refuse a program that would not fit a frame with one of its tests."""
-        shared = sum(upload.size for upload in uploads if upload.place == UploadTarget.FILES)
+        shared = sum(
+            upload.size for upload in uploads if upload.place == UploadTarget.FILES and not upload.jar
+        )
+        allowed = PROGRAM_MAX
+        if has_large_input(program):  # it shares the capacity that frames have for jars
+            allowed += INPUT_MAX - sum(upload.size for upload in uploads if upload.jar)
         tests: dict[int, int] = {0: 0}
         for upload in uploads:
             if upload.place == UploadTarget.FILES:
                 continue
             if upload.size > STDIN_MAX:
                 text = f"{upload.size} bytes: at most {STDIN_MAX} are allowed"
+                if upload.place == UploadTarget.STDIN:
+                    text += ": split a larger input into several uploads, and list their hashes"
                 raise invalid(_path_of(upload, has_tests), text)
             tests[upload.number] = tests.get(upload.number, 0) + upload.size
         size = program_bytes(program) + shared + max(tests.values())
-        if size > PROGRAM_MAX:
-            text = f"{size} bytes of program, files and the largest test: at most {PROGRAM_MAX} are allowed"
+        if size > allowed:
+            text = f"{size} bytes of program, files and the largest test: at most {allowed} are allowed"
             raise invalid("$", text)
 
     def _read(self, work: Callable[[JobStore], T]) -> Deferred[T]:

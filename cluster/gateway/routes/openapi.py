@@ -11,6 +11,8 @@ import msgspec
 
 from twisted.web.server import Request
 
+from cluster.api.capacity import STACKS
+from cluster.api.comparisons import ICPC, SWITCHES, TOLERANCES
 from cluster.api.schemas import (
     BATCH_MAX,
     KEY_CHARACTERS_MAX,
@@ -21,6 +23,7 @@ from cluster.api.schemas import (
     BatchAnswer,
     BatchedJob,
     CompiledEvent,
+    DeletedFiles,
     DeletedJobs,
     FileInfo,
     JobAsked,
@@ -34,9 +37,11 @@ from cluster.api.schemas import (
     RunRequest,
     Runtimes,
     Stats,
+    UploadUsage,
 )
 from cluster.config import GatewaySettings
 from cluster.gateway.logs import LINES_MAX
+from cluster.gateway.parsing.compare_request import NOT_WITH_STANDARD
 from cluster.gateway.parsing.tests_request import NOT_FOR_UNIT_TESTS
 from cluster.gateway.problems import JSON, PROBLEM, Reply
 from cluster.gateway.routes.callback_key import CALLBACK_KEY, CallbackKey
@@ -64,7 +69,7 @@ _EVENT_TYPES = {
 """The type that the `data:` of each event holds."""
 
 TYPES = (
-    *(RunRequest, JobAsked, BatchedJob, BatchAnswer, JobList, DeletedJobs),
+    *(RunRequest, JobAsked, BatchedJob, BatchAnswer, JobList, DeletedJobs, UploadUsage, DeletedFiles),
     *(ProgramResult, Problem, FileInfo, Runtimes, Stats, CallbackKey, ClusterInfo, *_EVENT_TYPES.values()),
 )
 
@@ -178,6 +183,22 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                 guarded=True,
             ),
         },
+        "/v1/files": {
+            "get": _operation(
+                "getUploadUsage",
+                "Show how much of your quota for uploads is used.",
+                {"200": _answer("Your uploads.", UploadUsage)},
+                (401, 429, 503),
+                guarded=True,
+            ),
+            "delete": _operation(
+                "deleteFiles",
+                "Delete all your uploads that no unfinished job needs.",
+                {"200": _answer("The files are deleted.", DeletedFiles)},
+                (401, 429, 503),
+                guarded=True,
+            ),
+        },
         "/v1/files/{sha256}": {
             "parameters": [
                 _parameter(
@@ -200,6 +221,13 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                 "Return an uploaded file; with `HEAD`, only whether it exists.",
                 {"200": _raw("The file.", _BYTES)},
                 (401, 404, 429, 503),
+                guarded=True,
+            ),
+            "delete": _operation(
+                "deleteFile",
+                "Delete an uploaded file, unless an unfinished job needs it.",
+                {"200": _answer("The file is deleted.", FileInfo)},
+                (401, 404, 409, 429, 503),
                 guarded=True,
             ),
         },
@@ -486,12 +514,13 @@ def document(
 def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySettings) -> None:
     """Add to the schemas what types can't express: the caps, and which fields may be combined."""
     for name, schema in components["LimitsAsked"]["properties"].items():
-        schema["maximum"] = limits.memory_bytes if name == "stack_bytes" else getattr(limits, name)
+        schema["maximum"] = limits.memory_bytes if name in STACKS else getattr(limits, name)
     for kind in (RunRequest, JobAsked, BatchedJob):
         _complete_request(components[kind.__name__], settings)
     components["TestInput"]["allOf"] = [
         _not_together("stdin", "stdin_base64"),
         _not_together("expected", "expected_base64"),
+        {"properties": {"expected": {"properties": {"sha256": {"type": "string"}}}}},
     ]
     components["DataAsked"]["oneOf"] = [{"required": ["base64"]}, {"required": ["sha256"]}]
     _complete_program(components["HelperAsked"], settings)
@@ -499,7 +528,15 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
     files |= {"not": _ONLY_DATA, "patternProperties": {_SOURCE: {"type": "string"}}}
     without = [{"not": {"required": [name]}} for name in ("relative", "absolute")]
     tokens = {"properties": {"mode": {"const": Comparison.TOKENS}}}
-    components["CompareAsked"]["anyOf"] = [{"allOf": without}, tokens]
+    compare = components["CompareAsked"]
+    compare["anyOf"] = [{"allOf": without}, tokens]
+    icpc = {"required": ["standard"], "properties": {"standard": {"const": ICPC}}}
+    compare["allOf"] = [
+        *(_not_together("standard", name) for name in NOT_WITH_STANDARD),
+        {"anyOf": [icpc, {"properties": {"flags": {"maxItems": 0}}}]},
+    ]
+    flags = {"enum": [*SWITCHES, *TOLERANCES]}
+    compare["properties"]["flags"]["items"]["anyOf"] = [flags, {"pattern": "^[+.0-9]"}]
 
 
 def _not_together(*names: str) -> dict[str, Any]:
@@ -537,7 +574,7 @@ def _complete_request(request: dict[str, Any], settings: GatewaySettings) -> Non
                 {"not": unit_tests},
                 {
                     "allOf": [{"not": {"required": [name]}} for name in NOT_FOR_UNIT_TESTS],
-                    "properties": {"main_class": {"const": ""}},
+                    "properties": {"main_class": {"const": ""}, "return_files": {"const": False}},
                 },
             ]
         },

@@ -36,6 +36,7 @@ from cluster.gateway.problems import (
 from cluster.gateway.server.body_stream import (
     LARGE,
     chunks_of,
+    describe_file,
     run_result,
     text_of,
     unit_test_result,
@@ -304,6 +305,7 @@ def _run(run: Run) -> RunResult:
         stderr=stderr,
         stdout_base64=stdout_base64,
         stderr_base64=stderr_base64,
+        files=tuple(map(describe_file, run.files)) or UNSET,
     )
 
 

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator
 
 import msgspec
 
-from cluster.api.schemas import LibraryInfo, LimitsInfo, RequestLimits, Runtime, Runtimes
+from cluster.api.schemas import REQUEST_TESTS_MAX, LibraryInfo, LimitsInfo, RequestLimits, Runtime, Runtimes
 from cluster.config import GatewaySettings
 from cluster.gateway.cluster_view import ClusterView
-from cluster.limits import Limits
+from cluster.limits import INPUT_MAX, Limits
 from cluster.wire.runtimes import Offer, in_order
 
 
@@ -27,7 +27,13 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
             for version, nodes in view.jdks().items()
         ),
         limits=LimitsInfo(**msgspec.structs.asdict(default)),
-        request=RequestLimits(settings.request_bytes, settings.source_bytes),
+        request=RequestLimits(
+            settings.request_bytes,
+            settings.source_bytes,
+            tests=REQUEST_TESTS_MAX,
+            input_bytes=INPUT_MAX,
+            uploads_bytes=settings.uploads_bytes // 2,
+        ),
         limits_max=LimitsInfo(**msgspec.structs.asdict(maximum)),
         default_java=view.default_java or None,
         libraries=tuple(_libraries(view.offers)),

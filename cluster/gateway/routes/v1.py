@@ -33,7 +33,7 @@ class Api:
         self._reader = RequestParser(
             access, settings, dependencies.limits, maximum, dependencies.callbacks.refusal
         )
-        self._files = FileRoutes(dependencies.jobs, access, maximum, settings.request_bytes)
+        self._files = FileRoutes(dependencies.jobs, access, maximum, settings)
         self._job_routes = JobRoutes(dependencies, self._reader, self._files.complete)
         self._callback_key = CallbackKeyRoute(dependencies)
         dependencies.callbacks.describe.append(self._job_routes.describe)

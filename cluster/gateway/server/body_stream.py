@@ -26,13 +26,14 @@ from twisted.internet.interfaces import IDelayedCall, IPushProducer, IReactorTim
 from twisted.web.server import Request
 from zope.interface import implementer
 
-from cluster.api.schemas import RunResult, UnitTestResult
+from cluster.api.returned_files import detect_media_type
+from cluster.api.schemas import ReturnedFile, RunResult, UnitTestResult
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
 from cluster.gateway.problems import BodyChunks
 from cluster.gateway.server.time_budget import TimeBudget
 from cluster.limits import MIB
-from cluster.wire.jobs import Outcome, Run, UnitTest
+from cluster.wire.jobs import DataFile, Outcome, Run, UnitTest
 
 RESPONSES_MAX = 256
 """Large responses being sent at once; one client may have half of them (`core.shared.quota`)."""
@@ -215,7 +216,7 @@ def text_of(data: bytes) -> Iterator[bytes]:
 
 
 def run_result(run: Run) -> RunResult:
-    """Return everything that is reported about a run, except its output."""
+    """Return everything that is reported about a run, except its output and the returned files."""
     return RunResult(
         verdict=run.verdict,
         detail=run.detail,
@@ -231,7 +232,15 @@ def run_result(run: Run) -> RunResult:
         name=run.name or UNSET,
         points=UNSET if run.points_max is None else run.points,
         points_max=UNSET if run.points_max is None else run.points_max,
+        score=UNSET if run.score is None else run.score,
+        files_omitted=run.files_omitted or UNSET,
     )
+
+
+def describe_file(file: DataFile, *, content: bool = True) -> ReturnedFile:
+    """Return a file as it is reported; without `content`, its `base64` is empty."""
+    encoded = base64.b64encode(file.data).decode() if content else ""
+    return ReturnedFile(file.name, len(file.data), detect_media_type(file.data), encoded)
 
 
 def unit_test_result(test: UnitTest) -> UnitTestResult:
@@ -269,7 +278,16 @@ def _run(run: Run) -> Iterator[bytes]:
             for part in _slices(data):
                 yield base64.b64encode(part)
             yield b'"'
-    yield tail
+    if not run.files:
+        yield tail
+        return
+    yield tail.removesuffix(b"}") + b',"files":['  # the last field, as `base64` is that of a file
+    for number, file in enumerate(run.files):
+        head = msgspec.json.encode(describe_file(file, content=False)).removesuffix(b'"}')
+        yield b"," + head if number else head
+        yield from map(base64.b64encode, _slices(file.data))
+        yield b'"}'
+    yield b"]}"
 
 
 def _string(data: bytes) -> Iterator[bytes]:

@@ -13,7 +13,7 @@ import msgspec
 
 from cluster.core.jobs.worker.deadline import at_deadline
 from cluster.core.shared.sizes import program_bytes
-from cluster.limits import MIB
+from cluster.limits import MIB, RUNS_MAX
 from cluster.wire.jobs import Outcome, Program, Run, Upload, Verdict
 
 SHARD_BYTES_MAX = 16 * MIB
@@ -36,20 +36,22 @@ def is_divisible(program: Program) -> bool:
     """
     if program.unit_tests is not None or len(program.inputs) == 1:
         return False
+    if len(program.inputs) > RUNS_MAX:
+        return True
     return any(not upload.jar for upload in program.uploads) or len(set(program.inputs)) > 1
 
 
 def split_tests(program: Program, shards: int) -> tuple[range, ...]:
     """Return the tests of each shard, for as many shards as that, or fewer if the shards would be too large.
 
-    There are more of them where the uploads of one would not fit a frame.
+    There are more of them where the uploads of one would not fit a frame, or its tests are too many.
     """
     number = len(program.inputs)
     tests = [sum(map(len, (given.stdin, *given.args))) for given in program.inputs]
     shared = program_bytes(program) - sum(tests)
     if program.judging is not None:
         shared -= sum(len(case.expected or b"") for case in program.judging.cases)
-    shards = max(1, min(number, shards, COPIES_BYTES_MAX // max(1, shared)))
+    shards = max(-(-number // RUNS_MAX), min(number, shards, COPIES_BYTES_MAX // max(1, shared)))
     of_all, of_tests = _upload_bytes(program)
     while shards < number and any(
         of_all + sum(of_tests[test] for test in one) > SHARD_BYTES_MAX for one in _deal(program, shards)

@@ -10,8 +10,9 @@ other's slots, and each worker would compile it for nothing.
 
 from __future__ import annotations
 
-from collections import OrderedDict
+from collections import Counter, OrderedDict
 from collections.abc import Callable, Sequence
+from typing import TypeVar
 
 import attrs
 import msgspec
@@ -58,6 +59,7 @@ BACKOFF_MIN_S = 0.1
 _FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
 """Reasons for which no shard is retried."""
 
+T = TypeVar("T")
 Contents = Callable[[Sequence[str]], Deferred[Sequence[bytes]]]
 """Returns the bytes of uploads, by their hashes; fails with `StorageError`."""
 
@@ -79,6 +81,8 @@ class ShardingSubmitter:
         self.contents = contents
         self.deadline_s = deadline_s
         self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
+        self.uploads_in_use = Counter[str]()
+        """The hashes that unfinished programs name: a worker may still ask for their bytes."""
         self.slots = SlotCount(slots, clock)
         self._shard_counts: OrderedDict[int, int] = OrderedDict()
         """How many shards programs had, by their hash.
@@ -95,12 +99,19 @@ class ShardingSubmitter:
             options = attrs.evolve(options, job_id=options.job_id or self.core.new_job_id())
             submission = _Submission(self, program, tests, options)
             done = submission.done
+            hashes = Counter({upload.sha256 for upload in program.uploads})
+            self.uploads_in_use += hashes
+            done.addBoth(self._forget_uploads, hashes)
             submission.begin()
         else:
             done = self.core.submit(program, options)
         if divisible or program.judging is not None:
             done.addCallback(lambda response: self._ended(program, options, response))
         return done
+
+    def _forget_uploads(self, result: T, hashes: Counter[str]) -> T:
+        self.uploads_in_use -= hashes
+        return result
 
     def _split(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
         shares = options.read_cache or options.write_cache
@@ -268,6 +279,7 @@ class _Submission:
         """Release a shard's upload bytes, which the core no longer holds."""
         held, shard.held = shard.held, 0
         if held:
+            shard.program = msgspec.structs.replace(shard.program, contents=())
             self._owner.upload_budget.release(held)
 
     # --- the whole ----------------------------------------------------------------------------------------

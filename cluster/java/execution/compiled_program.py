@@ -31,7 +31,17 @@ class CompiledProgram:
         """Return the program with one input and these data files, for a JVM with this key."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
         files, jars = with_binaries(work.program, files), jars_of(work.program)
-        return Task(entry, self.classes, given, work.limits, files, work.options, key.stack_room, jars=jars)
+        return Task(
+            entry,
+            self.classes,
+            given,
+            work.limits,
+            files,
+            work.options,
+            key.stack_room,
+            jars=jars,
+            return_files=work.program.return_files,
+        )
 
 
 @inlineCallbacks

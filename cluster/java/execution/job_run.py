@@ -28,7 +28,8 @@ from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import Answer
 from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
-from cluster.limits import Limits, bounded
+from cluster.limits import INPUT_MAX, Limits, bounded
+from cluster.wire.features import has_large_input
 from cluster.wire.jobs import (
     Compilation,
     Input,
@@ -107,7 +108,11 @@ class JobRun:
         self.progress = progress
         self.limits = bounded(job.program.limits, caps)
         asked = job.program.options
-        self.options = msgspec.structs.replace(asked, stack_bytes=bounded_stack(asked.stack_bytes, caps))
+        self.options = msgspec.structs.replace(
+            asked,
+            stack_bytes=bounded_stack(asked.stack_bytes, caps),
+            thread_stack_bytes=bounded_stack(asked.thread_stack_bytes, caps),
+        )
         toolchain = context.toolchains.choose(asked.java)
         if toolchain is None:
             raise WorkerUnavailable
@@ -142,7 +147,8 @@ class JobRun:
         """Return the pool key for a program with these limits and options."""
         if extra := extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
-        return PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
+        key = PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
+        return attrs.evolve(key, input_room=INPUT_MAX) if has_large_input(self.program) else key
 
     def cancel(self) -> None:
         """Stop what is compiled or run now, and run nothing more."""

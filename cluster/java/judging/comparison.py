@@ -3,7 +3,7 @@
 Both are bytes in any encoding. The rules of `tokens`, beside those of three well-known judges:
 
 - Tokens are separated by ASCII white space; how much of it and which does not matter, as everywhere.
-- Upper and lower case differ, as with Codeforces; DOMjudge and Kattis ignore the case by default.
+- Upper and lower case differ by default, as with Codeforces; DOMjudge and Kattis ignore the case by default.
 - Without a tolerance, a token is right only if it has the same bytes: `1.0` is not `1`, as everywhere.
 - With one, a token that is expected to be a number may be any number within it, as everywhere, also an
   integer. `-0`, `+0`, `.5`, `5.` and `1e-3` are numbers; hexadecimal ones, which DOMjudge and Kattis accept,
@@ -42,7 +42,13 @@ _EXACT = Context(prec=60, Emin=MIN_EMIN, Emax=MAX_EMAX, traps=[])
 
 
 def difference(
-    expected: bytes, output: bytes, mode: Comparison, relative: float = 0.0, absolute: float = 0.0
+    expected: bytes,
+    output: bytes,
+    mode: Comparison,
+    relative: float = 0.0,
+    absolute: float = 0.0,
+    *,
+    ignore_case: bool = False,
 ) -> str:
     """Return the first difference in words, with its line; empty if the output is right.
 
@@ -51,20 +57,27 @@ def difference(
         output: the program's.
         mode: what of white space counts.
         relative, absolute: tolerances for numbers, with `tokens`; one that is no positive number is 0.
+        ignore_case: ASCII letters match in either case.
     """
     if expected == output:
         return ""
+    fold = bytes.lower if ignore_case else _whole
     match mode:
         case Comparison.EXACT:
-            return _in_lines(expected, output, _whole)
+            return _in_lines(expected, output, _whole, fold)
         case Comparison.LINES:
-            return _in_lines(_text(expected).rstrip(), _text(output).rstrip(), bytes.rstrip)
+            return _in_lines(strip_bom(expected).rstrip(), strip_bom(output).rstrip(), bytes.rstrip, fold)
         case Comparison.TOKENS:
             tolerant = _tolerant(relative, absolute)
-            return _in_tokens(_text(expected), _text(output), tolerant)
+            return find_token_difference(
+                strip_bom(expected),
+                strip_bom(output),
+                lambda wanted, got: fold(wanted) == fold(got) or tolerant(wanted, got),
+            )
 
 
-def _text(data: bytes) -> bytes:
+def strip_bom(data: bytes) -> bytes:
+    """Return the data without a leading byte order mark."""
     return data.removeprefix(_BYTE_ORDER_MARK)
 
 
@@ -72,7 +85,9 @@ def _whole(line: bytes) -> bytes:
     return line
 
 
-def _in_lines(expected: bytes, output: bytes, counting: Callable[[bytes], bytes]) -> str:
+def _in_lines(
+    expected: bytes, output: bytes, counting: Callable[[bytes], bytes], fold: Callable[[bytes], bytes]
+) -> str:
     """Return the first line that differs; `counting` returns what counts of a line."""
     if not output:
         return NO_OUTPUT if expected else ""
@@ -88,15 +103,15 @@ def _in_lines(expected: bytes, output: bytes, counting: Callable[[bytes], bytes]
                 return f"line {number}: expected {_end(expected)}, got {shown(got)}"
         elif got is None:
             return f"line {number}: expected {shown(wanted)}, got nothing more"
-        elif counting(wanted) != counting(got):
+        elif fold(counting(wanted)) != fold(counting(got)):
             return f"line {number}: {_both(counting(wanted), counting(got))}"
     return ""
 
 
-def _in_tokens(expected: bytes, output: bytes, tolerant: Callable[[bytes, bytes], bool]) -> str:
+def find_token_difference(expected: bytes, output: bytes, tolerant: Callable[[bytes, bytes], bool]) -> str:
     """Return the first token that differs; `tolerant` decides whether different bytes are right."""
     begin = _common_lines(expected, output)
-    for wanted, got in zip_longest(_words(expected, begin), _words(output, begin)):
+    for wanted, got in zip_longest(find_tokens(expected, begin), find_tokens(output, begin)):
         if wanted is None:
             return f"{_place(output, got.start())}: expected {_end(expected)}, got {shown(got[0])}"
         if got is None:
@@ -108,7 +123,9 @@ def _in_tokens(expected: bytes, output: bytes, tolerant: Callable[[bytes, bytes]
     return ""
 
 
-def _words(text: bytes, begin: int, before: int | None = None) -> Iterator[re.Match[bytes]]:
+def find_tokens(
+    text: bytes, begin: int = 0, before: int | None = None, pattern: re.Pattern[bytes] = _WORD
+) -> Iterator[re.Match[bytes]]:
     """Yield the tokens from a place on, up to the end or to the beginning of another token.
 
     Pieces are searched one by one: no other thread of the node runs during a search, and a program may write
@@ -117,8 +134,8 @@ def _words(text: bytes, begin: int, before: int | None = None) -> Iterator[re.Ma
     last = len(text) if before is None else before
     while begin < last:
         end = min(begin + _PIECE, last)
-        for word in _WORD.finditer(text, begin, end):
-            whole = _WORD.match(text, word.start()) if word.end() == end else word
+        for word in pattern.finditer(text, begin, end):
+            whole = pattern.match(text, word.start()) if word.end() == end else word
             if whole is not None:
                 end = max(end, whole.end())
                 yield whole
@@ -128,6 +145,14 @@ def _words(text: bytes, begin: int, before: int | None = None) -> Iterator[re.Ma
 def _common_lines(expected: bytes, output: bytes) -> int:
     """Return the length of the whole lines that both begin with."""
     return expected.rfind(b"\n", 0, alike(expected, output)) + 1
+
+
+def describe_mismatch(wanted: bytes | None, got: bytes | None) -> str:
+    """Return two different tokens or lines in words; None stands for the end of a text."""
+    if wanted is None or got is None:
+        expected, found = ("nothing more" if text is None else shown(text) for text in (wanted, got))
+        return f"expected {expected}, got {found}"
+    return _both(wanted, got)
 
 
 def _both(wanted: bytes, got: bytes) -> str:
@@ -142,7 +167,7 @@ def _end(expected: bytes) -> str:
 def _place(text: bytes, at: int) -> str:
     """Return the line of a token, and which one of the line it is unless it is the first."""
     begin = text.rfind(b"\n", 0, at) + 1
-    before = sum(1 for _ in _words(text, begin, at))
+    before = sum(1 for _ in find_tokens(text, begin, at))
     number = text.count(b"\n", 0, at) + 1
     return f"line {number}, word {before + 1}" if before else f"line {number}"
 

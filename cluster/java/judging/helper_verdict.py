@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 
 import attrs
 
@@ -26,7 +27,7 @@ _FRAME = re.compile(rb"(?m)^\tat (?!java\.|javax\.|jdk\.|sun\.|java\.base/).*\((
 _UNREADABLE = re.compile(
     r"java\.util\.(NoSuchElement|InputMismatch)Exception|java\.lang\.NumberFormatException"
 )
-_REMEDY = "what can't be read is a wrong answer, and exit code 1 says so"
+_REMEDY = "what can't be read is a wrong answer, and exit code {} says so"
 """Advice for exceptions that a program's output may cause. They count as the helper's fault like all others:
 from outside, a response that can't be read looks the same as a file of the test's own that can't be."""
 
@@ -39,11 +40,26 @@ class Judgement:
         verdict: `ok`, `wrong_answer` or `checker_error`; or why the job ends.
         message: one line for people.
         part: of the test's points that the program earned; None: no points are counted.
+        score: see `Run.score`.
     """
 
     verdict: Verdict
     message: str = ""
     part: float | None = None
+    score: float | None = None
+
+
+def judge_failure(helper: Run, role: str, codes: Collection[int], wrong_code: int) -> Judgement | int:
+    """Return the helper's exit code if it is one of `codes`, else the judgement on its failure."""
+    if helper.verdict in {Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR}:
+        return Judgement(helper.verdict, helper.message)
+    code = own_exit_code(helper)
+    if code is not None and code in codes:
+        return code
+    if code == 0:
+        return failed(role, f"its exit code is 0, but must be {' or '.join(map(str, sorted(codes)))}")
+    hint = f": {_REMEDY.format(wrong_code)}" if _UNREADABLE.match(helper.message) else ""
+    return failed(role, f"{helper.message}{_place(helper.stderr)}{hint}")
 
 
 def judgement_of(helper: Run, role: str, *, heard: bool = True) -> Judgement:
@@ -54,12 +70,9 @@ def judgement_of(helper: Run, role: str, *, heard: bool = True) -> Judgement:
         role: `checker` or `interactor`.
         heard: whether its standard output is for people, too.
     """
-    if helper.verdict in {Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR}:
-        return Judgement(helper.verdict, helper.message)
-    code = own_exit_code(helper)
-    if code not in RIGHT | WRONG:
-        hint = f": {_REMEDY}" if _UNREADABLE.match(helper.message) else ""
-        return failed(role, f"{helper.message}{_place(helper.stderr)}{hint}")
+    code = judge_failure(helper, role, RIGHT | WRONG, 1)
+    if isinstance(code, Judgement):
+        return code
     right = code in RIGHT
     part = 1.0 if right else 0.0
     message = ""

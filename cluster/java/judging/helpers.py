@@ -12,10 +12,13 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
+from cluster.java.judging.helper_verdict import Judgement, judgement_of
+from cluster.java.judging.icpc_validator import FEEDBACK, FEEDBACK_FILES, FEEDBACK_FOLDER, judge_validator
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.pool_key import PoolKey
-from cluster.limits import HIGHEST, Limits
-from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Verdict
+from cluster.limits import HIGHEST, INPUT_MAX, Limits
+from cluster.wire.features import has_large_input
+from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Run, Verdict
 
 INPUT, OUTPUT, ANSWER = "input.txt", "output.txt", "answer.txt"
 """Files in a helper's working directory: what the program was given, its output, and the right one."""
@@ -30,18 +33,33 @@ class HelperProgram:
     Attributes:
         role: `checker` or `interactor`, for messages.
         work: compiles and runs it.
+        icpc, args: see `Helper`.
     """
 
     role: str
     work: JobRun
     key: PoolKey
     program: CompiledProgram
+    icpc: bool = False
+    args: tuple[str, ...] = ()
 
     def task(self, files: Mapping[str, bytes]) -> Task:
         """Return the helper with these files, whose names are its arguments."""
-        own = [file for file in self.work.program.files if file.name not in files]
-        given = [DataFile(name, data) for name, data in files.items()]
-        return self.program.task(self.work, self.key, Input(args=tuple(files)), (*own, *given))
+        given = dict(files)
+        if self.icpc:
+            arguments = Input((INPUT, ANSWER, FEEDBACK, *self.args), given.pop(OUTPUT, b""))
+            given[FEEDBACK_FOLDER.name] = FEEDBACK_FOLDER.data
+        else:
+            arguments = Input((*files, *self.args))
+        own = [file for file in self.work.program.files if file.name not in given]
+        added = [DataFile(name, data) for name, data in given.items()]
+        return self.program.task(self.work, self.key, arguments, (*own, *added))
+
+    def judge(self, run: Run) -> Judgement:
+        """Return the judgement in the helper's run."""
+        if self.icpc:
+            return judge_validator(run, self.role)
+        return judgement_of(run, self.role, heard=self.role == "checker")
 
 
 def limits_of_helper(program: Limits) -> Limits:
@@ -66,13 +84,22 @@ def prepare(
     Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     limits = limits_of_helper(work.limits)
+    if has_large_input(work.program):
+        limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + INPUT_MAX)
     program = Program(
-        helper.sources, helper.main_class, limits=limits, files=helper.files, options=helper.options
+        helper.sources,
+        helper.main_class,
+        limits=limits,
+        files=helper.files,
+        options=helper.options,
+        return_files=FEEDBACK_FILES if helper.icpc else None,
     )
     own = work.helper(program)
     compiled: Outcome | CompiledProgram = yield compile_program(own)
     if isinstance(compiled, CompiledProgram):
-        return HelperProgram(role, own, own.pool_key(own.limits, own.options), compiled)
+        return HelperProgram(
+            role, own, own.pool_key(own.limits, own.options), compiled, helper.icpc, helper.args
+        )
     if compiled.verdict in _OF_THE_JOB:
         return compiled
     message = f"the {role} can't be started: {compiled.message}"

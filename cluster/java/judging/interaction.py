@@ -24,7 +24,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, WorkerUnavailable
-from cluster.java.judging.helper_verdict import Judgement, failed, judgement_of
+from cluster.java.judging.helper_verdict import Judgement, failed
 from cluster.java.judging.helpers import HelperProgram
 from cluster.java.vm.one_shot import START_S, OneShot, Task
 from cluster.java.vm.pool_key import PoolKey
@@ -52,6 +52,7 @@ class InteractiveRun:
     Attributes:
         program, interactor: their JVMs.
         turns_s: seconds that all turns of the interactor may take together.
+        judge: returns the judgement in the interactor's run.
         told: the program's run, once it has ended.
         judged: the interactor's run, once it has ended.
         program_first: whether the program ended before the interactor.
@@ -63,20 +64,27 @@ class InteractiveRun:
     interactor: OneShot
     clock: IReactorTime
     turns_s: float
+    judge: Callable[[Run], Judgement]
     told: Run | None = None
     judged: Run | None = None
     program_first: bool = False
     late: bool = False
     slow: bool = False
     _turn_began: float = 0.0
+    _interactor_first: bool = False
 
     def join(self) -> None:
         """Pass on what each side writes, from its beginning."""
         self._begin_turn()
         self.program.on_ready = self._begin_turn  # the program's time begins now, if its JVM had to start
         self.program.on_wall_limit = self._check_turn
+        self.program.on_exit = self._program_exited
         _pass_on(self.program, self.interactor, self._begin_turn)
         _pass_on(self.interactor, self.program, self._end_turn)
+
+    def _program_exited(self) -> None:
+        """Record the order of the exits: a run is complete only later, if it returns files."""
+        self._interactor_first = not self.interactor.alive
 
     def _begin_turn(self) -> None:
         self._turn_began = self.clock.seconds()
@@ -97,7 +105,7 @@ class InteractiveRun:
     def program_ended(self, run: Run) -> Run:
         """End the interactor's input; a program that failed needs no judgement."""
         self.told = run
-        self.program_first = self.judged is None
+        self.program_first = not self._interactor_first
         self.interactor.end_input()
         if run.verdict is not Verdict.OK:
             self.interactor.cancel()
@@ -108,7 +116,7 @@ class InteractiveRun:
         self._end_turn()
         self.judged = run
         self.program.end_input()
-        if judgement_of(run, ROLE, heard=False).verdict is not Verdict.OK:
+        if self.judge(run).verdict is not Verdict.OK:
             self.program.cancel()
         return run
 
@@ -206,7 +214,7 @@ def _talk(
         yield judged
         raise
     program.stays_open = True
-    talk = InteractiveRun(program, judge, work.clock, turns_s)
+    talk = InteractiveRun(program, judge, work.clock, turns_s, interactor.judge)
     talk.join()
     judged.addCallback(talk.interactor_ended)
     yield program.run(task, work.remaining_s).addCallback(talk.program_ended)
@@ -251,7 +259,7 @@ def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
         return run, Judgement(run.verdict, _waiting(run), 0.0)
     if talk.late:
         return run, failed(ROLE, f"it did not end within {AFTER_S:g} s after the program")
-    judgement = judgement_of(judged, ROLE, heard=False)
+    judgement = talk.judge(judged)
     if judgement.verdict is Verdict.CHECKER_ERROR and talk.program_first:
         after = f"{judgement.message}, after the program had ended"
         return run, attrs.evolve(judgement, message=after)

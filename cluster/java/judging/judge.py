@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator
+from functools import partial
 from typing import Any
 
 import attrs
@@ -13,9 +14,10 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.execution.job_run import JobRun
 from cluster.java.judging.comparison import difference
-from cluster.java.judging.helper_verdict import Judgement, judgement_of
+from cluster.java.judging.helper_verdict import Judgement
 from cluster.java.judging.helpers import ANSWER, INPUT, OUTPUT, HelperProgram, prepare
 from cluster.java.judging.interaction import interact
+from cluster.java.judging.standards import MalformedAnswer, find_difference
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.source_files import add_sources
 from cluster.wire.interleaving import truncate_interleaving
@@ -80,16 +82,13 @@ class Judge:
         if self.checker is not None:
             files = {INPUT: given.stdin, OUTPUT: output, ANSWER: case.expected or b""}
             checked = yield self.checker.work.run(self.checker.task(files), self.checker.key)
-            return judgement_of(checked, self.checker.role)
+            return self.checker.judge(checked)
         if case.expected is None or case.expected == output:
             return Judgement(Verdict.OK, run.message, 1.0)
-        rules = self.rules
-        compared = (case.expected, output, rules.comparison, rules.relative, rules.absolute)
-        if len(case.expected) + len(output) > HERE_MAX:
-            wrong = yield self.work.in_thread(difference, *compared)
-        else:
-            wrong = difference(*compared)
-        return Judgement(Verdict.WRONG_ANSWER, wrong, 0.0) if wrong else Judgement(Verdict.OK, part=1.0)
+        compare = partial(_compare, self.rules, case.expected, output)
+        is_large = len(case.expected) + len(output) > HERE_MAX
+        judgement: Judgement = (yield self.work.in_thread(compare)) if is_large else compare()
+        return judgement
 
     def _cut(self, run: Run) -> Run:
         """Return the run with as much of its output as the client gets."""
@@ -111,6 +110,18 @@ class Judge:
         )
 
 
+def _compare(rules: Judging, expected: bytes, output: bytes) -> Judgement:
+    if rules.standard:
+        try:
+            wrong = find_difference(rules.standard, rules.flags, expected, output)
+        except MalformedAnswer as error:
+            return Judgement(Verdict.CHECKER_ERROR, f"{rules.standard}: {error}")
+    else:
+        tolerances = rules.relative, rules.absolute
+        wrong = difference(expected, output, rules.comparison, *tolerances, ignore_case=rules.ignore_case)
+    return Judgement(Verdict.WRONG_ANSWER, wrong, 0.0) if wrong else Judgement(Verdict.OK, part=1.0)
+
+
 def output_of(run: Run) -> bytes:
     """Return what is judged: what `run()` returned, or else what was written to standard output."""
     return run.stdout if run.value is None else run.value
@@ -130,6 +141,7 @@ def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:
         name=case.name,
         points=earned,
         points_max=case.points,
+        score=judgement.score,
     )
 
 

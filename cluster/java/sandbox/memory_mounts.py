@@ -20,13 +20,15 @@ _SCRIPT = f'"$0" --all --fstab /proc/self/fd/{TABLE} && exec "$@" {TABLE}<&-'
 """The descriptor is closed, because a program could write to what it leads to."""
 
 
-def sized(tmp_bytes: int) -> list[str]:
+def sized(tmp_bytes: int, classes_bytes: int = CLASSES_BYTES) -> list[str]:
     """Return the arguments by which bubblewrap makes the file systems.
 
     Args:
         tmp_bytes: size of `/tmp`.
+        classes_bytes: size of the directory with the program's classes and its standard input.
     """
-    return [word for path, size in _sizes(tmp_bytes) for word in ("--size", str(size), "--tmpfs", path)]
+    sizes = _sizes(tmp_bytes, classes_bytes)
+    return [word for path, size in sizes for word in ("--size", str(size), "--tmpfs", path)]
 
 
 def unsized() -> list[str]:
@@ -57,13 +59,13 @@ def mounter() -> list[str]:
     return [found("unshare", "util-linux"), "--user", "--map-root-user", "--mount", *shell, *clean]
 
 
-def table(tmp_bytes: int) -> bytes:
+def table(tmp_bytes: int, classes_bytes: int = CLASSES_BYTES) -> bytes:
     """Return what `mount` reads at `TABLE`, in the form of `/etc/fstab`."""
     lines = [f"tmpfs {_OUTSIDE} tmpfs size=4096,mode=755"]
-    for number, (_, size) in enumerate(_sizes(tmp_bytes)):
+    for number, (_, size) in enumerate(_sizes(tmp_bytes, classes_bytes)):
         lines.append(f"tmpfs {_OUTSIDE}/{number} tmpfs size={size},mode=755,X-mount.mkdir")
     return "".join(f"{line}\n" for line in lines).encode()
 
 
-def _sizes(tmp_bytes: int) -> list[tuple[str, int]]:
-    return list(zip(MEMORY_DIRECTORIES, (max(tmp_bytes, 4096), SHM_BYTES, CLASSES_BYTES), strict=True))
+def _sizes(tmp_bytes: int, classes_bytes: int) -> list[tuple[str, int]]:
+    return list(zip(MEMORY_DIRECTORIES, (max(tmp_bytes, 4096), SHM_BYTES, classes_bytes), strict=True))

@@ -189,7 +189,9 @@ class Sandbox:
                 self._bwrap,
                 self._jdk,
                 self._prlimit(),
-                sized(kernel_limits.tmp_bytes) if sized_here else bound(*self._user()),
+                sized(kernel_limits.tmp_bytes, kernel_limits.classes_bytes)
+                if sized_here
+                else bound(*self._user()),
                 ours,
                 self._root.path if self._root else None,
                 _HOSTS,
@@ -343,7 +345,7 @@ class Sandbox:
         if not self._bwrap.may_name_host:
             files[_HOSTS] = hosts_file()
         if not self._bwrap.sets_sizes:
-            files[TABLE] = table(kernel_limits.tmp_bytes)
+            files[TABLE] = table(kernel_limits.tmp_bytes, kernel_limits.classes_bytes)
         return files
 
     def _confinement(self, kernel_limits: KernelLimits) -> Confinement:

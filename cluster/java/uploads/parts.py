@@ -42,7 +42,9 @@ class Parts:
         self._work = work
         self._store = store
         self._sent = sent
-        self._hashes = {(part.place, part.number): part.sha256 for part in work.program.uploads}
+        self._hashes: dict[tuple[str, int], list[str]] = {}
+        for part in work.program.uploads:
+            self._hashes.setdefault((part.place, part.number), []).append(part.sha256)
 
     @inlineCallbacks
     def read(self, sha256: str) -> Generator[Deferred[Any], Any, bytes]:
@@ -59,11 +61,16 @@ class Parts:
         self, number: int, given: Input, case: TestCase
     ) -> Generator[Deferred[Any], Any, tuple[Input, TestCase]]:
         """Return a test with the parts that were left out of it; fails with Missing."""
-        if sha256 := self._hashes.get((STDIN, number)):
-            given = msgspec.structs.replace(given, stdin=(yield self.read(sha256)))
-        if sha256 := self._hashes.get((EXPECTED, number)):
-            case = msgspec.structs.replace(case, expected=(yield self.read(sha256)))
+        if hashes := self._hashes.get((STDIN, number)):
+            given = msgspec.structs.replace(given, stdin=(yield self._concatenate(hashes)))
+        if hashes := self._hashes.get((EXPECTED, number)):
+            case = msgspec.structs.replace(case, expected=(yield self._concatenate(hashes)))
         return given, case
+
+    def _concatenate(self, hashes: list[str]) -> Deferred[bytes]:
+        if len(hashes) == 1:
+            return self.read(hashes[0])
+        return self._work.in_thread(lambda: b"".join(map(self.read_blocking, hashes)))
 
     @inlineCallbacks
     def files(self) -> Generator[Deferred[Any], Any, tuple[DataFile, ...]]:

@@ -19,6 +19,9 @@ STACK_BYTES = MIB
 MAIN_STACK_BYTES = 8 * MIB
 """Stack size of the main thread: what judges give Java, as recursive solutions go 50,000 calls deep."""
 
+LARGE_STACKS = 48
+"""Threads, the JVM's own among them, for whose larger stacks (`thread_stack_bytes`) RLIMIT_DATA has room."""
+
 STACK_MIN = 512 * 1024
 """Smallest stack of the main thread: a smaller one is raised to this, as the launcher needs some itself."""
 _STACK_STEP = 64 * 1024
@@ -185,6 +188,11 @@ def stack_of(options: Options) -> int:
     return options.stack_bytes or MAIN_STACK_BYTES
 
 
+def thread_stack_of(options: Options) -> int:
+    """Return the stack size of the threads that a program starts, in bytes."""
+    return options.thread_stack_bytes or STACK_BYTES
+
+
 def stack_room(limits: Limits, stack_bytes: int, caps: Limits) -> int:
     """Return the memory that a program may use beside its limit because its stack is larger than usual.
 
@@ -199,6 +207,7 @@ def program_flags(
     *,
     java: int = 17,
     stack_bytes: int = MAIN_STACK_BYTES,
+    thread_stack_bytes: int = STACK_BYTES,
     preview: bool = False,
 ) -> tuple[str, ...]:
     """Return the flags for a program's JVM.
@@ -208,6 +217,7 @@ def program_flags(
         processors: the number that `availableProcessors` returns.
         java: feature release of the JDK.
         stack_bytes: stack of the main thread.
+        thread_stack_bytes: stack of other threads.
         preview: whether the JVM runs classes that use preview features.
     """
     parts = budget(limits.memory_bytes)
@@ -221,7 +231,7 @@ def program_flags(
         *(_NO_REFINEMENT if java >= _REFINEMENT_SWITCH_SINCE else _NO_REFINEMENT_17),
         # The `java` program makes the main thread, and reads only the first; the JVM reads the last.
         f"-Xss{stack_bytes}",
-        f"-XX:ThreadStackSize={STACK_BYTES // 1024}",
+        f"-XX:ThreadStackSize={thread_stack_bytes // 1024}",
         f"-XX:MaxMetaspaceSize={parts.metaspace}",
         f"-XX:CompressedClassSpaceSize={parts.metaspace}",
         f"-XX:MaxDirectMemorySize={parts.direct}",
@@ -258,9 +268,12 @@ def compiler_flags(memory_bytes: int) -> tuple[str, ...]:
     )
 
 
-def data_limit(limits: Limits, stack_bytes: int = MAIN_STACK_BYTES) -> int:
+def data_limit(
+    limits: Limits, stack_bytes: int = MAIN_STACK_BYTES, thread_stack_bytes: int = STACK_BYTES
+) -> int:
     """RLIMIT_DATA, in bytes: heap, metaspace, direct and native memory and the threads' stacks together."""
     stacks = (limits.processes + JVM_THREADS) * STACK_BYTES + max(stack_bytes, MAIN_STACK_BYTES)
+    stacks += LARGE_STACKS * max(thread_stack_bytes - STACK_BYTES, 0)
     return max(limits.memory_bytes, MEMORY_MIN) + OVERHEAD_BYTES + stacks + 32 * MIB
 
 
@@ -279,6 +292,7 @@ class KernelLimits:
         rlimits_without_cgroup: further ones, used where no cgroup limits memory and threads.
         cgroup: limits of the cgroup, where there is one.
         tmp_bytes: size of the JVM's `/tmp`.
+        classes_bytes: size of the file system for its classes and its standard input.
     """
 
     kind: str
@@ -286,16 +300,24 @@ class KernelLimits:
     rlimits_without_cgroup: dict[str, int]
     cgroup: Bounds
     tmp_bytes: int
+    classes_bytes: int = CLASSES_BYTES
 
 
 def program_kernel_limits(
-    limits: Limits, processors: int = 1, *, stack_bytes: int = MAIN_STACK_BYTES, room: int = 0
+    limits: Limits,
+    processors: int = 1,
+    *,
+    stack_bytes: int = MAIN_STACK_BYTES,
+    thread_stack_bytes: int = STACK_BYTES,
+    room: int = 0,
+    input_room: int = 0,
 ) -> KernelLimits:
     """Return the kernel's limits for a program's JVM.
 
     The limit on CPU time is only a last resort: the watchdog ends a program sooner. A cgroup
     counts files in the program's memory file systems as its memory. The program may fill these in addition to
-    its memory limit, so the cgroup's limit includes their sizes.
+    its memory limit, so the cgroup's limit includes their sizes. `input_room` is space for a large
+    standard input.
     """
     threads = limits.processes + JVM_THREADS
     tmp_bytes = limits.tmp_bytes + SOURCES_BYTES
@@ -304,16 +326,20 @@ def program_kernel_limits(
         rlimits={
             "cpu": math.ceil(limits.cpu_s) + START_CPU_S,
             "nofile": DESCRIPTORS,
-            "fsize": max(limits.tmp_bytes, 64 * MIB),
+            "fsize": max(limits.tmp_bytes, 64 * MIB, input_room),
             "core": 0,
         },
-        rlimits_without_cgroup={"data": data_limit(limits, stack_bytes), "nproc": threads},
+        rlimits_without_cgroup={
+            "data": data_limit(limits, stack_bytes, thread_stack_bytes),
+            "nproc": threads,
+        },
         cgroup=Bounds(
-            resident_limit(limits, room) + tmp_bytes + SHM_BYTES + CLASSES_BYTES,
+            resident_limit(limits, room) + tmp_bytes + SHM_BYTES + CLASSES_BYTES + input_room,
             threads,
             processors,
         ),
         tmp_bytes=tmp_bytes,
+        classes_bytes=CLASSES_BYTES + input_room,
     )
 
 

@@ -18,7 +18,8 @@ from cluster.java.compile.entry_point import Entry
 from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
-from cluster.java.vm.flags import budget, data_limit, resident_limit, stack_of
+from cluster.java.vm.file_collection import FileCollection
+from cluster.java.vm.flags import budget, data_limit, resident_limit, stack_of, thread_stack_of
 from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
@@ -32,7 +33,7 @@ from cluster.java.vm.protocol import (
 from cluster.java.vm.verdict import Cause, Evidence, judge, killed_externally, memory_kind
 from cluster.limits import MIB, Limits
 from cluster.wire.interleaving import Interleaving
-from cluster.wire.jobs import DataFile, Input, Options, Run, Stream, Verdict
+from cluster.wire.jobs import DataFile, Input, Options, ReturnFiles, Run, Stream, Verdict
 
 START_S = 60.0
 """Seconds that a JVM may take to start, until it waits for its program."""
@@ -82,6 +83,7 @@ class Task:
         opening: for unit tests, the order that comes before the program (`encode_opening`).
         listener: takes the events of unit tests. The limits on time and output then count from each event to
             the next, and the run's output is what was written after the last.
+        return_files: the files that the run returns from its working directory.
     """
 
     entry: Entry
@@ -94,6 +96,7 @@ class Task:
     jars: tuple[str, ...] = ()
     opening: bytes = b""
     listener: TestListener | None = None
+    return_files: ReturnFiles | None = None
 
 
 def _of_listing(limits: Limits) -> Limits:
@@ -141,6 +144,7 @@ class OneShot:
         ready: the JVM waits for its program; `on_ready` is called when this becomes true, and after each
             warm-up step.
         warmed: how many warm-up steps the JVM has performed.
+        on_exit: called when the JVM has ended; its run follows later if it returns files.
         on_output: called whenever the program has written something.
         stays_open: whether the program's standard input is a pipe that goes on after what its task has:
             `feed` and `end_input` write the rest. Otherwise it is a file.
@@ -183,6 +187,8 @@ class OneShot:
         self._warming_up = False
         self.on_ready: Callable[[], None] = lambda: None
         self.on_output: Callable[[], None] = lambda: None
+        self.on_exit: Callable[[], None] = lambda: None
+        self._files: FileCollection | None = None
         self.stays_open = False
         self.interleaving = Interleaving()
         self.uncharged_s = 0.0
@@ -368,6 +374,11 @@ class OneShot:
             self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX))
         else:
             self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
+        if task.return_files is not None:
+            given = {file.name: file.data for file in task.files}
+            if not self._jvm.confined:  # then its classes are in its working directory
+                given |= {f"{name}.class": data for name, data in task.classes.items()}
+            self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
         self._handed = True
         self._began = self._clock.seconds()
         self._jvm.write(
@@ -460,6 +471,7 @@ class OneShot:
 
     def _ended(self, ending: Ending) -> None:
         self._ending = ending
+        self.on_exit()
         for timer in (*self._timers, self._start_timer):
             if timer.active():
                 timer.cancel()
@@ -468,7 +480,11 @@ class OneShot:
         if not self._handed and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
             self._done.callback(self._broken())
             return
-        self._done.callback(self._finished(self._task, ending))
+        run = self._finished(self._task, ending)
+        if self._files is None:
+            self._done.callback(run)
+        else:
+            self._files.add_to(run).addCallback(self._done.callback)
 
     def _broken(self) -> Run:
         why, number = self._jvm.complaint or self.complaint.strip(), None
@@ -497,7 +513,8 @@ class OneShot:
             signal=ending.signal,
             outcome=self._outcome,
             exiting=self._exiting,
-            data_full=self._usage.data > _NEAR * data_limit(limits, stack_of(task.options)),
+            data_full=self._usage.data
+            > _NEAR * data_limit(limits, stack_of(task.options), thread_stack_of(task.options)),
             cpu_spent=self._cpu() > _NEAR * limits.cpu_s,
             cpu_passed=self._cpu() > limits.cpu_s,
             out_of_memory=counted.out_of_memory > 0,

@@ -281,8 +281,11 @@ class RunnerPool:
             tmp_bytes=key.tmp_bytes,
             processes=key.processes,
         )
-        flags = program_flags(limits, java=key.java, stack_bytes=key.stack_bytes, preview=key.preview)
-        kernel_limits = program_kernel_limits(limits, stack_bytes=key.stack_bytes, room=key.stack_room)
+        stacks = {"stack_bytes": key.stack_bytes, "thread_stack_bytes": key.thread_stack_bytes}
+        flags = program_flags(limits, java=key.java, preview=key.preview, **stacks)
+        kernel_limits = program_kernel_limits(
+            limits, room=key.stack_room, input_room=key.input_room, **stacks
+        )
         jvm = Jvm(confined=sandbox.confined)
         one = OneShot(self._clock, jvm, self._openings.get((key.java, key.tested_with), b""))
         jvm.confinement = sandbox.spawn(

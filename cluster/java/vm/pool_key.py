@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import attrs
 
-from cluster.java.vm.flags import stack_of, stack_room
+from cluster.java.vm.flags import STACK_BYTES, stack_of, stack_room, thread_stack_of
 from cluster.limits import Limits
 from cluster.wire.jobs import Options
 
@@ -29,6 +29,8 @@ class PoolKey:
         stack_bytes: stack of the main thread.
         stack_room: see `cluster.java.vm.flags`.
         tested_with: names of the libraries that are open; empty if the JVM is not for unit tests.
+        thread_stack_bytes: stack of the threads that the program starts.
+        input_room: space for a large standard input.
     """
 
     java: int
@@ -39,6 +41,8 @@ class PoolKey:
     stack_bytes: int
     stack_room: int
     tested_with: tuple[str, ...] = ()
+    thread_stack_bytes: int = STACK_BYTES
+    input_room: int = 0
 
     @classmethod
     def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> PoolKey:
@@ -57,7 +61,8 @@ class PoolKey:
             limits.processes,
             options.preview,
             stack_of(options),
-            stack_room(limits, stack_of(options), caps),
+            stack_room(limits, max(stack_of(options), thread_stack_of(options)), caps),
+            thread_stack_bytes=thread_stack_of(options),
         )
 
 

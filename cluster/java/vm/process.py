@@ -190,7 +190,7 @@ class Jvm(ProcessProtocol):
     """
 
     def __init__(self, *, confined: bool) -> None:
-        self._confined = confined
+        self.confined = confined
         self._info = b""
         self._pidfd = -1
         self.pid = 0
@@ -204,7 +204,7 @@ class Jvm(ProcessProtocol):
 
     def connectionMade(self) -> None:
         """Without bubblewrap, take the id of this process: it is the JVM itself."""
-        if not self._confined:
+        if not self.confined:
             self._set_pid(self._process.pid or 0)
 
     @property
@@ -229,7 +229,7 @@ class Jvm(ProcessProtocol):
             self._pidfd = -1
         if self._doomed:
             self.kill()
-        elif self.confinement is not None and self._confined:
+        elif self.confinement is not None and self.confined:
             self._confine(self.confinement)
 
     def _confine(self, confinement: Confinement) -> None:
@@ -315,7 +315,7 @@ class Jvm(ProcessProtocol):
     def file_bytes(self) -> int:
         """Return the kernel memory for its files, even empty ones; 0 where a cgroup counts it."""
         has_cgroup = self.confinement is not None and self.confinement.cgroup is not None
-        watched = self._confined and self.alive and self.pid and not has_cgroup
+        watched = self.confined and self.alive and self.pid and not has_cgroup
         return files_in(self.pid) * FILE_BYTES if watched else 0
 
     def cgroup_cpu_s(self) -> float:
@@ -336,9 +336,9 @@ class Jvm(ProcessProtocol):
         try:
             if self._pidfd >= 0:
                 signal.pidfd_send_signal(self._pidfd, signal.SIGKILL)
-            elif self.pid and self._confined:  # there was no free descriptor for a pidfd
+            elif self.pid and self.confined:  # there was no free descriptor for a pidfd
                 os.kill(self.pid, signal.SIGKILL)
-            elif not self._confined:
+            elif not self.confined:
                 self._process.signalProcess("KILL")
             elif not self._doomed:
                 self._doomed = True
@@ -362,7 +362,7 @@ class Jvm(ProcessProtocol):
 
     def _end_orphan(self) -> None:
         """Kill a child that bubblewrap had created, but not yet reported, when it died."""
-        if self._confined and self._exited and self._info_over and self._pidfd < 0:
+        if self.confined and self._exited and self._info_over and self._pidfd < 0:
             pipes = getattr(self.transport, "pipes", {}).values()
             end_holders(pipe.fileno() for pipe in pipes)
 

@@ -116,6 +116,7 @@ __javacluster_newer_settings:
   - gateway.tls_certificate_file
   - gateway.tls_key_file
   - gateway.trusted_proxies
+  - gateway.uploads_bytes
 
   - gateway.mcp
   - work.jobs_wait_s

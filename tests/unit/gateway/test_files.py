@@ -146,8 +146,8 @@ def test_files_that_are_not_used_are_forgotten_but_for_those_of_pending_jobs(gat
 
 def test_a_tenant_has_as_much_as_he_leaves_free(gateway: Gateway, monkeypatch: pytest.MonkeyPatch) -> None:
     """Beyond that his own oldest file makes room, but none that was used a moment ago."""
-    monkeypatch.setattr(uploads, "BYTES_MAX", 10 * uploads.OVERHEAD)
     database = gateway.store.database
+    monkeypatch.setattr(database.engine, "settings", GatewaySettings(uploads_bytes=10 * uploads.OVERHEAD))
     with database.transaction():
         kept = [database.put_file("ann", f"{number}" * 64, b"", number) for number in range(6)]
         assert kept == [True] * 5 + [None]

@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.api.schemas import MEMORY_MIN, PROGRAM_FILES_MAX, TESTS_MAX, RunRequest
+from cluster.api.schemas import MEMORY_MIN, PROGRAM_FILES_MAX, REQUEST_TESTS_MAX, RunRequest
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.problems import HttpProblem
@@ -198,7 +198,7 @@ def test_a_bad_limit_is_refused_by_its_path(name: str, value: str) -> None:
         ({"source": SOURCE, "stdin_base64": "A\u00e9=="}, "$.stdin_base64"),
         ({"source": SOURCE, "stdin_base64": "_-8="}, "$.stdin_base64"),
         ({"source": SOURCE, "tests": []}, "$.tests"),
-        ({"source": SOURCE, "tests": [{}] * (TESTS_MAX + 1)}, "$.tests"),
+        ({"source": SOURCE, "tests": [{}] * (REQUEST_TESTS_MAX + 1)}, "$.tests"),
         ({"source": SOURCE, "tests": [{}], "args": []}, "$.tests"),
         ({"source": SOURCE, "tests": [{}], "stdin": ""}, "$.tests"),
         ({"source": SOURCE, "tests": [{}, {"stdin": "", "stdin_base64": ""}]}, "$.tests[1].stdin_base64"),
@@ -290,9 +290,9 @@ def test_parameters_of_the_type_are_allowed() -> None:
 
 def test_many_tests_share_what_is_returned() -> None:
     """Every outcome must fit a frame."""
-    program = read({"source": SOURCE, "tests": [{}] * TESTS_MAX})
+    program = read({"source": SOURCE, "tests": [{}] * REQUEST_TESTS_MAX})
     assert program.judging is not None
-    assert 0 < program.judging.returned_bytes * STREAMS * TESTS_MAX <= OUTPUTS_MAX < FRAME_MAX
+    assert 0 < program.judging.returned_bytes * STREAMS * REQUEST_TESTS_MAX <= OUTPUTS_MAX < FRAME_MAX
     most = read({"source": SOURCE, "tests": [{}] * 2, "limits": {"output_bytes": 8 * 2**20}})
     assert most.judging is not None
     assert (most.limits.output_bytes, most.judging.returned_bytes) == (8 * 2**20, 4 * 2**20)

@@ -126,7 +126,7 @@ CONTRADICTIONS = [
     ({"tests": [{"stdin": {"sha256": "x"}}]}, "$.tests[0].stdin.sha256", "sha256sum"),
     ({"tests": [{"points": 1e9}]}, "$.tests[0].points", "at most 1000000"),
     ({"tests": [{"args": ["\0"]}]}, "$.tests[0].args[0]", "the character of number 0"),
-    ({"tests": [{}] * 101}, "$.tests", "100 entries: send the others in a request of their own"),
+    ({"tests": [{}] * 1001}, "$.tests", "1000 entries: send the others in a request of their own"),
     ({"label": "ann\n"}, "$.label", "no control characters"),
     ({"tenant": "ann\n"}, "$.tenant", "only letters"),
     ({"libraries": ["junit5\n"]}, "$.libraries[0]", "only letters"),

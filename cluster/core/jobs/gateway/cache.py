@@ -31,6 +31,7 @@ def is_nondeterministic(outcome: Outcome) -> bool:
     return varies(outcome) or any(
         "StackOverflowError" in run.message
         or any(_IDENTITY_HASH.search(text) for text in (run.stdout, run.stderr, run.value or b""))
+        or any(_IDENTITY_HASH.search(file.data) for file in run.files)
         for run in outcome.runs
     )
 

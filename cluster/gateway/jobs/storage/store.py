@@ -255,7 +255,23 @@ class JobStore:
 
     def put_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
         """See `uploads.put`."""
-        return uploads.put(self._execute, tenant, sha256, data, self.engine.now(now))
+        bytes_max = self.engine.settings.uploads_bytes
+        return uploads.put(self._execute, tenant, sha256, data, self.engine.now(now), bytes_max=bytes_max)
+
+    def measure_files(self, tenant: str) -> tuple[int, int, int]:
+        """See `uploads.measure`."""
+        return uploads.measure(self._execute, tenant, self.engine.settings.uploads_bytes)
+
+    def list_files(self, tenant: str) -> Sequence[str]:
+        """See `uploads.list_hashes`."""
+        return uploads.list_hashes(self._execute, tenant)
+
+    def delete_files(
+        self, tenant: str, hashes: Iterable[str], in_use: frozenset[str]
+    ) -> Mapping[str, int | None]:
+        """See `uploads.delete`."""
+        self.engine.scrub()
+        return uploads.delete(self._execute, tenant, hashes, in_use)
 
     def file_sizes(self, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
         """See `uploads.touch`."""

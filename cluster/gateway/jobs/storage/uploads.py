@@ -6,15 +6,11 @@ loses its least recently used file.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from cluster.core.shared.quota import admits
 from cluster.errors import StorageError
 from cluster.gateway.jobs.storage.engine import Execute
-from cluster.limits import MIB
-
-BYTES_MAX = 1024 * MIB
-"""Bytes of all files; each tenant may have as many as it leaves free (`core.shared.quota`)."""
 
 OVERHEAD = 4096
 """Bytes that each file counts besides its own: so their number is bounded, too."""
@@ -33,14 +29,19 @@ class MissingUpload(StorageError):
     """The file is not in the store, so a retry does not help."""
 
 
-def put(execute: Execute, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
-    """Store a file; return whether it is new, or None if it exceeds the tenant's quota."""
+def put(
+    execute: Execute, tenant: str, sha256: str, data: bytes, now: float, *, bytes_max: int
+) -> bool | None:
+    """Store a file; return whether it is new, or None if it exceeds the tenant's quota.
+
+    Of `bytes_max`, each tenant may have as many as it leaves free (`core.shared.quota`).
+    """
     if touch(execute, tenant, [sha256], now):
         return False
     size = len(data) + OVERHEAD
     held = dict(execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
     total, mine = int(sum(held.values())), int(held.get(tenant, 0))
-    while not admits(BYTES_MAX, total, mine, size):
+    while not admits(bytes_max, total, mine, size):
         oldest = execute(
             f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_UNPINNED} ORDER BY used LIMIT 1",  # noqa: S608 (constant text)
             (tenant, now - SAFE_S),
@@ -80,6 +81,45 @@ def read(execute: Execute, hashes: Sequence[str]) -> list[bytes]:
             raise MissingUpload(f"the uploaded file {sha256[:12]}… is not there any longer: send it again")
         found.append(bytes(row[0]))
     return found
+
+
+def measure(execute: Execute, tenant: str, bytes_max: int) -> tuple[int, int, int]:
+    """Return the number of a tenant's files, the bytes that they count, and the tenant's quota."""
+    rows = execute("SELECT tenant, count(*), sum(size) FROM files GROUP BY tenant", ()).fetchall()
+    count, size = next(((row[1], int(row[2])) for row in rows if row[0] == tenant), (0, 0))
+    others = sum(int(row[2]) for row in rows) - size
+    return count, size, max(bytes_max - others, 0) // 2
+
+
+def delete(
+    execute: Execute, tenant: str, hashes: Iterable[str], in_use: Collection[str]
+) -> Mapping[str, int | None]:
+    """Delete files of a tenant; return the size of each one found, or None if a job still needs it.
+
+    A job reads any tenant's copy. So the jobs of other tenants keep only the last copy, and a tenant learns
+    nothing about them. `in_use` has the hashes that jobs outside the store name.
+    """
+    found: dict[str, int | None] = {}
+    for sha256 in hashes:
+        rows = execute("SELECT tenant, size FROM files WHERE sha256 = ?", (sha256,)).fetchall()
+        sizes = {row[0]: row[1] for row in rows}
+        if tenant not in sizes:
+            continue
+        rows = execute(
+            "SELECT DISTINCT tenant FROM named JOIN jobs ON job = seq WHERE sha256 = ?", (sha256,)
+        ).fetchall()
+        users = {row[0] for row in rows}
+        if tenant in users or (len(sizes) == 1 and (users or sha256 in in_use)):
+            found[sha256] = None
+        else:
+            execute("DELETE FROM files WHERE sha256 = ? AND tenant = ?", (sha256, tenant))
+            found[sha256] = sizes[tenant] - OVERHEAD
+    return found
+
+
+def list_hashes(execute: Execute, tenant: str) -> list[str]:
+    """Return the hashes of a tenant's files."""
+    return [row[0] for row in execute("SELECT sha256 FROM files WHERE tenant = ?", (tenant,)).fetchall()]
 
 
 def pin(execute: Execute, seq: int, hashes: Iterable[str]) -> None:
