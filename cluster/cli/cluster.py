@@ -20,7 +20,7 @@ from cluster.local.started import wait_until_started
 def down(directory: Path) -> None:
     """Stop the cluster on this host.
 
-    Each node finishes its programs first. A node that takes too long is killed.
+    The gateways complete their requests first. A node that takes too long is killed.
     """
     cluster = LocalCluster(directory)
     if not cluster.exists:

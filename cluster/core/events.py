@@ -172,7 +172,13 @@ class LoopLagged(msgspec.Struct, frozen=True):
 
 
 class StopRequested(msgspec.Struct, frozen=True):
-    """The node is to drain and stop (W10); the core returns `Stopped` once that is done."""
+    """The node is to drain and stop (W10); the core returns `Stopped` once that is done.
+
+    Attributes:
+        drain: False if no gateway is left that could take a result: the node stops without waiting for jobs.
+    """
+
+    drain: bool = True
 
 
 Event = (

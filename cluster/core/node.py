@@ -86,7 +86,7 @@ class NodeCore:
         self._now = now
         self._last_leader: NodeId | None = None
         self._stopping_since: float | None = None
-        self._linger_until = now
+        self._linger_until = self._drained_by = now
         self._stopped = False
         self._suspects_at = self._jdks_at = now
         self._published: object = None
@@ -184,7 +184,7 @@ class NodeCore:
                 step = f"{PREPARING}{event.step}" if event.step else ""
                 return self.membership.update_metadata(now, trouble=self._trouble or step[:TROUBLE_MAX])
             case events.StopRequested():
-                return self._on_stop(now)
+                return self._on_stop(now, drain=event.drain)
             case _:
                 return self.work.local(event, now, may_act=may_act)
 
@@ -364,13 +364,14 @@ class NodeCore:
 
     # --- stopping -------------------------------------------------------------------------------------
 
-    def _on_stop(self, now: float) -> Steps:
+    def _on_stop(self, now: float, *, drain: bool) -> Steps:
         """Hand over, drain, and stop (W10)."""
         if self._stopping_since is not None:
             return ()
         self._stopping_since = self._linger_until = now
         if self.consensus.leadership.leading:
             self._linger_until += RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
+        self._drained_by = now + self._settings.work.drain_s if drain else self._linger_until
         log = Log(Level.SUMMARY, f"{self._me}: stopping")
         return (log, *self.consensus.stop("stopping"), *self.work.drain(now))
 
@@ -378,13 +379,12 @@ class NodeCore:
         """The time to check again if the node can stop: after the linger, and at the end of the drain."""
         if self._stopping_since is None or self._stopped:
             return None
-        drained_by = self._stopping_since + self._settings.work.drain_s
-        return drained_by if self._now >= self._linger_until else self._linger_until
+        return self._drained_by if self._now >= self._linger_until else self._linger_until
 
     def _finish_stopping(self, now: float) -> Steps:
         if self._stopping_since is None or self._stopped or now < self._linger_until:
             return ()
-        if not self.work.idle and now < self._stopping_since + self._settings.work.drain_s:
+        if not self.work.idle and now < self._drained_by:
             return ()
         self._stopped = True
         return (Log(Level.SUMMARY, f"{self._me}: stopped"), *self.membership.leave(), Stopped())

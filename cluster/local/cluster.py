@@ -37,6 +37,7 @@ from cluster.local.processes import (
     wait_until,
 )
 from cluster.local.start_watch import StartWatch
+from cluster.net.signals import SKIP_DRAIN
 
 HOST = "127.0.0.1"
 JAVA = "java"
@@ -455,7 +456,10 @@ class LocalCluster:
 
     def down(self) -> tuple[int, ...]:
         """Stop every node; see `stop`."""
-        return self.stop(*self.layout.ids()) if self.exists else ()
+        if not self.exists:
+            return ()
+        with one_at_a_time(self.directory / "lock"):
+            return self._stop(self.layout.ids(), drain_peers=False)
 
     def stop(self, *nodes: int) -> tuple[int, ...]:
         """Stop nodes: the gateways first, so that peers can still finish the jobs that clients wait for.
@@ -466,7 +470,7 @@ class LocalCluster:
         with one_at_a_time(self.directory / "lock"):
             return self._stop(nodes)
 
-    def _stop(self, nodes: Iterable[int]) -> tuple[int, ...]:
+    def _stop(self, nodes: Iterable[int], *, drain_peers: bool = True) -> tuple[int, ...]:
         lives = {node: life for node in nodes if (life := self._life(node))}
         fronts = self.layout.gateway_ids()
         peers = [life.process for node, life in lives.items() if node not in fronts]
@@ -474,7 +478,11 @@ class LocalCluster:
         from cluster.local import node_files
 
         patience = node_files.drain_s(self.config_file(GATEWAY)) + STOP_MARGIN_S
-        killed = {*stop(gateways, patience), *stop(peers, patience)}
+        killed = set(stop(gateways, patience))
+        if not drain_peers:  # no gateway is left to take their results
+            for peer in peers:
+                peer.send(SKIP_DRAIN)
+        killed.update(stop(peers, patience))
         for node in lives:
             self._process_file(node).unlink(missing_ok=True)
         return tuple(node for node, life in lives.items() if life.process in killed)

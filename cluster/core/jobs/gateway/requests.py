@@ -22,6 +22,7 @@ from cluster.core.jobs.gateway.inventory import Inventory
 from cluster.core.jobs.gateway.library_detector import may_need_libraries
 from cluster.core.shared.fair_queue import FairQueue
 from cluster.core.shared.flow_control import SendWindow
+from cluster.core.shared.private_text import PRIVATE
 from cluster.core.shared.quota import PLACES_FACTOR, Quota
 from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
@@ -614,7 +615,8 @@ class Requests:
         self._forget_job(pending)
         if isinstance(result, Refusal):
             self._refused += len(requests)
-            word = f"refused, {result.reason}: {result.message}"
+            quotes_request = result.reason is Reason.UNSUPPORTED
+            word = f"refused, {result.reason}:{PRIVATE if quotes_request else ' '}{result.message}"
         else:
             self._answered += len(requests)
             word = f"answered: {result.verdict}"

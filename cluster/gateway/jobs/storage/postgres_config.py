@@ -9,6 +9,7 @@ from typing import Any
 from twisted.logger import Logger
 
 from cluster.config import NodeConfig
+from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.gateway.jobs.storage.engine import SharedEngine
 
@@ -21,7 +22,23 @@ _log = Logger()
 def create_shared_engine(
     config: NodeConfig, reactor: Any, read_secret: Callable[[Path, str, str], bytes]
 ) -> SharedEngine | None:
-    """Return the engine, not yet connected; None if the settings name no database.
+    """Return a gateway's engine, which logs its errors; see `connect_shared_engine`."""
+
+    def report(text: str) -> None:
+        message, _, details = text.partition("\n")  # PostgreSQL's details can quote a row
+        reactor.callFromThread(_log.error, "{text}", text=message + PRIVATE + details if details else message)
+
+    return connect_shared_engine(config, config.node, reactor.seconds, report, read_secret)
+
+
+def connect_shared_engine(
+    config: NodeConfig,
+    node: int,
+    clock: Callable[[], float],
+    report: Callable[[str], None],
+    read_secret: Callable[[Path, str, str], bytes],
+) -> SharedEngine | None:
+    """Return the engine, which connects in its first transaction; None if the settings name no database.
 
     Raises:
         ConfigError: the driver or the connection string's file is missing, or others can read the file.
@@ -38,12 +55,8 @@ def create_shared_engine(
         address = read_secret(path, "address of the database", "write `host=... dbname=...` into it")
     except EnvironmentFault as error:
         raise ConfigError(f"{SETTING}: {error}") from error
-
-    def report(text: str) -> None:
-        reactor.callFromThread(_log.error, "{text}", text=text)
-
     try:
-        connection = PostgresConnection(address.decode(errors="replace").strip(), reactor.seconds, report)
+        connection = PostgresConnection(address.decode(errors="replace").strip(), clock, report)
     except ConfigError as error:
         raise ConfigError(f"{SETTING}: {path}: {error}") from None
-    return PostgresEngine(connection, config.gateway, config.cluster, config.node)
+    return PostgresEngine(connection, config.gateway, config.cluster, node)

@@ -46,6 +46,8 @@ class SqliteEngine:
         self.usage = Usage(settings)
         self._name = str(path)
         self._scrub = False
+        self.data_version: int | None = None
+        """SQLite's number, which changes when another process writes; None while the file is opened."""
         with self._translate_errors():
             if str(path) != ":memory:":
                 os.close(os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC | os.O_NOFOLLOW, FILE_MODE))
@@ -78,6 +80,7 @@ class SqliteEngine:
             self.execute("UPDATE progress SET life = life + 1")
             generation, self.usage.clock = self.execute("SELECT life, clock FROM progress").fetchone()
             self.usage.recount(self.execute)
+            (self.data_version,) = self.execute("PRAGMA data_version").fetchone()
         return int(generation)
 
     def _migrate(self) -> None:
@@ -101,6 +104,7 @@ class SqliteEngine:
         with self._translate_errors():
             self.execute("BEGIN IMMEDIATE")
             try:
+                version = self._follow_other_writers()
                 yield
                 self.execute("COMMIT")
             except BaseException:
@@ -109,10 +113,21 @@ class SqliteEngine:
                     self.execute("ROLLBACK")
                 raise
             self.usage.changed.clear()
+            if version is not None:
+                self.data_version = version
         if self._scrub:
             self._scrub = False
             with suppress(sqlite3.Error):  # the commit is durable, and the cleaner retries in a minute
                 self.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
+    def _follow_other_writers(self) -> int | None:
+        """Correct what this connection alone knows, if a purge wrote meanwhile; return the new version."""
+        (version,) = self.execute("PRAGMA data_version").fetchone()
+        if self.data_version in {None, version}:
+            return None
+        self.execute("DELETE FROM sent WHERE NOT EXISTS (SELECT 1 FROM jobs WHERE seq = sent.job)")
+        self.usage.recount(self.execute)
+        return int(version)
 
     @contextmanager
     def _translate_errors(self) -> Iterator[None]:
