@@ -83,3 +83,9 @@ def test_the_gateway_knows_its_own_page_by_the_name_in_the_browser(proxy: Proxy)
         headers = {"Host": name, "Origin": origin, "Content-Type": "text/plain"}
         answer = send(proxy.connect("127.0.0.5"), "POST", "/v1/run", HELLO, **headers)
         assert (answer.status == 403) == refused, answer.read()
+
+
+@pytest.mark.parametrize("path", ["/metrics", "/metrics?a=1", "/%6detrics", "/metrics/", "//metrics"])
+def test_the_metrics_are_not_published(cluster: Live, proxy: Proxy, path: str) -> None:
+    assert "javacluster_" in cluster.request("GET", "/metrics").text
+    assert send(proxy.connect(), "GET", path).status == 404
