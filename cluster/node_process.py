@@ -27,6 +27,7 @@ from twisted.internet.interfaces import IListeningPort
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
 from cluster.config import tokens as tokens_file
 from cluster.core.effects import Answer, Level
@@ -77,6 +78,7 @@ from cluster.telemetry.readings import (
     loop_readings,
     machine_readings,
     readings_of,
+    store_readings,
     traffic_readings,
 )
 from cluster.telemetry.refusal_report import RefusalReport
@@ -184,6 +186,7 @@ class Node:
         self._https: HttpsCertificate | None = None
         self._callbacks: Callbacks | None = None
         self._jobs: Jobs | None = None
+        self._store_status: Callable[[], JobStoreStatus | None] = lambda: None
         self._refusals = RefusalReport(
             reactor, lambda text: self._logs.write(Level.SUMMARY, f"{self._me}: {text}")
         )
@@ -357,6 +360,7 @@ class Node:
                 *(lambda: self.view().slots, unix_seconds, read_secret),
             )
             self._jobs = gateway.jobs
+            self._store_status = gateway.store_status
             self._jobs.unsupported = self._core.unsupported
             resource = endpoints = gateway_resource(dependencies, gateway)
             origins = endpoints.site.origins
@@ -465,6 +469,8 @@ class Node:
             yield from callback_readings(self._callbacks.results)
         if self._jobs is not None:
             yield from job_readings(*attrs.astuple(self._jobs.totals()))
+        if (store := self._store_status()) is not None:
+            yield from store_readings(store)
         yield from machine_readings(self._certificate_ends, self._weak_sandbox)
         if self._runner is not None:
             yield from java_readings(attrs.asdict(self._runner.snapshot()))

@@ -6,6 +6,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from datetime import timedelta
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -52,7 +53,7 @@ _Snapshot = dict[str, Any]
 def status(
     ctx: click.Context, directory: Path, gateway: str | None, *, watch: bool, interval: float, as_json: bool
 ) -> None:
-    """Show every node: its process and its state.
+    """Show every node's process and state, and the backlog of jobs.
 
     Exits with 3 if no node runs. With --gateway, the nodes are shown as that gateway sees them, without
     processes.
@@ -137,7 +138,22 @@ def _last_error(cluster: LocalCluster, node: int) -> str:
 
 
 def _snapshot(view: client.ClusterView, remark: str, rows: list[dict[str, Any]]) -> _Snapshot:
-    return {"leader": view.leader, "epoch": view.epoch, "remark": remark, "nodes": rows}
+    return {
+        "leader": view.leader,
+        "epoch": view.epoch,
+        "remark": remark,
+        "nodes": rows,
+        "job_store": view.job_store,
+    }
+
+
+def _caption(snapshot: _Snapshot) -> str:
+    """Return the lines below the table: the backlog, if there is one, and the remark."""
+    store, backlog = snapshot["job_store"], ""
+    if store is not None and store.backlog:
+        age = timedelta(seconds=round(store.oldest_s))
+        backlog = f"pending jobs: {store.backlog}, the oldest for {age}"
+    return "\n".join(filter(None, (backlog, snapshot["remark"])))
 
 
 def _remark(view: client.ClusterView) -> str:
@@ -148,7 +164,9 @@ def _remark(view: client.ClusterView) -> str:
         for node in view.nodes
         if node.trouble and node.status != "FAILED"
     )
-    return "; ".join(filter(None, (gateway, *troubles)))
+    store = view.job_store
+    failure = "" if store is None or store.ok else f"the job store fails: {store.error}"
+    return "; ".join(filter(None, (gateway, failure, *troubles)))
 
 
 def _row(node: int, role: str, seen: client.NodeView, state: str | None, **more: object) -> dict[str, Any]:
@@ -174,8 +192,8 @@ def _show(snapshot: _Snapshot) -> None:
         Console().print(_table(snapshot))
         return
     _echo_aligned([[*rows[0]], *([*map(str, row.values())] for row in rows)] if rows else [])
-    if snapshot["remark"]:
-        click.echo(snapshot["remark"])
+    if caption := _caption(snapshot):
+        click.echo(caption)
 
 
 def _echo_aligned(lines: Sequence[Sequence[str]]) -> None:
@@ -189,7 +207,7 @@ def _table(snapshot: _Snapshot) -> Table:
     from rich.table import Table
 
     rows = snapshot["nodes"]
-    table = Table(*(rows[0] if rows else ()), caption=snapshot["remark"] or None)
+    table = Table(*(rows[0] if rows else ()), caption=_caption(snapshot) or None)
     for row in rows:
         down = str(row["state"]).startswith(("DOWN", "not ")) or row["status"] == "FAILED"
         leads = row["state"] == "LEADING"

@@ -10,6 +10,7 @@ from urllib.parse import quote, urlencode
 import msgspec
 
 from cluster.api.interactive import CONNECT, Start
+from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import (
     BatchAnswer,
     DeletedJobs,
@@ -28,10 +29,10 @@ from cluster.client.encoding import (
     encode_request,
     new_key,
 )
-from cluster.client.errors import Unfinished
+from cluster.client.errors import Refused, Unfinished
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.client.retry import Search
-from cluster.errors import JobError, Unavailable
+from cluster.errors import ClusterError, JobError, Unavailable
 from cluster.wire.jobs import Verdict
 
 T = TypeVar("T")
@@ -53,6 +54,7 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
     Attributes:
         response_type: the type that the response is decoded to.
         jars: the jars that the body names, by hash; they are uploaded if the gateway lacks them.
+        optional_key: the client chose the `Idempotency-Key`, so no caller relies on it.
     """
 
     method: str
@@ -62,6 +64,14 @@ class Call(msgspec.Struct, Generic[T], frozen=True):
     body: bytes = b""
     search: Search = "one"
     jars: Mapping[str, LocalJar] = {}
+    optional_key: bool = False
+
+    def without_store(self, error: ClusterError) -> Call[T] | None:
+        """Return the request to send instead if the job store has failed: only its key needs the store."""
+        if not (self.optional_key and isinstance(error, Refused) and STORE_UNAVAILABLE in str(error)):
+            return None
+        headers = {name: value for name, value in self.headers.items() if name != "Idempotency-Key"}
+        return msgspec.structs.replace(self, headers=headers, optional_key=False)
 
 
 class Calls(msgspec.Struct, frozen=True):
@@ -78,7 +88,7 @@ class Calls(msgspec.Struct, frozen=True):
         headers = build_headers(self.token, key or new_key(), fresh=fresh)
         jars: dict[str, LocalJar] = {}
         body = encode_request(source, _hash_jars(parts, jars))
-        return Call("POST", "/v1/run", ProgramResult, headers, body, jars=jars)
+        return Call("POST", "/v1/run", ProgramResult, headers, body, jars=jars, optional_key=not key)
 
     def connect(self, source: str, parts: ProgramParts, *, fresh: bool) -> Call[Any]:
         """Build the handshake of an interactive run; its body is the first message."""

@@ -12,6 +12,7 @@ from typing import Any, Literal, TypedDict, TypeVar, cast
 
 import msgspec
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.api.schemas import (
     SOURCE_ENDING,
     BatchedJob,
@@ -64,6 +65,7 @@ class ClusterView(msgspec.Struct, frozen=True):
 
     Attributes:
         told_by: the id of the node that responded.
+        job_store: the health and the backlog of its job store; None unless it is a gateway that reports them.
     """
 
     leader: int | None = None
@@ -72,6 +74,7 @@ class ClusterView(msgspec.Struct, frozen=True):
     not_ready_reason: str = ""
     nodes: tuple[NodeView, ...] = ()
     told_by: int | None = msgspec.field(default=None, name="node")
+    job_store: JobStoreStatus | None = None
 
     def node(self, number: int) -> NodeView | None:
         """The node with this id, or None if it is not listed."""

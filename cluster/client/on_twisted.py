@@ -294,7 +294,9 @@ class TwistedClient:
             except ClusterError as error:
                 if is_cancelled():
                     raise CancelledError from error
-                if delay_s := attempts.fail(error):
+                if (keyless := call.without_store(error)) is not None:
+                    call = keyless
+                elif delay_s := attempts.fail(error):
                     await deferLater(self._reactor, delay_s)
 
     async def _attempt(self, url: str, call: Call[T]) -> T:

@@ -68,7 +68,9 @@ def send(
             with open_stream(attempts.url, call, timeout_s, cancellation, ca_file) as stream:
                 return decode_response(read_response(stream), call.response_type, call.path)
         except ClusterError as error:
-            if delay_s := attempts.fail(error):
+            if (keyless := call.without_store(error)) is not None:
+                call = keyless
+            elif delay_s := attempts.fail(error):
                 sleep(delay_s)
     raise Unavailable("the request was cancelled")
 

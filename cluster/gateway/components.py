@@ -21,6 +21,7 @@ from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.gateway.jobs.storage.sqlite import FILE, SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import StoreThread
+from cluster.gateway.jobs.store_monitor import MonitoredStore
 from cluster.gateway.routes.dependencies import GatewayDependencies
 from cluster.gateway.routes.peer_logs import PeerLogs
 
@@ -52,8 +53,11 @@ def gateway_dependencies(
     callbacks = callbacks_of(config.gateway.compat, reactor, read_secret)
     shared = create_shared_engine(config, reactor, read_secret)
     database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
-    store = StoreThread(reactor, database)
-    opened.append(("job store", store.close))
+    thread = StoreThread(reactor, database)
+    opened.append(("job store", thread.close))
+    store = MonitoredStore(thread, reactor, utc, shared=shared is not None)
+    opened.append(("store monitor", store.stop))
+    store.start()
     cleaner = Cleaner(store, reactor, utc)
     opened.append(("cleaner", cleaner.stop))
     cleaner.start()
@@ -77,4 +81,5 @@ def gateway_dependencies(
         utc,
         callbacks,
         jobs,
+        store_status=store.status,
     )

@@ -12,6 +12,7 @@ import attrs
 from twisted.internet.defer import Deferred, succeed
 from twisted.web.server import Request
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
@@ -141,6 +142,9 @@ class GatewaySite(NodeSite):
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
         """Read programs only of senders that may send them, and no faster than they may."""
         return self._early_check.sender(path, header, address)
+
+    def store_status(self) -> JobStoreStatus | None:
+        return self._gateway.store_status()
 
     def takes_bodies(self, path: bytes) -> bool:
         """Return whether this path takes programs, or files that go with them."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import State, Status
 from cluster.telemetry.metrics import Reading
@@ -117,6 +118,15 @@ def job_readings(pending: int, ended: int, size: int) -> Iterator[Reading]:
     for state, number in (("pending", pending), ("ended", ended)):
         yield _gauge("stored_jobs", "Jobs that this gateway stores.", number, {"state": state})
     yield _gauge("stored_jobs_bytes", "Bytes of the jobs that this gateway stores.", size)
+
+
+def store_readings(store: JobStoreStatus) -> Iterator[Reading]:
+    """Yield the health and the backlog of a gateway's job store."""
+    yield _gauge("job_store_ok", "0 while this gateway can't store jobs.", store.ok)
+    text = "1 if several gateways share the job store, and so report the same backlog."
+    yield _gauge("job_store_shared", text, store.shared)
+    yield _gauge("backlog_jobs", "Stored jobs that wait or run.", store.backlog)
+    yield _gauge("backlog_oldest_seconds", "Age of the oldest stored job that waits or runs.", store.oldest_s)
 
 
 def https_readings(certificate_ends: float, reload_ok: bool) -> Iterator[Reading]:

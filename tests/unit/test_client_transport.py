@@ -104,6 +104,17 @@ def test_a_lost_response_is_retried(serve, lost):
     assert "Idempotency-Key" not in requests[2][1], "with it, Ctrl-C would not cancel the program"
 
 
+def test_run_drops_its_own_key_but_not_the_callers_while_the_store_fails(serve):
+    no_store = response(503, {"detail": "jobs can't be stored now: the database of jobs does not answer"})
+    url, requests = serve(BUSY, no_store, OK, no_store, no_store, no_store, no_store)
+    twice = Client(url, retry=Retry(2, longest_s=0))
+    assert twice.run("a").job == "j"
+    for send in (lambda: twice.run("a", key="mine"), lambda: twice.submit("a")):
+        with pytest.raises(Refused, match="can't be stored"):
+            send()
+    assert ["Idempotency-Key" in headers for _, headers in requests] == [True, True, False, *[True] * 4]
+
+
 def test_a_gateways_own_502_is_not_retried(serve):
     url, requests = serve(response(502, "worker_lost: three times", "X-Job-Verdict: worker_lost\r\n"))
     with pytest.raises(Unavailable, match="worker_lost"):

@@ -23,6 +23,7 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.core.jobs.gateway.output_assembler import OutputAssembler
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import program_bytes
@@ -469,7 +470,7 @@ def _rejection_error(rejection: Rejection) -> Unavailable:
 def unavailable(failure: Failure) -> Failure:
     """Turn a store error into a response that asks the client to retry."""
     if isinstance(failure.value, StorageError):
-        return Failure(Unavailable(f"jobs can't be stored now: {failure.value}", RETRY_DISK_S))
+        return Failure(Unavailable(f"{STORE_UNAVAILABLE}: {failure.value}", RETRY_DISK_S))
     return failure
 
 

@@ -22,6 +22,7 @@ from twisted.python.failure import Failure
 from twisted.web.iweb import IRequest
 from twisted.web.server import Request
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, Unavailable
@@ -100,7 +101,7 @@ class NodeSite:
         if form == "text":
             return Reply(HTTPStatus.OK, cluster_info.as_text(view))
         if form == "json":
-            return Reply(HTTPStatus.OK, cluster_info.as_json(view), JSON)
+            return Reply(HTTPStatus.OK, cluster_info.as_json(view, self.store_status()), JSON)
         raise HttpProblem(HTTPStatus.BAD_REQUEST, f"format={form}: must be json or text")
 
     async def summary_log(self, request: Request) -> Reply | None:
@@ -129,6 +130,10 @@ class NodeSite:
 
         Here None: only gateways take programs.
         """
+        return None
+
+    def store_status(self) -> JobStoreStatus | None:
+        """Return the state of the job store: here None, as only gateways have one."""
         return None
 
     def takes_bodies(self, _path: bytes) -> bool:

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import msgspec
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.ids import Role, State, Status
 
@@ -60,7 +61,11 @@ class NodeInfo(msgspec.Struct, frozen=True):
 
 
 class ClusterInfo(msgspec.Struct, frozen=True):
-    """The nodes, and the responding node itself."""
+    """The nodes, and the responding node itself.
+
+    Attributes:
+        job_store: the responding gateway's job store; null on other nodes.
+    """
 
     cluster: str
     leader: int | None
@@ -71,6 +76,7 @@ class ClusterInfo(msgspec.Struct, frozen=True):
     ready: bool
     not_ready_reason: str
     nodes: tuple[NodeInfo, ...]
+    job_store: JobStoreStatus | None
 
 
 def leader_of(view: ClusterView) -> int | None:
@@ -90,7 +96,7 @@ def state_of(view: ClusterView, node: NodeView) -> ShownState | None:
     return state
 
 
-def as_json(view: ClusterView) -> bytes:
+def as_json(view: ClusterView, job_store: JobStoreStatus | None = None) -> bytes:
     """Return the JSON form, with all nodes, failed ones too, in the order of their ids."""
     own = None if view.state is State.LEADING and leader_of(view) != view.me else view.state
     info = ClusterInfo(
@@ -103,6 +109,7 @@ def as_json(view: ClusterView) -> bytes:
         ready=view.ready,
         not_ready_reason=view.not_ready_reason,
         nodes=tuple(_node_info(view, node) for node in _in_order(view)),
+        job_store=job_store,
     )
     return msgspec.json.encode(info) + b"\n"
 

@@ -8,6 +8,7 @@ import attrs
 
 from twisted.web.server import Request
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.token_headers import authorization_of
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header
@@ -29,6 +30,7 @@ class GatewayDependencies:
     Attributes:
         limits, limits_max: the default limits of a program, and the maximums that a request may ask for.
         utc: returns Unix time; only for display.
+        store_status: returns the health and the backlog of the job store, if it is monitored.
     """
 
     requests: CoreBridge
@@ -40,6 +42,7 @@ class GatewayDependencies:
     utc: Callable[[], float]
     callbacks: Callbacks
     jobs: Jobs
+    store_status: Callable[[], JobStoreStatus | None] = attrs.field(default=lambda: None, kw_only=True)
 
 
 @attrs.frozen

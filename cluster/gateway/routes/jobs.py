@@ -16,11 +16,13 @@ from msgspec import UNSET
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.web.server import Request
 
+from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import JobDocument, Problem
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import outcome_bytes
+from cluster.errors import Unavailable
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.jobs.jobs import JobRequest, KeyConflict, Unsupported
+from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
@@ -37,6 +39,9 @@ from cluster.wire.jobs import Outcome, Verdict
 
 WAIT_MAX_S = 60
 """The longest long poll, in seconds; a client that wants to wait longer asks again."""
+
+STORE_CHECK_S = 15.0
+"""Interval at which a waiting request checks that a shared store can still take its result."""
 
 CALLBACK_BYTES_MAX = MIB
 """Bytes of a job above which its callback has no runs, as it is made in one step."""
@@ -61,6 +66,7 @@ class JobRoutes:
         self._clock = dependencies.node.clock
         self._responded = dependencies.node.observer.responded
         self._holder = dependencies.holder
+        self._store_status = dependencies.store_status
         self._streams = Quota(STREAMS_MAX)
         self._waits = Quota(max(2, dependencies.settings.connections_max // 2))
         """Requests that wait for a job that exists already: nothing else bounds their number."""
@@ -80,7 +86,9 @@ class JobRoutes:
         job = await self._open(self._jobs.run, sent)
         with self._waiting(request):  # any number of requests may wait for one job
             # A job that waits for its turn may do so for longer than any client waits for a response.
-            ended = job.wait().addTimeout(WAIT_MAX_S, self._clock) if job.accepted else job.wait()
+            ended = (
+                job.wait().addTimeout(WAIT_MAX_S, self._clock) if job.accepted else self._wait_for_result(job)
+            )
             try:
                 await ended
             except DeferredTimeout:
@@ -172,6 +180,15 @@ class JobRoutes:
             return await send(sent)
         except KeyConflict as conflict:
             raise HttpProblem(HTTPStatus.CONFLICT, str(conflict)) from None
+
+    async def _wait_for_result(self, job: StoredJob) -> None:
+        """Wait for a running job, but not through the outage of a shared store, which holds back results."""
+        while job.response is None:
+            try:
+                await job.wait().addTimeout(STORE_CHECK_S, self._clock)
+            except DeferredTimeout:
+                if (store := self._store_status()) is not None and store.shared and not store.ok:
+                    raise Unavailable(f"{STORE_UNAVAILABLE}: {store.error}", RETRY_DISK_S) from None
 
     def _waiting(self, request: Request) -> AbstractContextManager[None]:
         return within_quota(self._waits, self._holder(request), "requests that wait for jobs")

@@ -149,3 +149,67 @@ tests:
         exp_alerts:
           - exp_labels: {node: "1", severity: warning}
             exp_annotations: {summary: The certificate of node 1 ends in 11d 13h 30m 0s.}
+
+  - name: a job store that fails, one that flaps, and one that restarts
+    interval: 10s
+    input_series:
+      - {series: 'javacluster_job_store_ok{node="0"}', values: 1x5 0x30 1x30}
+      - {series: 'javacluster_job_store_ok{node="4"}', values: 1x5 0 1 1 0 1 1 0 1 1 0 1 1 0 1 1 0 1x45}
+      - {series: 'javacluster_job_store_ok{node="5"}', values: 1x11 0 0 0 1x50}
+    alert_rule_test:
+      - eval_time: 190s
+        alertname: JavaclusterJobStoreFailed
+        exp_alerts:
+          - exp_labels: {node: "0", severity: critical}
+            exp_annotations: {summary: Gateway 0 can't store jobs.}
+          - exp_labels: {node: "4", severity: critical}
+            exp_annotations: {summary: Gateway 4 can't store jobs.}
+      - eval_time: 5m
+        alertname: JavaclusterJobStoreFailed
+        exp_alerts:
+          - exp_labels: {node: "0", severity: critical}
+            exp_annotations: {summary: Gateway 0 can't store jobs.}
+      - {eval_time: 8m, alertname: JavaclusterJobStoreFailed, exp_alerts: []}
+
+  - name: a backlog that two gateways share is reported once
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_backlog_jobs{node="0"}', values: 2995x30 3x10}
+      - {series: 'javacluster_backlog_jobs{node="4"}', values: 2995x30 3x10}
+      - {series: 'javacluster_backlog_oldest_seconds{node="0"}', values: 0+60x30 2x10}
+      - {series: 'javacluster_backlog_oldest_seconds{node="4"}', values: 0+60x30 2x10}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: JavaclusterBacklogHigh, exp_alerts: []}
+      - {eval_time: 15m, alertname: JavaclusterBacklogOld, exp_alerts: []}
+      - eval_time: 25m
+        alertname: JavaclusterBacklogHigh
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: 2995 stored jobs are pending.}
+      - eval_time: 25m
+        alertname: JavaclusterBacklogOld
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: A stored job has been pending for 25m 0s.}
+      - {eval_time: 35m, alertname: JavaclusterBacklogHigh, exp_alerts: []}
+      - {eval_time: 35m, alertname: JavaclusterBacklogOld, exp_alerts: []}
+
+  - name: one gateway refuses the renewal of its HTTPS certificate
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_https_certificate_ends_timestamp_seconds{node="0"}', values: 500000x20}
+      - {series: 'javacluster_https_certificate_ends_timestamp_seconds{node="4"}', values: 5000000x20}
+      - {series: 'javacluster_https_reload_ok{node="0"}', values: 0x20}
+      - {series: 'javacluster_https_reload_ok{node="4"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: JavaclusterHttpsCertificateExpiring
+        exp_alerts:
+          - exp_labels: {node: "0", severity: warning}
+            exp_annotations:
+              summary: The HTTPS certificate of gateway 0 expires within 10 days, or has expired.
+      - eval_time: 15m
+        alertname: JavaclusterHttpsReloadFailed
+        exp_alerts:
+          - exp_labels: {node: "0", severity: warning}
+            exp_annotations: {summary: Gateway 0 refused its new HTTPS certificate.}

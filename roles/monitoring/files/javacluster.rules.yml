@@ -56,3 +56,39 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of node {{ $labels.node }} ends in {{ $value | humanizeDuration }}.
+
+      - alert: JavaclusterHttpsCertificateExpiring
+        expr: javacluster_https_certificate_ends_timestamp_seconds - time() < 10 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The HTTPS certificate of gateway {{ $labels.node }} expires within 10 days, or has expired.
+
+      - alert: JavaclusterHttpsReloadFailed
+        expr: javacluster_https_reload_ok == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Gateway {{ $labels.node }} refused its new HTTPS certificate.
+
+      # Also if the store fails only now and then, as on a nearly full disk; not for one short restart.
+      - alert: JavaclusterJobStoreFailed
+        expr: min_over_time(javacluster_job_store_ok[1m]) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Gateway {{ $labels.node }} can't store jobs.
+
+      - alert: JavaclusterBacklogHigh
+        expr: max(javacluster_backlog_jobs) > 1000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} stored jobs are pending."
+
+      - alert: JavaclusterBacklogOld
+        expr: max(javacluster_backlog_oldest_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A stored job has been pending for {{ $value | humanizeDuration }}.

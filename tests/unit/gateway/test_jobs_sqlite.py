@@ -19,6 +19,7 @@ from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.jobs.storage import listing
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, Page
+from cluster.gateway.jobs.storage.probe import check_writable, read_backlog
 from cluster.gateway.jobs.storage.records import (
     CallbackState,
     JobRecord,
@@ -256,6 +257,30 @@ def test_eviction_does_not_scan_other_jobs(largest_has_results: bool) -> None:
         return len(steps)
 
     assert count_steps(400) < 1.2 * count_steps(40)
+
+
+def test_the_backlog_has_waiting_and_running_jobs(jobs: JobStore) -> None:
+    add(jobs, *(attrs.evolve(job(name), created=at) for name, at in (("a", 5.0), ("b", 9.0), ("c", 7.0))))
+    assert claim(jobs) == ["a", "b", "c"]
+    for name, left in (("a", (2, 7.0)), ("c", (1, 9.0)), ("b", (0, None))):
+        with jobs.transaction():
+            jobs.end(name, ending(), 10)
+            check_writable(jobs)
+            assert read_backlog(jobs) == left
+
+
+def test_reading_the_backlog_scans_no_jobs() -> None:
+    def count_steps(number: int) -> int:
+        jobs = JobStore(SqliteEngine(Path(":memory:"), GatewaySettings()))
+        for name in range(number):
+            ended(jobs, f"ended{name}", "ann")
+        add(jobs, *(job(str(name)) for name in range(number)))
+        steps: list[None] = []
+        jobs.engine._db.set_progress_handler(lambda: steps.append(None), 1)
+        assert read_backlog(jobs) == (number, 0.0)
+        return len(steps)
+
+    assert count_steps(100) == count_steps(5)
 
 
 def test_pending_jobs_are_never_evicted_and_leave_capacity_for_others(jobs: JobStore) -> None:

@@ -82,7 +82,10 @@ MIGRATIONS = (
 
 FORMAT = len(MIGRATIONS)
 
-INDEXES = {"jobs_by_eviction": "jobs (tenant, ended, seq) WHERE ended IS NOT NULL"}
+INDEXES = {
+    "jobs_by_eviction": "jobs (tenant, ended, seq) WHERE ended IS NOT NULL",
+    "jobs_by_backlog": "jobs (created) WHERE ended IS NULL",
+}
 """Indexes that need no new format, so that the previous release still opens the store after a rollback."""
 
 APPLICATION = 0x6A636C6A

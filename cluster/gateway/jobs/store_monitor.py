@@ -1,0 +1,111 @@
+"""Watches the job store's health and backlog, so that a scrape never waits for the database."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from typing import TypeVar
+
+from twisted.internet.defer import Deferred
+from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.logger import Logger
+from twisted.python.failure import Failure
+
+from cluster.api.job_store import JobStoreStatus
+from cluster.errors import StorageError
+from cluster.gateway.jobs.storage.probe import check_writable, read_backlog
+from cluster.gateway.jobs.storage.records import Totals
+from cluster.gateway.jobs.storage.store import JobStore
+from cluster.gateway.jobs.storage.thread import AsyncStore
+from cluster.gateway.jobs.storage.uploads import MissingUpload
+
+PROBE_S = 2.0
+WRITE_S = 10.0
+"""Seconds between two probes that write, as each costs an fsync; only a write detects a full disk."""
+RECOVERY_S = 5.0
+"""Seconds without an error until the store counts as healthy again: on a full disk, small writes may succeed
+while jobs fail."""
+HUNG_S = 15.0
+"""Seconds after which a store that has not completed a probe counts as failed."""
+
+T = TypeVar("T")
+
+
+class MonitoredStore:
+    """An `AsyncStore` that records the errors of all work, and probes the store periodically."""
+
+    _log = Logger()
+
+    def __init__(
+        self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float], *, shared: bool
+    ) -> None:
+        """`utc` returns Unix time; `shared`: several gateways use the store."""
+        self.generation = store.generation
+        self._store = store
+        self._clock = clock
+        self._utc = utc
+        self._shared = shared
+        self._error = ""
+        self._failed_at = self._wrote_at = -math.inf
+        self._probing_since = math.inf
+        self._backlog = 0
+        self._oldest: float | None = None
+        self._timer: IDelayedCall | None = None
+        self._stopped = False
+
+    def totals(self) -> Totals:
+        """See `AsyncStore`."""
+        return self._store.totals()
+
+    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """See `AsyncStore`."""
+        return self._store.do(work).addErrback(self._record_error)
+
+    def status(self) -> JobStoreStatus:
+        """Return the state as of the last probe."""
+        hung = self._clock.seconds() - self._probing_since >= HUNG_S
+        error = self._error or (f"the job store has not responded for {HUNG_S:g} s" if hung else "")
+        oldest_s = 0.0 if self._oldest is None else max(0.0, round(self._utc() - self._oldest, 3))
+        return JobStoreStatus(not error, error, self._shared, self._backlog, oldest_s)
+
+    def start(self) -> None:
+        """Probe now, and schedule the next probe."""
+        self._probing_since = began = self._clock.seconds()
+        writes = bool(self._error) or began - self._wrote_at >= WRITE_S
+
+        def probe(database: JobStore) -> tuple[int, float | None]:
+            if writes:
+                check_writable(database)
+            return read_backlog(database)
+
+        def succeeded(backlog: tuple[int, float | None]) -> None:
+            self._backlog, self._oldest = backlog
+            if writes:
+                self._wrote_at = began
+                if self._error and began - self._failed_at >= RECOVERY_S:
+                    self._error = ""
+                    self._log.warn("the job store works again")
+
+        self.do(probe).addCallbacks(succeeded, self._probe_failed).addCallback(self._schedule)
+
+    def stop(self) -> None:
+        """Stop probing."""
+        self._stopped = True
+        if self._timer is not None and self._timer.active():
+            self._timer.cancel()
+
+    def _probe_failed(self, failure: Failure) -> None:
+        if not failure.check(StorageError):
+            self._log.failure("the job store can't be probed", failure)
+
+    def _schedule(self, _result: None) -> None:
+        self._probing_since = math.inf
+        if not self._stopped:
+            self._timer = self._clock.callLater(PROBE_S, self.start)
+
+    def _record_error(self, failure: Failure) -> Failure:
+        if failure.check(StorageError) and not failure.check(MissingUpload) and not self._stopped:
+            if not self._error:
+                self._log.error("the job store fails: {why}", why=failure.getErrorMessage())
+            self._error, self._failed_at = failure.getErrorMessage(), self._clock.seconds()
+        return failure
