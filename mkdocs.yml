@@ -72,6 +72,7 @@ nav:
       - Virtual machines with Vagrant: vagrant.md
       - Run in containers: containers.md
       - Maintain hosts: maintenance.md
+      - Back up and restore jobs: how-to/backup.md
       - Alerts: alerts.md
       - Uninstall: uninstalling.md
   - Troubleshooting: troubleshooting.md

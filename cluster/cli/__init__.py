@@ -45,6 +45,7 @@ LAZY_COMMANDS = {
     "cluster.cli.mcp": ("mcp",),
     "cluster.cli.status": ("status", "logs", "runtimes", "completion"),
     "cluster.cli.keys": ("keys",),
+    "cluster.cli.backup": ("backup", "restore"),
     "cluster.cli.kubernetes": ("kubernetes",),
     "cluster.cli.bench": ("bench", "soak"),
     "cluster.cli.drill": ("drill", "capacity", "pressure"),
@@ -55,7 +56,7 @@ LAZY_COMMANDS = {
 HELP_SECTIONS = {
     "Run and grade programs": ("run", "grade", "runtimes", "mcp"),
     "Manage a cluster on this host": ("up", "status", "logs", "kill", "start", "down", "install-jdk"),
-    "Operate production nodes": ("init", "check-config", "node", "kubernetes", "keys"),
+    "Operate production nodes": ("init", "check-config", "node", "kubernetes", "keys", "backup", "restore"),
     "Benchmark and test a cluster": ("bench", "soak", "drill", "capacity", "pressure"),
     "Other commands": ("completion", "version"),
 }
@@ -66,6 +67,7 @@ PLATFORMS = {
     **dict.fromkeys(("keys",), POSIX),
     **dict.fromkeys(("up", "down", "kill", "start", "node", "init", "install-jdk", "kubernetes"), LINUX),
     **dict.fromkeys(("bench", "soak", "drill", "capacity", "pressure"), LINUX),
+    **dict.fromkeys(("backup", "restore"), LINUX),
 }
 """The operating systems of the commands that do not work on all of them."""
 

@@ -24,6 +24,8 @@ javacluster_callback_key: ""
 # have encrypted (docs/how-to/tls.md). Empty: no TLS.
 javacluster_tls_certificate_file: ""
 javacluster_tls_key_file: ""
+# On the controller: the absolute path of the directory that backup.yml writes and restore.yml reads.
+javacluster_backup_directory: ""
 
 # The source tree that the wheel is built from, on the controller.
 javacluster_source: "{{ playbook_dir | dirname }}"

@@ -72,6 +72,10 @@ argument_specs:
         type: str
         description: PEM file on the controller with that certificate's key; ansible-vault may encrypt it.
         default: ""
+      javacluster_backup_directory:
+        type: str
+        description: Absolute path of the controller's directory for backup.yml and restore.yml.
+        default: ""
       javacluster_source:
         type: str
         description: The source tree that the wheel is built from, on the controller.

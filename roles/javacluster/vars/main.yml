@@ -13,6 +13,7 @@ __javacluster_current: "{{ javacluster_prefix }}/current"
 __javacluster_path: "{{ javacluster_prefix }}/releases/{{ __javacluster_wanted }}"
 __javacluster_archive: "{{ __javacluster_path }}/installed.tar.gz"
 __javacluster_config: "{{ javacluster_directory }}/node.yml"
+__javacluster_backup: "{{ javacluster_backup_directory }}/{{ inventory_hostname }}.sqlite"
 __javacluster_host: >-
   {{ '[' ~ javacluster_address ~ ']' if ':' in javacluster_address else javacluster_address }}
 __javacluster_http: "http://{{ __javacluster_host }}:{{ javacluster_http }}"

@@ -1,0 +1,68 @@
+---
+- name: Backup | Check the directory
+  ansible.builtin.assert:
+    that: javacluster_backup_directory is abs
+    fail_msg: name a directory on the controller with `-e javacluster_backup_directory=/ABSOLUTE/PATH`
+    quiet: true
+
+# With `become`, fetch would hold the whole file in memory. So the copy belongs to the login user.
+- name: Backup | Make a temporary directory
+  ansible.builtin.tempfile:
+    state: directory
+    path: /var/tmp
+    prefix: javacluster-backup-
+  become: false
+  register: __javacluster_staging
+
+- name: Copy the job store to the controller
+  block:
+    - name: Backup | Write the copy
+      ansible.builtin.command:
+        argv:
+          - "{{ __javacluster_current }}/bin/javacluster"
+          - backup
+          - --config
+          - "{{ __javacluster_config }}"
+          - "{{ __javacluster_staging.path }}/jobs.sqlite"
+      become: true
+      changed_when: true
+
+    - name: Backup | Give it to the login user
+      ansible.builtin.file:
+        path: "{{ __javacluster_staging.path }}/jobs.sqlite"
+        owner: "{{ __javacluster_staging.uid }}"
+        follow: false
+      become: true
+
+    # The previous backup is replaced only by a complete file, which nobody else could read meanwhile.
+    - name: Backup | Make a private directory on the controller
+      ansible.builtin.file:
+        path: "{{ __javacluster_backup }}.partial"
+        state: directory
+        mode: "0700"
+      delegate_to: localhost
+      become: false
+
+    - name: Backup | Fetch it
+      ansible.builtin.fetch:
+        src: "{{ __javacluster_staging.path }}/jobs.sqlite"
+        dest: "{{ __javacluster_backup }}.partial/jobs.sqlite"
+        flat: true
+      become: false
+
+    - name: Backup | Make it private, and move it into place
+      ansible.builtin.command:
+        argv:
+          - sh
+          - -ec
+          - chmod 600 "$0.partial/jobs.sqlite"; mv "$0.partial/jobs.sqlite" "$0"; rmdir "$0.partial"
+          - "{{ __javacluster_backup }}"
+      delegate_to: localhost
+      become: false
+      changed_when: true
+  always:
+    - name: Backup | Remove the temporary directory
+      ansible.builtin.file:
+        path: "{{ __javacluster_staging.path }}"
+        state: absent
+      become: true
