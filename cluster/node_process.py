@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, Any
 
 import attrs
 
-from twisted.internet.defer import Deferred, inlineCallbacks, maybeDeferred
+from twisted.internet.defer import Deferred, inlineCallbacks, maybeDeferred, succeed
 from twisted.internet.interfaces import IListeningPort
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
@@ -58,6 +58,7 @@ from cluster.net.disk.atomic_write import read_secret
 from cluster.net.disk.state_file import RecordStore
 from cluster.net.driver import Driver, Ports
 from cluster.net.fd_limits import joined_of, slots_of, within_descriptors
+from cluster.net.signals import SKIP_DRAIN
 from cluster.net.tcp_listen import listen
 from cluster.net.tls.connections import Channels, endpoints_of
 from cluster.net.tls.https_certificate import HttpsCertificate
@@ -178,6 +179,8 @@ class Node:
         self._ended: Deferred[None] = Deferred()
         self._http: list[IListeningPort] = []
         self._stopping = False
+        self._drain = True
+        self._drain_calls: Callable[[float], Deferred[None]] = lambda _timeout_s: succeed(None)
         self._core_stopped: Deferred[None] = Deferred()
         self._opened: list[tuple[str, Any]] = []
         self._weak_sandbox: bool | None = None
@@ -256,6 +259,7 @@ class Node:
         if self._jobs is not None:
             self._jobs.start()
         signal.signal(signal.SIGHUP, lambda *_: reactor.callFromThread(self._reread_keys))
+        signal.signal(SKIP_DRAIN, self._skip_drain)
         self._notifier.ready()
 
     def _make_core(self, record: Record) -> NodeCore:
@@ -364,6 +368,7 @@ class Node:
             self._jobs.unsupported = self._core.unsupported
             resource = endpoints = gateway_resource(dependencies, gateway)
             origins = endpoints.site.origins
+            self._drain_calls = endpoints.site.drain
             self._callbacks = gateway.callbacks
         bounds, responded = within_descriptors(config), self._metrics.responded
         self._site = site = make_site(
@@ -477,6 +482,9 @@ class Node:
 
     # --- stop ---------------------------------------------------------------------------------------
 
+    def _skip_drain(self, *_signal: object) -> None:
+        self._drain = False
+
     def _on_core_stopped(self) -> None:
         if not self._core_stopped.called:
             self._core_stopped.callback(None)
@@ -494,12 +502,14 @@ class Node:
                 yield self._site.table.leave()
         if self._jobs is not None:
             self._jobs.stop()
-        self._driver.feed(StopRequested())
+        self._driver.feed(StopRequested(self._drain))
         patience = self._config.work.drain_s + DRAIN_GRACE_S
         late = self._reactor.callLater(patience, self._on_core_stopped)
+        calls = self._drain_calls(patience)
         yield self._core_stopped
         if late.active():
             late.cancel()
+        yield calls
         if self._site is not None:
             yield self._site.table.flush()
         yield self._close_all()

@@ -1,18 +1,21 @@
-"""`javacluster keys`: create, list and revoke the bearer tokens of a gateway."""
+"""`javacluster keys`: create, list and revoke the bearer tokens of a gateway, and purge a tenant's data."""
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
 
 import click
 import msgspec
 
-from cluster.config import tokens
+from cluster.config import load, tokens
 from cluster.config.tokens import Token
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.limits import SHARE_MAX
-from cluster.net.disk.atomic_write import replace_file
+from cluster.net.clock import monotonic_seconds
+from cluster.net.disk.atomic_write import read_secret, replace_file
 
 MODE = 0o640
 """Permissions of the token file: its hashes are no secret, but anyone who can write it can add a token."""
@@ -107,6 +110,38 @@ def revoke(which: str, file: Path) -> None:
         raise ConfigError(f"{file}: no token of `{which}`: `javacluster keys list` shows all tokens")
     _write(file, tuple(one for one in known if one not in gone))
     click.echo(f"revoked {len(gone)} of {len(known)} tokens. To make this effective, {_RELOAD}")
+
+
+@keys.command()
+@click.argument("name")
+@click.option(
+    "--config",
+    type=click.Path(path_type=Path, dir_okay=False),
+    default=Path("/etc/javacluster/node.yml"),
+    show_default=True,
+    help="The gateway's node.yml.",
+)
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+def purge(name: str, config: Path, *, yes: bool) -> None:
+    """Delete all jobs, pending callbacks and uploads of tenant NAME.
+
+    Run it on a gateway's host; the gateway may be running. Running jobs are cancelled. The tenant's tokens
+    stay valid until `keys revoke`.
+    """
+    from cluster.gateway.jobs.storage.tenant_purge import open_store, purge_tenant  # slow to import
+
+    store = open_store(load(config), monotonic_seconds, lambda text: click.echo(text, err=True), read_secret)
+    with closing(store.engine):
+        if not yes:
+            click.confirm(f"Delete all jobs and uploads of `{name}`? This can't be undone.", abort=True)
+        deleted = purge_tenant(store, name, time.sleep)
+    if not deleted:
+        click.echo(f"nothing deleted: the job store has nothing of `{name}`")
+        return
+    click.echo(
+        f"deleted from {name}: {deleted['jobs']} jobs, {deleted['callbacks']} pending callbacks,"
+        f" {deleted['uploads']} uploads"
+    )
 
 
 def _write(file: Path, content: tuple[Token, ...]) -> None:

@@ -16,6 +16,7 @@ from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.leases import Leases
+from cluster.gateway.jobs.purge_watcher import PurgeWatcher
 from cluster.gateway.jobs.shared_jobs import SharedJobs
 from cluster.gateway.jobs.storage.postgres_config import create_shared_engine
 from cluster.gateway.jobs.storage.sqlite import FILE, SqliteEngine
@@ -52,7 +53,8 @@ def gateway_dependencies(
     agent = Agent(reactor, connectTimeout=PEER_LOGS_CONNECT_S, pool=pool)
     callbacks = callbacks_of(config.gateway.compat, reactor, read_secret)
     shared = create_shared_engine(config, reactor, read_secret)
-    database = JobStore(shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway))
+    engine = shared or SqliteEngine(Path(config.state_directory) / FILE, config.gateway)
+    database = JobStore(engine)
     thread = StoreThread(reactor, database)
     opened.append(("job store", thread.close))
     store = MonitoredStore(thread, reactor, utc, shared=shared is not None)
@@ -62,11 +64,14 @@ def gateway_dependencies(
     opened.append(("cleaner", cleaner.stop))
     cleaner.start()
     times = config.work.jobs_wait_s, config.gateway.jobs_s, config.work.deadline_s
-    if shared is None:
+    if isinstance(engine, SqliteEngine):
         jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times)
+        purges = PurgeWatcher(jobs, engine, reactor)
+        opened.append(("purge watcher", purges.stop))
+        purges.start()
     else:
         jobs = shared_jobs = SharedJobs(requests, store, reactor, utc, slots, *times)
-        leases = Leases(store, shared, shared_jobs, reactor)
+        leases = Leases(store, engine, shared_jobs, reactor)
         opened.append(("leases", leases.stop))
         leases.start()
     opened.append(("jobs", jobs.stop))

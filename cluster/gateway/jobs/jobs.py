@@ -276,6 +276,10 @@ class Jobs:
         """Run the jobs that were added to the store, if there is capacity."""
         self._dispatcher.wake()
 
+    def pending(self) -> list[str]:
+        """Return the stored jobs that are in use here and have no result yet."""
+        return [job.id for job in self._active.values() if job.stored and job.response is None]
+
     def deleted(self, jobs: Iterable[str]) -> None:
         """End the runs of jobs that were deleted from the database."""
         now = self.now()

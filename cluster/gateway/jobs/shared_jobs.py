@@ -41,10 +41,6 @@ class SharedJobs(Jobs):
     ) -> None:
         super().__init__(requests, store, clock, utc, ALL, slots, wait_s, jobs_s, deadline_s)
 
-    def pending(self) -> list[str]:
-        """Return the stored jobs that are in use here and have no result yet."""
-        return [job.id for job in self._active.values() if job.stored and job.response is None]
-
     def update_ownership(self, owners: Mapping[str, Ownership]) -> None:
         """Abandon the jobs that this gateway no longer owns, and load the results of those that ended."""
         for name, owner in owners.items():

@@ -35,12 +35,15 @@ from cluster.gateway.jobs.storage.records import (
     size_of,
     unpack,
 )
+from cluster.limits import MIB
 
 STEP = 1_000_000
 """Distance between the turns of a tenant with a share of one."""
 
 PURGE_MAX = 100
 """Expired jobs or files that one call deletes: other work waits meanwhile."""
+PURGE_BYTES = 8 * MIB
+"""Bytes of a tenant's data that one call deletes: SQLite overwrites them."""
 
 _NEXT_VICTIM = "ended IS NOT NULL AND tenant = ? AND (ended, seq) > (?, ?) ORDER BY ended, seq LIMIT 1"
 
@@ -243,6 +246,29 @@ class JobStore:
             self._drop(row)
         self._purged_at = now if len(rows) < PURGE_MAX else None
         return len(rows)
+
+    def purge_tenant(self, tenant: str) -> Counter[str]:
+        """Delete a batch of a tenant's jobs, pending ones first, or else of its uploads; count them.
+
+        No tombstone stays. Callbacks are deleted with their jobs.
+        """
+        rows = self._select("ended IS NULL AND tenant = ? LIMIT ?", tenant, PURGE_MAX)
+        rows = rows or self._select("tenant = ? LIMIT ?", tenant, PURGE_MAX)
+        files = "SELECT id, size FROM files WHERE tenant = ? LIMIT ?"
+        deleted: Counter[str] = Counter()
+        size = 0
+        for row in rows:
+            deleted["jobs"] += 1
+            deleted["callbacks"] += callbacks.read_state(self._execute, row.seq) is CallbackState.PENDING
+            self._drop(row)
+            if (size := size + row.size) > PURGE_BYTES:
+                break
+        for file, file_size in () if rows else self._execute(files, (tenant, PURGE_MAX)).fetchall():
+            deleted["uploads"] += 1
+            self._execute("DELETE FROM files WHERE id = ?", (file,))
+            if (size := size + file_size) > PURGE_BYTES:
+                break
+        return deleted
 
     def list_page(
         self, wanted: listing.JobFilter, after: listing.Cursor, number: int, now: float

@@ -1,0 +1,51 @@
+"""Cancels the running jobs that `javacluster keys purge` deleted from a gateway's SQLite file.
+
+With a shared database, `leases` does this.
+"""
+
+from __future__ import annotations
+
+from twisted.internet.defer import Deferred
+from twisted.internet.interfaces import IReactorTime
+from twisted.internet.task import LoopingCall
+
+from cluster.errors import StorageError
+from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.jobs.storage.sqlite import SqliteEngine
+
+POLL_S = 1.0
+
+
+class PurgeWatcher:
+    """Looks up the pending jobs that are in use, after another process has written to the file."""
+
+    def __init__(self, jobs: Jobs, engine: SqliteEngine, clock: IReactorTime) -> None:
+        self._jobs = jobs
+        self._engine = engine
+        self._version = engine.data_version
+        self._loop = LoopingCall(lambda: Deferred.fromCoroutine(self._poll()))
+        self._loop.clock = clock
+
+    def start(self) -> None:
+        self._loop.start(POLL_S, now=False)
+
+    def stop(self) -> None:
+        if self._loop.running:
+            self._loop.stop()
+
+    async def _poll(self) -> None:
+        jobs = self._jobs
+        if not jobs.pending():
+            return
+        try:
+            await jobs.store.do(lambda _database: None)  # each transaction updates the version
+            if (version := self._engine.data_version) == self._version:
+                return
+            pending, now = jobs.pending(), jobs.now()
+            gone = await jobs.store.do(
+                lambda database: [job for job in pending if database.find(job, now) is None]
+            )
+        except StorageError:  # the work that needs the store reports it
+            return
+        self._version = version
+        jobs.deleted(gone)
