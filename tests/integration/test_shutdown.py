@@ -34,18 +34,20 @@ def test_an_mcp_call_drains_and_down_waits_for_no_orphaned_result(tmp_path):
             eventually(lambda: log().count("running job") >= number, "the program runs")
 
         assert call("tools/call", name="run_python", arguments={})["error"]["code"] == -32602
+        gateway = live.status()[0]["pid"]
         with ThreadPoolExecutor(1) as pool:
             running = pool.submit(call, "tools/call", name="run_java", arguments={"source": sleeper(3)})
             wait_for_runs(1)
-            os.kill(live.status()[0]["pid"], signal.SIGTERM)
+            os.kill(gateway, signal.SIGTERM)
             assert running.result()["result"]["structuredContent"]["stdout"] == "awake"
 
-        eventually(lambda: not live.status()[0]["pid"], "the gateway has stopped")
+        eventually(lambda: live.status()[0]["pid"] == "-", "the gateway has stopped")
         assert live.command("start", "0").code == 0
-        job = json.dumps({"source": sleeper(4)}).encode()
+        gateway = live.status()[0]["pid"]
+        job = json.dumps({"source": sleeper(8)}).encode()
         assert live.request("POST", "/v1/jobs", job, JSON).status == 202
         wait_for_runs(2)
-        os.kill(live.status()[0]["pid"], signal.SIGKILL)
+        os.kill(gateway, signal.SIGKILL)
         down = live.command("down")
         assert (down.code, "killed" in down.out) == (0, False)
         assert "1: stopped" in live.command("logs", "1").out
