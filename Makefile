@@ -95,6 +95,10 @@ test-libvirt: $(VENV)/.ansible system ## `vagrant up` with libvirt under softwar
 	  $(APT) update; $(APT) install -y --no-install-recommends $(LIBVIRT_PACKAGES); fi
 	@tests/hosts/emulated/run
 
+.PHONY: test-kubernetes
+test-kubernetes: $(VENV)/.tests ## the Helm chart on a Kubernetes of its own, scaled and upgraded under load (root, Debian, micromamba)
+	@tests/kubernetes/run
+
 .PHONY: hostile
 hostile: $(VENV)/.development system ## hostile programs, the whole catalogue; ROWS=exhaustive for what `make test` leaves out
 	$(BIN)/pytest -m '$(or $(ROWS),exhaustive or not exhaustive)' tests/hostile

@@ -71,6 +71,7 @@ nav:
       - Install on hosts: deployment.md
       - Virtual machines with Vagrant: vagrant.md
       - Run in containers: containers.md
+      - Run on Kubernetes: kubernetes.md
       - Maintain hosts: maintenance.md
       - Back up and restore jobs: how-to/backup.md
       - Alerts: alerts.md

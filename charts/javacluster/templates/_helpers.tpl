@@ -1,0 +1,91 @@
+{{/* The prefix of all names. A StatefulSet's name has at most 52 characters. */}}
+{{- define "javacluster.name" -}}
+{{- if gt (len .Release.Name) 44 }}{{ fail "the release's name has more than 44 characters" }}{{ end -}}
+{{ .Release.Name }}
+{{- end }}
+
+{{/* Selects the nodes of the release, and not its setup Job. */}}
+{{- define "javacluster.selector" -}}
+app.kubernetes.io/name: javacluster
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "javacluster.labels" -}}
+{{ include "javacluster.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* The sections of node.yml for `.role`, as JSON. */}}
+{{- define "javacluster.settings" -}}
+{{- $values := .root.Values }}
+{{- $own := get (dict "peer" $values.peers "worker" $values.workers "gateway" $values.gateway) .role }}
+{{- $paths := dict "state_directory" "/var/lib/javacluster/state" "log" (dict "directory" "/var/lib/javacluster/log") }}
+{{- if eq .role "gateway" }}
+  {{- $gateway := dict "tokens_file" "/secrets/tokens/tokens.yml" "compat" (dict "callback_key_file" "callback.key") }}
+  {{- if $own.databaseSecret }}
+    {{- $_ := set $gateway "jobs_store_file" "/secrets/database/uri" }}
+  {{- else if gt (int $own.replicas) 1 }}
+    {{- fail "gateway.replicas: several gateways share their jobs in PostgreSQL: set gateway.databaseSecret" }}
+  {{- end }}
+  {{- if $own.tlsSecret }}
+    {{- $_ := merge $gateway (dict "tls_certificate_file" "/secrets/tls/tls.crt" "tls_key_file" "/secrets/tls/tls.key") }}
+  {{- end }}
+  {{- $_ := set $paths "gateway" $gateway }}
+{{- end }}
+{{- mergeOverwrite $paths (deepCopy $values.settings) (deepCopy $own.settings) | toJson }}
+{{- end }}
+
+{{/* The fields that all containers share. `.roles` are those whose settings the container needs. */}}
+{{- define "javacluster.container" -}}
+{{- $values := .root.Values }}
+{{- $name := include "javacluster.name" .root }}
+{{- $repository := required "image.repository: build Containerfile, push the image, and name its repository" $values.image.repository -}}
+image: {{ printf "%s:%s" $repository (default .root.Chart.AppVersion $values.image.tag) | quote }}
+imagePullPolicy: {{ $values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+  {{- if .sandbox }}
+  # bubblewrap creates a user namespace and mounts file systems in it; the runtime's profiles forbid both.
+  appArmorProfile: {type: Unconfined}
+  {{- with $values.sandbox.seccompProfile }}
+  seccompProfile: {type: Localhost, localhostProfile: {{ quote . }}}
+  {{- else }}
+  seccompProfile: {type: Unconfined}
+  {{- end }}
+  {{- end }}
+{{- if .roles }}
+{{- $settings := dict }}
+{{- range .roles }}
+  {{- $_ := set $settings . (include "javacluster.settings" (dict "root" $.root "role" .) | fromJson) }}
+{{- end }}
+{{- /* The final dot saves the lookups in the search domains. */}}
+{{- $domain := printf "%s-nodes.%s.svc.%s." $name .root.Release.Namespace $values.clusterDomain }}
+env:
+  - name: JAVACLUSTER_RELEASE
+    value: {{ dict "name" $name "domain" $domain "peers" $values.peers.replicas "gateways" $values.gateway.replicas "settings" $settings | toJson | quote }}
+  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+  - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all pods share. */}}
+{{- define "javacluster.pod" -}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- end }}

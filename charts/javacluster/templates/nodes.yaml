@@ -1,0 +1,118 @@
+{{- $name := include "javacluster.name" . }}
+{{- range $role, $own := dict "peer" .Values.peers "worker" .Values.workers "gateway" .Values.gateway }}
+{{- $isGateway := eq $role "gateway" }}
+{{- $settings := include "javacluster.settings" (dict "root" $ "role" $role) | fromJson }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}-{{ $role }}
+  labels:
+    {{- include "javacluster.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $role }}
+spec:
+  {{- if ne $role "worker" }}
+  replicas: {{ $own.replicas }}
+  {{- end }}
+  serviceName: {{ $name }}-nodes
+  podManagementPolicy: Parallel  # no node is ready before a quorum of peers runs
+  {{- if eq $role "peer" }}
+  # A peer with a new volume votes only after it has followed a leader for this long.
+  minReadySeconds: {{ dig "timing" "rejoin_s" (ternary 40 10 (eq (dig "profile" "lan" $settings) "slow")) $settings | ceil | add1 }}
+  {{- end }}
+  selector:
+    matchLabels:
+      {{- include "javacluster.selector" $ | nindent 6 }}
+      app.kubernetes.io/component: {{ $role }}
+  template:
+    metadata:
+      labels:
+        {{- include "javacluster.selector" $ | nindent 8 }}
+        app.kubernetes.io/component: {{ $role }}
+    spec:
+      {{- include "javacluster.pod" $ | nindent 6 }}
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: {{ dig "work" "drain_s" 20 $settings | ceil | add 20 }}
+      nodeSelector: {{ toJson $own.nodeSelector }}
+      tolerations: {{ toJson $own.tolerations }}
+      {{- if ne $role "worker" }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    {{- include "javacluster.selector" $ | nindent 20 }}
+                    app.kubernetes.io/component: {{ $role }}
+      {{- end }}
+      initContainers:
+        - name: identity
+          {{- include "javacluster.container" (dict "root" $ "roles" (list $role)) | nindent 10 }}
+          command: [javacluster, kubernetes, pod]
+          args: ["--name=$(POD_NAME)", "--address=$(POD_IP)", --secret=/secrets/role, --output=/etc/javacluster]
+          resources: {{ toJson $own.resources }}
+          volumeMounts:
+            - {name: role, mountPath: /secrets/role, readOnly: true}
+            - {name: settings, mountPath: /etc/javacluster}
+            - {name: state, mountPath: /var/lib/javacluster}
+      containers:
+        - name: node
+          {{- include "javacluster.container" (dict "root" $ "sandbox" (not $isGateway)) | nindent 10 }}
+          command: [javacluster, node, --config=/etc/javacluster/node.yml]
+          resources: {{ toJson $own.resources }}
+          ports:
+            - {name: http, containerPort: 8888}
+            - {name: gossip, containerPort: 8000, protocol: UDP}
+            {{- if eq $role "peer" }}
+            - {name: work, containerPort: 8002}
+            {{- end }}
+          startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 90}
+          livenessProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
+          # An election must not take a gateway out of its Service: requests wait for the new leader.
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5}
+          {{- if $isGateway }}
+          lifecycle:
+            preStop: {exec: {command: [sleep, "5"]}}  # until the Service sends no more connections
+          {{- end }}
+          volumeMounts:
+            - {name: settings, mountPath: /etc/javacluster, readOnly: true}
+            - {name: state, mountPath: /var/lib/javacluster}
+            - {name: tmp, mountPath: /tmp}
+            {{- if $isGateway }}
+            - {name: tokens, mountPath: /secrets/tokens, readOnly: true}
+            {{- if $own.databaseSecret }}
+            - {name: database, mountPath: /secrets/database, readOnly: true}
+            {{- end }}
+            {{- if $own.tlsSecret }}
+            - {name: tls, mountPath: /secrets/tls, readOnly: true}
+            {{- end }}
+            {{- end }}
+      volumes:
+        - {name: role, secret: {secretName: {{ $name }}-{{ $role }}, defaultMode: 0440}}
+        - {name: settings, emptyDir: {medium: Memory}}
+        - {name: tmp, emptyDir: {}}
+        {{- if eq $role "worker" }}
+        - {name: state, emptyDir: {}}
+        {{- else if $isGateway }}
+        - name: tokens
+          secret: {secretName: {{ $name }}-tokens, defaultMode: 0440, items: [{key: tokens.yml, path: tokens.yml}]}
+        {{- with $own.databaseSecret }}
+        - {name: database, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with $own.tlsSecret }}
+        - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        {{- end }}
+        {{- end }}
+  {{- with $own.storage }}
+  volumeClaimTemplates:
+    - metadata: {name: state}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ quote .size }}}}
+        {{- with .className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+  {{- end }}
+{{- end }}

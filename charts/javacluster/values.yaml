@@ -1,0 +1,62 @@
+---
+# docs/kubernetes.md explains the chart.
+
+image:
+  repository: ""  # required: where you pushed the image of Containerfile
+  tag: ""  # empty: the chart's appVersion
+  pullPolicy: IfNotPresent
+  pullSecrets: []  # names of Secrets
+
+clusterDomain: cluster.local
+
+# Sections of node.yml (docs/configuration.md) for all nodes. The `settings` of a role override them.
+settings:
+  java: {default: 17}  # the image's JDK
+  work: {slots: 2, drain_s: 20}  # each slot needs about 1 GiB of `resources`
+
+sandbox:
+  # The path of containers/seccomp.json below each kubelet's seccomp directory. Empty: `Unconfined`.
+  seccompProfile: ""
+
+peers:
+  replicas: 3  # can't be changed after the installation
+  storage: {size: 1Gi, className: ""}
+  resources:
+    requests: {cpu: "1", memory: 2Gi}
+    limits: {memory: 2Gi}
+  settings: {}
+  nodeSelector: {}
+  tolerations: []
+
+# The number of workers is not a value, so that `helm upgrade` keeps what `kubectl scale` has set.
+workers:
+  resources:
+    requests: {cpu: "2", memory: 2Gi}
+    limits: {memory: 2Gi}
+  settings: {}
+  nodeSelector: {}
+  tolerations: []
+  autoscaling:
+    enabled: false
+    minReplicas: 1
+    maxReplicas: 10
+    cpuPercent: 70  # target; needs metrics-server. 0: none
+    backlogPerWorker: 0  # target; needs the external metric javacluster_backlog_jobs. 0: none
+
+gateway:
+  replicas: 1  # more need `databaseSecret`
+  databaseSecret: ""  # a Secret with a PostgreSQL connection string in the key `uri`. Empty: SQLite
+  tlsSecret: ""  # a Secret of type kubernetes.io/tls. Empty: plain HTTP
+  service: {type: ClusterIP, port: 8888, annotations: {}}
+  storage: {size: 10Gi, className: ""}
+  resources:
+    requests: {cpu: 500m, memory: 512Mi}
+    limits: {memory: 2Gi}
+  settings: {}
+  nodeSelector: {}
+  tolerations: []
+
+networkPolicy:
+  enabled: true
+  clients: []  # NetworkPolicy peers that may call the gateways. Empty: all
+  monitoring: []  # NetworkPolicy peers that may read the metrics and logs of all nodes

@@ -1,0 +1,115 @@
+"""The Helm chart is linted and rendered; `make test-kubernetes` runs it."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+
+import pytest
+import yaml
+
+from cluster.ids import Role
+from cluster.kubernetes.release import parse_release
+from cluster.version import __version__
+
+pytestmark = pytest.mark.skipif(
+    not shutil.which("helm") and os.environ.get("JAVACLUSTER_HELM") != "required", reason="needs helm"
+)
+
+CHART = "charts/javacluster"
+IMAGE = "image.repository=registry.example/javacluster"
+EVERYTHING = (
+    "gateway.replicas=2,gateway.databaseSecret=database,gateway.tlsSecret=https,peers.replicas=5",
+    "peers.storage.className=fast,image.pullSecrets={pull},sandbox.seccompProfile=javacluster.json",
+    "workers.autoscaling.enabled=true,workers.autoscaling.backlogPerWorker=20",
+    "networkPolicy.monitoring[0].namespaceSelector.matchLabels.name=monitoring",
+    "networkPolicy.clients[0].ipBlock.cidr=192.0.2.0/24",
+)
+
+
+def helm(*command, values=()):
+    options = [f"--set={each}" for each in values]
+    return subprocess.run(["helm", *command, CHART, *options], capture_output=True, text=True, check=False)
+
+
+def render(*values, options=()):
+    done = helm("template", *options, "jc", values=(IMAGE, *values))
+    assert done.returncode == 0, done.stderr
+    return {
+        (each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(done.stdout) if each
+    }
+
+
+def find_pod(rendered, name, kind="StatefulSet"):
+    return rendered[kind, name]["spec"]["template"]["spec"]
+
+
+def find_release(container):
+    return parse_release(
+        next(each["value"] for each in container["env"] if each["name"] == "JAVACLUSTER_RELEASE")
+    )
+
+
+@pytest.mark.parametrize("values", [(), EVERYTHING])
+def test_the_chart_passes_lint_and_its_settings_are_valid(values):
+    done = helm("lint", "--strict", values=(IMAGE, *values))
+    assert done.returncode == 0, done.stdout
+    rendered = render(*values)
+    checked = find_release(find_pod(rendered, "jc-setup", "Job")["containers"][0])
+    for role in Role:
+        release = find_release(find_pod(rendered, f"jc-{role}")["initContainers"][0])
+        assert release.settings == {role: checked.settings[role]}
+        release.configure(*release.identify(f"jc-{role}-0"), "10.0.0.5")
+    assert checked.settings[Role.GATEWAY]["gateway"]["tokens_file"]
+    assert "allow_anonymous" not in checked.settings[Role.GATEWAY]["gateway"]
+
+
+def test_no_container_is_privileged_and_only_nodes_with_a_sandbox_leave_the_default_profiles():
+    rendered = render()
+    pods = {role: find_pod(rendered, f"jc-{role}") for role in Role} | {
+        "setup": find_pod(rendered, "jc-setup", "Job")
+    }
+    relaxed = set()
+    for name, pod in pods.items():
+        assert pod["securityContext"]["runAsNonRoot"]
+        assert not any(key.startswith("host") for each in (pod, *pod["volumes"]) for key in each)
+        for container in (*pod.get("initContainers", ()), *pod["containers"]):
+            context = container["securityContext"]
+            assert container["image"].endswith(f":{__version__}")
+            assert container["resources"]["requests"].keys() == {"cpu", "memory"}
+            assert (context["capabilities"], context["allowPrivilegeEscalation"]) == (
+                {"drop": ["ALL"]},
+                False,
+            )
+            if context.keys() & {"seccompProfile", "appArmorProfile"}:
+                relaxed.add((name, container["name"]))
+    assert relaxed == {("peer", "node"), ("worker", "node")}
+
+
+def test_an_upgrade_does_not_set_the_number_of_workers():
+    assert "replicas" not in render()["StatefulSet", "jc-worker"]["spec"]
+
+
+def test_a_setting_of_one_role_restarts_no_other_and_large_numbers_stay_integers(tmp_path):
+    (tmp_path / "values.yaml").write_text("workers: {settings: {limits_max: {memory_bytes: 4294967296}}}")
+    before, after = render(), render(options=(f"--values={tmp_path}/values.yaml",))
+    assert {key[1] for key in before if before[key] != after[key]} == {"jc-worker", "jc-setup"}
+    release = find_release(find_pod(after, "jc-worker")["initContainers"][0])
+    assert release.configure(Role.WORKER, 1000, "10.0.0.5")["limits_max"] == {"memory_bytes": 2**32}
+
+
+@pytest.mark.parametrize(
+    ("values", "message"),
+    [
+        ((), "image.repository"),
+        ((IMAGE, "gateway.replicas=2"), "gateway.databaseSecret"),
+        ((IMAGE, "peers.replicas=4"), "replicas"),
+        ((IMAGE, "workers.replicas=4"), "replicas"),
+        ((IMAGE, "workers.autoscaling.enabled=true,workers.autoscaling.cpuPercent=0"), "cpuPercent"),
+    ],
+)
+def test_wrong_values_are_refused_by_name(values, message):
+    done = helm("template", "jc", values=values)
+    assert done.returncode != 0
+    assert message in done.stderr

@@ -1,0 +1,203 @@
+"""The Helm chart on real Kubernetes components; `tests/kubernetes/run` runs this."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from cluster.client import Client, Retry
+from cluster.errors import ClusterError
+from cluster.local.processes import wait_until
+from tests.kubernetes.components import HOST, Kubernetes, call, get, kubectl
+from tests.kubernetes.load import PATIENT, await_results, submit, under_load
+from tests.support import postgres
+
+CHART = ("charts/javacluster", "--values=tests/kubernetes/values.yaml")
+ROLES = ("peer", "worker", "gateway")
+FIRST_WORKER = 1000
+READY_S = 900
+
+
+def await_rollout(release="jc"):
+    for role in ROLES:
+        kubectl("rollout", "status", f"statefulset/{release}-{role}", f"--timeout={READY_S}s")
+    kubectl(
+        "wait",
+        "pod",
+        "--for=condition=Ready",
+        f"--selector=app.kubernetes.io/instance={release}",
+        "--timeout=10m",
+    )
+
+
+def scale(workers):
+    kubectl("scale", "statefulset/jc-worker", f"--replicas={workers}")
+
+
+def read_secret(name):
+    return {key: base64.b64decode(value) for key, value in get("secret", name)["data"].items()}
+
+
+def connect(release="jc", scheme="http", **options):
+    address = get("service", f"{release}-gateway")["spec"]["clusterIP"]
+    options = {"token": read_secret(f"{release}-tokens")["admin"].decode(), "retry": PATIENT} | options
+    return Client(f"{scheme}://{address}:8888", **options)
+
+
+def list_addresses():
+    pods = get("pods", "--selector=app.kubernetes.io/instance=jc")["items"]
+    return {pod["metadata"]["name"]: pod["status"].get("podIP") for pod in pods}
+
+
+def list_workers(client):
+    return [node for node in client.cluster().nodes if node.role == "worker" and node.status == "ALIVE"]
+
+
+@pytest.fixture(scope="module")
+def kubernetes():
+    cluster = Kubernetes(Path(os.environ["WORK_OF_KUBERNETES"]), Path(os.environ["KUBERNETES_CACHE"]))
+    cluster.start()
+    return cluster
+
+
+@pytest.fixture(scope="class")
+def release(kubernetes):
+    call("helm", "install", "jc", *CHART)
+    try:
+        await_rollout()
+        yield
+    finally:
+        print(kubectl("get", "pods", "--output=wide"))
+        for pod in list_addresses():
+            subprocess.run(["kubectl", "logs", pod, "--all-containers", "--prefix", "--tail=25"], check=False)
+        call("helm", "uninstall", "jc")
+
+
+@pytest.mark.usefixtures("release")
+class TestRelease:
+    def test_programs_need_a_token_and_run_in_the_sandbox(self):
+        await_results(connect(), [submit(connect(), 0)])
+        with pytest.raises(ClusterError, match="token"):
+            submit(connect(token="", retry=Retry(tries=1)), 0)
+        assert "sandbox: bubblewrap+seccomp" in kubectl("logs", "jc-worker-0")
+
+    def test_a_worker_has_no_private_key_but_its_own(self):
+        spec = get("pod", "jc-worker-0")["spec"]
+        assert [each["secret"]["secretName"] for each in spec["volumes"] if "secret" in each] == ["jc-worker"]
+        assert not any("projected" in each for each in spec["volumes"]), "no token for the Kubernetes API"
+        others = (read_secret(f"jc-{kind}") for kind in ("authority", "peer", "gateway"))
+        keys = {value for secret in others for value in secret.values() if b"PRIVATE KEY" in value}
+        assert len(keys) == 5
+        assert keys.isdisjoint(read_secret("jc-worker").values())
+        search = "grep -rls 'PRIVATE KEY' /etc/javacluster /secrets /var/run/secrets /tmp; true"
+        assert kubectl("exec", "jc-worker-0", "--", "sh", "-c", search).split() == [
+            "/etc/javacluster/node.key"
+        ]
+
+    def test_no_job_is_lost_while_workers_are_added_and_the_leader_is_deleted(self):
+        client = connect()
+        with under_load(connect):
+            scale(4)
+            await_rollout()
+            results = await_results(client, [submit(client, 3) for _ in range(18)])
+            assert {each.worker for each in results} >= set(range(FIRST_WORKER, FIRST_WORKER + 4))
+
+            before = client.cluster()
+            leader = f"jc-peer-{before.leader - 1}"
+            address = list_addresses()[leader]
+            kubectl("delete", "pod", leader)
+            assert wait_until(lambda: list_addresses().get(leader), READY_S, 1)
+            await_rollout()
+            assert client.cluster().epoch > before.epoch
+            assert list_addresses()[leader] != address
+
+    def test_removed_workers_finish_their_running_jobs(self):
+        client = connect()
+        with under_load(connect, interval_s=3):
+            accepted = [submit(client, 12) for _ in range(6)]
+            assert wait_until(lambda: sum(node.running for node in list_workers(client)) == 4, 10, 0.2)
+            scale(1)
+            removed = {each.worker for each in await_results(client, accepted)} - {FIRST_WORKER, 1, 2, 3}
+            assert len(removed) >= 2, "one of the three may have had a short job"
+            assert wait_until(lambda: len(list_workers(client)) == 1, 120, 1)
+
+    def test_an_upgrade_replaces_every_pod_and_keeps_jobs_secrets_and_scale(self):
+        scale(2)
+        await_rollout()
+        names = [f"jc-{kind}" for kind in ("authority", "tokens", *ROLES)]
+        secrets, addresses = list(map(read_secret, names)), list_addresses()
+        with under_load(connect):
+            call("helm", "upgrade", "jc", *CHART, "--set=settings.limits.output_bytes=3000000")
+            await_rollout()
+        assert list(map(read_secret, names)) == secrets
+        assert list_addresses().keys() == addresses.keys()
+        assert set(list_addresses().values()).isdisjoint(addresses.values())
+        assert connect().runtimes().limits.output_bytes == 3_000_000
+
+    @pytest.mark.parametrize(
+        ("value", "message"),
+        [
+            ("peers.replicas=5", "the cluster has 3 peers"),
+            ("workers.settings.work.slot=1", "$.work.slot"),
+            ("settings.sandbox.mode=none", "the chart sets this"),
+        ],
+    )
+    def test_an_unsafe_upgrade_fails_before_any_pod_changes(self, value, message):
+        generations = [get("statefulset", f"jc-{role}")["metadata"]["generation"] for role in ROLES]
+        with pytest.raises(AssertionError, match="pre-upgrade"):
+            call("helm", "upgrade", "jc", *CHART, "--reuse-values", f"--set={value}")
+        assert message in kubectl("logs", "job/jc-setup")
+        assert [get("statefulset", f"jc-{role}")["metadata"]["generation"] for role in ROLES] == generations
+
+    def test_a_worker_without_a_sandbox_does_not_start(self):
+        pod = "/spec/template/spec/containers/0/securityContext/seccompProfile"
+        patch = [{"op": "replace", "path": pod, "value": {"type": "RuntimeDefault"}}]
+        scale(1)
+        kubectl("patch", "statefulset/jc-worker", "--type=json", f"--patch={json.dumps(patch)}")
+
+        def find_exit():
+            for each in get("pods", "--field-selector=metadata.name=jc-worker-0")["items"]:
+                for status in each["status"].get("containerStatuses", ()):
+                    if status["lastState"].get("terminated", {}).get("exitCode") == 69:
+                        return status["lastState"]["terminated"]
+            return None
+
+        assert wait_until(find_exit, READY_S, 2)
+        assert "namespace" in find_exit()["message"]
+
+
+def test_two_gateways_share_postgresql_and_serve_tls_and_the_autoscaler_owns_the_workers(
+    kubernetes, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(postgres, "SETTINGS", (*postgres.SETTINGS, f"listen_addresses={HOST}"))
+    with postgres.running() as server:
+        with (server.folder / "data/pg_hba.conf").open("a") as rules:
+            rules.write("host all all samenet trust\n")
+        server.run("psql", "--command=select pg_reload_conf()")
+        kubectl(
+            "create", "secret", "generic", "database", f"--from-literal=uri=postgresql://jobs@{HOST}/postgres"
+        )
+        values = ["peers.replicas=1", "sandbox.seccompProfile=", "gateway.replicas=2"]
+        values += ["gateway.databaseSecret=database", "gateway.tlsSecret=https"]
+        values += ["workers.autoscaling.enabled=true", "workers.autoscaling.minReplicas=2"]
+        values += ["workers.autoscaling.backlogPerWorker=20"]
+        call("helm", "install", "shared", *CHART, f"--set={','.join(values)}")
+
+        address = get("service", "shared-gateway")["spec"]["clusterIP"]
+        certificate, key = tmp_path / "tls.crt", tmp_path / "tls.key"
+        request = ("openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-subj", "/CN=gateway")
+        call(*request, "-addext", f"subjectAltName=IP:{address}", "-keyout", key, "-out", certificate)
+        kubectl("create", "secret", "tls", "https", f"--cert={certificate}", f"--key={key}")
+        assert wait_until(lambda: get("statefulset", "shared-worker")["spec"]["replicas"] == 2, 120, 2)
+        await_rollout("shared")
+
+        with under_load(lambda: connect("shared", "https", ca_file=str(certificate))):
+            for pod in ("shared-gateway-0", "shared-gateway-1"):
+                kubectl("delete", "pod", pod)
+                await_rollout("shared")
+        call("helm", "uninstall", "shared")
