@@ -53,6 +53,14 @@ class RequestParser:
             request, caller, read_request(body_of(request), *_kind_of(request)), _key_of(request)
         )
 
+    def read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
+        """Decode the request in a WebSocket's first message; its sender's rate has counted it.
+
+        Raises:
+            HttpProblem: the request is wrong.
+        """
+        return self._sent(request, caller, decode_json(body, RunRequest), "")
+
     def read_job(self, request: Request) -> ParsedRequest | bytes:
         """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
 

@@ -200,7 +200,7 @@ class WebSocket:
             self._scheduled = True
             self._channel.site.time_budget.do(self._parse)
         reading = len(self._backlog) <= BACKLOG_BYTES
-        if reading != self._reading:
+        if reading != self._reading and self._parsing:
             self._reading = reading
             transport: Any = self._channel.transport
             (transport.resumeProducing if reading else transport.pauseProducing)()
@@ -321,7 +321,7 @@ async def accept(request: Request, message_bytes: int, quota: Quota, holder: str
     except CancelledError:
         raise
     except Exception:
-        _log.failure("the WebSocket at {path} failed", path=request.path)
+        _log.failure("a WebSocket failed")
         socket.close(CloseReason.INTERNAL_ERROR, "internal error: this node's log shows the details")
     socket.close(CloseReason.NORMAL_CLOSURE)
     await Deferred[None]()

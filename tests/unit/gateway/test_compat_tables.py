@@ -156,7 +156,7 @@ def test_pistons_fields_are_those_that_are_read(monkeypatch: pytest.MonkeyPatch)
     asked: set[str] = set()
     files: set[str] = set()
     given = {"language": "java", "version": "*", "files": [Read({"content": SOURCE}, files)]}
-    monkeypatch.setattr(piston, "_decoded", lambda _body: Read(given, asked))
+    monkeypatch.setattr(piston, "decode_object", lambda _body: Read(given, asked))
     piston.program_of(b"", ["17.0.15"], "17.0.15", Limits(), HIGHEST, 1000)
     described = names(tables("piston")["field of the request"])
     nested = {name.partition(".")[2] for name in described if "." in name} | {"content", "encoding"}

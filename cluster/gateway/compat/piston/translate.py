@@ -108,7 +108,7 @@ def program_of(
     Raises:
         PistonError: the request is refused, with Piston's words.
     """
-    asked = _decoded(body)
+    asked = decode_object(body)
     language, selector, files = asked.get("language"), asked.get("version"), asked.get("files")
     if not language or not isinstance(language, str):
         raise PistonError("language is required as a string")
@@ -164,7 +164,7 @@ def package_of(body: bytes, versions: Sequence[str]) -> str | None:
     Raises:
         PistonError: the body is no JSON object.
     """
-    asked = _decoded(body)
+    asked = decode_object(body)
     language, selector = asked.get("language"), asked.get("version")
     if language != LANGUAGE or not isinstance(selector, str):
         return None
@@ -242,7 +242,8 @@ def execution_of(response: JobResponse, version: str) -> Execution:
     return Execution(language=LANGUAGE, version=version, run=run, compile=compiled)
 
 
-def _decoded(body: bytes) -> dict[str, Any]:
+def decode_object(body: bytes) -> dict[str, Any]:
+    """Decode a JSON object; raise PistonError for anything else."""
     try:
         asked = parse_json(json_of(body))
     except (msgspec.DecodeError, UnicodeDecodeError, JsonLimitError) as error:

@@ -1,0 +1,44 @@
+"""The clients of interactive programs against servers that refuse the WebSocket."""
+
+import contextlib
+import sys
+
+import pytest
+
+from cluster.client import Client, Rejected
+from tests.support.listeners import listening
+from tests.support.terminal import Terminal
+from tests.unit.test_client_transport import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
+
+
+@pytest.fixture
+def serve():
+    def start(*responses):
+        left, requests = list(responses), []
+
+        def handle(connection):
+            requests.append(read_request(connection))
+            connection.sendall(left.pop(0))
+
+        return stack.enter_context(listening(handle)), requests
+
+    with contextlib.ExitStack() as stack:
+        yield start
+
+
+@pytest.mark.parametrize(("status", "cause"), [(404, "update the gateway"), (426, "forward WebSockets")])
+def test_run_in_a_terminal_falls_back_where_there_is_no_web_socket(serve, tmp_path, status, cause):
+    url, requests = serve(response(status, "{}"), events(("verdict", FINISHED)))
+    (tmp_path / "A.java").write_text("class A { Object in = System.in; }")
+    command = (sys.executable, "-m", "cluster.cli", "run", "--gateway", f"{url}/java", tmp_path / "A.java")
+    with Terminal(*command) as terminal:
+        assert terminal.finish() == 0
+    assert (cause in terminal.screen, "--stdin" in terminal.screen) == (True, True)
+    assert [line for line, _ in requests] == ["GET /java/v1/connect", "POST /java/v1/run"]
+
+
+def test_connect_retries_a_busy_gateway_and_reports_a_wrong_token(serve):
+    url, requests = serve(response(503, "busy"), BAD_GATEWAY, response(401, "unknown token"))
+    with pytest.raises(Rejected, match="unknown token"):
+        Client(url, token="t", retry=AT_ONCE).connect("a")
+    assert [headers["Authorization"] for _, headers in requests] == ["Bearer t"] * 3
