@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.integration.live import eventually, live_cluster
+from tests.integration.live import eventually, javacluster, live_cluster
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
@@ -44,10 +44,14 @@ def test_an_mcp_call_drains_and_down_waits_for_no_orphaned_result(tmp_path):
         eventually(lambda: live.status()[0]["pid"] == "-", "the gateway has stopped")
         assert live.command("start", "0").code == 0
         gateway = live.status()[0]["pid"]
-        job = json.dumps({"source": sleeper(8)}).encode()
+        job = json.dumps({"source": sleeper(8), "tenant": "ann"}).encode()
         assert live.request("POST", "/v1/jobs", job, JSON).status == 202
         wait_for_runs(2)
         os.kill(gateway, signal.SIGKILL)
         down = live.command("down")
         assert (down.code, "killed" in down.out) == (0, False)
         assert "1: stopped" in live.command("logs", "1").out
+
+        config = live.directory / "node-0" / "node.yml"
+        purged = javacluster("keys", "purge", "ann", "--yes", "--config", str(config))
+        assert purged.out.startswith("deleted from ann: 1 jobs"), "the job waited for the next start"
