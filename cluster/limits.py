@@ -45,6 +45,12 @@ of a frame, beside 24 MiB of output: a segment below 128 bytes takes one byte.""
 PIECES_MAX = 1000
 """Pieces of live output in one message."""
 
+DIALOGUE_INPUT_MAX = MIB
+"""Bytes of input of one interactive job, all of which its gateway keeps for a replay."""
+
+FEED_MAX = 16 * 1024
+"""Bytes of an interactive job's input in one message."""
+
 TENANT_MAX = 64
 """Characters of a tenant's name."""
 

@@ -57,7 +57,7 @@ from cluster.net.clock import now, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from cluster.net.disk.state_file import RecordStore
 from cluster.net.driver import Driver, Ports
-from cluster.net.fd_limits import joined_of, slots_of, within_descriptors
+from cluster.net.fd_limits import dialogues_of, joined_of, slots_of, within_descriptors
 from cluster.net.signals import SKIP_DRAIN
 from cluster.net.tcp_listen import listen
 from cluster.net.tls.connections import Channels, endpoints_of
@@ -72,6 +72,7 @@ from cluster.telemetry.notify import Notifier
 from cluster.telemetry.readings import (
     access_readings,
     callback_readings,
+    dialogue_readings,
     http_readings,
     https_readings,
     java_readings,
@@ -85,7 +86,7 @@ from cluster.telemetry.readings import (
 from cluster.telemetry.refusal_report import RefusalReport
 from cluster.telemetry.start_report import StartReport
 from cluster.wire.jobs import Job, Outcome
-from cluster.wire.messages import Datagram
+from cluster.wire.messages import Datagram, Feed
 from cluster.wire.runtimes import Offer
 from cluster.wire.sealing import Opener, Sealer
 
@@ -98,7 +99,7 @@ if TYPE_CHECKING:
 
 @attrs.define
 class RunnerRuns:
-    """Performs StartRun, StopRun and RepeatProgress, and reports to the core how a run ended."""
+    """Performs the effects that concern runs, and reports to the core how a run ended."""
 
     runner: JavaRunner
     driver: Driver | None = None
@@ -120,6 +121,14 @@ class RunnerRuns:
         """Send a job's live output again from the beginning."""
         self.runner.repeat(job)
 
+    def feed(self, feed: Feed) -> None:
+        """Pass input or an order to an interactive job."""
+        self.runner.feed(feed)
+
+    def resume(self, job: str) -> None:
+        """Continue an interactive job that has a slot again."""
+        self.runner.resume(job)
+
 
 class NoRuns:
     """Stands in for `RunnerRuns` on a gateway, which is never asked to run anything."""
@@ -135,6 +144,14 @@ class NoRuns:
     def repeat(self, job: str) -> None:
         """Fail: a gateway has no job with live output."""
         raise AssertionError(f"a gateway was told to repeat the progress of job {job}")
+
+    def feed(self, feed: Feed) -> None:
+        """Fail: a gateway has no job that takes input."""
+        raise AssertionError(f"a gateway was told to feed job {feed.job}")
+
+    def resume(self, job: str) -> None:
+        """Fail: a gateway has no job to resume."""
+        raise AssertionError(f"a gateway was told to resume job {job}")
 
 
 DRAIN_GRACE_S = 2.0
@@ -247,6 +264,7 @@ class Node:
                 log=lambda effect: self._logs.write(effect.level, effect.text),
                 stopped=self._on_core_stopped,
                 show=self._requests.show,
+                show_dialogue=self._requests.show_dialogue,
             ),
         )
         if isinstance(runs, RunnerRuns):
@@ -285,6 +303,7 @@ class Node:
             config.limits,
             self._start_report.step,
             self._on_offer,
+            dialogues_of(config),
         )
         self._opened.append(("runner", runner.stop))
         return runner
@@ -479,6 +498,7 @@ class Node:
         yield from machine_readings(self._certificate_ends, self._weak_sandbox)
         if self._runner is not None:
             yield from java_readings(attrs.asdict(self._runner.snapshot()))
+            yield from dialogue_readings(*attrs.astuple(self._runner.dialogues.snapshot()))
 
     # --- stop ---------------------------------------------------------------------------------------
 

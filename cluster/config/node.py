@@ -15,6 +15,7 @@ from typing import Annotated, Any
 import msgspec
 from msgspec import Meta
 
+from cluster.config.dialogues import DialogueSettings
 from cluster.config.faults import Fault, brief, faults, without, written
 from cluster.config.gateway import CacheSettings, GatewaySettings
 from cluster.config.section import Bytes, Count, Id, LongSeconds, OptionalPort, Port, Seconds, Section
@@ -159,6 +160,7 @@ class WorkSettings(Section, frozen=True):
     held_max: Count = 10_000
     """L3: frames that a leader without its lease holds back."""
     drain_s: Seconds = 20.0
+    dialogues: DialogueSettings = DialogueSettings()
 
 
 class SandboxSettings(Section, frozen=True):

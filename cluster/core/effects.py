@@ -11,11 +11,12 @@ import typing
 
 import msgspec
 
+from cluster.core.dialogue_events import DialogueEvent
 from cluster.core.events import ChannelId
 from cluster.core.record import Record
 from cluster.ids import Epoch, NodeId
 from cluster.wire.jobs import Job, Outcome, Refusal
-from cluster.wire.messages import Datagram, Frame, Progressed
+from cluster.wire.messages import Datagram, Feed, Frame, Progressed
 
 
 class Send(msgspec.Struct, frozen=True):
@@ -109,6 +110,25 @@ class ShowProgress(msgspec.Struct, frozen=True):
     progress: Progressed
 
 
+class FeedRun(msgspec.Struct, frozen=True):
+    """Pass input or an order to an interactive run, which reports its state in response (D2)."""
+
+    feed: Feed
+
+
+class ResumeRun(msgspec.Struct, frozen=True):
+    """Continue an interactive run that was stopped until it had a slot (D6)."""
+
+    job: str
+
+
+class ShowDialogue(msgspec.Struct, frozen=True):
+    """Deliver events to the client of an interactive request (D3)."""
+
+    request: int
+    events: tuple[DialogueEvent, ...]
+
+
 class Level(enum.Enum):
     """The summary and the verbose log."""
 
@@ -139,6 +159,9 @@ Effect = (
     | RepeatProgress
     | Answer
     | ShowProgress
+    | FeedRun
+    | ResumeRun
+    | ShowDialogue
     | Log
     | Stopped
 )

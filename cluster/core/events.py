@@ -5,6 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from cluster.ids import Boot, NodeId, Role
+from cluster.wire.dialogues import DialogueState
 from cluster.wire.jobs import Compilation, Outcome, Piece, Program
 from cluster.wire.messages import Datagram, Frame
 from cluster.wire.runtimes import Offer
@@ -97,6 +98,7 @@ class RunProgressed(msgspec.Struct, frozen=True):
     job: str
     compilation: Compilation | None = None
     pieces: tuple[Piece, ...] = ()
+    dialogue: DialogueState | None = None
 
 
 class CapacityChanged(msgspec.Struct, frozen=True):
@@ -144,6 +146,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
         queue_s, run_s: how long the job may wait for a leader and a worker, and compile and run, where no
             client waits for it; 0: as long as a client waits.
         lease: see `wire.messages.Submit`.
+        interactive: the client sends standard input while the program runs (D1).
     """
 
     request: int
@@ -157,6 +160,15 @@ class RequestArrived(msgspec.Struct, frozen=True):
     queue_s: float = 0.0
     run_s: float = 0.0
     lease: int = 0
+    interactive: bool = False
+
+
+class InputArrived(msgspec.Struct, frozen=True):
+    """The client of an interactive request sent standard input, or its end (D1)."""
+
+    request: int
+    data: bytes
+    end: bool = False
 
 
 class RequestAbandoned(msgspec.Struct, frozen=True):
@@ -198,6 +210,7 @@ Event = (
     | RunnerTroubled
     | RunnerPreparing
     | RequestArrived
+    | InputArrived
     | RequestAbandoned
     | LoopLagged
     | StopRequested

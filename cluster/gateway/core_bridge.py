@@ -15,8 +15,9 @@ import attrs
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.python.failure import Failure
 
-from cluster.core.effects import Answer, ShowProgress
-from cluster.core.events import Event, RequestAbandoned, RequestArrived
+from cluster.core.effects import Answer, ShowDialogue, ShowProgress
+from cluster.core.events import Event, InputArrived, RequestAbandoned, RequestArrived
+from cluster.gateway.dialogue import Dialogue
 from cluster.wire.jobs import Outcome, Program, Refusal
 from cluster.wire.messages import Progressed
 
@@ -46,6 +47,7 @@ class SubmitOptions:
         tenant, share: the fair queue that the job waits in, and its weight.
         job_id: the id to use if this becomes a job of its own; empty: a random one.
         watch: receives the job's live progress until the response (W13).
+        dialogue: makes the job interactive, and carries its input and events (D1).
         shards_max: 0: as many as the cluster has slots. The same number gives the same shard ids again.
     """
 
@@ -55,6 +57,7 @@ class SubmitOptions:
     share: int = 1
     job_id: str = ""
     watch: Callable[[Progressed], None] | None = None
+    dialogue: Dialogue | None = None
     shards_max: int = 0
     queue_s: float = 0.0
     run_s: float = 0.0
@@ -69,7 +72,7 @@ class CoreBridge:
     """The requests that wait for a response.
 
     Invariant: a number is in `_waiters` exactly while its Deferred has not fired; each fires once. Only a
-    request in `_waiters` may have an entry in `_watchers`.
+    request in `_waiters` may have an entry in `_watchers` or `_dialogues`.
     """
 
     def __init__(self, feed: Callable[[Event], None], new_job_id: Callable[[], str]) -> None:
@@ -80,13 +83,14 @@ class CoreBridge:
         self._numbers = itertools.count(1)
         self._waiters: dict[int, Deferred[JobResponse]] = {}
         self._watchers: dict[int, Callable[[Progressed], None]] = {}
+        self._dialogues: dict[int, Dialogue] = {}
         self.late = 0
         """Number of responses that came when nobody waited for them any longer (W8)."""
 
     @property
     def pending(self) -> int:
-        """Number of requests that wait for a response now."""
-        return len(self._waiters)
+        """Number of requests that wait for a response now, without the mostly idle interactive ones."""
+        return len(self._waiters) - len(self._dialogues)
 
     def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
         """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
@@ -95,6 +99,8 @@ class CoreBridge:
         self._waiters[number] = waiter
         if options.watch is not None:
             self._watchers[number] = options.watch
+        if options.dialogue is not None:
+            self._dialogues[number] = options.dialogue
         try:
             self._feed(
                 RequestArrived(
@@ -109,11 +115,13 @@ class CoreBridge:
                     queue_s=options.queue_s,
                     run_s=options.run_s,
                     lease=options.lease,
+                    interactive=options.dialogue is not None,
                 )
             )
         except BaseException:
             self._waiters.pop(number, None)
             self._watchers.pop(number, None)
+            self._dialogues.pop(number, None)
             raise
         return waiter
 
@@ -121,6 +129,8 @@ class CoreBridge:
         """Perform an `Answer`; one that nobody waits for is counted and dropped."""
         waiter = self._waiters.pop(effect.request, None)
         self._watchers.pop(effect.request, None)
+        if dialogue := self._dialogues.pop(effect.request, None):
+            dialogue.flush()
         if waiter is None:
             self.late += 1
             return
@@ -131,7 +141,15 @@ class CoreBridge:
             if (watch := self._watchers.get(number)) is not None:
                 watch(effect.progress)
 
+    def show_dialogue(self, effect: ShowDialogue) -> None:
+        """Perform a `ShowDialogue`."""
+        if dialogue := self._dialogues.get(effect.request):
+            dialogue.show(
+                effect.events, lambda data, end: self._feed(InputArrived(effect.request, data, end))
+            )
+
     def _abandon(self, number: int) -> None:
+        self._dialogues.pop(number, None)
         self._watchers.pop(number, None)
         if self._waiters.pop(number, None) is not None:
             self._feed(RequestAbandoned(number))

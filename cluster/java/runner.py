@@ -16,9 +16,13 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.config import JavaSettings, SandboxSettings
+from cluster.config.dialogues import DialogueSettings
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler import Compiler
 from cluster.java.compile.entry_finder import EntryFinder
+from cluster.java.dialogues.dialogue_run import DialogueRun
+from cluster.java.dialogues.monitor import DialogueMonitor
+from cluster.java.dialogues.probes import measure_host
 from cluster.java.execution import input_runs
 from cluster.java.execution.job_run import JobContext, JobRun, WorkerUnavailable
 from cluster.java.host import libraries
@@ -39,6 +43,7 @@ from cluster.java.vm.live_output import LiveOutput, Tell
 from cluster.java.vm.pool import RunnerPool
 from cluster.limits import Limits, bounded
 from cluster.wire.jobs import Job, Outcome, Verdict
+from cluster.wire.messages import Feed
 from cluster.wire.runtimes import Offer
 
 T = TypeVar("T")
@@ -65,9 +70,11 @@ class JavaRunner:
             was given up until the next attempt.
 
         on_offer: called with what programs may ask for, when it changes after the start.
+        dialogues: limits of interactive programs.
 
     Attributes:
         java_version: such as `17.0.15`; empty before `start` is done.
+        dialogues: the interactive programs.
     """
 
     _log = Logger()
@@ -86,6 +93,7 @@ class JavaRunner:
         default_limits: Limits | None = None,
         on_step: Receive = lambda _name, _how_far: None,
         on_offer: Callable[[Offer], None] = lambda _offer: None,
+        dialogues: DialogueSettings | None = None,
     ) -> None:
         self._reactor = reactor
         self._in_thread = partial(in_thread, reactor)
@@ -117,6 +125,7 @@ class JavaRunner:
         self._killed_externally = 0
         self._retry_rule = RetryRule()
         self.java_version = ""
+        self.dialogues = DialogueMonitor(reactor, dialogues or DialogueSettings(), measure_host())
 
     @inlineCallbacks
     def start(self) -> Generator[Deferred[Any], Any, SandboxReport]:
@@ -299,6 +308,16 @@ class JavaRunner:
         if work is not None and work.progress is not None:
             work.progress.again()
 
+    def feed(self, frame: Feed) -> None:
+        """Pass input or an order to an interactive job."""
+        if (work := self._works.get(frame.job)) and work.dialogue is not None:
+            work.dialogue.feed(frame)
+
+    def resume(self, job_id: str) -> None:
+        """Continue an interactive job that has a slot again."""
+        if (work := self._works.get(job_id)) and work.dialogue is not None:
+            work.dialogue.resume()
+
     def _begin(self, job: Job, remaining_s: float) -> JobRun:
         """Return the job's run; raise WorkerUnavailable if this worker does not have its JDK now."""
         context = JobContext(
@@ -309,6 +328,13 @@ class JavaRunner:
             self._entry_finder,
             self._count_killed,
         )
+        if job.interactive:
+            dialogue = DialogueRun(
+                self._reactor, job, self._on_progress, self.dialogues, partial(_count_parked, context.pool)
+            )
+            work = JobRun(context, job, remaining_s, dialogue.reports)
+            work.dialogue = dialogue
+            return work
         progress = LiveOutput(self._reactor, job.id, self._on_progress) if job.progress else None
         return JobRun(context, job, remaining_s, progress)
 
@@ -356,6 +382,14 @@ class JavaRunner:
             archived=bool(self._own and self._own.archived),
             troubled=bool(self._reported_trouble),
         )
+
+
+def _count_parked(pool: RunnerPool, parked: bool) -> None:
+    """Let the pool warm up JVMs while all jobs are parked."""
+    if parked:
+        pool.end()
+    else:
+        pool.begin()
 
 
 def _started(part: T | None) -> T:

@@ -23,12 +23,15 @@ from cluster.core.effects import (
     Dial,
     Effect,
     Effects,
+    FeedRun,
     HangUp,
     Log,
     Persist,
     RepeatProgress,
+    ResumeRun,
     Send,
     SendFrame,
+    ShowDialogue,
     ShowProgress,
     StartRun,
     Stopped,
@@ -39,7 +42,7 @@ from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.net.clock import now
 from cluster.wire.jobs import Job, Outcome, Verdict
-from cluster.wire.messages import Datagram, Frame
+from cluster.wire.messages import Datagram, Feed, Frame
 
 LAG_S = 0.05
 """A timer later than this is reported to the core: the node then suspects itself, not the others (G4)."""
@@ -98,7 +101,7 @@ class Store(Protocol):
 
 
 class Runs(Protocol):
-    """Performs `StartRun`, `StopRun` and `RepeatProgress`."""
+    """Performs `StartRun`, `StopRun`, `RepeatProgress`, `FeedRun` and `ResumeRun`."""
 
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job."""
@@ -108,6 +111,12 @@ class Runs(Protocol):
 
     def repeat(self, job: str) -> None:
         """Send a job's live output again, from its beginning."""
+
+    def feed(self, feed: Feed) -> None:
+        """Pass input or an order to an interactive job."""
+
+    def resume(self, job: str) -> None:
+        """Continue an interactive job that has a slot again."""
 
 
 @attrs.frozen
@@ -122,6 +131,7 @@ class Ports:
     log: Callable[[Log], None]
     stopped: Callable[[], None]
     show: Callable[[ShowProgress], None] = lambda _progress: None
+    show_dialogue: Callable[[ShowDialogue], None] = lambda _events: None
 
 
 class Driver:
@@ -237,12 +247,14 @@ class Driver:
                 ports.channels.close(channel, reason)
             case Persist():
                 self._persist(effect)
-            case StartRun() | StopRun() | RepeatProgress():
+            case StartRun() | StopRun() | RepeatProgress() | FeedRun() | ResumeRun():
                 self._to_runner(effect)
             case Answer():
                 ports.answer(effect)
             case ShowProgress():
                 ports.show(effect)
+            case ShowDialogue():
+                ports.show_dialogue(effect)
             case Log():
                 ports.log(effect)
             case Stopped():
@@ -268,7 +280,7 @@ class Driver:
         writing.addCallbacks(durable, failed)
         writing.addErrback(lambda failure: self._log.failure("after a write", failure))
 
-    def _to_runner(self, effect: StartRun | StopRun | RepeatProgress) -> None:
+    def _to_runner(self, effect: StartRun | StopRun | RepeatProgress | FeedRun | ResumeRun) -> None:
         match effect:
             case StartRun(job, remaining_s):
                 self._start_run(job, remaining_s)
@@ -276,6 +288,10 @@ class Driver:
                 self._ports.runs.stop(job_id)
             case RepeatProgress(job_id):
                 self._ports.runs.repeat(job_id)
+            case FeedRun(feed):
+                self._ports.runs.feed(feed)
+            case ResumeRun(job_id):
+                self._ports.runs.resume(job_id)
 
     def _start_run(self, job: Job, remaining_s: float) -> None:
         try:

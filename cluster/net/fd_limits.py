@@ -14,6 +14,7 @@ import msgspec
 from twisted.logger import Logger
 
 from cluster.config import GatewaySettings, NodeConfig
+from cluster.config.dialogues import DialogueSettings
 from cluster.errors import EnvironmentFault
 from cluster.ids import Role
 from cluster.limits import JOINED_MAX
@@ -23,6 +24,8 @@ OWN = 96
 """Descriptors for logs, the record and its directory, reactor, sockets, callbacks, a starting process."""
 PER_RUN = 16
 """Descriptors for each slot: pipes and pidfd of a waiting JVM, of a running one and of its replacement."""
+PER_WAITING = 7
+"""Descriptors for each program that waits for input without a slot."""
 LEAST = 32
 """Client connections below which a node is of no use."""
 JOINED_PART = 8
@@ -43,7 +46,8 @@ def within_descriptors(config: NodeConfig) -> GatewaySettings:
     wanted = config.gateway.connections_max
     slots = 0 if config.me.role is Role.GATEWAY else _slots(config, files_max)
     members, joined = len(config.members), joined_of(config)
-    allowed = connections_within(files_max, wanted, members=members, joined=joined, slots=slots)
+    waiting = PER_WAITING * _waiting(config, files_max) if slots else 0
+    allowed = connections_within(files_max - waiting, wanted, members=members, joined=joined, slots=slots)
     if allowed < wanted:
         _log.warn(
             "at most {allowed} clients can connect, as this process may have {files} files open: "
@@ -67,6 +71,11 @@ def slots_of(config: NodeConfig) -> int:
             files=files_max,
         )
     return slots
+
+
+def dialogues_of(config: NodeConfig) -> DialogueSettings:
+    """Return the settings of interactive programs, with no more waiting ones than descriptors allow."""
+    return msgspec.structs.replace(config.work.dialogues, waiting_max=max(1, _waiting(config, _files_max())))
 
 
 def joined_of(config: NodeConfig) -> int:
@@ -117,6 +126,12 @@ def _slots(config: NodeConfig, files_max: int) -> int:
     if config.work.slots:
         return config.work.slots
     return slots_within(files_max, _processors(), members=len(config.members), joined=joined_of(config))
+
+
+def _waiting(config: NodeConfig, files_max: int) -> int:
+    """Return how many programs may wait for input: they take at most half of the spare descriptors."""
+    spare = files_max - LEAST - _needed(len(config.members), joined_of(config), _slots(config, files_max))
+    return max(0, min(config.work.dialogues.waiting_max, spare // 2 // PER_WAITING))
 
 
 def _processors() -> int:

@@ -95,6 +95,15 @@ def java_readings(snapshot: Mapping[str, float]) -> Iterator[Reading]:
             )
 
 
+def dialogue_readings(parked: int, memory_bytes: int, ended: Mapping[str, int]) -> Iterator[Reading]:
+    """Yield a worker's interactive programs that hold no slot, and those that a limit has ended."""
+    yield _gauge("dialogues_parked", "Interactive programs that hold no slot (D6).", parked)
+    yield _gauge("dialogues_parked_bytes", "Measured memory of the programs that hold no slot.", memory_bytes)
+    for limit, value in ended.items():
+        text = "Interactive programs that were ended while they waited, by limit (D7)."
+        yield _counter("dialogues_ended", text, value, {"limit": limit})
+
+
 def access_readings(tokens: int, counters: Mapping[tuple[str, str], int]) -> Iterator[Reading]:
     """Yield a gateway's number of tokens, and its programs by tenant.
 
@@ -213,7 +222,7 @@ def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:
     if work.executor is not None:
         executor = work.executor
         yield _gauge("slots", "Jobs that this node can run at the same time.", executor.slots)
-        yield _gauge("slots_busy", "Jobs that this node runs now.", len(executor.running))
+        yield _gauge("slots_busy", "Jobs that this node runs now.", len(executor.running) - executor.parked)
         yield _gauge(
             "kept_results", "Results that this node stores until they are released (W5).", executor.kept
         )
@@ -230,6 +239,9 @@ def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:
     if work.client_requests is not None:
         client_requests = work.client_requests
         yield _gauge("requests_waiting", "Clients that wait for an answer.", client_requests.requests)
+        yield _gauge("dialogues", "Interactive programs of this gateway.", client_requests.dialogues)
+        text = "Interactive programs that restarted with a notice, as no replay was possible (D4)."
+        yield _counter("dialogue_restarts", text, client_requests.restarts)
         yield _gauge("cache_bytes", "Bytes of cached answers.", client_requests.cache.bytes)
         yield _gauge("cache_entries", "Cached answers.", client_requests.cache.entries)
         for name in ("hits", "misses", "evictions"):

@@ -52,6 +52,9 @@ LARGE_INPUTS = "large-inputs"
 RETURNED_FILES = "returned-files"
 """Support for `Program.return_files`."""
 
+INTERACTIVE = "interactive"
+"""Support for `Job.interactive` and the frame `Feed`."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -63,6 +66,7 @@ FEATURES = (
     WERROR,
     PROPERTIES,
     JARS,
+    INTERACTIVE,
     CONTEST_JUDGING,
     THREAD_STACK,
     LARGE_INPUTS,

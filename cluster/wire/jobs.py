@@ -289,6 +289,8 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
         program: what to compile and run.
         progress: whether a client wants to see live output; without one, none is sent and it costs nothing.
         needs: features that its leader and its worker must have (`cluster.wire.features`).
+        interactive: its client sends standard input while it runs (D1).
+        tenant: of an interactive job, for the worker's limits on waiting programs (D7).
     """
 
     id: str
@@ -296,6 +298,8 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
     program: Program
     progress: bool = False
     needs: Features = ()
+    interactive: bool = False
+    tenant: str = ""
 
 
 class Verdict(enum.StrEnum):

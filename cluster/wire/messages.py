@@ -12,6 +12,7 @@ import msgspec
 
 from cluster.ids import MAX_BOOT, Role, State
 from cluster.limits import ATTEMPTS_MAX, LEASE_MAX, OFFERS_MAX, SHARE_MAX, SLOTS_MAX, TENANT_MAX, WAIT_MAX_S
+from cluster.wire.dialogues import Action, DialogueState, Offset
 from cluster.wire.jobs import Compilation, Features, Job, Outcome, Piece, Refusal
 from cluster.wire.runtimes import Offer
 
@@ -371,11 +372,13 @@ class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
         key: the attempt that began the run; it identifies the run even when the leader changes.
         compilation: set once the job is compiled.
         pieces: what the run has written since the last message.
+        dialogue: the state of an interactive run.
     """
 
     key: AttemptKey
     compilation: Compilation | None = None
     pieces: tuple[Piece, ...] = ()
+    dialogue: DialogueState | None = None
 
 
 class Progressed(Message, tag="progressed", frozen=True, omit_defaults=True):
@@ -386,6 +389,25 @@ class Progressed(Message, tag="progressed", frozen=True, omit_defaults=True):
     key: AttemptKey
     compilation: Compilation | None = None
     pieces: tuple[Piece, ...] = ()
+    dialogue: DialogueState | None = None
+
+
+class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
+    """Input for an interactive run, from its gateway through the leader of `epoch` to its worker (D2).
+
+    Attributes:
+        run: as in `DialogueState`. Another run of the job only reports its state.
+        offset: bytes of input before `data`.
+        end: the input ends after `data`.
+    """
+
+    epoch: int
+    job: str
+    run: int
+    offset: Offset = 0
+    data: bytes = b""
+    end: bool = False
+    action: Action = Action.REPORT
 
 
 class Recount(Message, tag="recount", frozen=True):
@@ -513,6 +535,7 @@ Frame = (
     | Progress
     | Progressed
     | Recount
+    | Feed
     | Release
     | Returned
     | Slots

@@ -1,4 +1,5 @@
-"""Hostile programs by row: T time, M memory, P processes, O output, F files, N network, C compiler, J Java.
+"""Hostile programs by row: T time, M memory, P processes, O output, F files, N network, C compiler, J Java,
+W waiting for input.
 
 A row has an id, a small program, and the accepted verdicts. `ELSEWHERE` names the rows that other tests cover,
 and `NOT_HERE` those that cannot apply, with the reason; `test_catalogue.py` checks that the three together are
@@ -22,7 +23,7 @@ from tests.support.java_driver import main_class
 OK, FAILED, TIME, MEMORY = Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT
 OUTPUT, SIGNALLED = Verdict.OUTPUT_LIMIT, Verdict.SIGNALLED
 
-ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 14, "N": 7, "C": 14, "J": 14}
+ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 14, "N": 7, "C": 14, "J": 14, "W": 8}
 """How many rows the catalogue has in each part."""
 
 UNSAFE = (
@@ -775,6 +776,14 @@ ELSEWHERE = {
     "J4": f"{_PROGRAMS}::test_a_program_sees_itself_as_in_plain_java",
     "J5": f"{_SOURCES}::test_names_are_names_and_nothing_else",
     "J14": "hostile/test_start.py::test_a_jdk_that_is_updated_under_a_running_node_runs_programs",
+    "W1": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_cpu_time",
+    "W2": "hostile/test_waiting.py::test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot",
+    "W3": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_memory",
+    "W4": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_wall_time_while_computing",
+    "W5": "hostile/test_waiting.py::test_forged_reports_of_reads_end_the_program",
+    "W6": "hostile/test_waiting.py::test_a_program_without_input_ends_when_idle",
+    "W7": "hostile/test_waiting.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
+    "W8": "hostile/test_waiting.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
 }
 """The test that covers a row, below `tests/`."""
 

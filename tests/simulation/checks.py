@@ -20,6 +20,7 @@ from cluster.ids import Boot, State
 from cluster.wire.messages import (
     Assign,
     CancelRun,
+    Feed,
     Fenced,
     Finished,
     Frame,
@@ -269,6 +270,11 @@ class Checks:
         frame = effect.frame
         if isinstance(frame, NEED_LEASE):
             self._demand_lease(host, incarnation, frame, frame.epoch)
+        elif isinstance(frame, Feed) and link is not None:
+            to = link.other(link.end_of(host.id)).node
+            demand(to not in self._cluster.schedule.old, f"V3 node {host.id} sends input to old node {to}")
+            if link.ends[1].node == host.id:
+                self._demand_lease(host, incarnation, frame, frame.epoch)
         elif isinstance(frame, FROM_BOTH_ENDS):
             if link is not None and link.ends[1].node == host.id:
                 self._demand_lease(host, incarnation, frame, incarnation.lease.epoch)

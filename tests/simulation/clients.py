@@ -210,7 +210,7 @@ class Clients:
             return
         demand(reason is Reason.OVERLOADED, f"W11 {name} is refused after {after:.3f} s: {reason}")
         # An abandoned job may still take up a place: its leader may not know yet that the client left.
-        ahead = any(
+        ahead = bool(self._cluster.schedule.talks) or any(
             other.job != opener.job and (other.result is None or other.abandoned)
             for other in self.requests.values()
         )

@@ -29,6 +29,7 @@ from cluster.wire.messages import Assign, HeartbeatAck, NodeFacts, Notification,
 from tests.simulation.chance import Chance
 from tests.simulation.checks import Checks
 from tests.simulation.clock import MS, SECOND, Clock
+from tests.simulation.dialogues import FIRST_REQUEST, Dialogues
 from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import LAG_S, SPIN_MAX, SPIN_NS, Host, Incarnation, Run
 from tests.simulation.network import Network, Packet, Path
@@ -80,6 +81,7 @@ class Cluster:
         self.work = WorkSettings(window_bytes=WINDOW_BYTES, deadline_s=schedule.knobs.deadline_s)
         self.patience = Patience(self.work, self.probes)
         self.regained = Regained(self)
+        self.dialogues = Dialogues(self, SLOTS)
         self._validate_every = validate_every
         self._heap: list[tuple[int, int, Callable[..., object], tuple[Any, ...]]] = []
         self.broken: tuple[int, ...] = ()
@@ -250,6 +252,8 @@ class Cluster:
             self.checks.ordered(host, incarnation, event.channel, event.frame)
         elif type(event) is ev.RequestArrived:
             self.patience.asked(event.request, host.now(self.now))
+        elif type(event) is ev.InputArrived:
+            self.dialogues.arrived(event)
         elif type(event) is ev.ChannelOpened:
             incarnation.peers[event.channel] = event.peer
         self.perform(host, incarnation, incarnation.core.receive(event, host.now(self.now)))
@@ -337,8 +341,29 @@ class Cluster:
             elif kind is fx.Log:
                 self.checks.logged(host, effect)  # type: ignore[arg-type]
                 self.regained.logged(host.id, effect)  # type: ignore[arg-type]
-            elif not incarnation.is_over():
+            elif not incarnation.is_over() and not self._perform_dialogue(host, incarnation, effect):
                 self._perform_other(host, incarnation, effect)
+
+    def _perform_dialogue(self, host: Host, incarnation: Incarnation, effect: fx.Effect) -> bool:
+        """Perform an effect that concerns an interactive job; return whether it is one."""
+        dialogues = self.dialogues
+        match effect:
+            case fx.ShowDialogue():
+                dialogues.shown(effect)
+            case fx.Answer() if effect.request >= FIRST_REQUEST:
+                dialogues.answered(effect)
+            case fx.FeedRun():
+                if program := dialogues.find(host, effect.feed.job):
+                    program.feed(effect.feed)
+            case fx.ResumeRun():
+                if program := dialogues.find(host, effect.job):
+                    program.resume()
+                dialogues.check_slots(host, incarnation)
+            case fx.RepeatProgress() if program := dialogues.find(host, effect.job):
+                program.repeat()
+            case _:
+                return False
+        return True
 
     def _perform_other(self, host: Host, incarnation: Incarnation, effect: fx.Effect) -> None:
         match effect:
@@ -461,7 +486,12 @@ class Cluster:
         if not self.checks.clients.run_started(host, effect.job):
             self.at(self.now, self.deliver, host, incarnation, ev.RunUnstarted(effect.job.id))
             return
+        if effect.job.interactive:
+            self.dialogues.start(host, incarnation, effect.job)
+            self.dialogues.check_slots(host, incarnation)
+            return
         incarnation.running[effect.job.id] = run = Run(text)
+        self.dialogues.check_slots(host, incarnation)
         length = int(text.split()[1]) * MS
         if effect.job.progress:
             for part in range(PROGRESS_PARTS):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import msgspec
 
 from cluster.wire.jobs import Job, Options
-from cluster.wire.messages import Assign, Frame, Hello, Slots, Submit, Welcome
+from cluster.wire.messages import Assign, Frame, Hello, Progress, Slots, Submit, Welcome
 from cluster.wire.runtimes import NO_OFFER
 from tests.simulation.chance import Chance
 from tests.simulation.schedule import Schedule
@@ -35,6 +35,8 @@ def without_news(frame: Frame) -> Frame:
         return msgspec.structs.replace(frame, features=())
     if isinstance(frame, Slots):
         return msgspec.structs.replace(frame, offer=NO_OFFER)
+    if isinstance(frame, Progress):
+        return msgspec.structs.replace(frame, dialogue=None)
     if isinstance(frame, Submit | Assign):
         return msgspec.structs.replace(frame, job=_without_news(frame.job))
     return frame

@@ -161,6 +161,24 @@ class Ask(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     takes: int = 0
 
 
+class Talk(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A client runs an interactive program, sends it `lines` lines, and ends the input.
+
+    Attributes:
+        kind: see `dialogue_programs`.
+        pause_ms: the client's time for a line; think_ms: the program's.
+        ahead: the client does not wait for prompts.
+    """
+
+    at_ms: int
+    gateway: int
+    kind: str
+    lines: int
+    pause_ms: int
+    think_ms: int
+    ahead: bool = False
+
+
 class Has(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The JDKs of a node's host from then on, its own default one first, and whether it has the library."""
 
@@ -196,6 +214,7 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     new: bool = False
     old: tuple[int, ...] = ()
     has: tuple[Has, ...] = ()
+    talks: tuple[Talk, ...] = ()
 
     @property
     def peer_ids(self) -> tuple[int, ...]:
@@ -242,7 +261,8 @@ def load(data: bytes) -> Schedule:
         named.update(node for pair in getattr(fault, "pairs", ()) for node in pair)
         if strangers := named - known:
             raise ValueError(f"a fault strikes node {min(strangers)}, and there is none: {fault}")
-    for ask in schedule.asks:
+    clients: tuple[Ask | Talk, ...] = (*schedule.asks, *schedule.talks)
+    for ask in clients:
         if ask.gateway not in schedule.gateway_ids:
             raise ValueError(f"a client asks {ask.gateway}, which is no gateway: {ask}")
     return schedule

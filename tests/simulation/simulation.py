@@ -111,6 +111,8 @@ class Simulation:
         for host in cluster.hosts.values():
             cluster.at(stagger.between(0, 100) * MS, cluster.start, host)
         self.faults.arm()
+        for talk in self.schedule.talks:
+            cluster.at(talk.at_ms * MS, cluster.dialogues.begin, talk)
         cluster.run_until(self.schedule.chaos_ms * MS)
 
     def _core(self) -> list[int]:
@@ -164,6 +166,8 @@ class Simulation:
                 cluster.at(cluster.now + LEAVES_MS * MS + CANCEL_NS, self._is_cancelled, number)
         if self.schedule.has and not self.schedule.old and checks.strict and self._quiet_ns >= QUIET_NS:
             cluster.at(cluster.now + CROWD_AT_NS, self._crowd_one_worker)
+        elif self.schedule.talks and not self.schedule.old and checks.strict and self._quiet_ns >= QUIET_NS:
+            cluster.at(cluster.now + CROWD_AT_NS, cluster.dialogues.crowd)
         end = cluster.now + self._quiet_ns
         while cluster.now < end:
             cluster.run_until(min(end, cluster.now + SECOND))
@@ -219,6 +223,7 @@ class Simulation:
         for number, request in checks.requests.items():
             if not (request.lost or request.abandoned):
                 demand(request.result is not None, f"liveness: request {number} got no answer")
+        self.cluster.dialogues.check_all_ended()
         for node in self._core():
             incarnation = hosts[node].incarnation
             assert incarnation is not None

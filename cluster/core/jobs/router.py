@@ -32,6 +32,7 @@ from cluster.core.events import (
     ChannelMoved,
     ChannelOpened,
     FrameArrived,
+    InputArrived,
     RequestAbandoned,
     RequestArrived,
     RunFinished,
@@ -50,6 +51,7 @@ from cluster.wire.messages import (
     Assign,
     AttemptKey,
     CancelRun,
+    Feed,
     Fenced,
     Frame,
     Hello,
@@ -74,11 +76,12 @@ LocalEvent = (
     | CapacityChanged
     | RunnerDescribed
     | RequestArrived
+    | InputArrived
     | RequestAbandoned
     | ChannelMoved
 )
 
-FROM_LEADER = (Welcome, Assign, CancelRun, Recount, Release)
+FROM_LEADER = (Welcome, Assign, CancelRun, Recount, Feed, Release)
 """Frames that go to this node's own worker side when they are sent on `OWN_CHANNEL`."""
 
 
@@ -223,7 +226,7 @@ class JobRouter:
         match frame:
             case Welcome():
                 return self._welcome(channel, frame, now)
-            case Assign() | CancelRun() | Recount() | Release() if self.executor is not None:
+            case Assign() | CancelRun() | Recount() | Feed() | Release() if self.executor is not None:
                 return self.executor.receive(channel, leader, self._leader_boot, frame, now)
             case Result() | Refused() | LossCounted() | Placed() | Progressed() | Pong() | Offers() if (
                 self.client_requests is not None
@@ -332,6 +335,8 @@ class JobRouter:
                 steps = self.executor.described(offer)
             case RequestArrived() if self.client_requests is not None:
                 steps = self.client_requests.request(event, now)
+            case InputArrived() if self.client_requests is not None:
+                steps = self.client_requests.add_input(event, now)
             case RequestAbandoned() if self.client_requests is not None:
                 steps = self.client_requests.abandon(event.request, now)
             case _:

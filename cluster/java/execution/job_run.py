@@ -17,6 +17,7 @@ from twisted.logger import Logger
 
 from cluster.java.compile.compiler import UNAVAILABLE
 from cluster.java.compile.entry_finder import EntryFinder
+from cluster.java.dialogues.dialogue_run import DialogueRun
 from cluster.java.host.startup_steps import in_thread
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.toolchain import Toolchain
@@ -87,6 +88,7 @@ class JobRun:
         limits, options: those of the program, none above its cap.
         program: what is to be run.
         cancelled: its client does not want it any longer.
+        dialogue: set for an interactive job; `progress` is its `reports`.
         complete: returns a test, by its number, with the parts that the program names by their hash alone.
 
     Raises:
@@ -118,6 +120,7 @@ class JobRun:
             raise WorkerUnavailable
         self._toolchain: Toolchain = toolchain
         self.cancelled = False
+        self.dialogue: DialogueRun | None = None
         self.complete: Complete = lambda _number, given, case: succeed((given, case))
         self._stop: Callable[[], None] = lambda: None
 
@@ -153,6 +156,8 @@ class JobRun:
     def cancel(self) -> None:
         """Stop what is compiled or run now, and run nothing more."""
         self.cancelled = True
+        if self.dialogue is not None:
+            self.dialogue.cancel()
         self._stop()
         for helper in self._helpers:
             helper.cancel()
@@ -254,6 +259,8 @@ class JobRun:
         except OSError as error:
             raise WorkerUnavailable from error
         self._stop = one_shot.cancel
+        if self.dialogue is not None:
+            self.dialogue.attach(one_shot)
         if self.progress is not None and number is not None:
             streams = {stream: one_shot.written(stream) for stream in Stream}
             returned_bytes = self.program.judging.returned_bytes if self.program.judging else 0
@@ -272,6 +279,8 @@ class JobRun:
             key: of the JVM.
             number: the number of the run whose live output this is; None: nobody is shown any.
         """
+        if self.dialogue is not None:
+            return self.dialogue.run(lambda: self._run(task, key, number, TRIES, RERUNS))
         return self._run(task, key, number, TRIES, RERUNS)
 
     def _run(

@@ -66,6 +66,8 @@ public final class Launcher {
     /** Both for what unit tests print: none is made anew, as there may be no memory left. */
     private static final byte[] OUTPUT = new byte[HEAD];
 
+    private static final byte[] READ = new byte[HEAD + Long.BYTES];
+
     private static FileOutputStream channel;
 
     private Launcher() {}
@@ -497,6 +499,13 @@ public final class Launcher {
         write(bytes, from, length);
     }
 
+    /** Reports a read on empty input, after {@code consumed} bytes. It needs no nonce: the node trusts no report. */
+    static synchronized void tellRead(long consumed) {
+        begin(READ, 'I', Long.BYTES);
+        put(consumed, READ, HEAD);
+        write(READ);
+    }
+
     private static void begin(byte[] head, int kind, int length) {
         head[0] = (byte) kind;
         for (int i = 1; i < HEAD; i++) {
@@ -576,6 +585,9 @@ public final class Launcher {
             byte[] marker = bytes(in);
             if (marker.length > 0) {
                 Streams.multiplexError(marker);
+            }
+            if (in.readBoolean()) {
+                Streams.reportReads();
             }
             if (in.readBoolean()) {
                 Streams.redirectInput(in, in.readInt(), directory);

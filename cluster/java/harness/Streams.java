@@ -1,5 +1,6 @@
 package javacluster.internal;
 
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.File;
 import java.io.FileDescriptor;
@@ -7,6 +8,7 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import jdk.internal.vm.annotation.Hidden;
 
@@ -38,6 +40,48 @@ final class Streams {
         Host.assign(FileDescriptor.in, input.getFD());
         if (directory.equals(System.getProperty("user.dir"))) {
             file.delete();  // without a sandbox, the program would find it among its own files
+        }
+    }
+
+    /** Has the node notified whenever {@code System.in} is about to block. */
+    static void reportReads() {
+        System.setIn(new BufferedInputStream(new Reporting()));
+    }
+
+    /** The pipe of standard input. Each offset is reported at most once. */
+    private static final class Reporting extends InputStream {
+        private final FileInputStream pipe = new FileInputStream(FileDescriptor.in);
+        private final byte[] single = new byte[1];
+        private long consumed;
+        private long reported = -1;
+
+        @Override
+        @Hidden
+        public int read() throws IOException {
+            return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
+        }
+
+        @Override
+        @Hidden
+        public synchronized int read(byte[] bytes, int from, int count) throws IOException {
+            if (count > 0 && reported < consumed && pipe.available() == 0) {
+                reported = consumed;
+                Launcher.tellRead(consumed);
+            }
+            int got = pipe.read(bytes, from, count);
+            consumed += Math.max(got, 0);
+            return got;
+        }
+
+        @Override
+        @Hidden
+        public int available() throws IOException {
+            return pipe.available();
+        }
+
+        @Override
+        public void close() throws IOException {
+            pipe.close();
         }
     }
 

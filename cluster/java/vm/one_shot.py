@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import secrets
 from collections.abc import Callable, Iterable, Mapping
 from signal import SIGKILL
@@ -148,6 +149,7 @@ class OneShot:
         on_output: called whenever the program has written something.
         stays_open: whether the program's standard input is a pipe that goes on after what its task has:
             `feed` and `end_input` write the rest. Otherwise it is a file.
+        on_read: if set, called with the bytes read so far whenever `System.in` is about to block.
         interleaving: the order of the program's output so far.
         uncharged_s: seconds that do not count as the program's wall time.
         on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.
@@ -180,6 +182,7 @@ class OneShot:
         self._cgroup_cpu_before = 0.0
         self._began = clock.seconds()
         self._deadline = 0.0
+        self._paused_at: float | None = None
         self._timers: list[IDelayedCall] = []
         self._done: Deferred[Run] = Deferred()
         self.ready = False
@@ -190,6 +193,7 @@ class OneShot:
         self.on_exit: Callable[[], None] = lambda: None
         self._files: FileCollection | None = None
         self.stays_open = False
+        self.on_read: Callable[[int], None] | None = None
         self.interleaving = Interleaving()
         self.uncharged_s = 0.0
         self.on_wall_limit: Callable[[], None] = lambda: None
@@ -218,6 +222,16 @@ class OneShot:
     def handed(self) -> bool:
         """Whether the JVM was given its program: from then on the program may have run."""
         return self._handed
+
+    @property
+    def running(self) -> bool:
+        """Whether the JVM has its program, and neither has ended nor is being ended."""
+        return self._handed and self._jvm.alive and self._cause is None
+
+    @property
+    def jvm(self) -> Jvm:
+        """The process."""
+        return self._jvm
 
     @property
     def lost(self) -> bool:
@@ -267,6 +281,32 @@ class OneShot:
     def cancel(self) -> None:
         """Kill the JVM, whether it has a program or not."""
         self._kill(Cause.CANCELLED)
+
+    def abort(self, cause: Cause) -> None:
+        """Kill the JVM for this cause."""
+        self._kill(cause)
+
+    def pause_wall_clock(self, *, paused: bool) -> None:
+        """Stop or continue counting the program's wall time; the job's deadline stays."""
+        if not self.running or paused == (self._paused_at is not None):
+            return
+        now = self._clock.seconds()
+        if self._paused_at is not None:
+            self.uncharged_s += now - self._paused_at
+        self._paused_at = now if paused else None
+        self._timers[0].cancel()
+        self._timers[0] = self._end_in_time(
+            math.inf if paused else max(self._limits.wall_s - self._wall(), 0)
+        )
+
+    def pause_watchdog(self, *, paused: bool) -> None:
+        """Stop or continue the periodic checks; while they are stopped, the caller calls `check_limits`."""
+        if not self.running:
+            return
+        if paused and self._timers[1].active():
+            self._timers[1].cancel()
+        elif not paused and not self._timers[1].active():
+            self._watch()
 
     def _late(self) -> None:
         self.complaint += f" it did not answer for {START_S:g} s while it started"
@@ -318,6 +358,10 @@ class OneShot:
             if self._task is not None:
                 self._hand_over()
             self.on_ready()
+            return
+        if record.kind == "I" and self.on_read is not None:
+            if self._cause is None:
+                self.on_read(int.from_bytes(record.payload, "big"))
             return
         if record.kind == "O":
             self._take_output([(Stream.STDOUT, record.payload)])
@@ -371,7 +415,7 @@ class OneShot:
             self._jvm.bound_cpu(self._usage_before.cpu_s + limits.cpu_s)
         self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
         if task.listener is None:
-            self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX))
+            self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX), reads=self.on_read is not None)
         else:
             self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
         if task.return_files is not None:
@@ -396,6 +440,7 @@ class OneShot:
                 task.jars,
                 marker=self._demultiplexer.marker if task.listener is None else b"",
                 stdin=None if self.stays_open else task.given.stdin,
+                reports_reads=self.on_read is not None,
             ),
         )
         self._jvm.close(CONTROL)
@@ -421,13 +466,18 @@ class OneShot:
             self._kill(Cause.WALL)
 
     def _wall(self) -> float:
-        return max(self._clock.seconds() - self._began - self.uncharged_s, 0.0)
+        now = self._clock.seconds() if self._paused_at is None else self._paused_at
+        return max(now - self._began - self.uncharged_s, 0.0)
 
     def _watch(self) -> None:
-        """Check the limits on CPU time and memory, as the kernel counts them."""
+        if delay := self.check_limits():
+            self._timers[1] = self._clock.callLater(delay, self._watch)
+
+    def check_limits(self) -> float:
+        """Enforce the limits on CPU time and memory; return the seconds until the next check, 0 for none."""
         self._update_usage()
         if self._task is None or not self._jvm.alive or self._cause is not None:
-            return
+            return 0.0
         limits = self._limits
         left = limits.cpu_s - self._cpu()
         free = self._free(self._task)
@@ -436,7 +486,8 @@ class OneShot:
         elif free < 0:
             self._kill(Cause.MEMORY)
         else:
-            self._timers[1] = self._clock.callLater(_until_check(left, free), self._watch)
+            return _until_check(left, free)
+        return 0.0
 
     def _free(self, task: Task) -> int:
         """Return how many bytes of memory are left until the watchdog ends the run."""

@@ -41,7 +41,7 @@ _SCHEDULED = 2
 _PAGE = os.sysconf("SC_PAGE_SIZE")
 _COLLECTORS = (b"GC Thread", b"G1 ", b"VM Thread")
 """Prefixes of the names of the JVM's garbage collection threads."""
-_READING = (b"pipe_read", b"pipe_wait")
+READING = (b"pipe_read", b"pipe_wait")
 """Kernel functions in which a thread waits for input from a pipe; the second one before Linux 5.6."""
 
 
@@ -107,6 +107,13 @@ def _kill_family(pid: int) -> None:
     os.kill(pid, signal.SIGKILL)
 
 
+def _read_cpu_clock(pid: int) -> float | None:
+    try:
+        return time.clock_gettime(~pid << 3 | _SCHEDULED)
+    except OSError:
+        return None
+
+
 def usage_of(pid: int) -> Usage | None:
     """Read a process's usage from `/proc`; None when the process is gone."""
     try:
@@ -114,9 +121,8 @@ def usage_of(pid: int) -> Usage | None:
         status = Path(f"/proc/{pid}/status").read_bytes()
     except OSError:
         return None
-    try:
-        cpu = time.clock_gettime(~pid << 3 | _SCHEDULED)
-    except OSError:
+    cpu = _read_cpu_clock(pid)
+    if cpu is None:
         cpu = (int(stat[11]) + int(stat[12])) / _TICKS
     kib = {
         name: int(value) * 1024
@@ -168,7 +174,7 @@ def is_working(pid: int) -> bool:
             with contextlib.suppress(OSError):  # the thread has ended, or the kernel has no `wchan`
                 running |= (thread / "stat").read_bytes().rpartition(b")")[2].split()[0] == b"R"
                 function = (thread / "wchan").read_bytes()
-                if any(name in function for name in _READING):
+                if any(name in function for name in READING):
                     return False
                 known |= function not in {b"", b"0"}
     return known or running
@@ -268,6 +274,10 @@ class Jvm(ProcessProtocol):
             fcntl.ioctl(pipe.fileno(), termios.FIONREAD, count)
         return count[0]
 
+    def is_open(self, child_fd: int) -> bool:
+        """Return whether this node's end of a pipe is open, if only to send what was written."""
+        return child_fd in getattr(self.transport, "pipes", {})
+
     def drain(self, child_fd: int) -> None:
         """Pass all unread bytes of a descriptor to `on_data` now."""
         if count := self.unread(child_fd):
@@ -307,6 +317,19 @@ class Jvm(ProcessProtocol):
     def usage(self) -> Usage | None:
         """Return the resources that the JVM has used until now; None if it is gone or has no known id."""
         return usage_of(self.pid) if self.pid and self.alive else None
+
+    def cpu_s(self) -> float:
+        """Return the JVM's CPU time until now, much faster than `usage`; 0 if it is gone."""
+        seconds = _read_cpu_clock(self.pid) if self.pid and self.alive else None
+        return (self.usage() or Usage()).cpu_s if seconds is None else seconds
+
+    def send_signal(self, number: int) -> None:
+        """Send a signal to the JVM, if it is there."""
+        with contextlib.suppress(ProcessLookupError):
+            if self._pidfd >= 0:
+                signal.pidfd_send_signal(self._pidfd, number)
+            elif self.pid and self.alive:
+                os.kill(self.pid, number)
 
     def collector(self) -> Collector:
         """Return the activity of the JVM's garbage collector."""

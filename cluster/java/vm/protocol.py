@@ -265,6 +265,7 @@ def encode_task(
     *,
     marker: bytes = b"",
     stdin: bytes | None = None,
+    reports_reads: bool = False,
 ) -> bytes:
     """Encode a task for a waiting launcher.
 
@@ -274,6 +275,7 @@ def encode_task(
 
     `marker` frames `System.err` in the pipe of stdout (`cluster.java.vm.output`); empty: it keeps its own
     pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
+    `reports_reads`: the launcher sends a record when `System.in` is about to block.
     """
     arguments = [_text(argument) for argument in args]
     parts = [
@@ -294,7 +296,7 @@ def encode_task(
         parts.append(_text(name) + _packed(data))
     parts.append(struct.pack(">I", len(files)))
     parts.extend(_text(file.name) + _packed(file.data) for file in files)
-    parts += [_packed(marker), struct.pack("?", stdin is not None)]
+    parts += [_packed(marker), struct.pack("??", reports_reads, stdin is not None)]
     if stdin is not None:
         parts += [struct.pack(">I", len(stdin)), stdin]
     return b"".join(parts)
@@ -306,9 +308,10 @@ class Record:
 
     Attributes:
         kind: `R` ready, `W` a warm-up step is done; then `V` value, `L` value too long, `D` done,
-            `X` uncaught exception, `E` exiting; and for unit tests `T` an event, `O` output of the tests.
+            `X` uncaught exception, `E` exiting; and for unit tests `T` an event, `O` output of the tests;
+            for interactive programs `I`, a read on empty input.
         payload: for `V`, the value in UTF-8; for `X`, one byte for the kind of memory that ran out, and a
-            message; for `T`, see `cluster.java.unit_tests.events`.
+            message; for `T`, see `cluster.java.unit_tests.events`; for `I`, the number of bytes read before.
     """
 
     kind: str
@@ -316,6 +319,7 @@ class Record:
 
 
 _BEFORE, _OUTCOMES, _EXIT, _EVENT, _OUTPUT = b"RW", b"VLDX", b"E", b"T", b"O"
+_READ = b"I"
 _HEADER = 5
 
 
@@ -326,7 +330,7 @@ class RecordReader:
     a valid record proves little. The reader stops for good at anything that no launcher writes: once the task
     is sent, there is one outcome and one exit, in either order, a value is UTF-8, and an exception's record
     has its byte for the kind of memory. Only unit tests have events and output here, as many as they like;
-    the output has no nonce, as a program may write what it likes anyway.
+    the output has no nonce, as a program may write what it likes anyway. Nor has a read: see `DialogueRun`.
 
     Args:
         payload_max: maximum bytes of a record's payload; a longer one is rejected.
@@ -340,10 +344,14 @@ class RecordReader:
         self.broken = False
         """Whether something arrived that no launcher writes: then nothing more is read."""
 
-    def allow(self, nonces: bytes, payload_max: int, *, unit_tests: bool = False) -> None:
+    def allow(
+        self, nonces: bytes, payload_max: int, *, unit_tests: bool = False, reads: bool = False
+    ) -> None:
         """Expect the records that follow a task: a nonce, then at most `payload_max` bytes."""
         self._outcome, self._exit = nonces[:NONCE_BYTES], nonces[NONCE_BYTES:]
-        self._kinds = _OUTCOMES + _EXIT + (_EVENT + _OUTPUT if unit_tests else b"")
+        self._kinds = (
+            _OUTCOMES + _EXIT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
+        )
         self._max = payload_max + NONCE_BYTES
 
     def feed(self, data: bytes) -> Iterator[Record]:
@@ -353,7 +361,7 @@ class RecordReader:
         self._data += data
         while len(self._data) >= _HEADER:
             kind, length = self._data[0], int.from_bytes(self._data[1:_HEADER], "big")
-            nonce = self._exit if kind in _EXIT else b"" if kind in _OUTPUT else self._outcome
+            nonce = self._exit if kind in _EXIT else b"" if kind in _OUTPUT + _READ else self._outcome
             begun = self._data[_HEADER : _HEADER + len(nonce)]
             if (
                 kind not in self._kinds

@@ -3,6 +3,8 @@
 Input and output are JSON, one object per line. `{"op": "run", "id": ..., "program": ...}` is answered with
 the outcome; `cancel` cancels the job with that id, and `snapshot` is answered with the runner's counters. The
 end of the input stops the process. The first output line reports how the start went.
+
+An `interactive` job takes `feed` and `resume`, and each of its reports is a line of output.
 """
 
 from __future__ import annotations
@@ -18,11 +20,13 @@ from twisted.internet import stdio
 from twisted.protocols.basic import LineOnlyReceiver
 
 from cluster.config import JavaSettings, SandboxSettings
+from cluster.config.dialogues import DialogueSettings
 from cluster.java.runner import JavaRunner
 from cluster.java.snapshot import JavaSnapshot
 from cluster.limits import Limits
 from cluster.net.reactor import BootTimeReactor, install
 from cluster.wire.jobs import Job, Program
+from cluster.wire.messages import Feed
 
 
 class Setup(msgspec.Struct, frozen=True):
@@ -33,6 +37,7 @@ class Setup(msgspec.Struct, frozen=True):
     java: JavaSettings = JavaSettings()
     sandbox: SandboxSettings = SandboxSettings()
     caps: Limits = Limits()
+    dialogues: DialogueSettings = DialogueSettings()
 
 
 class Request(msgspec.Struct, frozen=True):
@@ -42,6 +47,9 @@ class Request(msgspec.Struct, frozen=True):
     id: str = ""
     program: Program | None = None
     remaining_s: float = 60.0
+    interactive: bool = False
+    tenant: str = ""
+    feed: Feed | None = None
 
 
 class Driver(LineOnlyReceiver):
@@ -61,6 +69,8 @@ class Driver(LineOnlyReceiver):
             setup.slots,
             setup.caps,
             self._capacities.append,
+            lambda report: self._write(id=report.job, report=report),
+            dialogues=setup.dialogues,
         )
 
     def connectionMade(self) -> None:
@@ -84,11 +94,16 @@ class Driver(LineOnlyReceiver):
         request = msgspec.json.decode(line, type=Request)
         if request.op == "run" and request.program is not None:
             began = self._reactor.seconds()
-            self._runner.run(Job(request.id, 0, request.program), request.remaining_s).addCallback(
+            job = Job(request.id, 0, request.program, interactive=request.interactive, tenant=request.tenant)
+            self._runner.run(job, request.remaining_s).addCallback(
                 lambda outcome: self._write(id=request.id, outcome=outcome, took_s=self._took(began))
             )
         elif request.op == "cancel":
             self._runner.cancel(request.id)
+        elif request.op == "feed" and request.feed is not None:
+            self._runner.feed(request.feed)
+        elif request.op == "resume":
+            self._runner.resume(request.id)
         else:
             self._write(snapshot=vars_of(self._runner.snapshot()), capacities=self._capacities)
 

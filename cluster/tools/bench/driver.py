@@ -11,6 +11,7 @@ from typing import IO, Any
 
 import msgspec
 
+from cluster.core.events import RunProgressed
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Outcome, Program
@@ -34,6 +35,7 @@ class Reply(msgspec.Struct, frozen=True):
     snapshot: dict[str, Any] | None = None
     capacities: tuple[int, ...] = ()
     took_s: float = 0.0
+    report: RunProgressed | None = None
 
 
 class RunnerProcess:

@@ -14,10 +14,11 @@ import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Answer, Effect, Effects, Level, Log, SendFrame, ShowProgress
-from cluster.core.events import ChannelId, RequestArrived
+from cluster.core.events import ChannelId, InputArrived, RequestArrived
 from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
 from cluster.core.jobs.gateway.cancellations import Cancellations
+from cluster.core.jobs.gateway.dialogue_table import DialogueTable, show_cached
 from cluster.core.jobs.gateway.inventory import Inventory
 from cluster.core.jobs.gateway.library_detector import may_need_libraries
 from cluster.core.shared.fair_queue import FairQueue
@@ -28,9 +29,10 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
 from cluster.ids import NO_EPOCH, Epoch, NodeId
 from cluster.limits import SHARE_MAX, TENANT_MAX, WAIT_MAX_S, Limits
-from cluster.wire.features import RUNTIMES, needs_of
+from cluster.wire.features import INTERACTIVE, RUNTIMES, needs_of
 from cluster.wire.jobs import Features, Job, Outcome, Program, Reason, Refusal, Verdict
 from cluster.wire.messages import (
+    Feed,
     Frame,
     LossCounted,
     Offers,
@@ -119,6 +121,7 @@ class RequestsSnapshot:
         late: outcomes of jobs that nobody waits for any longer (W8).
         offers: the distinct sets of JDKs and libraries that workers have, as far as they are known.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
+        dialogues: interactive jobs now; restarts: those announced to their clients so far (D4).
     """
 
     requests: int
@@ -135,6 +138,8 @@ class RequestsSnapshot:
     cache: CacheSnapshot
     offers: tuple[Offer, ...] = ()
     default_java: int = 0
+    dialogues: int = 0
+    restarts: int = 0
 
 
 def submission_of(pending: PendingJob, now: float, collect_s: float) -> Submit:
@@ -214,6 +219,7 @@ class Requests:
         self._timers: Timers[_TimerKey] = Timers()
         self._why = (Reason.NO_LEADER, "no leader is known")
         self._cancellations = Cancellations()
+        self._dialogues = DialogueTable(work.dialogues, self._send_feed)
         self._draining = False
         self._answered = self._refused = self._expired = self._joined = self._stale = self._late = 0
 
@@ -226,26 +232,34 @@ class Requests:
             return self._refuse(event, program)
         if self._draining:
             return self._refuse(event, refusals.stopping())
-        key = self._key(program) if event.use_cache or event.keep else None
+        key = self._key(program, event.interactive) if event.use_cache or event.keep else None
         if key is not None and event.use_cache and (hit := self._cache.get(key, now)) is not None:
             outcome, age = hit
-            return (Answer(event.request, event.job_id, outcome, cached=True, age_s=age),)
+            shown = show_cached(event.request, outcome) if event.interactive else ()
+            return (*shown, Answer(event.request, event.job_id, outcome, cached=True, age_s=age))
         if not self._has_room(event):
             return self._refuse(event, refusals.crowded(len(self._job_of)))
+        if event.interactive and event.job_id not in self._jobs:
+            return self._open_dialogue(event, program, key, now)
         same = event.job_id if event.job_id in self._jobs else self._to_share(key, event, now)
         deadline = now + (event.queue_s + event.run_s or self._patience_s(event.program))
         if same is None:
             return self._open(event, program, key, now, deadline)
         return self._join(same, event, deadline)
 
+    def add_input(self, event: InputArrived, now: float) -> Effects:
+        """Take the input of an interactive request's client (D1)."""
+        return self._dialogues.add_input(self._job_of.get(event.request, ""), event, now)
+
     def unsupported(self, program: Program) -> Refusal | None:
         """Return why no worker could run a program, or None; nothing is sent."""
         completed = self._inventory.complete(program)
         return completed if isinstance(completed, Refusal) else None
 
-    def _key(self, program: Program) -> CacheKey:
+    def _key(self, program: Program, interactive: bool) -> CacheKey:
         """Return the cache key of a program whose JDK and libraries are filled in (C1)."""
-        return cache_key(program, self._inventory.runtimes(program.options) or self.java)
+        runtimes = self._inventory.runtimes(program.options) or self.java
+        return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes)
 
     def abandon(self, request: int, now: float) -> Effects:
         """Drop the request of a client that is gone; the last one of a job cancels the job (W9, C4)."""
@@ -339,6 +353,8 @@ class Requests:
             return ()
         if isinstance(frame, Refused):
             return self._answer(pending, frame.refusal)
+        if pending.job.interactive:
+            return (SendFrame(channel, ResultAck((job,))), *self._end_dialogue(pending, frame.outcome, now))
         outcome = with_queue_time(
             frame.outcome, now - (pending.deadline - self._patience_s(pending.job.program))
         )
@@ -358,7 +374,11 @@ class Requests:
         Output that is dropped here does no harm.
         """
         pending = self._jobs.get(frame.key.job)
-        if pending is None or not pending.watchers or frame.epoch < self._epoch:
+        if pending is None or frame.epoch < self._epoch:
+            return ()
+        if pending.job.interactive:
+            return self._dialogues.progressed(frame, now)
+        if not pending.watchers:
             return ()
         attempt = (frame.key.epoch, frame.key.attempt)
         if attempt < pending.shown:
@@ -398,11 +418,12 @@ class Requests:
                 steps.extend(self._answer(pending, self._waited(pending)))
             else:
                 steps.extend(self._expire(int(name), now))
-        return tuple(steps)
+        return (*steps, *self._dialogues.tick(now))
 
     def next_deadline(self) -> float | None:
         """When `tick` has something to do."""
-        return self._timers.next()
+        deadline, poll = self._timers.next(), self._dialogues.next_deadline()
+        return deadline if poll is None or (deadline is not None and deadline < poll) else poll
 
     def snapshot(self) -> RequestsSnapshot:
         """Figures for people and metrics."""
@@ -421,6 +442,8 @@ class Requests:
             stale=self._stale,
             late=self._late,
             cache=self._cache.snapshot(),
+            dialogues=len(self._dialogues),
+            restarts=self._dialogues.restarts,
         )
 
     def validate(self) -> None:
@@ -443,6 +466,31 @@ class Requests:
         self._unsent.validate()
         assert all(("deadline", request) in self._timers for request in self._job_of)
         assert set(self._shared.values()) <= self._jobs.keys()
+        self._dialogues.validate({job for job, pending in self._jobs.items() if pending.job.interactive})
+
+    # --- interactive jobs --------------------------------------------------------------------------
+
+    def _open_dialogue(
+        self, event: RequestArrived, program: Program, key: CacheKey | None, now: float
+    ) -> Effects:
+        if refusal := self._dialogues.check_capacity(event):
+            return self._refuse(event, refusal)
+        self._dialogues.open(event, now)
+        return self._open(event, program, key, now, now + self._work.dialogues.total_s)
+
+    def _end_dialogue(self, pending: PendingJob, outcome: Outcome, now: float) -> Effects:
+        """Respond to the client; only a program that never had input is cached (D5)."""
+        keep = any(waiting.keep for waiting in pending.requests.values())
+        shown, outcome = self._dialogues.finish(pending.job.id, outcome, now)
+        if pending.key is not None and keep and not self._dialogues.had_input(pending.job.id):
+            self._cache.put(pending.key, outcome, now)
+        return (*shown, *self._answer(pending, outcome))
+
+    def _send_feed(self, feed: Feed) -> Effects:
+        """Send a frame if the leader was given its job, and so knows this kind of frame (V3)."""
+        if self._channel is None or feed.job in self._unsent:
+            return ()
+        return (self._to_leader(msgspec.structs.replace(feed, epoch=self._epoch)),)
 
     # --- jobs --------------------------------------------------------------------------------------
 
@@ -472,7 +520,8 @@ class Requests:
     def _join(self, job: str, event: RequestArrived, deadline: float) -> Effects:
         """Let a request wait for a job that is in flight (C4), or whose id the client repeated (W1)."""
         pending = self._jobs[job]
-        if event.job_id == job and event.program != pending.asked:
+        interactive = event.interactive or pending.job.interactive
+        if interactive or (event.job_id == job and event.program != pending.asked):
             text = "this job id is in use for another program: send a new idempotency key"
             return (Answer(event.request, job, Outcome(Verdict.INTERNAL_ERROR, text)),)
         self._joined += 1
@@ -484,8 +533,10 @@ class Requests:
     ) -> Effects:
         size = program_bytes(program)
         incomplete = not self._inventory.is_known and may_need_libraries(program)
-        job = Job(event.job_id, self._me, program, event.progress, self._needs(program))
+        job = Job(event.job_id, self._me, program, event.progress, self._needs(program, event.interactive))
         tenant, share = event.tenant[:TENANT_MAX], min(max(event.share, 1), SHARE_MAX)
+        if event.interactive:
+            job = msgspec.structs.replace(job, progress=True, interactive=True, tenant=tenant)
         wait_until = now + (event.queue_s or self._work.queue_timeout_s)
         pending = PendingJob(
             job, event.program, incomplete, key, {}, deadline, wait_until, size, tenant, share
@@ -494,7 +545,7 @@ class Requests:
         self._jobs[job.id] = pending
         self._cancellations.wanted(job.id)
         self._bytes.take(tenant, size)
-        if key is not None and event.use_cache:
+        if key is not None and event.use_cache and not event.interactive:
             self._shared[key, tenant] = job.id
         self._wait(pending, event, deadline)
         if self._channel is not None and self._window.open and self._leader_takes(self._kind(pending)):
@@ -502,8 +553,9 @@ class Requests:
         self._let_wait(pending)
         return ()
 
-    def _needs(self, program: Program) -> Features:
-        return needs_of(program, self._inventory.default_java)
+    def _needs(self, program: Program, interactive: bool) -> Features:
+        needs = needs_of(program, self._inventory.default_java)
+        return (*needs, INTERACTIVE) if interactive else needs
 
     def _told(self, frame: Offers, now: float) -> Effects:
         """Learn what the workers have, and complete the jobs that waited for that."""
@@ -533,10 +585,11 @@ class Requests:
         program = self._inventory.complete(pending.job.program)
         if isinstance(program, Refusal):
             return self._answer(pending, program)
-        pending.job = msgspec.structs.replace(pending.job, program=program, needs=self._needs(program))
+        needs = self._needs(program, pending.job.interactive)
+        pending.job = msgspec.structs.replace(pending.job, program=program, needs=needs)
         if pending.key is not None:
             before = pending.key, pending.tenant
-            pending.key = self._key(program)
+            pending.key = self._key(program, pending.job.interactive)
             if self._shared.get(before) == pending.job.id:
                 del self._shared[before]
                 self._shared.setdefault((pending.key, pending.tenant), pending.job.id)
@@ -627,7 +680,9 @@ class Requests:
         """Respond to a client that has waited long enough; others may go on waiting for the same job (W4)."""
         self._expired += 1
         job = self._job_of[request]
-        text = f"no outcome within {self._patience_s(self._jobs[job].job.program):g} s"
+        asked = self._jobs[job].job
+        limit_s = self._work.dialogues.total_s if asked.interactive else self._patience_s(asked.program)
+        text = f"no outcome within {limit_s:g} s"
         answer = Answer(request, job, Outcome(Verdict.EXPIRED, text))
         return (answer, *self._leave(request, now))
 
@@ -695,6 +750,7 @@ class Requests:
 
     def _forget_job(self, pending: PendingJob) -> None:
         del self._jobs[pending.job.id]
+        self._dialogues.close(pending.job.id)
         self._bytes.give_back(pending.tenant, pending.size)
         self._timers.clear(("wait", pending.job.id))
         self._unsent.discard(pending.job.id)

@@ -15,12 +15,14 @@ from cluster.core.jobs.leader.workers import Attempt, Connection, Worker, Worker
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
 from cluster.limits import ATTEMPTS_BELIEVED
+from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import RUNTIMES
 from cluster.wire.jobs import Features, Outcome, Reason, Refusal, Verdict
 from cluster.wire.messages import (
     Assign,
     AttemptKey,
     CancelRun,
+    Feed,
     Finished,
     LossCounted,
     Progress,
@@ -144,7 +146,7 @@ class Assignments:
         worker can take at once: if others wait although a worker is ready, they wait for other workers.
         """
         needs, tenant, table = frame.job.needs, frame.tenant, self._job_table
-        if table.full(self._workers.slots()):
+        if table.full(self._workers.slots() + self._workers.parked):
             return True
         if frame.again or self._workers.any_ready(needs):
             return False
@@ -199,6 +201,27 @@ class Assignments:
             worker = self._workers.worker(node)
             assert worker is not None
             self._out.send(worker.channel, Recount(self._epoch, (job,)))
+
+    def forward_input(self, gateway: Connection, frame: Feed) -> None:
+        """Pass input from a job's own gateway to its worker; without one, the gateway repeats it (D2)."""
+        state = self._job_table.jobs.get(frame.job)
+        if state is None or state.request is None or frame.epoch != self._epoch:
+            return
+        if state.request.gateway == gateway.node and state.request.job.interactive:
+            for node in state.workers:
+                worker = self._workers.worker(node)
+                assert worker is not None
+                self._out.send(worker.channel, frame)
+
+    def progressed(self, worker: Worker, frame: Progress, now: float) -> None:
+        """Pass on a run's live output, and note whether an interactive run needs a slot (D6)."""
+        attempt = worker.attempts.get(frame.key.job)
+        if attempt is not None and frame.dialogue is not None:
+            self._workers.park(worker, attempt, parked=frame.dialogue.slot is SlotUse.RELEASED)
+            if attempt.parked and attempt.since is not None:  # waiting for input must not count as slot time
+                worker.pool.note(now - attempt.since)
+                attempt.since = None
+        self.delivery.progressed(worker, frame)
 
     def finished(self, worker: Worker, frame: Finished, now: float) -> None:
         """Take a result. The first one wins, of any attempt, if its worker was given the job (W8)."""

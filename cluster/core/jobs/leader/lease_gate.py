@@ -17,6 +17,7 @@ from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId, Role
 from cluster.wire.messages import (
+    Feed,
     Fenced,
     Finished,
     Hello,
@@ -82,8 +83,8 @@ class LeaseGate:
             return self._not_leading(event)
         if may_act and not self._held:
             return self._act_on(self.scheduler, event, now)
-        if isinstance(event.frame, Progress):
-            return ()  # live output may be lost (W13)
+        if isinstance(event.frame, Progress | Feed):
+            return ()  # live output may be lost (W13), and the gateway repeats input (D2)
         # This node's own frames are held in any case: there is no other copy, and no more than it has slots.
         if len(self._held) < self._settings.held_max or event.channel == OWN_CHANNEL:
             self._held.append(event)
@@ -127,6 +128,7 @@ class LeaseGate:
             case (
                 Submit()
                 | Withdraw()
+                | Feed()
                 | Finished()
                 | Progress()
                 | Returned()

@@ -68,7 +68,9 @@ class ResultDelivery:
         ):
             self._counters.progress_dropped += 1
             return
-        progressed = Progressed(self._epoch, worker.node, frame.key, frame.compilation, frame.pieces)
+        progressed = Progressed(
+            self._epoch, worker.node, frame.key, frame.compilation, frame.pieces, frame.dialogue
+        )
         self.to(state.request.gateway, progressed)
 
     def tell(self, job: str, channel: ChannelId) -> None:

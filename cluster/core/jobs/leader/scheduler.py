@@ -21,6 +21,7 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId, Role
 from cluster.wire.features import FEATURES
 from cluster.wire.messages import (
+    Feed,
     Finished,
     Hello,
     Ping,
@@ -34,7 +35,7 @@ from cluster.wire.messages import (
     Withdraw,
 )
 
-FromPeer = Submit | Withdraw | Finished | Progress | Returned | Slots | ResultAck | Ping | Pong
+FromPeer = Submit | Withdraw | Feed | Finished | Progress | Returned | Slots | ResultAck | Ping | Pong
 
 
 @attrs.frozen
@@ -322,6 +323,8 @@ class Scheduler:
                     if request is not None and request.gateway == connection.node:
                         self._out.log(f"job {job[:8]} cancelled by its client", Level.VERBOSE)
                         self._assignments.drop(job)
+            case Feed():
+                self._assignments.forward_input(connection, frame)
             case ResultAck():
                 for job in frame.jobs:
                     state = self._job_table.jobs.get(job)
@@ -339,7 +342,7 @@ class Scheduler:
             case Finished():
                 self._assignments.finished(worker, frame, now)
             case Progress():
-                self._assignments.delivery.progressed(worker, frame)
+                self._assignments.progressed(worker, frame, now)
             case Returned():
                 self._assignments.returned(worker, frame.key, now)
             case Slots() if worker.names_its_jdk_in_hello and frame.slots and not worker.attempts:

@@ -30,12 +30,19 @@ class Attempt:
         cancelled: no longer wanted; it holds its slot until the worker says that it stopped.
         finished: the job is finished there and its stored result is under way; it holds no slot.
         since: when this leader gave it to the worker; None when it was reported.
+        parked: an interactive run that waits for input; it holds no slot (D6).
     """
 
     key: AttemptKey
     cancelled: bool = False
     finished: bool = False
     since: float | None = None
+    parked: bool = False
+
+    @property
+    def holds_slot(self) -> bool:
+        """Whether it counts against the slots of its worker."""
+        return not self.finished and not self.parked
 
 
 @attrs.define
@@ -115,6 +122,7 @@ class Workers:
 
     Attributes:
         offers_version: counts changes of the set of distinct offers; 0 until a worker has slots or an offer.
+        parked: attempts of all workers that are parked.
     """
 
     def __init__(self, settings: WorkSettings, *, alone: bool = False) -> None:
@@ -129,6 +137,7 @@ class Workers:
         self._pools: dict[frozenset[str], Pool] = {}
         self._offers: Counter[Offer] = Counter()
         self.offers_version = 0
+        self.parked = 0
         self._pointer: NodeId | None = None
         self._timers: Timers[ChannelId] = Timers()
         self._suspects: frozenset[NodeId] = frozenset()
@@ -175,6 +184,7 @@ class Workers:
         worker = self._workers.pop(connection.node, None)
         if worker is not None:
             self._order.remove(connection.node)
+            self.parked -= sum(attempt.parked for attempt in worker.attempts.values())
             self._leave_pool(worker)
             self._count_offer(worker.offer, -1)
         return connection, worker
@@ -209,16 +219,25 @@ class Workers:
         """Note that a worker has this job."""
         assert job not in worker.attempts
         worker.attempts[job] = attempt
-        worker.running += not attempt.finished
+        worker.running += attempt.holds_slot
         self._sort_in(worker)
 
     def take(self, worker: Worker, job: str) -> Attempt | None:
         """Note that a worker no longer has this job, if it had it."""
         attempt = worker.attempts.pop(job, None)
         if attempt is not None:
-            worker.running -= not attempt.finished
+            worker.running -= attempt.holds_slot
+            self.parked -= attempt.parked
             self._sort_in(worker)
         return attempt
+
+    def park(self, worker: Worker, attempt: Attempt, *, parked: bool) -> None:
+        """Note that an interactive run has released its slot, or needs one again (D6)."""
+        worker.running -= attempt.holds_slot
+        self.parked += parked - attempt.parked
+        attempt.parked = parked
+        worker.running += attempt.holds_slot
+        self._sort_in(worker)
 
     def offers(self, worker: Worker, told: Slots) -> None:
         """Take what a worker reports about itself: its slots, whether it is draining, its JDKs and libraries.
@@ -388,7 +407,8 @@ class Workers:
         told = Counter(worker.offer for worker in self._workers.values() if worker.offer != NO_OFFER)
         assert told == self._offers
         for worker in self._workers.values():
-            assert worker.running == sum(not attempt.finished for attempt in worker.attempts.values())
+            assert worker.running == sum(attempt.holds_slot for attempt in worker.attempts.values())
+        assert self.parked == sum(one.parked for each in self.workers() for one in each.attempts.values())
         channels = {connection.node: channel for channel, connection in self._connections.items()}
         assert channels == self._channels
         for node, worker in self._workers.items():

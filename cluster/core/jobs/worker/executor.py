@@ -16,10 +16,12 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     Effect,
     Effects,
+    FeedRun,
     Level,
     Log,
     Persist,
     RepeatProgress,
+    ResumeRun,
     SendFrame,
     StartRun,
     StopRun,
@@ -30,12 +32,14 @@ from cluster.core.jobs.worker.result_store import ResultStore, StoredResult
 from cluster.core.shared.sizes import outcome_bytes
 from cluster.core.shared.timers import Timers
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
+from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import FEATURES
 from cluster.wire.jobs import Outcome, Verdict
 from cluster.wire.messages import (
     Assign,
     AttemptKey,
     CancelRun,
+    Feed,
     Fenced,
     Finished,
     Frame,
@@ -60,6 +64,7 @@ class Run:
         stop: the write that its stop waits for, which comes after that of its start.
         cancelled: its result is wanted no longer.
         expired: it was stopped at its deadline.
+        interactive: its client sends input while it runs.
     """
 
     key: AttemptKey
@@ -70,6 +75,7 @@ class Run:
     stop: int | None = None
     cancelled: bool = False
     expired: bool = False
+    interactive: bool = False
 
 
 @attrs.frozen
@@ -81,6 +87,7 @@ class ExecutorSnapshot:
         returned: jobs handed back unrun.
         dropped: stored results that were dropped because of the limits of W5.
         strays: ends of runs that are unknown here.
+        parked: those of `running` that hold no slot (D6).
     """
 
     slots: int
@@ -93,6 +100,7 @@ class ExecutorSnapshot:
     returned: int
     dropped: int
     strays: int
+    parked: int = 0
 
 
 SEEN_MAX = 10_000
@@ -120,6 +128,9 @@ class Executor:
         self._has = capabilities(FEATURES, "", NO_OFFER)
         self._channel: ChannelId | None = None
         self._runs: dict[str, Run] = {}
+        self._parked: set[str] = set()
+        self._suspended: dict[str, None] = {}
+        """Runs that were parked and wait for a slot, the oldest first. They come before new jobs (D6)."""
         self._results = ResultStore(settings)
         self._seen: OrderedDict[AttemptKey, None] = OrderedDict()
         self._to_hand_back: deque[AttemptKey] = deque(maxlen=SEEN_MAX)
@@ -137,7 +148,7 @@ class Executor:
         if slots == self._slots:
             return ()
         self._slots = slots
-        return self._send_slots()
+        return (*self._send_slots(), *self._resume())
 
     def described(self, offer: Offer) -> Effects:
         """Set which JDKs and libraries this host has from now on."""
@@ -155,13 +166,15 @@ class Executor:
         The leader also learns which jobs were handed back meanwhile, and how many slots there are if that has
         changed since HELLO.
         """
-        del epoch, now
+        del now
         self._channel = channel
         self._results.connected(itself=channel == OWN_CHANNEL)
         handed_back = tuple(self._to_leader(Returned(key)) for key in self._to_hand_back)
         self._to_hand_back.clear()
         news = self._send_slots() if self._capacity_told != self._capacity() else ()
-        return news + handed_back + self._send_results()
+        # HELLO does not say which runs are parked. No run has the number 0, so each only reports its state.
+        reports = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.interactive)
+        return news + handed_back + self._send_results() + reports
 
     def hello_fields(self) -> tuple[int, tuple[AttemptKey, ...], tuple[AttemptKey, ...], bool]:
         """Slots, attempts running, attempts whose results are stored, draining: for HELLO (W2)."""
@@ -186,7 +199,7 @@ class Executor:
         channel: ChannelId,
         leader: NodeId,
         leader_boot: Boot,
-        frame: Assign | CancelRun | Recount | Release,
+        frame: Assign | CancelRun | Recount | Feed | Release,
         now: float,
     ) -> Effects:
         """Handle an order of the leader at the other end of `channel`."""
@@ -204,6 +217,8 @@ class Executor:
             return tuple(step for job in frame.jobs for step in self._cancel(job))
         if isinstance(frame, Recount):
             return tuple(RepeatProgress(job) for job in frame.jobs if job in self._runs)
+        if isinstance(frame, Feed):
+            return (FeedRun(frame),) if frame.job in self._runs else ()
         return self._assign(channel, leader, leader_boot, frame, now)
 
     def persist_failed(self, token: int, now: float) -> Effects:
@@ -218,14 +233,20 @@ class Executor:
         for job, run in self._runs.items():
             if run.stop == token:
                 steps.extend(self._stop(job))
-        return tuple(steps)
+        return (*steps, *self._resume())
 
     def run_progressed(self, event: RunProgressed) -> Effects:
         """Send a run's live output to the leader, if there is one; it is not stored (W13)."""
         run = self._runs.get(event.job)
-        if run is None or run.cancelled or self._channel is None:
+        if run is None:
             return ()
-        return (self._to_leader(Progress(run.began, event.compilation, event.pieces)),)
+        resumed = () if event.dialogue is None else self._note_slot(event.job, event.dialogue.slot)
+        if run.cancelled or self._channel is None:
+            return resumed
+        return (
+            *resumed,
+            self._to_leader(Progress(run.began, event.compilation, event.pieces, event.dialogue)),
+        )
 
     def run_finished(self, job: str, outcome: Outcome, now: float) -> Effects:
         """Store the result of a finished run, and send it if there is a leader (W5)."""
@@ -234,15 +255,16 @@ class Executor:
             self._strays += 1
             return ()
         self._timers.clear(job)
+        resumed = self._note_slot(job, None)
         if run.cancelled:
-            return self._hand_back(self._channel, run.key)
+            return (*resumed, *self._hand_back(self._channel, run.key))
         if run.expired and outcome.verdict is Verdict.CANCELLED:
             outcome = at_deadline(outcome, run.inputs)
         outcome = msgspec.structs.replace(outcome, worker=self._me)
         self._finished += 1
         self._results.add(StoredResult(run.key, outcome, now, outcome_bytes(outcome)))
         log = self._log(f"finished job {job[:8]}: {outcome.verdict}")
-        return (log, *self._send_results(), *self._make_room(now))
+        return (log, *resumed, *self._send_results(), *self._make_room(now))
 
     def run_unstarted(self, job: str, now: float) -> Effects:
         """Hand back a job that this host can't run now: another may be able to (W10)."""
@@ -254,7 +276,8 @@ class Executor:
             return ()
         del self._runs[job]
         self._timers.clear(job)
-        return (*self._hand_back(self._channel, run.key), self._log(f"job {job[:8]} can't be run here now"))
+        log = self._log(f"job {job[:8]} can't be run here now")
+        return (*self._note_slot(job, None), *self._hand_back(self._channel, run.key), log)
 
     def drain(self, now: float) -> Effects:
         """Take nothing new and finish what runs, for `drain_s` at most (W10)."""
@@ -291,7 +314,7 @@ class Executor:
 
     def load(self) -> tuple[int, int]:
         """Slots, and how many of them are busy."""
-        return self._slots, len(self._runs)
+        return self._slots, self._busy()
 
     def snapshot(self) -> ExecutorSnapshot:
         """Figures for people and metrics."""
@@ -306,6 +329,7 @@ class Executor:
             returned=self._returned,
             dropped=self._results.dropped,
             strays=self._strays,
+            parked=len(self._parked) + len(self._suspended),
         )
 
     def validate(self) -> None:
@@ -313,6 +337,9 @@ class Executor:
         assert not any(job in self._results for job in self._runs), "running and finished at once (W5)"
         self._results.validate()
         assert len(self._seen) <= SEEN_MAX
+        assert self._parked | self._suspended.keys() <= self._runs.keys()
+        assert self._parked.isdisjoint(self._suspended)
+        assert not self._suspended or self._busy() >= self._slots, "a run waits beside a free slot (D6)"
         for job, run in self._runs.items():
             assert run.key.job == job
             assert run.key.epoch <= self._durable_state.record.fence_epoch, (
@@ -358,13 +385,14 @@ class Executor:
             return (SendFrame(channel, Finished(result.key, result.outcome)),)
         # The leader may not have heard yet that a JDK or a library is gone.
         able = self._has.issuperset(frame.job.needs)
-        if key in self._seen or self._draining or len(self._runs) >= self._slots or not able:
+        if key in self._seen or self._draining or self._busy() >= self._slots or not able:
             return self._hand_back(channel, key)
         self._seen[key] = None
         if len(self._seen) > SEEN_MAX:
             self._seen.popitem(last=False)
         left = time_to_run(frame.remaining_s)
         self._runs[key.job] = Run(key, key, now + left, len(frame.job.program.inputs), token=None)
+        self._runs[key.job].interactive = frame.job.interactive
         self._timers.set(key.job, now + left)
         return (
             self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}"),
@@ -400,6 +428,32 @@ class Executor:
             self._timers.clear(job)
             steps.extend(self._stop(job))
             steps.extend(self._hand_back(self._channel, run.key))
+        return tuple(steps)
+
+    # --- slots -------------------------------------------------------------------------------------
+
+    def _busy(self) -> int:
+        return len(self._runs) - len(self._parked) - len(self._suspended)
+
+    def _note_slot(self, job: str, use: SlotUse | None) -> Effects:
+        """Note a run's need for a slot, or its end (None), and resume the runs that now have one (D6)."""
+        if use is SlotUse.WANTED and job not in self._parked:
+            return ()  # repeated, or sent before the run was resumed
+        self._parked.discard(job)
+        if use is SlotUse.WANTED:
+            self._suspended[job] = None
+        else:
+            self._suspended.pop(job, None)
+        if use is SlotUse.RELEASED:
+            self._parked.add(job)
+        return self._resume()
+
+    def _resume(self) -> Effects:
+        steps: list[Effect] = []
+        while self._suspended and self._busy() < self._slots:
+            job = next(iter(self._suspended))
+            del self._suspended[job]
+            steps.append(ResumeRun(job))
         return tuple(steps)
 
     # --- small steps -------------------------------------------------------------------------------

@@ -1,0 +1,40 @@
+"""Events that the client of an interactive job receives, in order."""
+
+from __future__ import annotations
+
+import attrs
+
+from cluster.wire.jobs import Compilation, Stream
+
+
+@attrs.frozen
+class Compiled:
+    """The compiler's result."""
+
+    compilation: Compilation
+
+
+@attrs.frozen
+class Output:
+    """Bytes that the program wrote to a stream, after `offset` earlier ones."""
+
+    stream: Stream
+    offset: int
+    data: bytes
+
+
+@attrs.frozen
+class Waiting:
+    """The program has read all `offset` bytes of input, and waits for more."""
+
+    offset: int
+
+
+@attrs.frozen
+class Restarted:
+    """The program starts anew: earlier output is void, and earlier input is discarded."""
+
+    reason: str
+
+
+DialogueEvent = Compiled | Output | Waiting | Restarted

@@ -1,0 +1,136 @@
+"""The interactive jobs of a gateway: their admission, their timers, and their effects (D1, D7)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+
+import attrs
+import msgspec
+
+from cluster.config.dialogues import DialogueSettings
+from cluster.core.dialogue_events import Restarted
+from cluster.core.effects import Effect, Effects, ShowDialogue
+from cluster.core.events import InputArrived, RequestArrived
+from cluster.core.jobs.gateway.dialogue import Dialogue, Step
+from cluster.core.jobs.gateway.refusals import RETRY_STOPPING_S
+from cluster.core.shared.timers import Timers
+from cluster.limits import TENANT_MAX
+from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.messages import Feed, Progressed
+
+
+@attrs.frozen
+class _Entry:
+    dialogue: Dialogue
+    request: int
+    tenant: str
+    opened_at: float
+
+
+def show_cached(request: int, outcome: Outcome) -> Effects:
+    """Return the events of an interactive request that is served from the cache."""
+    events = tuple(step for step in Dialogue("", 0.0).finish(outcome) if not isinstance(step, Feed))
+    return (ShowDialogue(request, events),)
+
+
+class DialogueTable:
+    """Interactive jobs by id. Each has one request, as it is never shared (D5).
+
+    Args:
+        settings: the limits.
+        send: returns the effects that send a frame to the leader; none if no leader has the job.
+
+    Attributes:
+        restarts: restarts that were announced to clients.
+    """
+
+    def __init__(self, settings: DialogueSettings, send: Callable[[Feed], Effects]) -> None:
+        self._settings = settings
+        self._send = send
+        self._entries: dict[str, _Entry] = {}
+        self._tenants: Counter[str] = Counter()
+        self._timers: Timers[str] = Timers()
+        self.restarts = 0
+
+    def __len__(self) -> int:
+        """Return the number of interactive jobs."""
+        return len(self._entries)
+
+    def check_capacity(self, event: RequestArrived) -> Refusal | None:
+        """Return why there is no capacity for this interactive request, or None."""
+        if len(self._entries) >= self._settings.gateway_max:
+            text = f"this gateway has {len(self._entries)} interactive programs: try again later"
+        elif (count := self._tenants[event.tenant[:TENANT_MAX]]) >= self._settings.tenant_max:
+            text = f"this tenant has {count} interactive programs: end one, or try again later"
+        else:
+            return None
+        return Refusal(Reason.OVERLOADED, text, RETRY_STOPPING_S)
+
+    def open(self, event: RequestArrived, now: float) -> None:
+        """Add the job of a request."""
+        entry = _Entry(Dialogue(event.job_id, now), event.request, event.tenant[:TENANT_MAX], now)
+        self._entries[event.job_id] = entry
+        self._tenants[entry.tenant] += 1
+        self._timers.set(event.job_id, entry.dialogue.poll_at)
+
+    def close(self, job: str) -> None:
+        """Forget a job, if it is interactive."""
+        if entry := self._entries.pop(job, None):
+            self._tenants[entry.tenant] -= 1
+            if not self._tenants[entry.tenant]:
+                del self._tenants[entry.tenant]
+            self._timers.clear(job)
+
+    def add_input(self, job: str, event: InputArrived, now: float) -> Effects:
+        """Take a client's input."""
+        entry = self._entries.get(job)
+        if entry is None:
+            return ()
+        return self._perform(job, entry.dialogue.add_input(event.data, now, end=event.end))
+
+    def progressed(self, frame: Progressed, now: float) -> Effects:
+        """Take the report of a job's run."""
+        job = frame.key.job
+        return self._perform(job, self._entries[job].dialogue.progressed(frame, now))
+
+    def had_input(self, job: str) -> bool:
+        """Return whether a job's outcome may depend on its client (D5)."""
+        return self._entries[job].dialogue.had_input
+
+    def finish(self, job: str, outcome: Outcome, now: float) -> tuple[Effects, Outcome]:
+        """Return a job's last events, and its outcome as the client gets it."""
+        entry = self._entries[job]
+        started_at = entry.dialogue.started_at
+        compile_s = outcome.compilation.seconds if outcome.compilation is not None else 0.0
+        queue_s = max(0.0, (now if started_at is None else started_at) - entry.opened_at - compile_s)
+        outcome = msgspec.structs.replace(outcome, queue_s=queue_s)
+        if outcome.verdict is Verdict.EXPIRED and outcome.runs:
+            text = f"an interactive program may run for {self._settings.total_s:g} s at most"
+            outcome = msgspec.structs.replace(outcome, message=text)
+        return self._perform(job, entry.dialogue.finish(outcome)), outcome
+
+    def tick(self, now: float) -> Effects:
+        """Poll the runs that are due."""
+        effects: list[Effect] = []
+        while (job := self._timers.pop_due(now)) is not None:
+            effects.extend(self._perform(job, self._entries[job].dialogue.poll(now)))
+        return tuple(effects)
+
+    def next_deadline(self) -> float | None:
+        """Return when `tick` has something to do."""
+        return self._timers.next()
+
+    def validate(self, jobs: set[str]) -> None:
+        """Assert the invariants, given the ids of the gateway's interactive jobs."""
+        assert self._entries.keys() == jobs
+        assert all(job in self._timers for job in jobs)
+        assert self._tenants == Counter(entry.tenant for entry in self._entries.values())
+
+    def _perform(self, job: str, steps: Sequence[Step]) -> Effects:
+        entry = self._entries[job]
+        self._timers.set(job, entry.dialogue.poll_at)
+        frames = tuple(effect for step in steps if isinstance(step, Feed) for effect in self._send(step))
+        events = tuple(step for step in steps if not isinstance(step, Feed))
+        self.restarts += sum(isinstance(event, Restarted) for event in events)
+        return (*frames, ShowDialogue(entry.request, events)) if events else frames

@@ -1,0 +1,71 @@
+"""Compares a run's output with the output that a client has already received (D4)."""
+
+from __future__ import annotations
+
+from zlib import crc32
+
+import attrs
+
+from cluster.core.dialogue_events import Output
+from cluster.wire.jobs import Stream
+
+
+@attrs.define
+class _Prefix:
+    """The length and checksum of the beginning of a stream."""
+
+    length: int = 0
+    checksum: int = 0
+
+    def extend(self, data: bytes) -> None:
+        self.length += len(data)
+        self.checksum = crc32(data, self.checksum)
+
+
+class Transcript:
+    """The output shown to a client, and how far the current run has reproduced it.
+
+    Only checksums are kept, so a long dialogue takes no memory at the gateway.
+
+    Attributes:
+        differs: the current run wrote something else than what was shown.
+    """
+
+    def __init__(self) -> None:
+        self._shown = {stream: _Prefix() for stream in Stream}
+        self._seen = {stream: _Prefix() for stream in Stream}
+        self.differs = False
+
+    @property
+    def empty(self) -> bool:
+        """Whether nothing was shown."""
+        return not any(prefix.length for prefix in self._shown.values())
+
+    @property
+    def reproduced(self) -> bool:
+        """Whether the current run has written all that was shown."""
+        return self._seen == self._shown
+
+    def seen(self, stream: Stream) -> int:
+        """Return how many bytes of the current run's stream have arrived."""
+        return self._seen[stream].length
+
+    def rewind(self) -> None:
+        """Expect the output of another run, from its beginning."""
+        self._seen = {stream: _Prefix() for stream in Stream}
+        self.differs = False
+
+    def take(self, stream: Stream, offset: int, data: bytes) -> Output | None:
+        """Take output that begins at or before `seen`; return the part that is new to the client."""
+        seen, shown = self._seen[stream], self._shown[stream]
+        data = data[seen.length - offset :]
+        repeated = shown.length - seen.length
+        seen.extend(data[:repeated])
+        self.differs = self.differs or (seen.length == shown.length and seen != shown)
+        fresh = data[repeated:]
+        if self.differs or not fresh:
+            return None
+        output = Output(stream, shown.length, fresh)
+        seen.extend(fresh)
+        shown.extend(fresh)
+        return output

@@ -1,0 +1,264 @@
+"""An interactive job on a worker: passes input to its JVM, and parks it while it waits (D2, D6).
+
+A program can report a read while its other threads compute. So a report only releases the slot: CPU time and
+memory are still limited, and a parked program that computes is stopped until it has a slot again.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Generator
+from signal import SIGCONT, SIGSTOP
+from typing import Any
+
+import msgspec
+
+from twisted.internet.defer import Deferred, inlineCallbacks
+from twisted.internet.interfaces import IDelayedCall, IReactorTime
+
+from cluster.java.dialogues.monitor import DialogueMonitor
+from cluster.java.dialogues.probes import Footprint, is_reading, measure_footprint
+from cluster.java.dialogues.reports import DialogueReports
+from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
+from cluster.java.vm.live_output import Tell
+from cluster.java.vm.one_shot import OneShot
+from cluster.java.vm.verdict import Cause
+from cluster.limits import DIALOGUE_INPUT_MAX
+from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.jobs import Job, Run, Verdict
+from cluster.wire.messages import Feed
+
+ALLOWANCE_S = 0.05
+"""CPU time that a parked program may use before it needs a slot again; enough to answer many lines."""
+QUIET_S = 0.005
+"""CPU time between two samples below which a program does not compute."""
+MEASURE_S = 0.002
+"""CPU time after which a parked program's limits are checked again. Memory does not grow without CPU time."""
+
+
+def _new_state() -> DialogueState:
+    return DialogueState(run=secrets.randbelow(2**63 - 1) + 1)
+
+
+class DialogueRun:
+    """The runs of one interactive job.
+
+    Args:
+        clock: for timers.
+        job: the job.
+        tell: takes the reports.
+        monitor: samples this run, and bounds it while it is parked.
+        on_parked: called with True when the slot is released, and with False when it is held again.
+
+    Attributes:
+        reports: the job's live output.
+    """
+
+    def __init__(
+        self,
+        clock: IReactorTime,
+        job: Job,
+        tell: Tell,
+        monitor: DialogueMonitor,
+        on_parked: Callable[[bool], None],
+    ) -> None:
+        self._clock = clock
+        self._monitor = monitor
+        self._on_parked = on_parked
+        self._prepared = sum(len(given.stdin) for given in job.program.inputs)
+        self._state = _new_state()
+        self._one_shot: OneShot | None = None
+        self._reported_read = -1
+        self._fed_since_sample = False
+        self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
+        self._idle_timer: IDelayedCall | None = None
+        self._restart = False
+        self._ending: Run | None = None
+        self.reports = DialogueReports(clock, job.id, tell, lambda: self._state)
+        self.tenant = job.tenant
+        self.footprint: Footprint | None = None
+        self.active_at = clock.seconds()
+
+    @inlineCallbacks
+    def run(self, start: Callable[[], Deferred[Run]]) -> Generator[Deferred[Any], Any, Run]:
+        """Run the program with `start`, and again whenever its gateway orders a restart (D4)."""
+        self._monitor.add(self)
+        try:
+            run: Run = yield start()
+            while self._restart and self._ending is None:
+                self._restart = False
+                run = yield start()
+        finally:
+            self._monitor.remove(self)
+            self._cancel_idle_timer()
+            self._one_shot = None
+            if self._state.slot is not SlotUse.HELD:
+                self._on_parked(False)
+        if self._ending is None or run.verdict is not Verdict.CANCELLED:
+            return run
+        ending = self._ending
+        return msgspec.structs.replace(
+            run, verdict=ending.verdict, detail=ending.detail, message=ending.message
+        )
+
+    def attach(self, one_shot: OneShot) -> None:
+        """Take the JVM for the next start of the program; each start has a new number, and no input."""
+        previous, self._one_shot = self._one_shot, one_shot
+        one_shot.stays_open = True
+        one_shot.on_read = self._on_read
+        if previous is None:
+            return
+        slot = SlotUse.HELD if self._state.slot is SlotUse.HELD else SlotUse.WANTED
+        self._state = msgspec.structs.replace(_new_state(), slot=slot)
+        self._reported_read = -1
+        self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
+        self._cancel_idle_timer()
+        self.reports.reset()
+        self.reports.report()
+
+    def cancel(self) -> None:
+        """Prevent any further start."""
+        self._ending = self._ending or Run(Verdict.CANCELLED, message="cancelled")
+
+    # --- the gateway and the core -------------------------------------------------------------------------
+
+    def feed(self, frame: Feed) -> None:
+        """Accept input that continues the input so far, or follow an order; then report (D2)."""
+        one_shot = self._one_shot
+        if frame.run == self._state.run:
+            if frame.action is Action.REPEAT:
+                self.reports.again()
+            elif frame.action is Action.RESTART and one_shot is not None:
+                self._restart = True
+                one_shot.cancel()
+            elif one_shot is not None and one_shot.handed:
+                self._accept(one_shot, frame)
+        self.reports.report()
+
+    def resume(self) -> None:
+        """Continue the program, which has a slot again."""
+        if self._one_shot is None or self._state.slot is not SlotUse.WANTED:
+            return
+        self._one_shot.jvm.send_signal(SIGCONT)
+        self.footprint = None
+        self._on_parked(False)
+        self._update(slot=SlotUse.HELD)
+        self.reports.report()
+
+    def _accept(self, one_shot: OneShot, frame: Feed) -> None:
+        state, stop = self._state, frame.offset + len(frame.data)
+        if state.ended or not frame.offset <= state.received <= stop <= DIALOGUE_INPUT_MAX:
+            return
+        if stop == state.received and not frame.end:
+            return
+        one_shot.feed(frame.data[state.received - frame.offset :])
+        if frame.end:
+            one_shot.end_input()
+        self.active_at = self._clock.seconds()
+        self._fed_since_sample = True
+        self._cancel_idle_timer()
+        self._update(received=stop, ended=frame.end, waiting=False)
+
+    # --- waiting ------------------------------------------------------------------------------------------
+
+    def _on_read(self, consumed: int) -> None:
+        """Handle the launcher's report of a read on empty input, after `consumed` bytes."""
+        one_shot, fed = self._one_shot, self._prepared + self._state.received
+        if one_shot is None:
+            return
+        if not self._reported_read < consumed <= fed:  # forged: a flood of reports would occupy the node
+            one_shot.abort(Cause.CHANNEL)
+            return
+        self._reported_read = consumed
+        if consumed == fed and not self._state.ended and not self._state.waiting:
+            self._begin_waiting(one_shot)
+
+    def _begin_waiting(self, one_shot: OneShot) -> None:
+        one_shot.jvm.drain(STDOUT)  # the prompt was written before the read
+        one_shot.jvm.drain(STDERR)
+        self._idle_timer = self._clock.callLater(self._monitor.settings.idle_s, self._end_idle)
+        self._update(waiting=True)
+        if self._state.slot is SlotUse.HELD:
+            self._park(one_shot)
+        else:
+            self.reports.report()
+
+    def _park(self, one_shot: OneShot) -> None:
+        self._cpu_parked = one_shot.jvm.cpu_s()
+        self._on_parked(True)
+        self._update(slot=SlotUse.RELEASED)
+        self.reports.report()
+        self._measure(one_shot, self._cpu_parked)
+
+    def sample(self) -> None:
+        """Park a program that waits, or stop a parked one that computes."""
+        one_shot = self._one_shot
+        if one_shot is None or not one_shot.running:
+            return
+        cpu_s = one_shot.jvm.cpu_s()
+        quiet, self._cpu_sampled = cpu_s - self._cpu_sampled < QUIET_S, cpu_s
+        fed, self._fed_since_sample = self._fed_since_sample, False
+        state = self._state
+        if state.slot is not SlotUse.HELD:
+            self._watch_parked(one_shot, cpu_s, quiet=quiet)
+        elif quiet and state.waiting:
+            self._park(one_shot)
+        if quiet and not (fed or state.waiting or state.ended) and _is_blocked(one_shot):
+            self._begin_waiting(one_shot)
+
+    def _watch_parked(self, one_shot: OneShot, cpu_s: float, *, quiet: bool) -> None:
+        if cpu_s - self._cpu_measured > MEASURE_S:
+            self._measure(one_shot, cpu_s)
+        if self._state.slot is SlotUse.WANTED and not quiet:  # a timer's SIGCONT, or a new JVM
+            one_shot.jvm.send_signal(SIGSTOP)
+            self._update()
+        elif self._state.slot is SlotUse.RELEASED and cpu_s - self._cpu_parked > ALLOWANCE_S:
+            one_shot.jvm.send_signal(SIGSTOP)
+            self._update(slot=SlotUse.WANTED)
+            self.reports.report()
+
+    def _measure(self, one_shot: OneShot, cpu_s: float) -> None:
+        self._cpu_measured = cpu_s
+        one_shot.check_limits()
+        before = self.footprint
+        self.footprint = None
+        if one_shot.running:
+            self.footprint = measure_footprint(one_shot.pid, confined=one_shot.jvm.confined)
+            if self.footprint != before:
+                self._monitor.enforce()
+
+    def _update(self, **changes: object) -> None:
+        """Change the state. The wall clock runs unless the program waits without a slot, or for a slot."""
+        state = self._state = msgspec.structs.replace(self._state, **changes)
+        if self._one_shot is not None:
+            paused = state.slot is SlotUse.WANTED or (state.waiting and state.slot is SlotUse.RELEASED)
+            self._one_shot.pause_wall_clock(paused=paused)
+            self._one_shot.pause_watchdog(paused=state.slot is not SlotUse.HELD)
+
+    # --- limits -------------------------------------------------------------------------------------------
+
+    def evict(self, message: str) -> None:
+        """End the program because the worker's parked runs exceed a limit (D7)."""
+        self._end(Run(Verdict.CANCELLED, message=message))
+
+    def _end_idle(self) -> None:
+        self._idle_timer = None
+        self._monitor.ended["idle"] += 1
+        self._end(Run(Verdict.TIME_LIMIT, "idle", f"got no input for {self._monitor.settings.idle_s:g} s"))
+
+    def _end(self, ending: Run) -> None:
+        self._ending = self._ending or ending
+        self.footprint = None
+        if self._one_shot is not None:
+            self._one_shot.cancel()
+
+    def _cancel_idle_timer(self) -> None:
+        if self._idle_timer is not None:
+            self._idle_timer.cancel()
+            self._idle_timer = None
+
+
+def _is_blocked(one_shot: OneShot) -> bool:
+    """Return whether the program waits in a read that bypasses `System.in`, which no launcher reports."""
+    jvm = one_shot.jvm
+    return not jvm.is_open(CONTROL) and not jvm.unread(STDIN) and is_reading(jvm.pid)

@@ -1,0 +1,121 @@
+"""Samples a worker's interactive runs with one timer, and bounds those without a slot (D7)."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Sequence
+from typing import Protocol
+
+import attrs
+
+from twisted.internet.interfaces import IDelayedCall, IReactorTime
+
+from cluster.config.dialogues import DialogueSettings
+from cluster.java.dialogues.probes import Footprint
+from cluster.java.vm.one_shot import WATCH_S
+
+MEMORY_PART = 3
+THREADS_PART = 2
+"""Parked runs may have one in this many of the host's threads, and by default one in `MEMORY_PART` bytes."""
+
+_SHORTAGES = {
+    "count": "too many programs wait for input",
+    "memory": "the programs that wait for input need too much memory",
+    "threads": "the programs that wait for input have too many threads",
+}
+
+
+class MonitoredRun(Protocol):
+    """An interactive run.
+
+    Attributes:
+        footprint: the latest measurement; None while it holds a slot, or is being ended.
+        active_at: when it last got input.
+    """
+
+    tenant: str
+    footprint: Footprint | None
+    active_at: float
+
+    def sample(self) -> None:
+        """Check its CPU time."""
+
+    def evict(self, message: str) -> None:
+        """End it, and set `footprint` to None."""
+
+
+@attrs.frozen
+class DialogueFigures:
+    """Figures for metrics.
+
+    Attributes:
+        parked, memory_bytes: the runs without a slot, and their measured memory.
+        ended: runs that a limit has ended so far, by `idle`, `count`, `memory` and `threads`.
+    """
+
+    parked: int
+    memory_bytes: int
+    ended: dict[str, int]
+
+
+class DialogueMonitor:
+    """The interactive runs of one worker.
+
+    Attributes:
+        settings: the limits.
+        ended: see `DialogueFigures`.
+    """
+
+    def __init__(self, clock: IReactorTime, settings: DialogueSettings, host: Footprint) -> None:
+        self._clock = clock
+        self.settings = settings
+        self._memory_max = settings.waiting_bytes or host.memory_bytes // MEMORY_PART
+        self._threads_max = host.threads // THREADS_PART
+        self._runs: dict[MonitoredRun, None] = {}
+        self._timer: IDelayedCall | None = None
+        self.ended = dict.fromkeys(("idle", *_SHORTAGES), 0)
+
+    def add(self, run: MonitoredRun) -> None:
+        """Sample a run from now on."""
+        self._runs[run] = None
+        if self._timer is None:
+            self._timer = self._clock.callLater(WATCH_S, self._sample)
+
+    def remove(self, run: MonitoredRun) -> None:
+        """Forget a run that has ended."""
+        self._runs.pop(run, None)
+        if not self._runs and self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+
+    def snapshot(self) -> DialogueFigures:
+        """Return figures for metrics."""
+        footprints = [run.footprint for run in self._runs if run.footprint is not None]
+        return DialogueFigures(len(footprints), sum(one.memory_bytes for one in footprints), dict(self.ended))
+
+    def enforce(self) -> None:
+        """End parked runs until the rest is within the limits."""
+        self._bound("memory", self._memory_max, lambda footprint: footprint.memory_bytes)
+        self._bound("threads", self._threads_max, lambda footprint: footprint.threads)
+        self._bound("count", self.settings.waiting_max, lambda _footprint: 1)
+
+    def _sample(self) -> None:
+        self._timer = self._clock.callLater(WATCH_S, self._sample)
+        for run in tuple(self._runs):
+            run.sample()
+
+    def _bound(self, resource: str, most: int, amount: Callable[[Footprint], int]) -> None:
+        held = {run: amount(run.footprint) for run in self._runs if run.footprint is not None}
+        while sum(held.values()) > most:
+            victim = _choose_victim(list(held.items()))
+            del held[victim]
+            self.ended[resource] += 1
+            victim.evict(f"ended because {_SHORTAGES[resource]} on its worker: run it again")
+
+
+def _choose_victim(held: Sequence[tuple[MonitoredRun, int]]) -> MonitoredRun:
+    """Return the largest run of the tenant that holds most; of equal ones, that which was idle longest."""
+    tenants: Counter[str] = Counter()
+    for run, amount in held:
+        tenants[run.tenant] += amount
+    return max(held, key=lambda pair: (tenants[pair[0].tenant], pair[1], -pair[0].active_at))[0]

@@ -1,0 +1,58 @@
+"""Live output of an interactive run, with the run's state in each message (D3)."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+import msgspec
+
+from twisted.internet.interfaces import IReactorTime
+
+from cluster.core.events import RunProgressed
+from cluster.java.vm.live_output import PAUSE_S, LiveOutput, Tell
+from cluster.wire.dialogues import DialogueState
+from cluster.wire.jobs import Stream
+
+
+class DialogueReports(LiveOutput):
+    """Sends output as `LiveOutput` does, and the result of `describe` with it."""
+
+    def __init__(
+        self, clock: IReactorTime, job: str, tell: Tell, describe: Callable[[], DialogueState]
+    ) -> None:
+        super().__init__(clock, job, tell)
+        self._describe = describe
+        self._due = False
+
+    def report(self) -> None:
+        """Send the state and new output without delay: a person waits for them."""
+        if self._ended or self._compilation is None:
+            return
+        if self._timer is not None:
+            self._timer.cancel()
+        self._due = True
+        self._send()
+
+    def reset(self) -> None:
+        """Forget the output, as the program starts anew."""
+        self._runs = {}
+        self._compiled_told = False
+
+    def _send(self) -> None:
+        self._timer = None
+        compilation = None if self._compiled_told else self._compilation
+        pieces = self._unsent()
+        if compilation is None and not pieces and not self._due:
+            return
+        self._compiled_told, self._due = self._compilation is not None, False
+        self._timer = self._clock.callLater(PAUSE_S, self._send)
+        state = self._describe()
+        if written := self._runs.get(0):
+            sent = written.sent
+            state = msgspec.structs.replace(
+                state,
+                stdout=sent[Stream.STDOUT],
+                stderr=sent[Stream.STDERR],
+                waiting=state.waiting and all(sent[name] == len(written.streams[name]) for name in Stream),
+            )
+        self._tell(RunProgressed(self._job, compilation, pieces, state))
