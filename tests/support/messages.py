@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from cluster.ids import Role, State
 from cluster.wire import messages as m
+from cluster.wire.dialogues import Action, DialogueState, SlotUse
 from cluster.wire.jobs import (
     Compilation,
     Job,
@@ -53,6 +54,8 @@ FRAMES: list[m.Frame] = [
     m.Progress(KEY, Compilation(main_class="A"), (Piece(0, Stream.STDERR, 5, b"\xff"),)),
     m.Progressed(8, 3, KEY),
     m.Recount(8, ("a",)),
+    m.Progress(KEY, dialogue=DialogueState(7, 3, True, 5, 1, True, SlotUse.WANTED)),
+    m.Feed(8, "a", 7, 3, b"\xff\n", True, Action.REPEAT),
     m.Release(("a",)),
     m.Returned(KEY),
     m.Slots(2, True, OFFER),
