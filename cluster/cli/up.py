@@ -21,6 +21,7 @@ from cluster.java.host.packages import found
 from cluster.java.jdk import harness
 from cluster.local.cluster import GATEWAY, JAVA, PEERS, PEERS_MAX, Layout, LocalCluster
 from cluster.local.jdks import add_found_jdks
+from cluster.local.memory import choose_memory_max, measure_host_memory
 from cluster.local.settings import TOGETHER, merged, shown
 
 GATEWAYS_MAX = 9
@@ -93,6 +94,7 @@ def up(
         http_port or old.http_port,
         merged(old.settings, settings),
         gateways or old.gateways,
+        memory_max=choose_memory_max(measure_host_memory()),
     )
     pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}
     layout = add_found_jdks(layout, old.jdks, pin_default=pin_default)

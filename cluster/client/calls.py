@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
@@ -13,11 +14,15 @@ from cluster.api.interactive import CONNECT, Start
 from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import (
     BatchAnswer,
+    DeletedFiles,
     DeletedJobs,
+    FileInfo,
     JobDocument,
     JobList,
     ProgramResult,
     Runtimes,
+    Uploaded,
+    UploadUsage,
 )
 from cluster.client.encoding import (
     BatchedProgram,
@@ -142,6 +147,26 @@ class Calls(msgspec.Struct, frozen=True):
         query = urlencode({"label": label})
         return Call("DELETE", f"/v1/jobs?{query}", DeletedJobs, build_headers(self.token))
 
+    def upload(self, data: bytes) -> Call[FileInfo]:
+        """Build the request to upload one file, or one part of a large input."""
+        headers = build_headers(self.token) | {"Content-Type": "application/octet-stream"}
+        return Call("PUT", f"/v1/files/{hashlib.sha256(data).hexdigest()}", FileInfo, headers, data)
+
+    def uploads(self) -> Call[UploadUsage]:
+        """Build the request for the use of the quota for uploads."""
+        return Call("GET", "/v1/files", UploadUsage, build_headers(self.token))
+
+    def delete_upload(self, sha256: str) -> Call[FileInfo]:
+        """Build the request to delete one uploaded file."""
+        if not sha256:  # the path would be that of all files
+            raise JobError("the hash of the upload is empty")
+        path = f"/v1/files/{quote(sha256, safe='')}"
+        return Call("DELETE", path, FileInfo, build_headers(self.token), search="reachable")
+
+    def delete_uploads(self) -> Call[DeletedFiles]:
+        """Build the request to delete all uploads that no unfinished job needs."""
+        return Call("DELETE", "/v1/files", DeletedFiles, build_headers(self.token))
+
     def runtimes(self) -> Call[Runtimes]:
         """Build the request for the cluster's JDKs and limits."""
         return Call("GET", "/v1/runtimes", Runtimes, build_headers(self.token))
@@ -159,6 +184,12 @@ class JobFilter(TypedDict, total=False):
     verdict: Verdict
     created_after: datetime
     created_before: datetime
+
+
+def list_hashes(upload: str | Uploaded) -> list[str]:
+    """Return the distinct hashes of an upload's parts."""
+    hashes = upload.sha256 if isinstance(upload, Uploaded) else upload
+    return [hashes] if isinstance(hashes, str) else list(dict.fromkeys(hashes))
 
 
 def _hash_jars(parts: Parts, local: dict[str, LocalJar]) -> Parts:

@@ -105,6 +105,7 @@ class ProgramParts(TypedDict, total=False):
     limits: LimitsAsked
     libraries: Sequence[str]
     jars: Jars
+    return_files: bool | Sequence[str]
     progress: bool
     tenant: str
     label: str

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Coroutine, Sequence
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
 
@@ -31,8 +32,19 @@ from twisted.web.http import PotentialDataLoss
 from twisted.web.http_headers import Headers
 
 from cluster.api.interactive import CONNECT
-from cluster.api.schemas import BatchAnswer, JobDocument, JobList, JobRow, ProgramResult, Runtimes
-from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
+from cluster.api.schemas import (
+    BatchAnswer,
+    DeletedFiles,
+    JobDocument,
+    JobList,
+    JobRow,
+    ProgramResult,
+    Runtimes,
+    Uploaded,
+    UploadUsage,
+)
+from cluster.api.uploads import split_upload
+from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Rejected, Response, Unreachable
 from cluster.client.jars import steps_with_jars
@@ -189,6 +201,25 @@ class TwistedClient:
         """Cancel a job if it is pending, and delete it from the gateway."""
         return self._start(self._calls.cancel(job))
 
+    def upload(self, data: bytes) -> Deferred[Uploaded]:
+        """Upload data for `stdin` or `expected`; see `Client.upload`."""
+        uploaded, parts = split_upload(data)
+        calls = [self._calls.upload(part) for part in parts.values()]
+        return _start_cancellable(partial(self._send_all, calls)).addCallback(lambda _none: uploaded)
+
+    def uploads(self) -> Deferred[UploadUsage]:
+        """The number and size of this client's uploads, and its quota."""
+        return self._start(self._calls.uploads())
+
+    def delete_upload(self, upload: str | Uploaded) -> Deferred[None]:
+        """Delete an upload; see `Client.delete_upload`."""
+        calls = [self._calls.delete_upload(sha256) for sha256 in list_hashes(upload)]
+        return _start_cancellable(partial(self._send_all, calls))
+
+    def delete_uploads(self) -> Deferred[DeletedFiles]:
+        """Delete all uploads of this client that no unfinished job needs."""
+        return self._start(self._calls.delete_uploads())
+
     def runtimes(self) -> Deferred[Runtimes]:
         """The JDKs of the cluster, and its limits."""
         return self._start(self._calls.runtimes())
@@ -257,6 +288,10 @@ class TwistedClient:
                     retry = LONG_RETRY
             except ClusterError as raised:
                 error = raised
+
+    async def _send_all(self, calls: Sequence[Call[Any]], is_cancelled: IsCancelled) -> None:
+        for call in calls:
+            await self._send(call, is_cancelled)
 
     async def _result(self, job: str, is_cancelled: IsCancelled) -> ProgramResult:
         call = self._calls.job(job, POLL_S)

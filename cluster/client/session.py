@@ -12,8 +12,18 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar, Unpack, cast
 
 from cluster.api.interactive import CONNECT
-from cluster.api.schemas import BatchAnswer, JobDocument, JobRow, ProgramResult, Runtimes
-from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, result_of
+from cluster.api.schemas import (
+    BatchAnswer,
+    DeletedFiles,
+    JobDocument,
+    JobRow,
+    ProgramResult,
+    Runtimes,
+    Uploaded,
+    UploadUsage,
+)
+from cluster.api.uploads import split_upload
+from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
 from cluster.client.errors import Rejected
 from cluster.client.jars import steps_with_jars
@@ -141,6 +151,34 @@ class Client:
     def cancel(self, job: str) -> JobDocument:
         """Cancel a job if it is pending, and delete it from the gateway."""
         return self._send(self._calls.cancel(job))
+
+    def upload(self, data: bytes) -> Uploaded:
+        """Upload data for `stdin` or `expected`; above 8 MiB, it is sent in parts and serves only as `stdin`.
+
+        Raises:
+            Rejected: the quota is full (status 413).
+        """
+        uploaded, parts = split_upload(data)
+        for part in parts.values():
+            self._send(self._calls.upload(part))
+        return uploaded
+
+    def uploads(self) -> UploadUsage:
+        """The number and size of this client's uploads, and its quota."""
+        return self._send(self._calls.uploads())
+
+    def delete_upload(self, upload: str | Uploaded) -> None:
+        """Delete an upload, given by its hash or as `upload` returned it.
+
+        Raises:
+            Rejected: there is none (status 404), or an unfinished job needs it (409).
+        """
+        for sha256 in list_hashes(upload):
+            self._send(self._calls.delete_upload(sha256))
+
+    def delete_uploads(self) -> DeletedFiles:
+        """Delete all uploads of this client that no unfinished job needs."""
+        return self._send(self._calls.delete_uploads())
 
     def runtimes(self) -> Runtimes:
         """The JDKs of the cluster, and its limits."""

@@ -86,6 +86,8 @@ class Layout(msgspec.Struct, frozen=True):
         settings: dotted keys of `node.yml` and their values, for every node.
         network: the network in whose namespaces the nodes run; None: they run on loopback.
         jdks: directories of the JDKs that `up` found; the default of `java.lazy_homes`.
+        memory_max: the heap size that `up` found this host to have room for; the default of
+            `limits_max.memory_bytes`, unless it is 0.
     """
 
     peers: int = PEERS
@@ -95,6 +97,7 @@ class Layout(msgspec.Struct, frozen=True):
     gateways: int = 1
     network: Namespaces | None = None
     jdks: tuple[str, ...] = ()
+    memory_max: int = 0
 
     def host(self, node: int) -> str:
         """The address that a node listens at."""
@@ -150,6 +153,8 @@ class Layout(msgspec.Struct, frozen=True):
             for section in sections:
                 place = place.setdefault(section, {})
             place[name] = value
+        if self.memory_max and "memory_bytes" not in document.get("limits", {}):
+            document.setdefault("limits_max", {}).setdefault("memory_bytes", self.memory_max)
         return document
 
     def digests(self, node: int) -> dict[str, str]:
@@ -292,7 +297,12 @@ class LocalCluster:
         if not self.exists:
             return False
         old = self.layout
-        if msgspec.structs.replace(old, settings=layout.settings, jdks=layout.jdks) != layout:
+        if (
+            msgspec.structs.replace(
+                old, settings=layout.settings, jdks=layout.jdks, memory_max=layout.memory_max
+            )
+            != layout
+        ):
             return False
         sections = (settings.changed(old.digests(node), layout.digests(node)) for node in layout.ids())
         return all(each <= settings.ROLLING | settings.TOGETHER for each in sections)

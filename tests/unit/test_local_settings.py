@@ -13,8 +13,10 @@ import msgspec
 import pytest
 
 from cluster.config import load
+from cluster.config.node import config_of
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.local.cluster import Layout, Life, LocalCluster, cluster_of
+from cluster.local.memory import choose_memory_max
 from cluster.local.processes import Process, first_outgoing_port
 from cluster.local.settings import merged, shown
 
@@ -135,3 +137,18 @@ def test_a_taken_port_names_its_process_and_ports_that_are_free(tmp_path: Path) 
     base, http = int(others[2]), int(others[3])
     assert base != port - 12 and http != port - 5
     assert max(base + 13, http) < first_outgoing_port(), "no outgoing connection can take them meanwhile"
+
+
+@pytest.mark.parametrize(
+    ("host_gib", "settings", "heap_mib"),
+    [
+        (7.6, {}, 2048),
+        (3.8, {}, 1024),
+        (2, {}, 512),
+        (16, {"limits_max.memory_bytes": 300 << 20}, 300),
+        (16, {"limits.memory_bytes": 100 << 20}, 100),
+    ],
+)
+def test_a_large_host_allows_the_heap_of_contest_problems(host_gib, settings, heap_mib):
+    layout = Layout(settings=settings, memory_max=choose_memory_max(int(host_gib * 2**30)))
+    assert config_of(layout.document(0)).limits_max.memory_bytes == heap_mib << 20
