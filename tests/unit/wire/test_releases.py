@@ -15,14 +15,17 @@ from msgspec.structs import replace
 from cluster.wire import codec
 from cluster.wire.features import FEATURES, needs_of
 from cluster.wire.jobs import Options
-from cluster.wire.messages import Offers
+from cluster.wire.messages import Feed, Offers
 from tests.support.messages import DATAGRAMS, FRAMES, JOB
 from tests.support.releases import source_of
 
 RECORDED = json.loads((Path(__file__).parent / "recorded" / "release-0.1.0.json").read_text())
 """One of each message and of each value of its enumerations: its bytes in release 0.1.0, and its fields."""
 
-NEW_KINDS = (Offers,)
+NEW_KINDS = (
+    Feed,
+    Offers,
+)
 """Messages that came later; each is sent only to a node that told the feature (V3)."""
 
 READS = """
