@@ -84,6 +84,7 @@ nav:
       - Tests by input and output: http/tests.md
       - JUnit tests: http/unit-tests.md
       - Libraries and jars: http/libraries.md
+      - Interactive programs: http/interactive.md
       - Asynchronous jobs: http/jobs.md
       - Uploaded files: http/files.md
       - Callbacks (webhooks): http/call-backs.md

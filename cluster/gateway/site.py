@@ -156,9 +156,11 @@ class GatewaySite(NodeSite):
         access.read(caller_of(request, access))
 
     def watch(self, request: Request) -> Callable[[], object]:
-        return self._gateway.access.watch(
-            lambda: getattr(request, "caller", None), lambda: request.channel.forceAbortClient()
-        )
+        def abort() -> None:
+            if getattr(request.channel, "upgraded", None) is None:  # a WebSocket reports the reason itself
+                request.channel.forceAbortClient()
+
+        return self._gateway.access.watch(lambda: getattr(request, "caller", None), abort)
 
     def drain(self, timeout_s: float) -> Deferred[None]:
         """Return a Deferred that fires once the MCP calls have their responses, or after the timeout."""

@@ -27,6 +27,9 @@ PATIENCE_S = 70
 ORIGINAL = "/compileandrun"
 """Any text is a valid body there, but most texts are not Java: by the original's rules that is a 400."""
 
+WEB_SOCKET = "/v1/connect"
+"""Schemathesis sends no handshake, so each request is refused."""
+
 SETTINGS = """
 [parameters]
 "query.follow" = 0
@@ -56,7 +59,7 @@ OTHER_SYSTEMS = ("jobe", "piston", "judge0", "sandboxfusion")
 OWN = tuple(part for name in (*OTHER_SYSTEMS, "mcp") for part in ("--exclude-tag", name))
 
 SCOPES = (
-    (*OWN, "--exclude-path", ORIGINAL, "--exclude-path-regex", JOBS),
+    (*OWN, "--exclude-path", ORIGINAL, "--exclude-path", WEB_SOCKET, "--exclude-path-regex", JOBS),
     (
         *OWN,
         *("--include-path-regex", JOBS),

@@ -89,6 +89,7 @@ _WORDS = {
     415: "The content type is wrong.",
     409: "The idempotency key belongs to another program or a deleted job, or a file has another hash.",
     422: "The request breaks the schema or a limit.",
+    426: "The request is no WebSocket handshake.",
     500: "Internal error.",
     502: "Three workers failed while they ran this job, or another node does not answer.",
     503: "The cluster is overloaded or has no leader or worker, or the job was cancelled: see `Retry-After`.",
@@ -241,6 +242,15 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
             )
         },
         "/v1/runtimes": _read("getRuntimes", "List JDKs, libraries and limits.", Runtimes),
+        "/v1/connect": {
+            "get": _operation(
+                "connect",
+                "Open a WebSocket to a program that gets its input while it runs.",
+                {"101": {"description": "The WebSocket is open. docs/http/interactive.md has its messages."}},
+                (400, 401, 426, 429),
+                guarded=True,
+            )
+        },
         "/v1/stats": _read("getStats", "Show throughput and latency of the last minutes.", Stats),
         **{
             path: {"get": _cluster(name)}

@@ -11,10 +11,12 @@ import attrs
 
 from twisted.web.server import Request
 
+from cluster.api.interactive import CONNECT
 from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import JSON, Reply, encode_reply
 from cluster.gateway.routes.callback_key import CallbackKeyRoute
+from cluster.gateway.routes.connect import ConnectRoute
 from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FileRoutes
@@ -36,11 +38,13 @@ class Api:
         self._files = FileRoutes(dependencies.jobs, access, maximum, settings)
         self._job_routes = JobRoutes(dependencies, self._reader, self._files.complete)
         self._callback_key = CallbackKeyRoute(dependencies)
+        self._connect = ConnectRoute(dependencies, self._reader, self._files.complete)
         dependencies.callbacks.describe.append(self._job_routes.describe)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
             (RUN, "POST", self.run),
+            (CONNECT, "GET", self._connect.connect),
             *self._job_routes.endpoints(),
             *self._files.endpoints(),
             *self._callback_key.endpoints(),

@@ -218,7 +218,7 @@ def test_web_sockets_and_streams_of_logs_are_for_permitted_pages() -> None:
     site, _ = site_of(BLOG)
     socket = ("Connection: Upgrade", "Upgrade: websocket")
     assert ask(site, "GET", "/api/v2/connect", *socket, f"Origin: {EVIL}")[0] == 403
-    assert ask(site, "GET", "/api/v2/connect", *socket, f"Origin: {BLOG}")[0] == 404
+    assert ask(site, "GET", "/api/v2/connect", *socket, f"Origin: {BLOG}")[0] == 400  # it has no key
     assert ask(site, "GET", "/logs/summary?follow=1", f"Origin: {EVIL}")[0] == 403
     link = ("Sec-Fetch-Site: cross-site", "Sec-Fetch-Mode: navigate")
     assert ask(site, "GET", "/logs/summary", *link)[0] == 200

@@ -63,6 +63,9 @@ WITH_UPLOAD = {"source": SOURCE, "tests": [{"stdin": {"sha256": SHA256}}]}
 ROUTES = {
     ("POST", "/compileandrun"): Row(200, 200, 200, SOURCE.encode(), content_type="text/x-java-source"),
     ("POST", "/v1/run"): Row(200, 422, 422, WITH_UPLOAD),
+    **{  # without a handshake here; test_connect.py has tokens, uploads and revocation on the WebSocket
+        ("GET", f"{base}/connect"): Row(426, 426, 426) for base in ("/v1", "/api/v2", "/api/v2/piston")
+    },
     ("POST", "/v1/jobs"): Row(202, 422, 422, WITH_UPLOAD),
     ("GET", "/v1/jobs"): Row(200, 200, 401),
     ("DELETE", "/v1/jobs"): Row(200, 200, 401, query=f"label={SECRET}"),

@@ -10,6 +10,7 @@ from twisted.web.server import Request
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
+from cluster.gateway.compat.piston.connect import PistonSocket
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.endpoint import Endpoint
@@ -30,6 +31,7 @@ class Piston:
     def __init__(self, dependencies: CompatDependencies) -> None:
         """Serve requests with `dependencies`; no data is kept between them."""
         self._dependencies = dependencies
+        self._socket = PistonSocket(dependencies, f"{BASE}/connect")
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute(f"{base}/execute", self._dependencies.authorization, _refused) for base in BASES)
@@ -43,6 +45,7 @@ class Piston:
                 ("packages", "GET", self.packages),
                 ("packages", "POST", self.install),
                 ("execute", "POST", self.execute),
+                ("connect", "GET", self._socket.connect),
             )
         )
 

@@ -1,0 +1,123 @@
+"""The WebSocket `/v1/connect`: a program that gets its input while it runs."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Awaitable, Callable, Iterator
+from functools import partial
+from http import HTTPStatus
+from itertools import chain
+from typing import Literal
+
+import attrs
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api import interactive as api
+from cluster.api.schemas import Problem
+from cluster.core.dialogue_events import Compiled, DialogueEvent, Output, Restarted, Waiting
+from cluster.errors import Unavailable
+from cluster.gateway.auth.tokens_and_rate_limits import bearer
+from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.dialogue import Dialogue, check_interactive
+from cluster.gateway.parsing.connect_messages import parse_command, parse_start
+from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
+from cluster.gateway.problems import HttpProblem, invalid, problem_document, problem_of
+from cluster.gateway.routes.dependencies import RouteDependencies
+from cluster.gateway.routes.responses import json_reply
+from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
+from cluster.wire.jobs import Stream, Verdict
+
+
+class _Cancelled(Exception):
+    """The client has sent `cancel`."""
+
+
+class ConnectRoute:
+    """The endpoint; `complete` adds the uploaded files to a request."""
+
+    def __init__(
+        self,
+        dependencies: RouteDependencies,
+        parser: RequestParser,
+        complete: Callable[[Request, ParsedRequest], Awaitable[ParsedRequest]],
+    ) -> None:
+        self._dependencies = dependencies
+        self._parser = parser
+        self._complete = complete
+        self._sessions = SocketSessions(dependencies, api.CONNECT, bearer)
+
+    async def connect(self, request: Request) -> None:
+        """Run one program on a WebSocket."""
+        async with self._sessions.open(request) as session:
+            try:
+                await self._send_response(session, await self._run(request, session))
+            except _Cancelled:
+                problem = problem_document(
+                    HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, "cancelled by the client")
+                )
+                await _send_error(session, msgspec.structs.replace(problem, verdict=Verdict.CANCELLED.value))
+            except (HttpProblem, Unavailable) as error:
+                refusal = problem_of(error)
+                await _send_error(session, problem_document(refusal), refusal.headers.get("Retry-After"))
+
+    async def _run(self, request: Request, session: SocketSession) -> JobResponse:
+        start = parse_start(await session.receive_first())
+        caller = session.authenticate(start.token)
+        parsed = self._parser.read_message(request, caller, bytes(start.request))
+        if parsed.program.unit_tests is None and (reason := check_interactive(parsed.program)):
+            raise invalid("$", f"{reason}: use POST /v1/run")
+        parsed = await self._complete(request, parsed)
+        job = self._dependencies.requests.new_job_id()
+        read_cache = parsed.options.read_cache and not start.fresh
+        del start  # it holds the whole message, and the program may wait for half an hour
+        options = attrs.evolve(parsed.options, job_id=job, read_cache=read_cache)
+        await session.send(api.Queued(job, 0.0))
+        handle = partial(_handle, session.dialogue)
+        return await session.run(parsed.program, options, handle, partial(_translate, job))
+
+    async def _send_response(self, session: SocketSession, response: JobResponse) -> None:
+        """Send the document that `POST /v1/run` would respond with."""
+        reply = json_reply(response, self._dependencies.node.view)
+        document = (reply.body,) if reply.chunks is None else reply.chunks.iterator
+        if reply.status == HTTPStatus.OK:
+            await session.socket.send(chain((b'{"type":"result","result":',), document, (b"}",)))
+            return
+        retry_after = reply.headers.get("Retry-After")
+        end = f',"retry_after_s":{retry_after}}}'.encode() if retry_after else b"}"
+        await session.socket.send(chain((b'{"type":"error","problem":',), document, (end,)))
+        session.socket.close(api.CLOSE_CODE_BASE + reply.status)
+
+
+async def _send_error(session: SocketSession, problem: Problem, retry_after: str | None = None) -> None:
+    await session.send(api.Error(problem, int(retry_after or 0)))
+    session.socket.close(api.CLOSE_CODE_BASE + problem.status)
+
+
+def _handle(dialogue: Dialogue, message: bytes) -> None:
+    command = parse_command(message)
+    if isinstance(command, bytes):
+        dialogue.send(command)
+    elif isinstance(command, api.EndInput):
+        dialogue.end_input()
+    else:
+        raise _Cancelled
+
+
+def _translate(job: str, event: DialogueEvent) -> Iterator[api.GatewayMessage]:
+    match event:
+        case Compiled(found):
+            yield api.Compiled(job, found.seconds, found.diagnostics, found.main_class)
+        case Output(stream, offset, data):
+            name: Literal["stdout", "stderr"] = "stdout" if stream is Stream.STDOUT else "stderr"
+            output = partial(api.Output, job=job, run=0, stream=name, offset=offset)
+            try:
+                message = output(text=data.decode())
+            except UnicodeDecodeError:
+                message = output(base64=base64.b64encode(data).decode())
+            yield message
+        case Waiting(offset):
+            yield api.Waiting(job, offset)
+        case Restarted(reason):
+            yield api.Restarted(job, reason)
