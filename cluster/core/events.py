@@ -147,6 +147,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
             client waits for it; 0: as long as a client waits.
         lease: see `wire.messages.Submit`.
         interactive: the client sends standard input while the program runs (D1).
+        worker: see `wire.jobs.Job`.
     """
 
     request: int
@@ -161,6 +162,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
     run_s: float = 0.0
     lease: int = 0
     interactive: bool = False
+    worker: int = -1
 
 
 class InputArrived(msgspec.Struct, frozen=True):

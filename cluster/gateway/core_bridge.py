@@ -39,7 +39,7 @@ class JobResponse:
 
 @attrs.frozen(kw_only=True)
 class SubmitOptions:
-    """How a program is run; for the last three attributes see `RequestArrived`.
+    """How a program is run; for the last four attributes see `RequestArrived`.
 
     Attributes:
         read_cache, write_cache: whether a cached or in-flight result is acceptable (C3, C4), and whether the
@@ -62,6 +62,7 @@ class SubmitOptions:
     queue_s: float = 0.0
     run_s: float = 0.0
     lease: int = 0
+    worker: int = -1
 
 
 def ignore_cancellation(failure: Failure) -> None:
@@ -115,6 +116,7 @@ class CoreBridge:
                     queue_s=options.queue_s,
                     run_s=options.run_s,
                     lease=options.lease,
+                    worker=options.worker,
                     interactive=options.dialogue is not None,
                 )
             )

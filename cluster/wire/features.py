@@ -47,7 +47,7 @@ THREAD_STACK = "thread-stack"
 """Support for `Program.options.thread_stack_bytes`."""
 
 LARGE_INPUTS = "large-inputs"
-"""Support for inputs that consist of several uploads."""
+"""Support for inputs that consist of several uploads, and for `Job.worker`."""
 
 RETURNED_FILES = "returned-files"
 """Support for `Program.return_files`."""

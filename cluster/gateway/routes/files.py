@@ -232,9 +232,7 @@ class FileRoutes:
         shared = sum(
             upload.size for upload in uploads if upload.place == UploadTarget.FILES and not upload.jar
         )
-        allowed = PROGRAM_MAX
-        if has_large_input(program):  # it shares the capacity that frames have for jars
-            allowed += INPUT_MAX - sum(upload.size for upload in uploads if upload.jar)
+        allowed = PROGRAM_MAX + (INPUT_MAX if has_large_input(program) else 0)  # which is sent in parts
         tests: dict[int, int] = {0: 0}
         for upload in uploads:
             if upload.place == UploadTarget.FILES:

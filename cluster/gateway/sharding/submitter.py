@@ -37,7 +37,9 @@ from cluster.gateway.sharding.shards import (
     split_tests,
     with_points,
 )
+from cluster.gateway.sharding.transfers import next_batch, resends_max
 from cluster.limits import MIB
+from cluster.wire.features import has_large_input
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict, deterministic, varies
 
 BUSY_FACTOR = 2
@@ -49,9 +51,6 @@ SHARD_COUNTS_MAX = 4096
 
 CONTENTS_BYTES = 128 * MIB
 """Bytes of uploads that shards carry at once; further ones wait."""
-
-RESENDS_MAX = 2
-"""How often a shard is sent again because its worker lacks uploads."""
 
 BACKOFF_MIN_S = 0.1
 """The minimum backoff before a refused shard is retried."""
@@ -149,6 +148,7 @@ class _Shard:
         retry: the next attempt of a shard that was refused.
         dropped: its response is no longer needed.
         held: bytes of uploads that it carries.
+        worker: the worker that its large input is being sent to; -1: none.
     """
 
     tests: range
@@ -159,6 +159,7 @@ class _Shard:
     response: JobResponse | None = None
     dropped: bool = False
     held: int = 0
+    worker: int = -1
 
 
 class _Submission:
@@ -197,6 +198,7 @@ class _Submission:
             watch=None if progress is None else lambda update: progress.forward(shard.tests, update),
             queue_s=queue_s,
             run_s=run_s,
+            worker=shard.worker,
         )
         done = self._owner.core.submit(shard.program, options)
         shard.abandon = done.cancel
@@ -227,8 +229,8 @@ class _Submission:
             self._release_uploads(shard)
         if isinstance(result, Refusal):
             self._refused(shard, result)
-        elif result.missing and shard.resends < RESENDS_MAX:
-            self._add_contents(shard, result.missing)
+        elif result.missing and shard.resends < resends_max(shard.program):
+            self._add_contents(shard, result)
         elif is_whole(result):
             self._finish(result, response)
         else:
@@ -244,12 +246,16 @@ class _Submission:
         pause_s = max(refusal.retry_after_s, BACKOFF_MIN_S)
         shard.retry = self._owner.clock.callLater(pause_s, self._send, shard)
 
-    def _add_contents(self, shard: _Shard, missing: Sequence[str]) -> None:
+    def _add_contents(self, shard: _Shard, outcome: Outcome) -> None:
         """Send a shard again, with the uploads that its worker does not have.
 
-        Another worker may get it, which has others of them: then it is sent with all.
+        Another worker may get it, which has others of them: then it is sent with all. A large input goes to
+        one worker instead, part by part, so that neither this gateway nor the leader ever holds all of it.
         """
-        if shard.resends:
+        missing = outcome.missing
+        if has_large_input(shard.program):
+            shard.worker, missing = outcome.worker, next_batch(shard.program, missing)
+        elif shard.resends:
             missing = tuple({one.sha256: None for one in shard.program.uploads})
         size = sum({one.sha256: one.size for one in shard.program.uploads if one.sha256 in missing}.values())
 

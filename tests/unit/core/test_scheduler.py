@@ -6,6 +6,7 @@ from collections import Counter
 
 from hypothesis import given
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from cluster.config import WorkSettings
 from cluster.core.effects import Close, Level, Log
@@ -252,4 +253,23 @@ def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> 
         steps = scheduler.tick(float(second))
     assert frames(steps, Release, 10) == []
     assert scheduler.snapshot().done == 0
+    scheduler.validate()
+
+
+def test_w3_a_job_waits_for_its_preferred_worker_until_that_one_is_gone():
+    scheduler = leading(10, 11)
+
+    def submit_to_11(name):
+        frame = submit(name)
+        return assigned(
+            scheduler.receive(GATEWAY_CHANNEL, replace(frame, job=replace(frame.job, worker=11)), 1.0)
+        )
+
+    ((channel, _name),) = submit_to_11("first")
+    assert channel // 10 == 11
+    assert (submit_to_11("second"), submit_to_11("third")) == ([], [])
+    done = Finished(AttemptKey("first", 1, 1), outcome())
+    assert assigned(scheduler.receive(channel, done, 1.0)) == [(channel, "second")]
+    ((other, _name),) = assigned(scheduler.channel_closed(channel, "reset", 1.0))
+    assert other // 10 == 10
     scheduler.validate()

@@ -17,6 +17,7 @@ from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.sharding.shards import SHARD_BYTES_MAX, shard_id, shard_program, split_tests
 from cluster.gateway.sharding.submitter import BUSY_FACTOR, ShardingSubmitter
+from cluster.gateway.sharding.transfers import BATCH_BYTES
 from cluster.wire.jobs import (
     Compilation,
     Input,
@@ -426,3 +427,41 @@ def test_uploads_wait_until_there_is_capacity_for_them_in_memory(monkeypatch: py
     answer.cancel()
     failure_result_of(answer).trap(CancelledError)
     assert (scene.core.pending, scene.submissions.upload_budget.held) == (0, 0)
+
+
+def with_large_input(parts):
+    uploads = tuple(Upload("stdin", f"{number}" * 64, size=BATCH_BYTES) for number in range(parts))
+    return Program((Source("M.java", ""),), uploads=uploads)
+
+
+def test_a_large_input_goes_to_one_worker_part_by_part():
+    scene = Scene()
+    scene.files = {f"{number}" * 64: b"%d" % number for number in range(3)}
+    scene.submit(with_large_input(3))
+    hashes = tuple(scene.files)
+    for worker, missing in ((7, hashes), (7, hashes[1:]), (8, hashes), (8, hashes[1:]), (8, hashes[2:])):
+        scene.answer(scene.shards[-1], Outcome(Verdict.INTERNAL_ERROR, worker=worker, missing=missing))
+        assert scene.submissions.upload_budget.held == BATCH_BYTES
+    sent = [(shard.worker, *shard.program.contents) for shard in scene.shards]
+    assert sent == [(-1,), (7, b"0"), (7, b"1"), (8, b"0"), (8, b"1"), (8, b"2")]
+    assert set(scene.submissions.uploads_in_use) == set(hashes)
+    scene.answer(scene.shards[-1], Outcome(Verdict.OK, runs=(Run(Verdict.OK),)))
+    assert (scene.submissions.upload_budget.held, scene.submissions.uploads_in_use) == (0, {})
+
+
+def test_a_worker_that_stores_no_parts_ends_the_transfer():
+    scene = Scene()
+    scene.files = {f"{number}" * 64: b"" for number in range(2)}
+    answer = scene.submit(with_large_input(2))
+    while scene.core.pending:
+        assert len(scene.shards) < 20
+        scene.answer(scene.shards[-1], Outcome(Verdict.INTERNAL_ERROR, "lacks", missing=tuple(scene.files)))
+    assert outcome_of(answer).message == "lacks"
+
+
+def test_no_shard_has_more_tests_than_a_job_may():
+    program = Program((Source("M.java", ""),), inputs=(Input(),) * 1000)
+    scene = Scene(slots=1)
+    scene.submit(program)
+    assert [len(shard.program.inputs) for shard in scene.shards] == [100] * 10
+    assert len({shard.job_id for shard in scene.shards}) == 10

@@ -533,7 +533,14 @@ class Requests:
     ) -> Effects:
         size = program_bytes(program)
         incomplete = not self._inventory.is_known and may_need_libraries(program)
-        job = Job(event.job_id, self._me, program, event.progress, self._needs(program, event.interactive))
+        job = Job(
+            event.job_id,
+            self._me,
+            program,
+            event.progress,
+            self._needs(program, event.interactive),
+            worker=event.worker,
+        )
         tenant, share = event.tenant[:TENANT_MAX], min(max(event.share, 1), SHARE_MAX)
         if event.interactive:
             job = msgspec.structs.replace(job, progress=True, interactive=True, tenant=tenant)

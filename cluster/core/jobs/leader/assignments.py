@@ -304,7 +304,7 @@ class Assignments:
     def assign(self, now: float) -> None:
         """Give waiting jobs to ready workers, in circular order; fair queuing (W3, W4)."""
         queue = self._job_table.queue
-        # Jobs that must wait: every worker that could take them is still stopping an earlier run of them.
+        # Jobs that must wait for their preferred worker, or for the end of an earlier run of them.
         stopping: set[str] = set()
         while (
             not self._workers.all_busy()
@@ -312,7 +312,7 @@ class Assignments:
         ):
             state = self._job_table.jobs[job]
             assert state.request is not None
-            worker = self._workers.next_ready(job, state.request.job.needs)
+            worker = self._workers.next_ready(job, state.request.job.needs, NodeId(state.request.job.worker))
             if worker is None:
                 stopping.add(job)
                 continue

@@ -328,11 +328,15 @@ class Workers:
     def _sort_in(self, worker: Worker) -> None:
         worker.pool.set_ready(worker.node, ready=worker.ready() and worker.node not in self._suspects)
 
-    def next_ready(self, job: str, needs: Features = ()) -> Worker | None:
+    def next_ready(self, job: str, needs: Features = (), preferred: NodeId | None = None) -> Worker | None:
         """The next worker in circular id order that can take this job; the pointer moves on to it (W3).
 
-        One that still has an earlier, cancelled run of the same job is skipped until that has stopped.
+        One that still has an earlier, cancelled run of the same job is skipped until that has stopped. A job
+        waits for its `preferred` worker while that one is merely busy.
         """
+        worker = None if preferred is None else self._workers.get(preferred)
+        if worker is not None and self._is_available(worker, needs):
+            return worker if worker.ready() and job not in worker.attempts else None
         found = [
             next(
                 (node for node in pool.after(self._pointer) if job not in self._workers[node].attempts), None
@@ -346,6 +350,10 @@ class Workers:
             return None
         self._pointer = min(nodes, key=lambda node: (node <= start, node))
         return self._workers[self._pointer]
+
+    def _is_available(self, worker: Worker, needs: Features) -> bool:
+        is_out = worker.draining or worker.paused or worker.node in self._suspects
+        return bool(worker.slots) and not is_out and worker.pool.suits(needs)
 
     def any_ready(self, needs: Features = ()) -> bool:
         """Whether any worker can take a job with these needs."""
