@@ -118,6 +118,7 @@ lint: $(VENV)/.development ## style, types of the source, and the direction of i
 	$(BIN)/mypy
 	$(BIN)/lint-imports
 	$(BIN)/yamllint --strict .
+	$(BIN)/python -m frontend lint
 
 .PHONY: docs
 docs: $(VENV)/.development ## the documentation as a site, in build/site

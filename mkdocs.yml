@@ -45,6 +45,7 @@ nav:
   - Home: index.md
   - Compared with others: explanation/comparison.md
   - Tutorial: tutorial.md
+  - The playground: playground.md
   - For teachers: teachers.md
   - How to:
       - Run programs: how-to/run-programs.md
@@ -52,6 +53,7 @@ nav:
       - Grade a course: how-to/course.md
       - Use an existing assignment: how-to/assignments.md
       - Run a contest: how-to/contest.md
+      - Runnable code on a course page: how-to/embed.md
       - Python client: how-to/python.md
       - Let an assistant run Java: how-to/assistants.md
       - Tokens for clients: how-to/tokens.md

@@ -6,7 +6,6 @@ export {
   closeBrackets,
   closeBracketsKeymap,
   completeAnyWord,
-  insertCompletionText,
   pickedCompletion,
   snippetCompletion,
 } from "@codemirror/autocomplete";

@@ -68,7 +68,7 @@ class GatewaySite(NodeSite):
         )
         self._api = Api(self._gateway)
         gateway.jobs.on_response = self._gateway.record_response
-        self._page = Page()
+        self._page = Page(gateway.settings.cors_origins)
         self._interfaces = compat_interfaces(self._gateway)
         self._mcp = None
         if gateway.settings.mcp:

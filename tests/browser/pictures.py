@@ -16,14 +16,15 @@ from pathlib import Path
 
 from selenium.webdriver import Chrome
 
-from tests.browser.conftest import Page, start_chrome
+from frontend import bundle
+from tests.browser.conftest import start_chrome
+from tests.browser.pages import Dashboard, Playground, list_errors, prefer_theme, resize
 from tests.documentation.reference import DOCS
 from tests.integration.live import Live, eventually, live_cluster
 
-WIDE, NARROW = (1300, 1010), (390, 1500)
+WIDE, NARROW, DASHBOARD = (1280, 680), (375, 667), (1280, 800)
 LOAD_S = 40.0
-PEERS = 5
-EXAMPLE = "Output as it comes"
+PEERS = 3
 
 SOURCE = 'public class A {{ public String run() {{ return "{number}"; }} }}'
 BROKEN = "public class A {{ int x = {number} }}"
@@ -31,31 +32,36 @@ BROKEN = "public class A {{ int x = {number} }}"
 
 def main() -> None:
     """Write the screenshots."""
+    bundle.build()
     with (
         tempfile.TemporaryDirectory() as place,
         browser() as chrome,
         live_cluster(Path(place) / "c", peers=PEERS) as cluster,
     ):
-        page = Page(chrome, f"http://127.0.0.1:{cluster.http_port}/")
+        url = f"http://127.0.0.1:{cluster.http_port}/"
         say("load")
         load(cluster)
-        page.open()
-        page.complaints()  # drop those about `/livez`, which `open` loads first and which is no page
-        page.choose("examples", "An error to find")
-        assert page.run() == "Does not compile"
+        resize(chrome, *WIDE)
+        page = Playground.visit(chrome, url)
+        page.example("Classes and a failing test")
+        page.run("Test")
+        page.get("#tests .failed .link").click()
         picture(chrome, "light", WIDE, "page-light")
-        page.choose("examples", EXAMPLE)
-        say("a program, and the leader's end")
-        page.start()
-        page.until(lambda: "▪" in page.text("#outputs pre.stdout"), "its first line")
-        before = cluster.leader()
-        assert cluster.command("kill", "leader").code == 0
-        eventually(lambda: cluster.leader() not in {None, before}, "another leads")
-        page.until(lambda: page.settled() and page.get("verdict").text == "OK", "it ends well")
-        page.until(lambda: "bad" in page.rows().values(), "the page shows who failed")
+        page.example("Guessing game")
+        page.paste(page.code().replace("new Random()", "new Random(7)"))
+        page.click("Run")
+        for guess in ("50", "25", "40"):
+            page.answer(guess)
+        page.wait_for("#verdict", "Waiting for input")
         picture(chrome, "dark", WIDE, "page-dark")
         picture(chrome, "light", NARROW, "page-narrow")
-        assert page.complaints() == []
+        resize(chrome, *DASHBOARD)
+        dashboard = Dashboard.visit(chrome, url)
+        assert cluster.command("kill", "leader").code == 0
+        dashboard.until(lambda: {"bad", "lead"} <= set(dashboard.rows().values()), "another node leads")
+        dashboard.wait_for("#state", "Serving")
+        picture(chrome, "light", DASHBOARD, "dashboard")
+        assert list_errors(chrome) == []
 
 
 @contextlib.contextmanager
@@ -92,12 +98,9 @@ def load(cluster: Live) -> None:
 
 def picture(chrome: Chrome, theme: str, size: tuple[int, int], name: str) -> None:
     """Save a screenshot of the page for a user whose browser prefers that theme."""
-    width, height = size
-    preference = {"features": [{"name": "prefers-color-scheme", "value": theme}]}
-    chrome.execute_cdp_cmd("Emulation.setEmulatedMedia", preference)
+    prefer_theme(chrome, theme)
     chrome.execute_cdp_cmd("Emulation.setScrollbarsHidden", {"hidden": True})
-    metrics = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
-    chrome.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
+    resize(chrome, *size)
     chrome.execute_script("window.scrollTo(0, 0)")
     moving = "return document.getAnimations().some(one => one instanceof CSSTransition)"
     eventually(lambda: not chrome.execute_script(moving), "the colours are those of the theme")

@@ -165,7 +165,7 @@ def figures(cluster: Live, count: int, say: Callable[[str], None] = lambda _line
         ("silent connections", 0, gateway, b""),
         ("requests that trickle", 0, gateway, TRICKLED),
         ("bodies that never come", 0, gateway, TRICKLED + b"y\r\nContent-Length: 900000\r\n\r\nclass"),
-        ("answers that nobody reads", 0, gateway, b"GET /pages/page.css HTTP/1.1\r\nHost: g\r\n\r\n" * 50),
+        ("answers that nobody reads", 0, gateway, b"GET /pages/runner.js HTTP/1.1\r\nHost: g\r\n\r\n" * 50),
         ("TLS without a word", 1, peer, b""),
         ("TLS that never ends", 1, peer, b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03"),
     ):

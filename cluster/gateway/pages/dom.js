@@ -1,40 +1,75 @@
-// What all parts of the page share. Whatever comes from outside reaches the page as text only, never as markup.
+// DOM helpers. Strings always become text nodes, never markup.
 
-export const $ = (id) => document.getElementById(id);
-export const el = (name, attributes = {}, ...inside) => {
-  const made = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-  made.append(...inside);
-  return made;
-};
-export const svg = (name, attributes = {}, text = "") => {
-  const made = document.createElementNS("http://www.w3.org/2000/svg", name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, value);
-  made.textContent = text;
-  return made;
-};
-export const time = (seconds) =>
-  seconds < 0.9995 ? `${(seconds * 1000).toFixed(seconds < 0.00995 ? 1 : 0)} ms` : `${seconds.toFixed(2)} s`;
+/** @typedef {Record<string, string | number | boolean>} Attributes */
 
-let toastTimer;
-export function toast(text) {
-  $("toast").textContent = text;
-  $("toast").classList.add("shown");
-  clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => $("toast").classList.remove("shown"), 2500 + 60 * text.length); // the time to read it
+/**
+ * @template {Element} T
+ * @param {T} element
+ * @param {Attributes} attributes
+ * @param {(Node | string)[]} children
+ */
+function fill(element, attributes, children) {
+  for (const [key, value] of Object.entries(attributes)) {
+    if (value !== false) element.setAttribute(key, value === true ? "" : String(value));
+  }
+  element.append(...children);
+  return element;
 }
 
-// Ask again `every` milliseconds, but never while an answer is awaited, and not while nobody looks.
-export function poll(every, ask) {
-  const round = async () => {
-    if (!document.hidden) await ask().catch(() => {});
-    setTimeout(round, every);
-  };
-  round();
+/**
+ * @template {keyof HTMLElementTagNameMap} K
+ * @param {K} name
+ * @param {Attributes} attributes
+ * @param {(Node | string)[]} children
+ */
+export const el = (name, attributes = {}, ...children) =>
+  fill(document.createElement(name), attributes, children);
+
+/** @type {(name: string, attributes?: Attributes, ...children: (Node | string)[]) => SVGElement} */
+export const svg = (name, attributes = {}, ...children) =>
+  fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
+
+/** @param {string} id */
+export const $ = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+/** @type {(attributes: Attributes, action: () => unknown, ...children: (Node | string)[]) => HTMLButtonElement} */
+export function button(attributes, action, ...children) {
+  const element = el("button", { type: "button", ...attributes }, ...children);
+  element.addEventListener("click", () => action());
+  return element;
 }
 
-export async function get(path) {
-  const answer = await fetch(path, { signal: AbortSignal.timeout(4000), headers: { Accept: "application/json" } });
-  if (!answer.ok) throw new Error(`${path}: ${answer.status}`);
-  return answer;
+const ICONS = {
+  run: "M5 3v10l8-5z",
+  stop: "M4 4h8v8H4z",
+  test: "M6 2h4M6.7 2v4.3L3 13.5h10L9.3 6.3V2M4.8 10h6.4",
+  add: "M8 3v10M3 8h10",
+  rename: "M2.5 13.5l.7-3.2L11 2.5 13.5 5l-7.8 7.8zM9.5 4l2.5 2.5",
+  remove: "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5l.7 9h6.6l.7-9",
+  close: "M4 4l8 8M12 4l-8 8",
+  check: "M3 8.5l3.3 3.3L13 4.5",
+  skip: "M4 8h8",
+  down: "M4.5 6.5L8 10l3.5-3.5",
+  download: "M8 2.5v8M4.5 7L8 10.5 11.5 7M3 13.5h10",
+  share: "M6.5 9.5l3-3M7 4.5l1-1a3.18 3.18 0 014.5 4.5l-1 1M9 11.5l-1 1A3.18 3.18 0 013.5 8l1-1",
+};
+
+/** @param {keyof typeof ICONS} name */
+export const icon = (name) =>
+  svg(
+    "svg",
+    { class: `icon ${name}`, viewBox: "0 0 16 16", "aria-hidden": "true" },
+    svg("path", { d: ICONS[name] }),
+  );
+
+/** @type {(name: keyof typeof ICONS, label: string, action: () => unknown) => HTMLButtonElement} */
+export const iconButton = (name, label, action) =>
+  button({ class: "plain square", "aria-label": label, title: label }, action, icon(name));
+
+/** Offer bytes as a download. The media type keeps a browser from rendering them.
+ * @type {(name: string, content: BlobPart) => void} */
+export function download(name, content) {
+  const href = URL.createObjectURL(new Blob([content], { type: "application/octet-stream" }));
+  el("a", { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

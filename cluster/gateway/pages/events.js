@@ -1,27 +1,21 @@
-// Server-sent events from an answer's body: EventSource can neither send a program nor a token.
+// Server-sent events from a response body: EventSource can send neither a program nor a token.
 
-export async function* events(body) {
-  const decoder = new TextDecoder();
+/** @param {ReadableStream<BufferSource>} body */
+export async function* readEvents(body) {
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
-  for await (const bytes of chunks(body)) {
-    rest += decoder.decode(bytes, { stream: true });
-    const blocks = rest.split("\n\n");
-    rest = blocks.pop();
-    for (const block of blocks) {
-      const fields = Object.fromEntries(block.split("\n").filter((line) => !line.startsWith(":")).map((line) => {
-        const at = line.indexOf(": ");
-        return [line.slice(0, at), line.slice(at + 2)];
-      }));
-      if (fields.event) yield { name: fields.event, data: JSON.parse(fields.data) };
-    }
-  }
-}
-
-// A stream is iterable in some browsers only.
-async function* chunks(body) {
-  const reader = body.getReader();
   try {
-    for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const blocks = (rest + part.value).split("\n\n");
+      rest = blocks.pop() ?? "";
+      for (const block of blocks) {
+        const lines = block.split("\n");
+        const [type, data] = ["event: ", "data: "].map((key) =>
+          lines.find((line) => line.startsWith(key))?.slice(key.length),
+        );
+        if (type && data) yield { ...JSON.parse(data), type };
+      }
+    }
   } finally {
     reader.cancel().catch(() => {});
   }

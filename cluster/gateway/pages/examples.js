@@ -1,20 +1,151 @@
-// Programs to begin with.
+// The projects of the menu "Examples". A first visit shows the first one.
 
-export const EXAMPLES = {
-  "Hello": { source: `public class Hello {
-    public String run() {
-        return "Hello from Java " + Runtime.version().feature() + ", somewhere in the cluster";
+import { fileNameFor } from "./java-text.js";
+import { parseProject } from "./project.js";
+
+/** @type {(sources: string[], fields?: object) => Project} */
+const project = (sources, fields = {}) =>
+  parseProject({ files: sources.map((text) => ({ name: fileNameFor(text), text })), ...fields });
+
+export const BLANK = project([
+  `public class Main {
+    public static void main(String[] args) {
+        
     }
 }
-` },
-  "Records and streams": { source: `import java.util.List;
+`,
+]);
 
-/** Several types in one file; the one public class is started. */
+export const EXAMPLES = {
+  "Hello, world": project([
+    `public class Hello {
+    public static void main(String[] args) {
+        System.out.println("Hello from Java " + Runtime.version().feature() + "!");
+    }
+}
+`,
+  ]),
+  "Guessing game": project([
+    `import java.util.Random;
+import java.util.Scanner;
+
+public class Guess {
+    public static void main(String[] args) {
+        int secret = new Random().nextInt(100) + 1;
+        Scanner in = new Scanner(System.in);
+        System.out.println("I am thinking of a number from 1 to 100.");
+
+        for (int tries = 1; ; tries++) {
+            System.out.print("Your guess: ");
+            int guess = in.nextInt();
+            if (guess == secret) {
+                System.out.println("Correct! Tries: " + tries);
+                break;
+            }
+            System.out.println(guess < secret ? "Too low." : "Too high.");
+        }
+    }
+}
+`,
+  ]),
+  "Classes and a failing test": project([
+    `/** Press Test: one test fails. Can you fix Account? */
+public class Bank {
+    public static void main(String[] args) {
+        Account account = new Account(100);
+        account.deposit(50);
+        account.withdraw(30);
+        System.out.println("Balance: " + account.balance());
+    }
+}
+`,
+    `public class Account {
+    private int balance;
+
+    public Account(int balance) {
+        this.balance = balance;
+    }
+
+    public void deposit(int amount) {
+        balance += amount;
+    }
+
+    public void withdraw(int amount) {
+        if (amount > balance) {
+            throw new IllegalArgumentException("not enough money");
+        }
+        balance += amount;
+    }
+
+    public int balance() {
+        return balance;
+    }
+}
+`,
+    `import static org.junit.jupiter.api.Assertions.*;
+
+import org.junit.jupiter.api.Test;
+
+class AccountTest {
+    private final Account account = new Account(100);
+
+    @Test
+    void depositAddsMoney() {
+        account.deposit(50);
+        assertEquals(150, account.balance());
+    }
+
+    @Test
+    void withdrawTakesMoney() {
+        account.withdraw(30);
+        assertEquals(70, account.balance());
+    }
+
+    @Test
+    void overdraftIsRefused() {
+        assertThrows(IllegalArgumentException.class, () -> account.withdraw(101));
+    }
+}
+`,
+  ]),
+  "Draw a picture": project([
+    `import java.awt.Color;
+import java.awt.Graphics2D;
+import java.awt.RenderingHints;
+import java.awt.image.BufferedImage;
+import java.io.File;
+import java.io.IOException;
+import javax.imageio.ImageIO;
+
+/** Images that a program writes appear below its output. */
+public class Sunflower {
+    public static void main(String[] args) throws IOException {
+        var image = new BufferedImage(360, 360, BufferedImage.TYPE_INT_RGB);
+        Graphics2D pen = image.createGraphics();
+        pen.setRenderingHint(RenderingHints.KEY_ANTIALIASING, RenderingHints.VALUE_ANTIALIAS_ON);
+        for (int seed = 0; seed < 600; seed++) {
+            double angle = Math.toRadians(137.508) * seed;
+            double radius = 6.8 * Math.sqrt(seed);
+            int x = (int) (176 + radius * Math.cos(angle));
+            int y = (int) (176 + radius * Math.sin(angle));
+            pen.setColor(Color.getHSBColor(0.02f + seed / 4500f, 0.85f, 1));
+            pen.fillOval(x, y, 8, 8);
+        }
+        ImageIO.write(image, "png", new File("sunflower.png"));
+        System.out.println("600 seeds planted");
+    }
+}
+`,
+  ]),
+  "Records and streams": project([
+    `import java.util.Comparator;
+import java.util.stream.Stream;
+
 public class Shapes {
-    public String run() {
-        return List.of(new Circle(1), new Square(2)).stream()
-                .map(shape -> "%s has area %.2f".formatted(shape, shape.area()))
-                .reduce("", (left, right) -> left + right + "\\n");
+    public static void main(String[] args) {
+        Stream.of(new Square(2), new Circle(1))
+                .sorted(Comparator.comparing(Shape::area))
+                .forEach(shape -> System.out.printf("%s has area %.2f%n", shape, shape.area()));
     }
 }
 
@@ -33,10 +164,13 @@ record Square(double side) implements Shape {
         return side * side;
     }
 }
-` },
-  "Arguments and input": { source: `import java.util.Scanner;
+`,
+  ]),
+  "Arguments and input": project(
+    [
+      `import java.util.Scanner;
 
-/** Reads numbers from standard input, and greets whom its arguments name. */
+/** Its arguments and its input are prepared below the console. */
 public class Sum {
     public static void main(String[] args) {
         System.out.println("Hello, " + String.join(" and ", args) + "!");
@@ -48,46 +182,55 @@ public class Sum {
         System.out.println("The sum is " + sum);
     }
 }
-`, args: 'Ada "Grace Hopper"', stdin: "3 4\n35\n" },
-  "Output as it comes": { source: `/** Kill its worker, or the leader, while it counts: the cluster goes on. */
-public class Countdown {
+`,
+    ],
+    { args: 'Ada "Grace Hopper"', stdin: "3 4\n35\n" },
+  ),
+  "Countdown in colour": project([
+    `public class Countdown {
+    static final String RESET = "\\u001B[0m";
+
     public static void main(String[] args) throws InterruptedException {
-        for (int left = 8; left > 0; left--) {
-            System.out.print(left + " " + "▪".repeat(left) + "\\n");
-            Thread.sleep(700);
+        for (int left = 6; left > 0; left--) {
+            String colour = "\\u001B[3" + left + "m";
+            System.out.println(left + " " + colour + "■".repeat(left) + RESET);
+            Thread.sleep(500);
         }
-        System.out.println("lift-off");
+        System.out.println("Lift-off!");
     }
 }
-` },
-  "An error to find": { source: `import java.util.ArrayList;
-
+`,
+  ]),
+  "Errors to fix": project([
+    `/** The editor marks three errors. For the first one, it offers a fix. */
 public class Mistakes {
     public static void main(String[] args) {
         var names = new ArrayList<String>();
-        names.add(42);
+        names.add("Ada");
+        int count = "one";
         for (String name : names) {
             System.out.println(nane.toUpperCase());
         }
     }
 }
-` },
-  "An exception": { source: `public class Boom {
+`,
+  ]),
+  "An exception": project([
+    `/** Run it, then click a line of the stack trace. */
+public class Average {
     public static void main(String[] args) {
-        System.out.println("so far, so good");
-        int[] few = new int[3];
-        few[3] = 1;
+        System.out.println(average(new int[] {2, 4, 9}));
+        System.out.println(average(new int[] {}));
     }
-}
-` },
-  "It never ends": { source: `/** The cluster stops it and says which limit it passed. */
-public class Endless {
-    public static void main(String[] args) {
-        System.out.println("still here");
-        while (true) {
-            Thread.onSpinWait();
+
+    static int average(int[] numbers) {
+        int sum = 0;
+        for (int number : numbers) {
+            sum += number;
         }
+        return sum / numbers.length;
     }
 }
-` },
+`,
+  ]),
 };

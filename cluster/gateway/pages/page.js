@@ -1,34 +1,197 @@
-// The gateway's page. No build step: these modules are what runs.
+// The gateway's playground page: a playground with examples, files from disk, share links and the JDK choice.
 
-import { charts } from "/pages/charts.js";
-import { cluster } from "/pages/cluster.js";
-import { $, poll } from "/pages/dom.js";
-import "/pages/files.js";
-import { runtimes } from "/pages/java.js";
-import { logs } from "/pages/logs.js";
-import { run } from "/pages/run.js";
-import { load } from "/pages/share.js";
+import { menu } from "./dialogs.js";
+import { bytesOf, checkSize, downloadProject, listDropped, openFiles } from "./disk.js";
+import { $, button, el, icon } from "./dom.js";
+import { BLANK, EXAMPLES } from "./examples.js";
+import { Gateway, OWN_URL } from "./gateway.js";
+import { setUpHeader } from "./header.js";
+import { mount } from "./mount.js";
+import { Playground } from "./playground.js";
+import { parseProject } from "./project.js";
+import { SavedProjects } from "./saved.js";
+import { fromFragment, PREFIX, toFragment } from "./share.js";
+import { count, decodeText, messageOf } from "./text.js";
 
-const THEMES = ["auto", "light", "dark"];
-function setTheme(name) {
-  document.documentElement.dataset.theme = name;
-  $("theme-name").textContent = name;
-  localStorage.setItem("theme", name);
-}
-setTheme(localStorage.getItem("theme") ?? "auto");
-$("theme").addEventListener("click", () =>
-  setTheme(THEMES[(THEMES.indexOf(document.documentElement.dataset.theme) + 1) % THEMES.length]));
+const gateway = new Gateway(OWN_URL);
+setUpHeader(gateway);
+const { parent, plain, createEditor } = await mount($("host"), "page");
+const originals = [...Object.values(EXAMPLES), BLANK];
+const playground = new Playground({ parent, gateway, saved: new SavedProjects(""), originals, createEditor });
+const { notice, workspace } = playground;
 
-$("run").addEventListener("click", run);
-document.addEventListener("keydown", (event) => {
-  if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) {
-    event.preventDefault();
-    run();
+/** @param {Promise<import("./disk.js").Chosen[]> | import("./disk.js").Chosen[]} chosen */
+async function open(chosen) {
+  try {
+    const { files, whole, skipped } = await openFiles(await chosen);
+    const { project } = playground;
+    const fresh = whole || (!playground.modified && files.some(({ name }) => name.endsWith(".java")));
+    const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
+    checkSize([...kept, ...files].map((file) => bytesOf(file).length));
+    const next = fresh
+      ? { files, java: project.java }
+      : { ...project, files: [...kept, ...files], active: files[0].name };
+    const note = skipped ? ` Skipped ${count(skipped, "hidden or generated file")}.` : "";
+    if (fresh || kept.length < project.files.length) {
+      const replaced = playground.modified ? ` Your ${fresh ? "project" : "version"} was replaced.` : "";
+      playground.replace(parseProject(next), `Opened ${count(files.length, "file")}.${note}${replaced}`);
+    } else workspace.load(parseProject(next));
+  } catch (error) {
+    notice.show(`Nothing was opened: ${messageOf(error)}.`, { error: true });
   }
+}
+
+/** @param {Record<string, string | boolean>} attributes */
+function filePicker(attributes) {
+  const input = el("input", { type: "file", hidden: true, ...attributes });
+  input.addEventListener("change", async () => {
+    const chosen = [...(input.files ?? [])].map((file) => ({
+      name: file.webkitRelativePath || file.name,
+      file,
+    }));
+    if (chosen.length) await open(chosen);
+    input.value = ""; // so that the same file can be chosen again
+  });
+  return input;
+}
+
+/** @type {(field: HTMLTextAreaElement, file: File) => Promise<void>} */
+async function dropInput(field, file) {
+  try {
+    checkSize([file.size]);
+    field.value = decodeText(new Uint8Array(await file.arrayBuffer()));
+    field.dispatchEvent(new Event("input"));
+  } catch (error) {
+    notice.show(`${file.name} can't be opened: ${messageOf(error)}.`, { error: true });
+  }
+}
+
+async function share() {
+  try {
+    history.replaceState(null, "", await toFragment(playground.project));
+  } catch (error) {
+    notice.show(`This project can't be shared: ${messageOf(error)}. Download it instead.`, { error: true });
+    return;
+  }
+  try {
+    await navigator.clipboard.writeText(location.href);
+    notice.show("Link copied. It contains the whole project as it is now.");
+  } catch {
+    notice.show("Copy the link from the address bar. It contains the whole project as it is now.");
+  }
+}
+
+async function followLink() {
+  const { hash } = location;
+  if (!hash.startsWith(PREFIX)) return;
+  try {
+    playground.replace(await fromFragment(hash));
+    history.replaceState(null, "", hash); // until the project is changed
+  } catch {
+    notice.show("The project in this link can't be read. The link may be incomplete.", { error: true });
+  }
+}
+
+const javaChoice = el("select", { id: "java", "aria-label": "JDK" });
+/** @type {Runtimes | null} */
+let runtimes = null;
+
+/** A project from a link may ask for a JDK that this cluster lacks: the choice shows it too. */
+function showJavaChoice() {
+  const { java } = playground.project;
+  const offered = [...new Set(runtimes?.runtimes.map(({ version }) => Number.parseInt(version, 10)))];
+  const standard = runtimes?.default_java ?? (offered.length === 1 ? offered[0] : null);
+  const others = new Set([
+    ...offered.filter((release) => release !== standard),
+    ...(java ? [Number(java)] : []),
+  ]);
+  javaChoice.replaceChildren(
+    el(
+      "option",
+      { value: "" },
+      standard ? `Java ${standard}${others.has(standard) ? " (default)" : ""}` : "Default Java",
+    ),
+    ...[...others]
+      .sort((one, other) => one - other)
+      .map((release) => el("option", { value: release }, `Java ${release}`)),
+  );
+  javaChoice.value = java;
+}
+
+async function loadRuntimes() {
+  runtimes = await gateway.json("v1/runtimes").catch(() => runtimes);
+  showJavaChoice();
+}
+
+const pickFiles = filePicker({ id: "pick-files", multiple: true });
+const pickFolder = filePicker({ id: "pick-folder", webkitdirectory: true });
+/** @param {Project} project */
+const startFrom = (project) => playground.replace({ ...project, java: playground.project.java });
+
+playground.toolbar.append(
+  javaChoice,
+  el("span", { class: "gap" }),
+  menu("Examples", () => Object.entries(EXAMPLES).map(([name, project]) => [name, () => startFrom(project)])),
+  menu("Project", () => {
+    /** @type {[string, () => unknown][]} */
+    const items = [
+      ["New project", () => startFrom(BLANK)],
+      ["Open files or a zip…", () => pickFiles.click()],
+      ["Open a folder…", () => pickFolder.click()],
+      ["Download", () => downloadProject(playground.project)],
+    ];
+    if (playground.canRestore) items.push(["Restore an earlier project", () => playground.restore()]);
+    return items;
+  }),
+  button({ class: "plain" }, share, icon("share"), "Share"),
+  pickFiles,
+  pickFolder,
+);
+
+javaChoice.addEventListener("change", () => {
+  playground.project.java = javaChoice.value;
+  workspace.changed();
+});
+workspace.addEventListener("change", () => {
+  // A reload must not bring back the project of the link.
+  if (location.hash) history.replaceState(null, "", location.pathname + location.search);
+  if (javaChoice.value !== playground.project.java) showJavaChoice();
+});
+playground.runner.addEventListener("state", () => {
+  if (!runtimes?.runtimes.length && !playground.runner.running) loadRuntimes(); // the cluster was still starting
+});
+window.addEventListener("hashchange", followLink);
+document.addEventListener("keydown", (event) => {
+  if (event.target !== $("host")) playground.handleShortcut(event);
+});
+document.addEventListener("dragover", (event) => {
+  if (event.dataTransfer?.types.includes("Files")) event.preventDefault();
+});
+// In the capture phase, or the editor would insert the file's text.
+document.addEventListener(
+  "drop",
+  (event) => {
+    if (!event.dataTransfer?.files.length) return;
+    event.preventDefault();
+    event.stopPropagation();
+    const [target] = event.composedPath();
+    if (target instanceof HTMLTextAreaElement && target.id === "stdin")
+      dropInput(target, event.dataTransfer.files[0]);
+    else open(listDropped(event.dataTransfer));
+  },
+  true,
+);
+$("skip").addEventListener("click", (event) => {
+  event.preventDefault();
+  workspace.focus();
 });
 
-load();
-poll(1000, cluster);
-poll(2000, charts);
-poll(2000, async () => { if ($("log-live").checked) await logs(); });
-poll(15000, runtimes);
+showJavaChoice();
+loadRuntimes();
+await followLink();
+workspace.check();
+if (plain && !notice.element.children.length) {
+  notice.show(
+    "This is a plain text area: the code editor was not downloaded when this server was installed.",
+  );
+}

@@ -1,14 +1,18 @@
-"""The web page: files of the package, sent with headers that keep foreign content out."""
+"""The web pages: files of the package, sent with headers that keep foreign content out."""
 
 from __future__ import annotations
 
+import gzip
+import hashlib
 from collections.abc import Iterable
+from functools import cache
 from http import HTTPStatus
 from importlib.resources import files
 from pathlib import PurePath
 
+import attrs
 from werkzeug.datastructures import MIMEAccept
-from werkzeug.http import parse_accept_header
+from werkzeug.http import parse_accept_header, parse_etags
 
 from twisted.web.server import Request
 
@@ -17,12 +21,13 @@ from cluster.gateway.routes.endpoint import Endpoint
 
 POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; "
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+    "base-uri 'none'; form-action 'none'; frame-ancestors {ancestors}"
 )
 """This policy forbids content from other sites and inline code, so that a program's output can't become part
 of the page.
 """
 
+_NO_FRAMES = POLICY.format(ancestors="'none'")
 _HTML = "text/html"
 
 _POINTER = (
@@ -31,34 +36,82 @@ _POINTER = (
     "shows a web page at this address.\n"
 )
 
+_TYPES = {".css": "text/css", ".js": "text/javascript", ".txt": "text/plain"}
 
-_TYPES = {".css": "text/css", ".js": "text/javascript"}
+
+@attrs.frozen
+class _Asset:
+    """A file with its media type, its compressed form and its entity tag."""
+
+    media_type: str
+    body: bytes
+    compressed: bytes
+    tag: str
+
+
+@cache
+def _read_files() -> dict[str, bytes]:
+    """Read the pages' files, and the bundle of libraries if the build made it (see `frontend`)."""
+    folder = files("cluster.gateway").joinpath("pages")
+    folders = [one for one in (folder, folder.joinpath("bundle")) if one.is_dir()]
+    return {file.name: file.read_bytes() for one in folders for file in one.iterdir() if file.is_file()}
+
+
+@cache
+def _prepare_asset(name: str) -> _Asset:
+    body = _read_files()[name]
+    media_type = f"{_TYPES[PurePath(name).suffix]}; charset=utf-8"
+    return _Asset(media_type, body, gzip.compress(body, 6, mtime=0), hashlib.sha256(body).hexdigest()[:32])
 
 
 class Page:
-    """The endpoints of the web page: `/`, and below `/pages/` its style sheets and scripts."""
+    """The playground at `/`, the dashboard, and below `/pages/` their style sheets and scripts.
 
-    def __init__(self) -> None:
-        folder = files("cluster.gateway").joinpath("pages")
-        self._files = {file.name: file.read_bytes() for file in folder.iterdir() if file.is_file()}
+    Pages of `origins`, which may call the gateway, may also show the playground in a frame.
+    """
+
+    def __init__(self, origins: Iterable[str] = ()) -> None:
+        self._files = _read_files()
+        self._playground_policy = POLICY.format(ancestors=" ".join(origins) or "'none'")
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (("/", "GET", self.index), ("/pages/<name>", "GET", self.asset))
+        return (
+            ("/", "GET", self.index),
+            ("/dashboard", "GET", self.dashboard),
+            ("/pages/<name>", "GET", self.asset),
+        )
 
     async def index(self, request: Request) -> Reply:
-        """Return the page to clients that ask for HTML, and a line of text to all others."""
+        """Return the playground to clients that ask for HTML, and a line of text to all others."""
         accept = parse_accept_header(request.getHeader("Accept"), MIMEAccept)
         if accept.best_match(["text/plain", _HTML], "text/plain") != _HTML:
             return Reply(HTTPStatus.OK, _POINTER.encode(), TEXT, {"Vary": "Accept"})
-        return self._file("index.html", _HTML, {"Vary": "Accept"})
+        return self._page(
+            "index.html", {"Content-Security-Policy": self._playground_policy, "Vary": "Accept"}
+        )
 
-    async def asset(self, _request: Request, name: str) -> Reply:
-        """Return a style sheet or a script of the page."""
-        kind = _TYPES.get(PurePath(name).suffix)
-        if kind is None or name not in self._files:
+    async def dashboard(self, _request: Request) -> Reply:
+        return self._page("dashboard.html", {"Content-Security-Policy": _NO_FRAMES})
+
+    async def asset(self, request: Request, name: str) -> Reply:
+        """Return a style sheet, a script or the licences. Every site may load them: they hold no data."""
+        if PurePath(name).suffix not in _TYPES or name not in self._files:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "the web page has no such file")
-        return self._file(name, kind)
+        asset = _prepare_asset(name)
+        headers = {
+            "Content-Security-Policy": _NO_FRAMES,
+            "Access-Control-Allow-Origin": "*",
+            "Cache-Control": "no-cache",  # revalidated, so that a page never mixes two releases
+            "ETag": f'W/"{asset.tag}"',
+            "Vary": "Accept-Encoding",
+        }
+        if parse_etags(request.getHeader("If-None-Match")).contains_weak(asset.tag):
+            return Reply(HTTPStatus.NOT_MODIFIED, b"", asset.media_type, headers)
+        if parse_accept_header(request.getHeader("Accept-Encoding")).quality("gzip"):
+            headers["Content-Encoding"] = "gzip"
+            return Reply(HTTPStatus.OK, asset.compressed, asset.media_type, headers)
+        return Reply(HTTPStatus.OK, asset.body, asset.media_type, headers)
 
-    def _file(self, name: str, kind: str, headers: dict[str, str] | None = None) -> Reply:
-        policy = {"Content-Security-Policy": POLICY, "Referrer-Policy": "no-referrer", **(headers or {})}
-        return Reply(HTTPStatus.OK, self._files[name], f"{kind}; charset=utf-8", policy)
+    def _page(self, name: str, headers: dict[str, str]) -> Reply:
+        headers = {"Referrer-Policy": "no-referrer", **headers}
+        return Reply(HTTPStatus.OK, self._files[name], f"{_HTML}; charset=utf-8", headers)

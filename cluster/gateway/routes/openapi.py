@@ -270,12 +270,20 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                 {"200": _raw("The form depends on `Accept`.", _TEXT, "text/html")},
             )
         },
+        "/dashboard": {
+            "get": _operation(
+                "dashboard", "Show the cluster's dashboard.", {"200": _raw("A web page.", "text/html")}
+            )
+        },
         "/pages/{name}": {
             "parameters": [_parameter("path", "name", {"type": "string"}, required=True)],
             "get": _operation(
                 "pagePart",
                 "Return a file of the web page.",
-                {"200": _raw("A style sheet or a script.", "text/css", "text/javascript")},
+                {
+                    "200": _raw("A style sheet, a script or licences.", "text/css", "text/javascript", _TEXT),
+                    "304": {"description": "The file has the tag in `If-None-Match`."},
+                },
                 (404,),
             ),
         },

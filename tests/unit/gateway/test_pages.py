@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 from typing import Any
@@ -10,11 +11,13 @@ import attrs
 import pytest
 
 from twisted.internet.defer import Deferred, fail
+from twisted.web.test.requesthelper import DummyRequest
 
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.logs import FOLLOWERS_MAX
 from cluster.gateway.routes import cluster_info
 from cluster.gateway.routes.app import node_resource
+from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.peer_logs import PEER_TIMEOUT_S
 from cluster.ids import Role, State, Status
 from tests.support.deferreds import success_result_of
@@ -226,30 +229,43 @@ def test_the_front_page_points_to_the_endpoints(gateway: Gateway) -> None:
     assert body.count(b"\n") == 1
 
 
-def test_a_browser_gets_the_page_and_nothing_from_elsewhere(gateway: Gateway) -> None:
+@pytest.mark.parametrize("start", ["/", "/dashboard"])
+def test_a_browser_gets_the_page_and_nothing_from_elsewhere(gateway: Gateway, start: str) -> None:
     """Every file that the page names is served by this node, and its policy allows no other source."""
-    response, body = gateway.fetch(
-        "GET", "/", headers={"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
-    )
+    response, body = gateway.fetch("GET", start, headers={"Accept": "text/html,*/*;q=0.8"})
     assert header(response, "Content-Type") == "text/html; charset=utf-8"
-    assert header(response, "Vary") == "Accept"
+    assert header(response, "Vary") == ("Accept" if start == "/" else None)
+    policy = header(response, "Content-Security-Policy") or ""
+    assert re.fullmatch("default-src 'none';.* frame-ancestors 'none'", policy)
+    assert "unsafe" not in policy
     page = body.decode()
-    assert not re.search(r"""(?:src|href)=["']?(?:https?:)?//""", page)
+    assert not re.search(r"""(?:src|href)=["']?(?:https?:|/)""", page), "relative, for path prefixes"
     assert not re.search(r"<script(?![^>]* src=)|<style|\son\w+=|\sstyle=", page)
-    named = set(re.findall(r'(?:src|href)="(/[^"]*)"', page))
-    assert {"/pages/page.css", "/pages/page.js"} <= named
-    seen: set[str] = set()
+    named = set(re.findall(r'(?:src|href)="pages/([^"]*)"', page))
+    seen = {"libraries.js"}  # the build may not have made it
     while named - seen:
-        path = min(named - seen)
-        seen.add(path)
-        response, text = gateway.fetch("GET", path)
-        assert response.code == 200, path
-        if path.startswith("/pages/"):
-            named |= set(re.findall(r'from "([^"]*)"', text.decode()))
-            assert not re.search(r"""["'(](?:https?:)?//(?!www\.w3\.org/2000/svg)""", text.decode()), path
-            policy = header(response, "Content-Security-Policy") or ""
-            assert policy.startswith("default-src 'none'")
-            assert "unsafe" not in policy
+        seen.add(name := min(named - seen))
+        response, text = gateway.fetch("GET", f"/pages/{name}")
+        assert response.code == 200, name
+        named |= set(re.findall(r'(?:from |import\()"\./([^"]*)"', text.decode()))
+        assert not re.search(r"""["'(](?:https?:)?//(?!www\.w3\.org/2000/svg)""", text.decode()), name
+        assert not re.search("innerHTML|outerHTML|insertAdjacentHTML", text.decode()), name
+    assert "dom.js" in seen
+
+
+def test_scripts_are_compressed_revalidated_and_open_to_every_site(gateway: Gateway) -> None:
+    response, plain = gateway.fetch("GET", "/pages/embed.js")
+    assert header(response, "Access-Control-Allow-Origin") == "*"
+    assert header(response, "Cache-Control") == "no-cache"
+    assert b"java-playground" in plain
+    tag = header(response, "ETag") or ""
+    response, body = gateway.fetch("GET", "/pages/embed.js", headers={"If-None-Match": tag})
+    assert (response.code, body) == (304, b"")
+    assert gateway.fetch("GET", "/pages/page.js", headers={"If-None-Match": tag})[0].code == 200
+    request = DummyRequest([])  # the client would hide the compression
+    request.requestHeaders.addRawHeader("Accept-Encoding", "br, gzip")
+    reply = success_result_of(Deferred.fromCoroutine(Page().asset(request, "embed.js")))
+    assert (reply.headers["Content-Encoding"], gzip.decompress(reply.body)) == ("gzip", plain)
 
 
 @pytest.mark.parametrize(

@@ -104,7 +104,7 @@ ROUTES = {
 PUBLIC = {
     ("GET", path)
     for paths in (
-        "/ /pages/<name> /openapi.json /livez /readyz /metrics",
+        "/ /dashboard /pages/<name> /openapi.json /livez /readyz /metrics",
         "/cluster-info /v1/cluster /v1/runtimes /v1/stats",
         f"{JOBE}/languages /api/v2/runtimes /api/v2/piston/runtimes /v1/ping",
         "/api/v2/packages /api/v2/piston/packages",

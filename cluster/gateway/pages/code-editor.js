@@ -1,0 +1,156 @@
+// The editor: one CodeMirror view, and for each file a state with its undo history and diagnostics.
+
+import { completion } from "./completion.js";
+import { addImport } from "./java-text.js";
+import * as cm from "./libraries.js";
+import { isSource } from "./project.js";
+import { offsetOf } from "./text.js";
+
+const { tags } = cm;
+
+const HIGHLIGHTING = cm.HighlightStyle.define([
+  { tag: [tags.keyword, tags.standard(tags.typeName)], class: "keyword" },
+  { tag: [tags.string, tags.character], class: "string" },
+  { tag: tags.comment, class: "comment" },
+  { tag: [tags.number, tags.bool, tags.null], class: "constant" },
+  { tag: tags.typeName, class: "type" },
+  { tag: tags.function(tags.variableName), class: "method" },
+]);
+
+/** Indent the selected lines, or insert spaces up to the next tab stop.
+ * @param {cm.EditorView} view */
+function insertIndent(view) {
+  const { empty, head } = view.state.selection.main;
+  if (!empty) return cm.indentMore(view);
+  const column = head - view.state.doc.lineAt(head).from;
+  view.dispatch(view.state.replaceSelection(" ".repeat(4 - (column % 4))), {
+    scrollIntoView: true,
+    userEvent: "input",
+  });
+  return true;
+}
+
+/** Apply the first quick fix in the cursor's line.
+ * @param {cm.EditorView} view */
+function applyQuickFix(view) {
+  const line = view.state.doc.lineAt(view.state.selection.main.head);
+  /** @type {(() => void)[]} */
+  const fixes = [];
+  cm.forEachDiagnostic(view.state, ({ actions }, from, to) => {
+    if (actions?.length && from <= line.to && to >= line.from)
+      fixes.push(() => actions[0].apply(view, from, to));
+  });
+  fixes[0]?.();
+  return fixes.length > 0;
+}
+
+const EXTENSIONS = [
+  cm.lineNumbers(),
+  cm.highlightActiveLineGutter(),
+  cm.highlightActiveLine(),
+  cm.highlightSpecialChars(),
+  cm.drawSelection(),
+  cm.history(),
+  cm.search({ top: true }),
+  cm.highlightSelectionMatches(),
+  cm.indentUnit.of("    "),
+  cm.keymap.of([
+    { key: "Mod-Enter", run: () => true, shift: () => true }, // the playground handles them
+    { key: "Tab", run: (view) => cm.acceptCompletion(view) || insertIndent(view), shift: cm.indentLess },
+    { key: "Alt-Enter", run: applyQuickFix },
+    { key: "F8", run: cm.nextDiagnostic },
+    ...cm.closeBracketsKeymap,
+    ...cm.defaultKeymap,
+    ...cm.searchKeymap,
+    ...cm.historyKeymap,
+  ]),
+];
+
+const JAVA_EXTENSIONS = [
+  cm.java(),
+  cm.syntaxHighlighting(HIGHLIGHTING),
+  cm.indentOnInput(),
+  cm.bracketMatching(),
+  cm.closeBrackets(),
+  cm.lintGutter(),
+];
+
+/** @type {(text: string, diagnostic: Diagnostic) => Parameters<typeof cm.setDiagnostics>[1][number]} */
+function toMark(text, diagnostic) {
+  const { end_line: line, end_column: column, imports = [] } = diagnostic;
+  const from = offsetOf(text, diagnostic);
+  const word = text.slice(from, from + 200).match(/^(?:\.?[\p{L}\p{N}_$]+|.)?/u)?.[0] ?? "";
+  return {
+    from,
+    to: line && column ? Math.max(from, offsetOf(text, { line, column })) : from + word.length,
+    severity: diagnostic.severity === "error" ? "error" : "warning",
+    message: diagnostic.message,
+    actions: imports.slice(0, 3).map((name) => ({
+      name: `Import ${name}`,
+      apply: (view) => view.dispatch({ changes: addImport(view.state.doc.toString(), name) }),
+    })),
+  };
+}
+
+/** @type {(parent: HTMLElement, hooks: EditorHooks) => Editor} */
+export function createEditor(parent, hooks) {
+  const view = new cm.EditorView({ parent, root: /** @type {ShadowRoot} */ (parent.getRootNode()) });
+  /** @type {WeakMap<ProjectFile, cm.EditorState>} */
+  const states = new WeakMap();
+  /** @type {WeakMap<ProjectFile, ReturnType<cm.EditorView["scrollSnapshot"]>>} */
+  const scrolls = new WeakMap();
+  /** @type {ProjectFile | undefined} */
+  let shown;
+
+  /** @param {ProjectFile} file */
+  const stateOf = (file) =>
+    states.get(file) ??
+    cm.EditorState.create({
+      doc: file.text,
+      extensions: [
+        EXTENSIONS,
+        isSource(file) ? [JAVA_EXTENSIONS, completion((position) => hooks.complete(file, position))] : [],
+        cm.EditorView.contentAttributes.of(() => ({
+          "aria-label": `Content of ${file.name}`,
+          "aria-describedby": "editor-keys",
+          tabindex: "0",
+        })),
+        cm.EditorView.updateListener.of((update) => {
+          if (!update.docChanged) return;
+          file.text = update.state.doc.toString();
+          hooks.changed();
+        }),
+      ],
+    });
+
+  return {
+    show(file) {
+      if (file === shown) return;
+      if (shown) {
+        states.set(shown, view.state);
+        scrolls.set(shown, view.scrollSnapshot());
+      }
+      shown = file;
+      view.setState(stateOf(file));
+      view.scrollDOM.scrollTo(0, 0);
+      view.dispatch({ effects: scrolls.get(file) });
+    },
+    select(position) {
+      const anchor = offsetOf(view.state.doc.toString(), position);
+      view.dispatch({
+        selection: { anchor },
+        effects: cm.EditorView.scrollIntoView(anchor, { yMargin: 60 }),
+      });
+    },
+    focus: () => view.focus(),
+    edit: (changes) => view.dispatch({ changes }),
+    mark(file, diagnostics) {
+      const marks = diagnostics.map((diagnostic) => toMark(file.text, diagnostic));
+      if (file === shown) view.dispatch(cm.setDiagnostics(view.state, marks));
+      else if (marks.length || states.has(file)) {
+        const state = stateOf(file);
+        states.set(file, state.update(cm.setDiagnostics(state, marks)).state);
+      }
+    },
+  };
+}

@@ -1,0 +1,71 @@
+// Completion in the editor: the compiler's proposals, and a few templates.
+
+import { addImport } from "./java-text.js";
+import * as cm from "./libraries.js";
+
+/** @typedef {ReturnType<typeof cm.snippetCompletion>} Option */
+
+const WORD = /[\p{L}\p{N}_$]*$/u;
+const NO_COMPLETION = /Comment|StringLiteral|TextBlock|CharacterLiteral|IntegerLiteral|FloatingPointLiteral/;
+/** @type {Record<string, number>} */
+const BOOST = { variable: 3, field: 2, method: 1, keyword: 1, package: -2 };
+
+const TEMPLATES = [
+  ["sout", "System.out.println(…)", "System.out.println(#{});"],
+  ["psvm", "main method", "public static void main(String[] args) {\n\t#{}\n}"],
+  ["fori", "counting loop", "for (int i = 0; i < #{count}; i++) {\n\t#{}\n}"],
+].map(([label, detail, template]) =>
+  cm.snippetCompletion(template, { label, detail, type: "text", boost: -3 }),
+);
+
+/** @type {(proposal: Completions["completions"][number]) => Option} */
+function toOption({ name, kind, detail, import: needed }) {
+  return {
+    label: name,
+    detail: detail || needed || undefined,
+    type: { field: "property", package: "namespace" }[kind] ?? kind,
+    boost: needed ? -1 : BOOST[kind],
+    apply(view, option, from, to) {
+      const { state } = view;
+      const call =
+        kind === "method" && state.sliceDoc(to, to + 1) !== "(" && state.sliceDoc(from - 2, from) !== "::";
+      const imports = needed ? addImport(state.doc.toString(), needed) : [];
+      const changes = state.changes([...imports, { from, to, insert: call ? `${name}()` : name }]);
+      const anchor = changes.mapPos(to, 1) - Number(call && !detail.startsWith("()"));
+      const annotations = cm.pickedCompletion.of(option);
+      view.dispatch({
+        changes,
+        selection: { anchor },
+        annotations,
+        userEvent: "input.complete",
+        scrollIntoView: true,
+      });
+    },
+  };
+}
+
+/** @param {(position: Position) => Promise<Completions | null>} complete */
+export function completion(complete) {
+  return cm.autocompletion({
+    activateOnTypingDelay: 150,
+    override: [
+      async (context) => {
+        const { state, pos, explicit } = context;
+        const line = state.doc.lineAt(pos);
+        const word = state.sliceDoc(Math.max(line.from, pos - 200), pos).match(WORD)?.[0] ?? "";
+        const from = pos - word.length;
+        const member = state.sliceDoc(from - 1, from) === ".";
+        const node = cm.syntaxTree(state).resolveInner(pos, -1).name;
+        if (NO_COMPLETION.test(node) || /^\d/.test(word)) return null;
+        if (!explicit && (node === "Definition" || (!member && word.length < 2))) return null;
+        const found = await complete({ line: line.number, column: pos - line.from + 1 });
+        if (!found) return explicit ? cm.completeAnyWord(context) : null;
+        return {
+          from,
+          options: [...found.completions.map(toOption), ...(member ? [] : TEMPLATES)],
+          validFor: (text) => !found.truncated && text.startsWith(word) && text.match(WORD)?.[0] === text,
+        };
+      },
+    ],
+  });
+}

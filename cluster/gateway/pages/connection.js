@@ -1,0 +1,123 @@
+// One run of a program: over a WebSocket, or over HTTP where that is not available.
+
+import { readEvents } from "./events.js";
+import { problemOf } from "./gateway.js";
+import { toBase64 } from "./text.js";
+
+const MESSAGE_BYTES = 32 * 1024;
+
+export class Connection {
+  #gateway;
+  #listener;
+  #abort = new AbortController();
+  /** @type {WebSocket | null} */
+  #socket = null;
+  #sent = 0;
+
+  /**
+   * @param {import("./gateway.js").Gateway} gateway
+   * @param {(event: RunEvent) => void} listener
+   */
+  constructor(gateway, listener) {
+    this.#gateway = gateway;
+    this.#listener = listener;
+  }
+
+  get stopped() {
+    return this.#abort.signal.aborted;
+  }
+
+  /** Whether the program can get input now. */
+  get interactive() {
+    return this.#socket?.readyState === WebSocket.OPEN;
+  }
+
+  /** Run a program. Rejects if it is stopped or the connection is lost.
+   * @type {(request: {stdin?: string}) => Promise<RunEnd>} */
+  async run(request) {
+    const withFiles = { ...request, return_files: true };
+    const end = await this.#connect(withFiles);
+    const oldWorkers = end?.type === "error" && end.problem.verdict === "no_worker";
+    if (end && !oldWorkers) return end;
+    this.#socket = null;
+    this.#listener({ type: "input_unavailable" });
+    return this.post(oldWorkers ? request : withFiles);
+  }
+
+  /** Run a program without typed input.
+   * @type {(body: object) => Promise<RunEnd>} */
+  async post(body) {
+    const response = await this.#gateway.fetch("v1/run", {
+      body,
+      accept: "text/event-stream",
+      signal: this.#abort.signal,
+    });
+    if (!response.ok || !response.body) {
+      return {
+        type: "error",
+        problem: await problemOf(response),
+        retry_after_s: Number(response.headers.get("Retry-After")),
+      };
+    }
+    for await (const event of readEvents(response.body)) {
+      if (event.type === "verdict") return { ...event, type: event.result ? "result" : "error" };
+      this.#listener(event);
+    }
+    throw new Error("the stream ended without a result");
+  }
+
+  /** @param {string} text */
+  write(text) {
+    const bytes = new TextEncoder().encode(text);
+    this.#sent += bytes.length;
+    for (let at = 0; at < bytes.length; at += MESSAGE_BYTES) {
+      this.#send({ type: "input", base64: toBase64(bytes.subarray(at, at + MESSAGE_BYTES)) });
+    }
+  }
+
+  endInput() {
+    this.#send({ type: "end_input" });
+  }
+
+  /** The gateway cancels the program of a client that disconnects. */
+  stop() {
+    this.#abort.abort();
+  }
+
+  /** @param {object} message */
+  #send(message) {
+    if (this.interactive) this.#socket?.send(JSON.stringify(message));
+  }
+
+  /** Resolves to null if the handshake fails, as behind a proxy that does not forward WebSockets.
+   * @type {(request: {stdin?: string}) => Promise<RunEnd | null>} */
+  #connect(request) {
+    const socket = new WebSocket(new URL("v1/connect", this.#gateway.url).href.replace(/^http/, "ws"));
+    const { token } = this.#gateway;
+    let opened = false;
+    this.#socket = socket;
+    return new Promise((resolve, reject) => {
+      this.#abort.signal.addEventListener("abort", () => {
+        reject(this.#abort.signal.reason);
+        socket.close();
+      });
+      socket.onopen = () => {
+        opened = true;
+        this.#send({ type: "start", request, ...(token && { token }) });
+        if (request.stdin) this.endInput();
+      };
+      socket.onclose = () => (opened ? reject(new Error("the connection was lost")) : resolve(null));
+      socket.onmessage = ({ data }) => {
+        /** @type {RunEvent | RunEnd} */
+        const event = JSON.parse(data);
+        if (event.type === "result" || event.type === "error") return resolve(event);
+        if (event.type === "restarted") {
+          this.#sent = 0;
+          if (request.stdin) this.endInput();
+        }
+        const outdated = event.type === "waiting" && event.input_bytes < this.#sent;
+        if (!outdated) this.#listener(event);
+      };
+    });
+  }
+}

@@ -1,0 +1,69 @@
+// The cluster dashboard.
+
+import { drawCharts } from "./charts.js";
+import { $ } from "./dom.js";
+import { Gateway, OWN_URL } from "./gateway.js";
+import { setUpHeader } from "./header.js";
+import { LogView } from "./logs.js";
+import { drawNodes } from "./nodes.js";
+import { count, formatSize, formatTime } from "./text.js";
+
+const gateway = new Gateway(OWN_URL);
+const log = new LogView(gateway);
+
+/** Repeat a request, but not while one is pending or the page is hidden.
+ * @type {(milliseconds: number, update: () => Promise<unknown>) => Promise<void>} */
+async function poll(milliseconds, update) {
+  if (!document.hidden) await update().catch(() => {});
+  setTimeout(() => poll(milliseconds, update), milliseconds);
+}
+
+/** @type {(id: string, value: string, note: string, kind?: string) => void} */
+function drawTile(id, value, note, kind = "") {
+  const [, valueElement, noteElement] = $(id).children;
+  $(id).className = `tile ${kind}`;
+  // An unchanged text is not written, or a screen reader would repeat it.
+  if (valueElement.textContent !== value) valueElement.textContent = value;
+  if (noteElement.textContent !== note) noteElement.textContent = note;
+}
+
+async function updateCluster() {
+  /** @type {ClusterInfo | null} */
+  const view = await gateway.json("v1/cluster").catch(() => null);
+  if (!view) return drawTile("state", "No response", "The gateway can't be reached.", "bad");
+  const alive = drawNodes(view);
+  const note = view.ready
+    ? `${alive.length} of ${count(view.nodes.length, "node")} alive`
+    : view.not_ready_reason;
+  drawTile("state", view.ready ? "Serving" : "Not ready", note, view.ready ? "good" : "bad");
+  /** @param {"running" | "slots"} field */
+  const sum = (field) => alive.reduce((total, node) => total + node[field], 0);
+  drawTile(
+    "leader",
+    view.leader === null ? "None" : `Node ${view.leader}`,
+    `epoch ${view.epoch}`,
+    view.leader === null ? "bad" : "",
+  );
+  drawTile("slots", String(sum("running")), `of ${count(sum("slots"), "slot")}`);
+  const store = view.job_store;
+  if (store) {
+    const age = store.backlog ? `the oldest for ${formatTime(store.oldest_s)}` : "no stored job is waiting";
+    drawTile("backlog", count(store.backlog, "job"), store.ok ? age : store.error, store.ok ? "" : "bad");
+  }
+  $("name").textContent = view.cluster;
+  log.setNodes(view);
+}
+
+async function updateRuntimes() {
+  /** @type {Runtimes} */
+  const { runtimes, limits } = await gateway.json("v1/runtimes");
+  const java = runtimes.map(({ version }) => `Java ${version}`).join(", ") || "no JDK yet";
+  $("runtime").textContent =
+    `${java} · each run: ${limits.wall_s} s, ${limits.cpu_s} s of CPU time, ${formatSize(limits.memory_bytes)}`;
+}
+
+setUpHeader(gateway);
+poll(1000, updateCluster);
+poll(2000, async () => drawCharts(await gateway.json("v1/stats")));
+poll(2000, async () => log.live && log.update());
+poll(15_000, updateRuntimes);

@@ -1,0 +1,124 @@
+// Dialogs, menus and notices.
+
+import { button, el, icon, iconButton } from "./dom.js";
+
+/**
+ * @typedef {object} Question
+ * @property {string} title
+ * @property {string} text
+ * @property {string} label
+ * @property {string} confirm
+ * @property {string} [value]
+ * @property {string} [type]
+ * @property {(value: string) => string} [check] returns what is wrong with a value
+ */
+
+/** Ask for one line of text; null if the user cancels.
+ * @type {(parent: ParentNode, question: Question) => Promise<string | null>} */
+export function ask(parent, { title, text, label, confirm, value = "", type = "text", check }) {
+  const input = el("input", { type, value, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
+  const error = el("p", { class: "bad", role: "alert" });
+  const submit = () => {
+    error.textContent = check?.(input.value.trim()) ?? "";
+    if (!error.textContent) dialog.close("confirmed");
+  };
+  /** @type {HTMLDialogElement} */
+  const dialog = el(
+    "dialog",
+    { "aria-label": title },
+    el("h2", {}, title),
+    el("p", { class: "muted" }, text),
+    el("label", {}, label, input),
+    error,
+    el(
+      "div",
+      { class: "actions" },
+      button({}, () => dialog.close(), "Cancel"),
+      button({ class: "primary" }, submit, confirm),
+    ),
+  );
+  dialog.addEventListener("keydown", (event) => {
+    event.stopPropagation();
+    if (event.key !== "Enter" || event.target !== input || event.isComposing) return;
+    event.preventDefault(); // or it would press the button that gets the focus back
+    submit();
+  });
+  parent.append(dialog);
+  dialog.showModal();
+  input.setSelectionRange(
+    value.lastIndexOf("/") + 1,
+    value.includes(".") ? value.lastIndexOf(".") : value.length,
+  );
+  return new Promise((resolve) => {
+    dialog.addEventListener("close", () => {
+      dialog.remove();
+      resolve(dialog.returnValue === "confirmed" ? input.value.trim() : null);
+    });
+  });
+}
+
+/** Make a button that opens a list of actions; `listItems` is called each time.
+ * @type {(label: string, listItems: () => [string, () => unknown][]) => HTMLElement} */
+export function menu(label, listItems) {
+  const list = el("div", { class: "menu", popover: "auto" });
+  const opener = el("button", { type: "button", class: "plain" }, label, icon("down"));
+  opener.popoverTargetElement = list;
+  list.addEventListener("beforetoggle", (event) => {
+    if (event.newState !== "open") return;
+    const items = listItems().map(([text, action]) =>
+      button(
+        { class: "plain" },
+        () => {
+          list.hidePopover();
+          action();
+        },
+        text,
+      ),
+    );
+    list.replaceChildren(...items);
+    const { left, bottom } = opener.getBoundingClientRect();
+    list.style.top = `${bottom + 4}px`;
+    list.style.left = `min(${left}px, 100vw - 17em)`;
+  });
+  const wrapper = el("div", {}, opener, list);
+  wrapper.addEventListener("keydown", (event) => {
+    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (!step || !list.matches(":popover-open")) return;
+    event.preventDefault();
+    const items = [...list.querySelectorAll("button")];
+    const current = items.findIndex((item) => item.matches(":focus"));
+    items.at((current < 0 ? Math.min(step, 0) : current + step) % items.length)?.focus();
+  });
+  return wrapper;
+}
+
+/** A line with a message, which stays until it is dismissed or replaced. */
+export class Notice {
+  element = el("div", { id: "notice", role: "status" });
+
+  /** @type {(text: string, options?: {error?: boolean, action?: [string, () => unknown]}) => void} */
+  show(text, { error = false, action } = {}) {
+    this.element.className = error ? "error" : "";
+    const actions = action
+      ? [
+          button(
+            {},
+            () => {
+              this.clear();
+              action[1]();
+            },
+            action[0],
+          ),
+        ]
+      : [];
+    this.element.replaceChildren(
+      el("span", {}, text),
+      ...actions,
+      iconButton("close", "Dismiss", () => this.clear()),
+    );
+  }
+
+  clear() {
+    this.element.replaceChildren();
+  }
+}

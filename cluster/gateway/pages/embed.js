@@ -1,0 +1,98 @@
+// The element <java-playground>, which makes the code blocks inside it editable and runnable.
+
+import { button, el } from "./dom.js";
+import { Gateway, OWN_URL } from "./gateway.js";
+import { fileNameFor } from "./java-text.js";
+import { mount } from "./mount.js";
+import { Playground } from "./playground.js";
+import { contentOf, isTest, parseProject } from "./project.js";
+import { SavedProjects } from "./saved.js";
+import { toFragment } from "./share.js";
+import { messageOf } from "./text.js";
+
+/** Remove the indentation that all lines have from the page's HTML.
+ * @param {string} text */
+function dedent(text) {
+  const lines = text.replace(/^\s*\n|\s+$/g, "").split("\n");
+  const indent = Math.min(...lines.filter((line) => line.trim()).map((line) => line.search(/\S/)));
+  return lines.map((line) => line.slice(indent)).join("\n");
+}
+
+/** @param {string} text */
+function hashOf(text) {
+  let hash = 0;
+  for (let index = 0; index < text.length; index += 1)
+    hash = (Math.imul(hash, 31) + text.charCodeAt(index)) >>> 0;
+  return hash.toString(36);
+}
+
+/** The number of elements with each content so far: exercises often start from the same code.
+ * @type {Map<string, number>} */
+const occurrences = new Map();
+
+class JavaPlayground extends HTMLElement {
+  /** @type {Playground | undefined} */
+  #playground;
+
+  connectedCallback() {
+    if (this.shadowRoot) return;
+    this.#start().catch((error) => {
+      this.shadowRoot?.replaceChildren(
+        el("slot"),
+        el("p", { role: "alert" }, `This code can't be run: ${messageOf(error)}.`),
+      );
+    });
+  }
+
+  disconnectedCallback() {
+    this.#playground?.runner.stop();
+  }
+
+  #readProject() {
+    /** @type {HTMLElement[]} */
+    const blocks = [...this.querySelectorAll("pre"), ...this.querySelectorAll("textarea")];
+    const files = (blocks.length ? blocks : [this]).map((block) => {
+      const text = dedent(block.textContent ?? "");
+      const name = block.dataset.file ?? fileNameFor(text);
+      return { name, text: name.endsWith(".java") ? text : `${text}\n` };
+    });
+    const [args, stdin, java] = ["args", "stdin", "java"].map((name) => this.getAttribute(name));
+    if (java !== null && !/^\d{1,3}$/.test(java))
+      throw new Error('the attribute "java" must be a number such as 21');
+    return parseProject({ files, active: files[0].name, args, stdin, java });
+  }
+
+  async #start() {
+    const { parent, createEditor } = await mount(this, "embedded");
+    const original = this.#readProject();
+    const gateway = new Gateway(new URL(this.getAttribute("gateway") ?? OWN_URL, document.baseURI));
+    const content = `:${location.pathname}${location.search}:${this.id}:${hashOf(contentOf(original))}`;
+    const number = (occurrences.get(content) ?? 0) + 1;
+    occurrences.set(content, number);
+    const saved = new SavedProjects(`${content}:${number}`);
+    const playground = new Playground({ parent, gateway, saved, originals: [original], createEditor });
+    this.#playground = playground;
+    playground.testButton.hidden = !original.files.some(isTest);
+    const openInPlayground = () =>
+      toFragment(playground.project).then(
+        (fragment) => window.open(new URL(fragment, gateway.url), "_blank", "noopener"),
+        (error) =>
+          playground.notice.show(`This project can't be opened there: ${messageOf(error)}.`, { error: true }),
+      );
+    playground.toolbar.append(
+      el("span", { class: "gap" }),
+      button(
+        { class: "plain" },
+        () => playground.replace(original, playground.modified ? "Your version was replaced." : ""),
+        "Reset",
+      ),
+      button(
+        { class: "plain" },
+        openInPlayground,
+        el("span", {}, "Open", el("span", { class: "wide-only" }, " in playground")),
+      ),
+    );
+  }
+}
+
+if (!customElements.get("java-playground")) customElements.define("java-playground", JavaPlayground);

@@ -1,0 +1,75 @@
+// Requests to a gateway. A token is kept until the tab closes, and is sent to this gateway only.
+
+import { ask } from "./dialogs.js";
+import { read, write } from "./storage.js";
+
+/** The gateway that served this script, with its path prefix. */
+export const OWN_URL = new URL("..", import.meta.url);
+
+export class Gateway extends EventTarget {
+  #key;
+  #unsaved = "";
+
+  /** @param {URL} url */
+  constructor(url) {
+    super();
+    this.url = new URL(url.pathname.replace(/\/?$/, "/"), url);
+    this.#key = `javacluster:token:${this.url}`;
+  }
+
+  get token() {
+    return read("sessionStorage", this.#key) ?? this.#unsaved;
+  }
+
+  /** Ask the user for a token, and return whether one was entered. Dispatches `token` after a change.
+   * @type {(parent: ParentNode, text: string) => Promise<boolean>} */
+  async askToken(parent, text) {
+    const token = await ask(parent, {
+      title: "Access token",
+      text: `${text} Your teacher or the cluster's operator has one. It is kept until you close this tab.`,
+      label: "Token",
+      type: "password",
+      confirm: "Use token",
+      check: (value) => (/^[!-~]*$/.test(value) ? "" : "A token has no spaces and only ASCII characters."),
+    });
+    if (token === null) return false;
+    this.#unsaved = write("sessionStorage", this.#key, token || null) ? "" : token;
+    this.dispatchEvent(new Event("token"));
+    return token !== "";
+  }
+
+  /** GET a path, or POST `body` as JSON.
+   * @type {(path: string, options?: {body?: object, accept?: string, signal?: AbortSignal}) => Promise<Response>} */
+  fetch(path, { body, accept = "application/json", signal = AbortSignal.timeout(10_000) } = {}) {
+    const headers = {
+      Accept: accept,
+      ...(body && { "Content-Type": "application/json" }),
+      ...(this.token && { Authorization: `Bearer ${this.token}` }),
+    };
+    return fetch(new URL(path, this.url), {
+      method: body ? "POST" : "GET",
+      headers,
+      body: JSON.stringify(body),
+      signal,
+    });
+  }
+
+  /** @param {string} path */
+  async json(path) {
+    const response = await this.fetch(path);
+    if (!response.ok) throw new Error(`${path}: ${response.status}`);
+    return response.json();
+  }
+}
+
+/** Read an error response, which may be that of a proxy.
+ * @type {(response: Response) => Promise<Problem>} */
+export async function problemOf(response) {
+  const { status } = response;
+  const fallback = {
+    status,
+    title: `Error ${status}`,
+    detail: `The server responded with status ${status}.`,
+  };
+  return { ...fallback, ...(await response.json().catch(() => ({}))) };
+}

@@ -1,0 +1,187 @@
+// A playground: a workspace and a runner, with their toolbar and the saved project.
+
+import { Notice } from "./dialogs.js";
+import { button, el, icon } from "./dom.js";
+import { contentOf, isTest, stemOf } from "./project.js";
+import { Runner } from "./runner.js";
+import { splitter } from "./splitter.js";
+import { Workspace } from "./workspace.js";
+
+const SAVE_DELAY_MS = 300;
+
+export class Playground {
+  notice = new Notice();
+  toolbar = el("div", { id: "toolbar" });
+  #saved;
+  #originals;
+  #saveTimer = 0;
+  #runButton = button({ id: "run", class: "primary" }, () =>
+    this.runner.running ? this.runner.stop() : this.runner.start("run"),
+  );
+  testButton = button(
+    { id: "test", title: "Run the JUnit tests (Ctrl+Shift+Enter)" },
+    () => this.#test(),
+    icon("test"),
+    "Test",
+  );
+  #args = el("input", {
+    id: "args",
+    type: "text",
+    spellcheck: "false",
+    autocomplete: "off",
+    autocapitalize: "off",
+    placeholder: 'one "two words" three',
+  });
+  #stdin = el("textarea", {
+    id: "stdin",
+    rows: 3,
+    spellcheck: "false",
+    placeholder: "Leave this empty to type while the program runs.",
+  });
+  #prepared = el("span", { class: "muted" });
+
+  /**
+   * @param {object} parts
+   * @param {HTMLElement} parts.parent
+   * @param {import("./gateway.js").Gateway} parts.gateway
+   * @param {import("./saved.js").SavedProjects} parts.saved
+   * @param {Project[]} parts.originals projects that are not the user's work; a first visit gets the first one
+   * @param {(parent: HTMLElement, hooks: EditorHooks) => Editor} parts.createEditor
+   */
+  constructor({ parent, gateway, saved, originals, createEditor }) {
+    this.element = parent;
+    this.gateway = gateway;
+    this.#saved = saved;
+    this.#originals = new Set(originals.map(contentOf));
+    const panes = el("div", { id: "panes" });
+    this.toolbar.append(this.#runButton, this.testButton);
+    parent.append(this.toolbar, this.notice.element, panes);
+    const project = saved.load() ?? structuredClone(originals[0]);
+    this.workspace = new Workspace({ parent: panes, project, gateway, notice: this.notice, createEditor });
+    this.runner = new Runner(gateway, this.workspace);
+    this.runner.element.append(
+      el(
+        "details",
+        { id: "prepared" },
+        el("summary", {}, "Arguments and input ", this.#prepared),
+        el("label", {}, "Arguments", this.#args),
+        el("label", {}, "Prepared input", this.#stdin),
+      ),
+    );
+    panes.append(splitter(panes), this.runner.element);
+    this.#listen();
+    this.#showInputs();
+    this.#showState();
+  }
+
+  get project() {
+    return this.workspace.project;
+  }
+
+  /** Whether the project has work of the user. */
+  get modified() {
+    return (
+      !this.#originals.has(contentOf(this.project)) &&
+      this.project.files.some((file) => file.base64 ?? file.text.trim())
+    );
+  }
+
+  get canRestore() {
+    return this.#saved.replaced(this.project).length > 0;
+  }
+
+  /** Show another project, and keep the user's for `restore`.
+   * @type {(project: Project, text?: string) => void} */
+  replace(project, text = "") {
+    const keep = this.modified && contentOf(project) !== contentOf(this.project);
+    if (keep) this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project]);
+    this.#load(structuredClone(project));
+    if (keep)
+      this.notice.show(text || "Your project was replaced.", {
+        action: ["Restore it", () => this.restore()],
+      });
+    else if (text) this.notice.show(text);
+  }
+
+  /** Each call brings back an older project; the current one becomes the oldest. */
+  restore() {
+    const replaced = this.#saved.replaced(this.project);
+    const last = replaced.pop();
+    if (!last) return;
+    this.#saved.setReplaced(this.modified ? [this.project, ...replaced] : replaced);
+    this.#load(last);
+  }
+
+  /** @param {Project} project */
+  #load(project) {
+    this.notice.clear();
+    this.runner.reset();
+    this.workspace.load(project);
+    this.#showInputs();
+    this.#save();
+  }
+
+  #listen() {
+    const scheduleSave = () => {
+      this.#saveTimer ||= setTimeout(() => this.#save(), SAVE_DELAY_MS);
+    };
+    this.workspace.addEventListener("change", scheduleSave);
+    this.workspace.addEventListener("select", scheduleSave);
+    for (const name of ["pagehide", "visibilitychange"])
+      window.addEventListener(name, () => this.#saveTimer && this.#save());
+    this.runner.addEventListener("state", () => this.#showState());
+    for (const field of [this.#args, this.#stdin]) {
+      field.addEventListener("input", () => {
+        Object.assign(this.project, { args: this.#args.value, stdin: this.#stdin.value });
+        this.#showInputs();
+        this.workspace.dispatchEvent(new Event("change"));
+      });
+    }
+    this.element.addEventListener("keydown", (event) => this.handleShortcut(event));
+  }
+
+  /** @param {KeyboardEvent} event */
+  handleShortcut(event) {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.repeat) return;
+    event.preventDefault();
+    if (event.shiftKey) this.#test();
+    else this.runner.start("run");
+  }
+
+  #save() {
+    clearTimeout(this.#saveTimer);
+    this.#saveTimer = 0;
+    if (this.#saved.save(this.project)) return;
+    this.notice.show("The browser can't store this project: it will be lost when you close the page.", {
+      error: true,
+    });
+  }
+
+  #test() {
+    if (this.project.files.some(isTest)) {
+      this.runner.start("test");
+      return;
+    }
+    const name = this.project.active.endsWith(".java")
+      ? `${stemOf(this.project.active)}Test.java`
+      : "MainTest.java";
+    this.notice.show("This project has no JUnit tests yet.", {
+      action: ["Add a test", () => this.workspace.createFile(name)],
+    });
+  }
+
+  #showInputs() {
+    const { args, stdin } = this.project;
+    if (this.#args.value !== args) this.#args.value = args;
+    if (this.#stdin.value !== stdin) this.#stdin.value = stdin;
+    const used = [args && "arguments", stdin && "prepared input"].filter(Boolean);
+    this.#prepared.textContent = used.length ? `(${used.join(" and ")} set)` : "";
+  }
+
+  #showState() {
+    const { running } = this.runner;
+    this.#runButton.replaceChildren(icon(running ? "stop" : "run"), running ? "Stop" : "Run");
+    this.#runButton.title = running ? "Stop the program" : "Run the program (Ctrl+Enter)";
+    this.#runButton.classList.toggle("running", running);
+  }
+}

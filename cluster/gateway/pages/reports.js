@@ -1,0 +1,140 @@
+// The parts of a result that are not console output: unit tests, and the files that the program wrote.
+
+import { button, download, el, icon } from "./dom.js";
+import { baseName, findReference, findTest } from "./project.js";
+import { formatSize, fromBase64 } from "./text.js";
+
+/** @typedef {import("./workspace.js").Workspace} Workspace */
+
+const RASTER = /^image\/(?:png|jpeg|gif|webp|bmp)$/;
+/** @type {Record<string, string>} */
+const OMITTED = {
+  too_large: "it is too large",
+  too_many: "there are too many files",
+  too_deep: "its folders are nested too deeply",
+  not_regular: "it is not a regular file",
+  bad_name: "its name is not allowed",
+};
+
+/** @param {UnitTestResult} test */
+export const outcomeOf = ({ verdict }) =>
+  verdict === "passed" ? "passed" : ["skipped", "aborted"].includes(verdict) ? "skipped" : "failed";
+
+/** Show a value, and mark the words in which it differs from the other one.
+ * @type {(value: string, other: string) => HTMLElement} */
+function drawValue(value, other) {
+  const [mine, theirs] = [value, other].map((text) => text.match(/[\p{L}\p{N}]+|./gsu) ?? []);
+  const shortest = Math.min(mine.length, theirs.length);
+  let [start, end] = [0, 0];
+  while (start < shortest && mine[start] === theirs[start]) start += 1;
+  while (end < shortest - start && mine.at(-1 - end) === theirs.at(-1 - end)) end += 1;
+  const [before, middle, after] = [
+    mine.slice(0, start),
+    mine.slice(start, mine.length - end),
+    mine.slice(mine.length - end),
+  ].map((part) => part.join(""));
+  if (!value) return el("dd", { class: "muted" }, "(empty)");
+  return el("dd", {}, before, middle && el("mark", {}, middle.replaceAll("\n", "↵\n")), after);
+}
+
+/** @type {(trace: string, workspace: Workspace) => (Node | string)[]} */
+function drawTrace(trace, workspace) {
+  return trace.split(/(?<=\n)/).flatMap((line) => {
+    const found = line.length < 1000 && findReference(workspace.project.files, line);
+    if (!found) return [line];
+    const link = button(
+      { class: "link" },
+      () => workspace.goTo(found.file, found.line),
+      line.slice(found.from, found.to),
+    );
+    return [line.slice(0, found.from), link, line.slice(found.to)];
+  });
+}
+
+/** @type {(test: UnitTestResult, workspace: Workspace) => HTMLElement} */
+function drawTest(test, workspace) {
+  const { expected, actual, message, verdict } = test;
+  const outcome = outcomeOf(test);
+  const place = findTest(workspace.project.files, test);
+  const head = el(
+    "div",
+    { class: "test-head" },
+    icon(outcome === "passed" ? "check" : outcome === "skipped" ? "skip" : "close"),
+    el("b", {}, test.display_name),
+    el(
+      "span",
+      { class: ["passed", "failed"].includes(verdict) ? "hidden" : "muted" },
+      verdict.replaceAll("_", " "),
+    ),
+    place
+      ? button(
+          { class: "link" },
+          () => workspace.goTo(place.file, place.line),
+          `${baseName(place.file.name)}:${place.line}`,
+        )
+      : "",
+  );
+  const item = el("li", { class: outcome }, head);
+  if (message && message !== `expected: <${expected}> but was: <${actual}>`)
+    item.append(el("p", {}, message));
+  if (expected !== null && actual !== null) {
+    item.append(
+      el(
+        "dl",
+        {},
+        el("dt", {}, "Expected"),
+        drawValue(expected, actual),
+        el("dt", {}, "Actual"),
+        drawValue(actual, expected),
+      ),
+    );
+  }
+  if (test.stdout) item.append(el("details", {}, el("summary", {}, "Output"), el("pre", {}, test.stdout)));
+  if (test.trace)
+    item.append(
+      el("details", {}, el("summary", {}, "Stack trace"), el("pre", {}, ...drawTrace(test.trace, workspace))),
+    );
+  return item;
+}
+
+/** List the tests, failed ones first.
+ * @type {(tests: UnitTestResult[], workspace: Workspace) => HTMLElement} */
+export function drawTests(tests, workspace) {
+  const sorted = tests.toSorted((one, other) => outcomeOf(one).localeCompare(outcomeOf(other)));
+  return el("ul", { id: "tests" }, ...sorted.map((test) => drawTest(test, workspace)));
+}
+
+/** @param {ReturnedFile} file */
+function drawFile({ name, bytes, media_type: type, base64 }) {
+  const save = button(
+    { title: `Download ${name}` },
+    () => download(baseName(name), fromBase64(base64)),
+    icon("download"),
+    el("span", { class: "name" }, name),
+    el("span", { class: "muted" }, formatSize(bytes)),
+  );
+  if (!RASTER.test(type)) return el("li", {}, save);
+  return el(
+    "li",
+    { class: "picture" },
+    el("img", { src: `data:${type};base64,${base64}`, alt: `Image ${name}, written by the program` }),
+    save,
+  );
+}
+
+/** @param {RunResult} run */
+export function drawFiles({ files = [], files_omitted: omitted = [] }) {
+  const notes = omitted.map(({ name, reason }) =>
+    el("li", { class: "omitted" }, `${name} was not returned: ${OMITTED[reason] ?? "it can't be read"}.`),
+  );
+  return files.length + notes.length
+    ? [
+        el(
+          "ul",
+          { id: "files", "aria-label": "Files that the program wrote" },
+          ...files.map(drawFile),
+          ...notes,
+        ),
+      ]
+    : [];
+}

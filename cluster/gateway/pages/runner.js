@@ -1,0 +1,309 @@
+// The output half of a playground: it runs the project or its tests, and shows what happens.
+
+import { Connection } from "./connection.js";
+import { Console } from "./console.js";
+import { button, download, el, iconButton } from "./dom.js";
+import { findReference, runRequest, testRequest } from "./project.js";
+import { drawFiles, drawTests, outcomeOf } from "./reports.js";
+import { count, formatSize, formatTime, fromBase64 } from "./text.js";
+
+/** @type {Record<string, [string, string]>} */
+const VERDICTS = {
+  ok: ["Finished", "good"],
+  compile_error: ["Does not compile", "bad"],
+  runtime_error: ["Runtime error", "bad"],
+  tests_failed: ["Tests failed", "bad"],
+  time_limit: ["Time limit", "warn"],
+  memory_limit: ["Memory limit", "warn"],
+  output_limit: ["Output limit", "warn"],
+  signalled: ["Killed by a signal", "warn"],
+};
+
+/** @param {string} text */
+const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Dispatches `state` when a run starts or ends. */
+export class Runner extends EventTarget {
+  #gateway;
+  #workspace;
+  /** @type {Connection | null} */
+  #connection = null;
+  /** The project's revision when the run started. */
+  #revision = 0;
+  #decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
+  /** Whether the program reads its input from the console. */
+  #typing = false;
+  #inputUnavailable = false;
+  #console;
+  #title = el("b");
+  #verdict = el("span", { id: "verdict" });
+  #facts = el("span", { id: "facts" });
+  #message = el("p", { id: "message" });
+  #report = el("div", { id: "report", role: "group", "aria-label": "Results", tabindex: 0 });
+  #announcement = el("div", { class: "hidden", role: "status" });
+  #endButton = button({ title: "Ctrl+D", hidden: true }, () => this.#endInput(), "End input");
+  #saveButton = iconButton("download", "Download the output", () =>
+    download("output.txt", this.#console.text),
+  );
+
+  /**
+   * @param {import("./gateway.js").Gateway} gateway
+   * @param {import("./workspace.js").Workspace} workspace
+   */
+  constructor(gateway, workspace) {
+    super();
+    this.#gateway = gateway;
+    this.#workspace = workspace;
+    this.#console = new Console((line) => {
+      const found = findReference(workspace.project.files, line);
+      return found && { from: found.from, to: found.to, open: () => workspace.goTo(found.file, found.line) };
+    });
+    const welcome = el(
+      "p",
+      { id: "welcome" },
+      "Press ",
+      el("b", {}, "Run"),
+      " to see your program's output here.",
+      el("br"),
+      "If it asks for input, type it here too.",
+    );
+    this.element = el(
+      "div",
+      { id: "output", role: "group", "aria-label": "Output" },
+      el(
+        "div",
+        { class: "pane-head" },
+        this.#title,
+        this.#verdict,
+        this.#facts,
+        this.#endButton,
+        this.#saveButton,
+      ),
+      this.#message,
+      welcome,
+      this.#console.element,
+      this.#report,
+      this.#announcement,
+    );
+    this.#console.input.addEventListener("keydown", (event) => this.#handleKey(event));
+    this.#console.input.addEventListener("paste", (event) => this.#handlePaste(event));
+    this.reset();
+  }
+
+  get running() {
+    return this.#connection !== null;
+  }
+
+  /** Stop the program, and remove its output. */
+  reset() {
+    this.stop();
+    this.#connection = null;
+    this.#showInput(false);
+    this.#console.reset();
+    this.#console.input.value = "";
+    this.#report.replaceChildren();
+    this.#message.textContent = "";
+    this.#facts.textContent = "";
+    this.#saveButton.hidden = true;
+    this.#setStatus("", "");
+    this.element.className = "idle";
+    this.#title.textContent = "Console";
+    this.dispatchEvent(new Event("state"));
+  }
+
+  stop() {
+    this.#connection?.stop();
+  }
+
+  /** @param {"run" | "test"} action */
+  async start(action) {
+    this.reset();
+    this.#workspace.updateNames();
+    const { project, revision } = this.#workspace;
+    const connection = new Connection(this.#gateway, (event) => {
+      if (this.#connection === connection) this.#handleEvent(event);
+    });
+    this.#connection = connection;
+    this.#revision = revision;
+    this.#decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
+    this.#typing = action === "run" && !project.stdin;
+    this.#inputUnavailable = false;
+    this.element.className = action;
+    if (action === "test") this.#title.textContent = "Tests";
+    this.#setStatus("Compiling", "busy");
+    this.dispatchEvent(new Event("state"));
+    const running =
+      action === "run" ? connection.run(runRequest(project)) : connection.post(testRequest(project));
+    const end = await running.catch(() => null);
+    if (this.#connection !== connection) return;
+    this.#connection = null;
+    this.#showInput(false);
+    if (end?.type === "result") this.#showResult(end.result);
+    else if (end) this.#showProblem(end.problem, end.retry_after_s);
+    else if (connection.stopped) this.#setStatus("Stopped", "warn");
+    else
+      this.#showProblem({
+        status: 0,
+        title: "No connection",
+        detail: "The server can't be reached, or the connection was lost. Run the program again.",
+      });
+    this.#console.draw();
+    if (end?.type === "result" && end.result.verdict === "compile_error")
+      this.#console.element.scrollTop = -1e9;
+    this.#saveButton.hidden = this.#console.empty;
+    this.element.classList.toggle("silent", this.#console.empty);
+    this.#announcement.textContent = `${this.#verdict.textContent}. ${this.#message.textContent} ${this.#console.tail}`;
+    this.dispatchEvent(new Event("state"));
+    if (end?.type === "error" && end.problem.status === 401) {
+      const text = this.#gateway.token
+        ? "This server does not know your token."
+        : "This server requires a token.";
+      if (await this.#gateway.askToken(this.element, text)) await this.start(action);
+    }
+  }
+
+  /** @type {(text: string, kind: string) => void} */
+  #setStatus(text, kind) {
+    this.#verdict.textContent = text;
+    this.#verdict.className = kind;
+    this.#console.input.placeholder = "";
+  }
+
+  /** @param {RunEvent} event */
+  #handleEvent(event) {
+    if (event.type === "compiled") {
+      this.#setStatus("Running", "busy");
+      this.#showInput(true);
+    } else if (event.type === "output") {
+      const { stream, text, base64 } = event;
+      const bytes = base64 === undefined ? new TextEncoder().encode(text) : fromBase64(base64);
+      this.#console.write(this.#decoders[stream].decode(bytes, { stream: true }), stream);
+    } else if (event.type === "waiting" && this.#typing) {
+      this.#setStatus("Waiting for input", "waiting");
+      this.#showInput(true);
+      this.#console.input.placeholder = "type here, then press Enter";
+      this.#console.draw();
+      this.#announcement.textContent = `${this.#console.tail} Waiting for input.`;
+      // Someone who has gone on editing, or is elsewhere on a course page, keeps the focus.
+      const root = /** @type {ShadowRoot} */ (this.element.getRootNode());
+      const here = root.activeElement || document.activeElement === document.body;
+      if (here && this.#workspace.revision === this.#revision) this.#console.input.focus();
+    } else if (event.type === "restarted") {
+      this.#console.writeLines(capitalize(event.reason ?? "A worker failed, so the program starts again."));
+      this.#typing = this.element.classList.contains("run") && !this.#workspace.project.stdin;
+      this.#setStatus("Running", "busy");
+      this.#showInput(true);
+    } else if (event.type === "input_unavailable") this.#inputUnavailable = this.#typing;
+  }
+
+  /** @param {boolean} wanted */
+  #showInput(wanted) {
+    const shown = wanted && this.#typing && Boolean(this.#connection?.interactive);
+    const focused = this.#console.input.matches(":focus") || this.#endButton.matches(":focus");
+    if (!shown && focused) this.#console.element.focus({ preventScroll: true });
+    this.#console.input.hidden = this.#endButton.hidden = !shown;
+  }
+
+  /** @param {string} text */
+  #send(text) {
+    this.#console.input.value = "";
+    this.#console.write(text, "stdin");
+    this.#console.draw();
+    this.#console.element.scrollTop = 0;
+    this.#connection?.write(text);
+    this.#setStatus("Running", "busy");
+  }
+
+  #endInput() {
+    this.#send(this.#console.input.value);
+    this.#connection?.endInput();
+    this.#typing = false;
+    this.#showInput(false);
+  }
+
+  /** @param {KeyboardEvent} event */
+  #handleKey(event) {
+    const { value, selectionStart, selectionEnd } = this.#console.input;
+    if (event.key === "Enter" && !event.ctrlKey && !event.metaKey && !event.isComposing)
+      this.#send(`${value}\n`);
+    else if (event.ctrlKey && event.key === "d") this.#endInput();
+    else if (event.ctrlKey && event.key === "c" && selectionStart === selectionEnd) this.stop();
+    else return;
+    event.preventDefault();
+  }
+
+  /** A text field would join pasted lines.
+   * @param {ClipboardEvent} event */
+  #handlePaste(event) {
+    const pasted = event.clipboardData?.getData("text").replace(/\r\n?/g, "\n") ?? "";
+    if (!pasted.includes("\n")) return;
+    event.preventDefault();
+    const { input } = this.#console;
+    const text =
+      input.value.slice(0, input.selectionStart ?? 0) + pasted + input.value.slice(input.selectionEnd ?? 0);
+    const end = text.lastIndexOf("\n") + 1;
+    this.#send(text.slice(0, end));
+    input.value = text.slice(end);
+  }
+
+  /** @type {(problem: Problem, retryAfter?: number) => void} */
+  #showProblem({ status, title, detail, verdict }, retryAfter) {
+    this.#setStatus(
+      status === 401 ? "Token needed" : capitalize(verdict?.replaceAll("_", " ") || title),
+      "warn",
+    );
+    this.#message.textContent =
+      capitalize(detail) + (retryAfter ? ` (try again in ${Math.ceil(retryAfter)} s)` : "");
+  }
+
+  /** @param {ProgramResult} result */
+  #showResult(result) {
+    const { verdict, compilation, unit_tests: tests = [] } = result;
+    const run = result.runs.at(0);
+    const diagnostics = compilation?.diagnostics ?? [];
+    const broken = diagnostics.some(({ severity }) => severity === "error");
+    const [text, kind] = VERDICTS[verdict] ?? [capitalize(verdict.replaceAll("_", " ")), "warn"];
+    const passed = tests.filter((test) => outcomeOf(test) === "passed").length;
+    this.#setStatus(tests.length ? `${passed} of ${count(tests.length, "test")} passed` : text, kind);
+    this.#facts.textContent = [
+      run?.exit_code && `exit code ${run.exit_code}`,
+      result.java && `Java ${result.java}`,
+      result.cached ? "cached result" : run?.cpu_s && `${formatTime(run.cpu_s)} CPU`,
+      !result.cached &&
+        run?.peak_memory_bytes &&
+        formatSize(Math.round(run.peak_memory_bytes / 2 ** 20) * 2 ** 20),
+    ]
+      .filter(Boolean)
+      .join(" · ");
+    // The console or the list of tests already shows these causes.
+    const evident =
+      verdict === "ok" ||
+      (verdict === "compile_error" && broken && compilation?.text) ||
+      (verdict === "runtime_error" && run?.stderr) ||
+      (!broken && tests.some((test) => outcomeOf(test) === "failed"));
+    const noInput =
+      this.#inputUnavailable && verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
+    this.#message.textContent = [
+      evident ? "" : capitalize(result.message),
+      result.hint,
+      noInput && "Typing into a running program is not available here. Use “Arguments and input”.",
+    ]
+      .filter(Boolean)
+      .join("\n");
+    if (compilation) this.#workspace.showCompiled(diagnostics, this.#revision);
+    if (broken && compilation?.text)
+      this.#console.writeLines(compilation.text.replace(/\n(?=\S)/g, "\n\n"), "compiler");
+    if (tests.length) this.#report.append(drawTests(tests, this.#workspace));
+    else if (run) this.#showRun(run, compilation?.entry === "run");
+  }
+
+  /** @type {(run: RunResult, hasValue: boolean) => void} */
+  #showRun(run, hasValue) {
+    if (hasValue && run.verdict === "ok") this.#console.writeLines(run.value ?? "null", "stdout");
+    if (run.stdout_truncated || run.stderr_truncated || run.value_truncated)
+      this.#console.writeLines("The output was cut at the limit.");
+    this.#report.append(...drawFiles(run));
+    if (this.#console.empty && !this.#report.children.length)
+      this.#console.writeLines("The program printed nothing.");
+  }
+}

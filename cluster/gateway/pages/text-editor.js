@@ -1,0 +1,39 @@
+// The editor of a gateway that was installed without its libraries: a plain text area.
+
+import { el } from "./dom.js";
+import { offsetOf } from "./text.js";
+
+/** @type {(parent: HTMLElement, hooks: EditorHooks) => Editor} */
+export function createEditor(parent, hooks) {
+  const area = el("textarea", {
+    spellcheck: "false",
+    autocapitalize: "off",
+    autocomplete: "off",
+    wrap: "off",
+  });
+  /** @type {ProjectFile} */
+  let shown;
+  const changed = () => {
+    shown.text = area.value;
+    hooks.changed();
+  };
+  area.addEventListener("input", changed);
+  parent.append(area);
+  return {
+    show(file) {
+      shown = file;
+      area.value = file.text;
+      area.ariaLabel = `Content of ${file.name}`;
+    },
+    select(position) {
+      const offset = offsetOf(area.value, position);
+      area.setSelectionRange(offset, offset);
+    },
+    focus: () => area.focus(),
+    edit(changes) {
+      for (const { from, to = from, insert } of changes.toReversed()) area.setRangeText(insert, from, to);
+      changed();
+    },
+    mark() {}, // the list of problems below the editor has them
+  };
+}

@@ -1,0 +1,309 @@
+// The editing half of a playground: file tabs, the editor and the list of problems.
+
+import { Assistant } from "./assist.js";
+import { ask } from "./dialogs.js";
+import { bytesOf } from "./disk.js";
+import { button, download, el, icon, iconButton } from "./dom.js";
+import { addImport, findIdentifier, publicTypes } from "./java-text.js";
+import {
+  baseName,
+  checkName,
+  columnFromJavac,
+  FILES_MAX,
+  findSource,
+  followClassNames,
+  isSource,
+  stemOf,
+  templateFor,
+} from "./project.js";
+import { count, formatSize, offsetOf } from "./text.js";
+
+const PROBLEMS_SHOWN = 50;
+const RENAME_DELAY_MS = 300;
+
+/** @param {string} name */
+const withExtension = (name) => (name && !baseName(name).includes(".") ? `${name}.java` : name);
+
+/** Dispatches `change` after each change of the project, and `select` when another file is shown. */
+export class Workspace extends EventTarget {
+  /** Counts the changes. */
+  revision = 0;
+  #file;
+  #editor;
+  #assistant;
+  #notice;
+  #renameTimer = 0;
+  /** The revision that the diagnostics belong to. */
+  #checked = -1;
+  /** @type {Map<ProjectFile, Diagnostic[]>} */
+  #diagnostics = new Map();
+  #tabs = el("div", { id: "tabs", role: "tablist", "aria-label": "Files" });
+  #host = el("div", { id: "editor" });
+  #binary = el("div", { id: "binary", hidden: true });
+  #problems = el("ul", { id: "problems", "aria-label": "Problems" });
+  #summary = el("span", { id: "summary" });
+  #removeButton = iconButton("remove", "Delete file", () => this.#remove());
+
+  /**
+   * @param {object} parts
+   * @param {HTMLElement} parts.parent
+   * @param {Project} parts.project
+   * @param {import("./gateway.js").Gateway} parts.gateway
+   * @param {import("./dialogs.js").Notice} parts.notice
+   * @param {(parent: HTMLElement, hooks: EditorHooks) => Editor} parts.createEditor
+   */
+  constructor({ parent, project, gateway, notice, createEditor }) {
+    super();
+    this.project = project;
+    this.#file = project.files[0];
+    this.#notice = notice;
+    const actions = el(
+      "div",
+      { id: "file-actions" },
+      iconButton("add", "New file", () => this.createFile()),
+      iconButton("rename", "Rename file", () => this.#rename()),
+      this.#removeButton,
+    );
+    const keys = el("span", { id: "editor-keys" }, "Ctrl+Space completes · Esc, then Tab leaves the editor");
+    this.element = el(
+      "div",
+      { id: "workspace", role: "group", "aria-label": "Code" },
+      el("div", { class: "pane-head" }, this.#tabs, actions),
+      el("div", { id: "file", role: "tabpanel", "aria-label": "Open file" }, this.#host, this.#binary),
+      this.#problems,
+      el("div", { class: "pane-foot" }, this.#summary, keys),
+    );
+    parent.append(this.element);
+    this.#assistant = new Assistant(gateway, (found) => {
+      if (found) this.#checked = this.revision;
+      if (found || this.#checked !== this.revision) this.#showDiagnostics(found);
+    });
+    this.#editor = createEditor(this.#host, {
+      changed: () => this.changed(),
+      complete: (file, position) => this.#assistant.complete(this.project, file, position),
+    });
+    gateway.addEventListener("token", () => this.check());
+    this.#tabs.addEventListener("keydown", (event) => this.#moveBetweenTabs(event));
+    this.#showProject();
+  }
+
+  /** @param {Project} project */
+  load(project) {
+    this.project = project;
+    this.#showProject();
+    this.changed();
+  }
+
+  changed() {
+    this.revision += 1;
+    clearTimeout(this.#renameTimer);
+    this.#renameTimer = setTimeout(() => this.updateNames(), RENAME_DELAY_MS);
+    this.check();
+    this.dispatchEvent(new Event("change"));
+  }
+
+  check() {
+    this.#assistant.schedule(this.project);
+  }
+
+  updateNames() {
+    if (followClassNames(this.project.files)) this.#show(this.#file);
+  }
+
+  focus() {
+    this.#editor.focus();
+  }
+
+  /** Put the cursor at a position; without a column, at the start of the line's code.
+   * @type {(file: ProjectFile, line: number, column?: number) => void} */
+  goTo(file, line, column) {
+    if (!this.project.files.includes(file)) return;
+    const indent = file.text.slice(offsetOf(file.text, { line, column: 1 })).search(/[^ \t]|$/);
+    this.#show(file);
+    this.#editor.select({ line, column: column ?? indent + 1 });
+    this.focus();
+  }
+
+  /** Show the diagnostics of a run, unless the project has changed since or has live ones.
+   * @type {(diagnostics: Diagnostic[], revision: number) => void} */
+  showCompiled(diagnostics, revision) {
+    if (revision !== this.revision || (this.#checked === revision && this.#diagnostics.size)) return;
+    this.#checked = revision;
+    this.#showDiagnostics(
+      diagnostics.map((found) => {
+        const text = findSource(this.project.files, found.file)?.text ?? "";
+        return { ...found, column: columnFromJavac(text, found) };
+      }),
+    );
+  }
+
+  async createFile(proposal = "") {
+    const { files } = this.project;
+    const name = await ask(this.element, {
+      title: "New file",
+      text: "A class such as Dog.java, a JUnit test such as DogTest.java, or data such as names.txt.",
+      label: "Name",
+      value: proposal,
+      confirm: "Create",
+      check: (value) =>
+        files.length < FILES_MAX
+          ? checkName(withExtension(value), files)
+          : `A project has at most ${FILES_MAX} files.`,
+    });
+    if (name === null) return;
+    const file = { name: withExtension(name), text: templateFor(withExtension(name), this.#file) };
+    files.push(file);
+    const lines = file.text.split("\n");
+    this.goTo(file, lines.findLastIndex((line) => line.startsWith(" ")) + 1);
+    this.changed();
+  }
+
+  async #rename() {
+    const file = this.#file;
+    const others = this.project.files.filter((other) => other !== file);
+    const name = await ask(this.element, {
+      title: "Rename file",
+      text: "Its public class is renamed too. Other files stay as they are.",
+      label: "Name",
+      value: file.name,
+      confirm: "Rename",
+      check: (value) =>
+        isSource({ name: withExtension(value) }) === isSource(file)
+          ? checkName(withExtension(value), others)
+          : `The name must ${isSource(file) ? "" : "not "}end in .java.`,
+    });
+    if (name === null) return;
+    const old = stemOf(file.name);
+    file.name = withExtension(name);
+    if (isSource(file) && publicTypes(file.text).includes(old)) {
+      const insert = stemOf(file.name);
+      this.#editor.edit(
+        findIdentifier(file.text, old).map((from) => ({ from, to: from + old.length, insert })),
+      );
+    }
+    this.#show(file);
+    this.changed();
+  }
+
+  #remove() {
+    const file = this.#file;
+    const { files } = this.project;
+    const index = files.indexOf(file);
+    files.splice(index, 1);
+    this.#show(files[Math.max(0, index - 1)]);
+    this.focus();
+    this.changed();
+    const undo = () => {
+      if (files !== this.project.files || checkName(file.name, files)) return;
+      files.splice(index, 0, file);
+      this.#show(file);
+      this.changed();
+    };
+    this.#notice.show(`${file.name} was deleted.`, { action: ["Undo", undo] });
+  }
+
+  #showProject() {
+    const { files, active } = this.project;
+    const file = files.find(({ name }) => name === active) ?? files[0];
+    followClassNames(files);
+    this.#show(file);
+    this.#showDiagnostics(null);
+  }
+
+  /** @param {ProjectFile} file */
+  #show(file) {
+    this.#file = file;
+    this.project.active = file.name;
+    this.#host.hidden = file.base64 !== undefined;
+    this.#binary.hidden = !this.#host.hidden;
+    if (this.#host.hidden) {
+      const bytes = bytesOf(file);
+      this.#binary.replaceChildren(
+        el("p", {}, `${file.name} is a binary file of ${formatSize(bytes.length)}. Your program can use it.`),
+        button({}, () => download(baseName(file.name), bytes), icon("download"), "Download"),
+      );
+    } else this.#editor.show(file);
+    this.#drawTabs();
+    const tab = /** @type {HTMLElement} */ (this.#tabs.querySelector("[aria-selected=true]"));
+    this.#tabs.scrollLeft = tab.offsetLeft - (this.#tabs.clientWidth - tab.offsetWidth) / 2;
+    this.dispatchEvent(new Event("select"));
+  }
+
+  #drawTabs() {
+    const { files } = this.project;
+    const focused = this.#tabs.matches(":focus-within");
+    const names = files.map((file) => baseName(file.name));
+    const tabs = files.map((file, index) => {
+      const selected = file === this.#file;
+      const unique = names.indexOf(names[index]) === names.lastIndexOf(names[index]);
+      const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
+      const badge = errors
+        ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
+        : [];
+      const attributes = {
+        role: "tab",
+        title: file.name,
+        "aria-selected": String(selected),
+        tabindex: selected ? 0 : -1,
+      };
+      return button(attributes, () => this.#show(file), unique ? names[index] : file.name, ...badge);
+    });
+    this.#tabs.replaceChildren(...tabs);
+    if (focused) tabs[files.indexOf(this.#file)].focus();
+    this.#removeButton.disabled = files.length === 1;
+    this.element.classList.toggle("single", files.length === 1);
+  }
+
+  /** @param {KeyboardEvent} event */
+  #moveBetweenTabs(event) {
+    const { files } = this.project;
+    const index = files.indexOf(this.#file);
+    const next = { ArrowLeft: index - 1, ArrowRight: index + 1, Home: 0, End: -1 }[event.key];
+    if (next === undefined) return;
+    event.preventDefault();
+    this.#show(files[(next + files.length) % files.length]);
+  }
+
+  /** @param {Diagnostic[] | null} diagnostics null if they are unknown */
+  #showDiagnostics(diagnostics) {
+    const { files } = this.project;
+    const located = (diagnostics ?? []).flatMap((found) => {
+      const file = found.line > 0 && findSource(files, found.file);
+      return file ? [{ file, found }] : [];
+    });
+    this.#diagnostics = new Map();
+    for (const { file, found } of located)
+      this.#diagnostics.set(file, [...(this.#diagnostics.get(file) ?? []), found]);
+    for (const file of files.filter(isSource)) this.#editor.mark(file, this.#diagnostics.get(file) ?? []);
+    this.#problems.replaceChildren(
+      ...located.slice(0, PROBLEMS_SHOWN).map(({ file, found }) => this.#drawProblem(file, found)),
+    );
+    const errors = diagnostics?.filter(({ severity }) => severity === "error").length ?? 0;
+    const warnings = located.filter(({ found }) => found.severity !== "error").length;
+    const counts = [errors && count(errors, "error"), warnings && count(warnings, "warning")].filter(Boolean);
+    this.#summary.textContent = diagnostics ? counts.join(", ") || "No problems" : "";
+    this.#summary.className = errors ? "bad" : warnings ? "warn" : "good";
+    this.#drawTabs();
+  }
+
+  /** @type {(file: ProjectFile, diagnostic: Diagnostic) => HTMLElement} */
+  #drawProblem(file, { line, column, severity, message, imports = [] }) {
+    const fixes = imports.slice(0, 2).map((name) =>
+      button(
+        { class: "fix" },
+        () => {
+          this.goTo(file, line, column);
+          this.#editor.edit(addImport(file.text, name));
+        },
+        `Import ${name}`,
+      ),
+    );
+    const text = message
+      .split(/\s*\n\s*/)
+      .filter((part) => !part.startsWith("location:"))
+      .join(" · ");
+    const place = el("span", { class: "place" }, `${baseName(file.name)}:${line}`);
+    const link = button({ class: "plain" }, () => this.goTo(file, line, column), place, " ", text);
+    return el("li", { class: severity === "error" ? "error" : "warning" }, link, ...fixes);
+  }
+}

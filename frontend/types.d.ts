@@ -1,0 +1,168 @@
+// Types of the page's scripts: its own data, and the fields of the gateway's JSON that it reads.
+
+/** A file of a project. A binary file has `base64`, and its `text` is empty. */
+interface ProjectFile {
+  name: string;
+  text: string;
+  base64?: string;
+}
+
+interface Project {
+  files: ProjectFile[];
+  active: string;
+  args: string;
+  stdin: string;
+  java: string;
+}
+
+/** A place in a file. Both numbers count from 1, columns in UTF-16 code units. */
+interface Position {
+  line: number;
+  column: number;
+}
+
+interface TextChange {
+  from: number;
+  to?: number;
+  insert: string;
+}
+
+interface Editor {
+  show(file: ProjectFile): void;
+  select(position: Position): void;
+  focus(): void;
+  /** Change the file that is shown. */
+  edit(changes: TextChange[]): void;
+  mark(file: ProjectFile, diagnostics: Diagnostic[]): void;
+}
+
+interface EditorHooks {
+  changed(): void;
+  complete(file: ProjectFile, position: Position): Promise<Completions | null>;
+}
+
+/** A place in the output that names a line of the project. */
+interface SourceLink {
+  from: number;
+  to: number;
+  open(): void;
+}
+
+interface Diagnostic extends Position {
+  file: string;
+  end_line?: number;
+  end_column?: number;
+  severity: string;
+  code: string;
+  message: string;
+  imports?: string[];
+}
+
+interface Completions {
+  prefix: string;
+  completions: { name: string; kind: string; detail: string; import: string | null }[];
+  truncated: boolean;
+}
+
+interface ReturnedFile {
+  name: string;
+  bytes: number;
+  media_type: string;
+  base64: string;
+}
+
+interface RunResult {
+  verdict: string;
+  value: string | null;
+  stdout: string;
+  stderr: string;
+  stdout_truncated: boolean;
+  stderr_truncated: boolean;
+  value_truncated?: boolean;
+  exit_code: number | null;
+  cpu_s: number;
+  peak_memory_bytes: number;
+  files?: ReturnedFile[];
+  files_omitted?: { name: string; reason: string }[];
+}
+
+interface UnitTestResult {
+  class: string;
+  name: string;
+  display_name: string;
+  verdict: string;
+  message: string;
+  expected: string | null;
+  actual: string | null;
+  trace: string;
+  stdout: string;
+}
+
+interface ProgramResult {
+  verdict: string;
+  message: string;
+  hint?: string;
+  cached: boolean;
+  java: string | null;
+  compilation: { diagnostics: Diagnostic[]; text: string; entry: string } | null;
+  runs: RunResult[];
+  unit_tests?: UnitTestResult[];
+}
+
+interface Problem {
+  status: number;
+  title: string;
+  detail: string;
+  verdict?: string;
+}
+
+type RunEvent =
+  | { type: "compiled" }
+  | { type: "output"; stream: "stdout" | "stderr"; text?: string; base64?: string }
+  | { type: "waiting"; input_bytes: number }
+  | { type: "restarted"; reason?: string }
+  | { type: "input_unavailable" };
+
+type RunEnd =
+  | { type: "result"; result: ProgramResult }
+  | { type: "error"; problem: Problem; retry_after_s?: number };
+
+interface Runtimes {
+  runtimes: { version: string }[];
+  default_java: number | null;
+  limits: { wall_s: number; cpu_s: number; memory_bytes: number };
+}
+
+interface NodeInfo {
+  id: number;
+  role: string;
+  host: string;
+  status: string;
+  state: string | null;
+  draining: boolean;
+  trouble: string;
+  heartbeat_age_s: number | null;
+  slots: number;
+  running: number;
+  queued: number;
+}
+
+interface ClusterInfo {
+  cluster: string;
+  node: number;
+  leader: number | null;
+  epoch: number;
+  ready: boolean;
+  not_ready_reason: string;
+  nodes: NodeInfo[];
+  job_store?: { ok: boolean; error: string; shared: boolean; backlog: number; oldest_s: number } | null;
+}
+
+interface Interval {
+  at_s: number;
+  answers: number;
+  failures: number;
+  cached: number;
+  p50_s: number;
+  p99_s: number;
+}

@@ -1,0 +1,243 @@
+"""Page objects for the playground and the dashboard."""
+
+from __future__ import annotations
+
+import base64
+import json
+import tarfile
+import zlib
+from collections.abc import Callable
+from functools import cache
+from typing import Any
+from urllib.parse import urljoin
+
+import attrs
+import pytest
+from selenium.common.exceptions import StaleElementReferenceException, TimeoutException
+from selenium.webdriver import Chrome
+from selenium.webdriver.common.action_chains import ActionChains
+from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.remote.webelement import WebElement
+from selenium.webdriver.support.select import Select
+from selenium.webdriver.support.wait import WebDriverWait
+
+from frontend import packages
+
+PATIENCE_S = 90.0
+
+
+def resize(chrome: Chrome, width: int, height: int) -> None:
+    metrics = {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False}
+    chrome.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
+
+
+def prefer_theme(chrome: Chrome, theme: str) -> None:
+    features = [{"name": "prefers-color-scheme", "value": theme}]
+    chrome.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": features})
+
+
+def list_errors(chrome: Chrome) -> list[str]:
+    """Return the errors logged since the last call, except for error responses, which the page handles."""
+    entries = chrome.get_log("browser")
+    return [one["message"] for one in entries if one["level"] == "SEVERE" and one["source"] != "network"]
+
+
+def clear_storage(chrome: Chrome, url: str) -> None:
+    chrome.get(urljoin(url, "livez"))
+    chrome.execute_script("localStorage.clear(); sessionStorage.clear()")
+
+
+def fragment_of(value: object) -> str:
+    """Return the fragment of a share link."""
+    packed = zlib.compress(json.dumps(value).encode(), wbits=-15)
+    return "#p=" + base64.urlsafe_b64encode(packed).decode().rstrip("=")
+
+
+@cache
+def _axe_source() -> str:
+    (package,) = (one for one in packages.locked_packages() if one.name == "axe-core")
+    packages.fetch([package])
+    with tarfile.open(package.tarball) as archive:
+        return archive.extractfile("package/axe.min.js").read().decode()
+
+
+@attrs.frozen
+class View:
+    """A document, or the shadow root of the element `host`."""
+
+    chrome: Chrome
+    host: str = ""
+
+    def script(self, text: str, *arguments: object) -> Any:
+        """Run a script in which `root` is this view."""
+        root = f"document.querySelector({json.dumps(self.host)})?.shadowRoot" if self.host else "document"
+        return self.chrome.execute_script(f"const root = {root}; {text}", *arguments)
+
+    def all(self, selector: str) -> list[WebElement]:
+        return self.script("return [...root?.querySelectorAll(arguments[0]) ?? []]", selector)
+
+    def get(self, selector: str) -> WebElement:
+        return self.until(lambda: self.all(selector), f"there is {selector}")[0]
+
+    def texts(self, selector: str) -> list[str]:
+        script = "return [...root?.querySelectorAll(arguments[0]) ?? []].map(one => one.textContent)"
+        return self.script(script, selector)
+
+    def text(self, selector: str) -> str:
+        return "".join(self.texts(selector))
+
+    def until(self, condition: Callable[[], Any], what: str) -> Any:
+        """Poll until `condition` is true, and return its value."""
+        try:
+            wait = WebDriverWait(self.chrome, PATIENCE_S, 0.1, [StaleElementReferenceException])
+            return wait.until(lambda _chrome: condition())
+        except TimeoutException:
+            shown = self.script("return root?.querySelector('#playground, main')?.innerText.slice(-2000)")
+            pytest.fail(f"not within {PATIENCE_S:g} s: {what}\n{shown}\n{list_errors(self.chrome)}")
+
+    def wait_for(self, selector: str, text: str) -> None:
+        self.until(lambda: text in self.text(selector), f"{selector} has {text!r}")
+
+    def click(self, label: str) -> None:
+        """Click the visible button or link whose name begins with `label`."""
+        script = """return [...root.querySelectorAll('button, a, summary')].find(one => one.checkVisibility()
+            && (one.ariaLabel ?? one.textContent).trim().startsWith(arguments[0]))"""
+        self.until(lambda: (one := self.script(script, label)) and (one.click() or True), f"click {label}")
+
+    def choose(self, selector: str, text: str) -> None:
+        Select(self.get(selector)).select_by_visible_text(text)
+
+    def press(self, *keys: str) -> None:
+        """Send keys to the element that has the focus."""
+        ActionChains(self.chrome, duration=0).send_keys(*keys).perform()
+
+    def chord(self, *keys: str) -> None:
+        """Press the last key while the others are held."""
+        actions = ActionChains(self.chrome, duration=0)
+        for key in keys:
+            actions.key_down(key)
+        for key in reversed(keys):
+            actions.key_up(key)
+        actions.perform()
+
+    def focused(self) -> str:
+        """Return the name of the element that has the focus."""
+        script = "const one = root.activeElement ?? document.activeElement; "
+        return self.script(script + "return (one.ariaLabel ?? one.textContent).trim()")
+
+    def violations(self) -> list[str]:
+        """Return what axe-core reports about the whole page, in both themes."""
+        if not self.chrome.execute_script("return 'axe' in window"):
+            self.chrome.execute_script(_axe_source())
+        script = "axe.run({preload: false, resultTypes: ['violations']})"
+        script += ".then(result => arguments[0](result.violations))"
+        found = []
+        for theme in ("dark", "light"):
+            prefer_theme(self.chrome, theme)
+            for rule in self.chrome.execute_async_script(script):
+                found += [f"{theme}: {one['target']}: {one['failureSummary']}" for one in rule["nodes"]]
+        return found
+
+    def overflows(self) -> bool:
+        """Return whether the page can be scrolled sideways."""
+        return self.script(
+            "const page = document.documentElement; return page.scrollWidth > page.clientWidth"
+        )
+
+
+@attrs.frozen
+class Playground(View):
+    """The gateway's playground, or an embedded one."""
+
+    host: str = "#host"
+
+    @classmethod
+    def visit(cls, chrome: Chrome, url: str) -> Playground:
+        """Open the playground as on a first visit."""
+        clear_storage(chrome, url)
+        chrome.get(url)
+        page = cls(chrome)
+        page.get("#java")
+        return page
+
+    def reload(self) -> None:
+        self.chrome.refresh()
+        self.get("#run")
+
+    def load(self, files: dict[str, str], **fields: str) -> None:
+        """Replace the project, by following a link."""
+        listed = [{"name": name, "text": text} for name, text in files.items()]
+        self.script("root.querySelector('#tabs').replaceChildren()")
+        self.script("location.hash = arguments[0]", fragment_of({"files": listed, **fields}))
+        self.until(self.tabs, "the project is open")
+
+    def load_main(self, statements: str, **fields: str) -> None:
+        """Replace the project by a `main` method whose statements begin in line 3."""
+        head = "public class Main {\n    public static void main(String[] args) throws Exception {\n"
+        self.load({"Main.java": f"{head}        {statements}\n    }}\n}}\n"}, **fields)
+
+    def example(self, name: str) -> None:
+        self.click("Examples")
+        self.click(name)
+
+    def tabs(self) -> list[str]:
+        return self.script("return [...root.querySelectorAll('[role=tab]')].map(tab => tab.title)")
+
+    def code(self) -> str:
+        """Return the lines that the editor shows."""
+        return "\n".join(self.texts(".cm-line"))
+
+    def cursor_line(self) -> tuple[str, str]:
+        """Return the open file, and the text of the line with the cursor."""
+        return self.get("[aria-selected=true][role=tab]").get_attribute("title"), self.text(
+            ".cm-activeLine"
+        ).strip()
+
+    def focus_editor(self) -> None:
+        self.script("root.querySelector('.cm-content').focus()")
+
+    def paste(self, text: str) -> None:
+        """Replace the open file's text."""
+        self.focus_editor()
+        self.chord(Keys.CONTROL, "a")
+        self.paste_here(text)
+
+    def paste_here(self, text: str) -> None:
+        script = """const clipboardData = new DataTransfer();
+            clipboardData.setData('text/plain', arguments[0]);
+            root.activeElement.dispatchEvent(new ClipboardEvent('paste', {clipboardData}))"""
+        self.script(script, text)
+
+    def console(self) -> str:
+        return self.text("#console")
+
+    def verdict(self) -> str:
+        """Wait for the end of the run, and return its verdict."""
+        self.until(lambda: self.text("#run") == "Run" and self.text("#verdict"), "the run ends")
+        return self.text("#verdict")
+
+    def run(self, action: str = "Run") -> str:
+        self.click(action)
+        return self.verdict()
+
+    def answer(self, text: str) -> None:
+        """Wait until the program reads, and type a line where the focus is."""
+        self.wait_for("#verdict", "Waiting for input")
+        self.press(text, Keys.ENTER)
+
+
+@attrs.frozen
+class Dashboard(View):
+    """The cluster's dashboard."""
+
+    @classmethod
+    def visit(cls, chrome: Chrome, url: str) -> Dashboard:
+        chrome.get(url + "dashboard")
+        page = cls(chrome)
+        page.wait_for("#state", "Serving")
+        return page
+
+    def rows(self) -> dict[int, str]:
+        """Return each node's kind: `good`, `lead`, `warn`, `bad` or `gate`."""
+        script = "return [...root.querySelectorAll('#nodes tr')].map(tr => [+tr.dataset.node, tr.className])"
+        return dict(self.script(script))

@@ -1,0 +1,118 @@
+"""Running programs and tests in the playground."""
+
+from __future__ import annotations
+
+import pytest
+from selenium.webdriver.common.keys import Keys
+
+from tests.browser.pages import Playground
+
+pytestmark = pytest.mark.integration
+
+HTML = "<img src=x onerror=document.title='taken'>"
+
+
+def test_arguments_and_prepared_input_reach_the_program(page: Playground):
+    page.example("Arguments and input")
+    assert page.run() == "Finished"
+    assert page.console() == "Hello, Ada and Grace Hopper!\nThe sum is 42\n"
+
+
+def test_a_failing_test_leads_to_its_line_and_passes_after_the_fix(page: Playground):
+    page.example("Classes and a failing test")
+    assert page.tabs() == ["Bank.java", "Account.java", "AccountTest.java"]
+    assert (page.run(), page.console()) == ("Finished", "Balance: 180\n")
+    assert page.run("Test") == "2 of 3 tests passed"
+    assert page.texts("#tests .failed b, #tests .failed dd") == ["withdrawTakesMoney()", "70", "130"]
+    page.get("#tests .passed .link").click()
+    assert page.cursor_line()[1] in {"void depositAddsMoney() {", "void overdraftIsRefused() {"}
+    page.get("#tests .failed .link").click()
+    assert page.cursor_line() == ("AccountTest.java", "assertEquals(70, account.balance());")
+    page.click("Account.java")
+    page.paste(page.code().replace("}\n        balance +=", "}\n        balance -="))
+    page.chord(Keys.CONTROL, Keys.SHIFT, Keys.ENTER)
+    assert page.verdict() == "3 of 3 tests passed"
+
+
+def test_a_stack_trace_links_to_the_project_and_not_to_classes_of_the_same_name(page: Playground):
+    main = "public class Main { public static void main(String[] a) {\n  new my.ArrayList().first(); } }"
+    own = "package my;\npublic class ArrayList { public void first() {\n"
+    own += "  new java.util.ArrayList<>().get(0); } }"
+    page.load({"Main.java": main, "my/ArrayList.java": own})
+    assert page.run() == "Runtime error"
+    assert "exit code 1" in page.text("#facts")
+    assert page.texts("#console .link") == ["ArrayList.java:3", "Main.java:2"]
+    page.click("ArrayList.java:3")
+    assert page.cursor_line() == ("my/ArrayList.java", "new java.util.ArrayList<>().get(0); } }")
+
+
+def test_compile_errors_are_marked_and_stay_while_the_user_types(page: Playground):
+    page.load_main('int twice = "two";\n\tSystem.out.println(thrice);')
+    assert page.run() == "Does not compile"
+    assert page.texts(".cm-lintRange-error")[1] == "thrice"
+    page.get("#console .link").click()
+    assert page.cursor_line() == ("Main.java", 'int twice = "two";')
+    page.press("final ")
+    assert page.texts(".cm-lintRange-error")[1] == "thrice"
+
+
+@pytest.mark.exhaustive
+def test_run_starts_the_open_file_and_ignores_unfinished_tests(page: Playground):
+    main = 'public class {0} {{ public static void main(String[] a) {{ System.out.print("{0}"); }} }}'
+    files = {f"{name}.java": main.format(name) for name in ("Main", "Other")}
+    page.load(files | {"MainTest.java": "class MainTest { @Test void unfinished( }"}, active="Other.java")
+    assert (page.run(), page.console()) == ("Finished", "Other")
+
+
+def test_colours_are_shown_and_markup_stays_text(page: Playground):
+    page.load_main(
+        r'System.out.print("gone\033[H\033[2J10 %\r\033[1;31mred\033"); Thread.sleep(200);'
+        rf'System.out.print("[0m \033[38;5;21mblue\033[m\033[?25l\r\n{HTML}");'
+    )
+    assert (page.run(), page.console()) == ("Finished", f"red blue\n{HTML}")
+    assert page.texts("#console .bold") == ["red"]
+    assert page.all("#console [style]")[1].value_of_css_property("color") == "rgba(0, 0, 255, 1)"
+    assert page.all("img") == []
+
+
+def test_a_drawn_image_is_shown_and_other_files_are_downloads(page: Playground, downloads):
+    page.example("Draw a picture")
+    write = 'java.nio.file.Files.writeString(java.nio.file.Path.of("{}"), "<svg onload=alert(1)/>");'
+    page.paste(page.code().replace("ImageIO.write", write.format(f"{HTML}.svg") + "ImageIO.write"))
+    assert page.run() == "Finished"
+    page.until(lambda: [one.get_property("naturalWidth") for one in page.all("img")] == [360], "it is drawn")
+    assert page.texts("#files .name") == [f"{HTML}.svg", "sunflower.png"]
+    page.click("<img")
+    assert downloads().read_text() == "<svg onload=alert(1)/>"
+
+
+@pytest.mark.exhaustive
+def test_output_at_the_limit_adds_few_elements_and_can_be_scrolled(page: Playground, downloads):
+    page.load_main(r'for (int i = 0; ; i++) System.out.println("\033[3" + i % 7 + "m" + i);')
+    assert page.run() == "Output limit"
+    assert page.console().endswith("The output was cut at the limit.\n")
+    page.click("Download the output")
+    lines = downloads().read_text().splitlines()[:-2]
+    assert len(lines) > 50_000
+    assert lines == [str(number) for number in range(len(lines))]
+    assert page.script("return root.querySelectorAll('#console *').length") < len(lines) / 3
+    page.script("root.querySelector('#console').scrollTop = -1e9")
+    page.until(lambda: page.console().startswith("0\n1\n"), "the beginning is drawn")
+
+
+def test_output_appears_while_the_program_runs_and_stop_frees_its_slot(page: Playground, cluster):
+    page.load_main('System.out.println("started"); Thread.sleep(9000); System.out.println("late");')
+    page.click("Run")
+    page.wait_for("#console", "started")
+    assert page.run("Stop") == "Stopped"
+    page.until(lambda: not any(row["running"] for row in cluster.rows().values()), "the slot is free")
+    assert page.console() == "started\n"
+
+
+@pytest.mark.exhaustive
+def test_a_link_may_ask_for_a_jdk_that_the_cluster_lacks(page: Playground):
+    page.load_main("", java="99")
+    assert page.run() == "Unsupported"
+    assert "worker has Java 99" in page.text("#message")
+    page.get("#java option").click()
+    assert (page.run(), page.console()) == ("Finished", "The program printed nothing.\n")

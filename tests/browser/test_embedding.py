@@ -1,0 +1,75 @@
+"""The playground on other sites, and under a path prefix."""
+
+from __future__ import annotations
+
+import re
+from urllib.parse import quote
+
+import pytest
+from selenium.webdriver.common.by import By
+
+from tests.browser.pages import Dashboard, Playground, resize
+from tests.browser.proxy import MANUAL, course_site
+from tests.support import nginx
+
+pytestmark = pytest.mark.integration
+
+
+def open_course_page(browser, site, gateway):
+    """Open a page with the manual's examples, and return their playgrounds."""
+    examples = "".join(re.findall(r"```html\n(.*?)```", MANUAL.read_text(), re.DOTALL)[:2])
+    body = f"<main><h1>Week 1</h1>{examples.replace('https://java.example.org/', gateway)}</main>"
+    browser.get(f"{site}/?{quote(body)}")
+    pages = [Playground(browser, f"java-playground:nth-of-type({number})") for number in (1, 2)]
+    for page in pages:
+        page.get("#run")
+    return pages
+
+
+def test_code_blocks_on_a_listed_site_are_edited_run_and_tested(browser, sites, url):
+    hello, exercise = open_course_page(browser, sites[0], url)
+    assert hello.code().startswith("public class Hello {\n    public static")
+    hello.paste(hello.code().replace("Hello, ", "Hi, "))
+    assert (hello.run(), hello.console()) == ("Finished", "Hi, world!\n")
+    assert exercise.run("Test") == "0 of 1 test passed"
+    resize(browser, 375, 667)
+    assert not hello.overflows()
+    assert hello.violations() == []
+    hello.reload()
+    assert "Hi, " in hello.code()
+    hello.click("Reset")
+    assert "Hello, " in hello.code()
+
+
+@pytest.mark.exhaustive
+def test_a_site_that_is_not_listed_runs_nothing(browser, sites, url):
+    hello, _ = open_course_page(browser, sites[1], url)
+    assert hello.run() == "No connection"
+    browser.get_log("browser")  # has the refusals
+
+
+@pytest.mark.exhaustive
+def test_only_listed_sites_can_frame_the_playground(browser, sites, url):
+    for site, hosts in zip(sites, (1, 0), strict=True):
+        browser.get(f"{site}/?" + quote(f'<iframe src="{url}"></iframe>'))
+        browser.switch_to.frame(0)
+        assert len(browser.find_elements(By.ID, "host")) == hosts
+        browser.switch_to.default_content()
+    browser.get_log("browser")
+
+
+@nginx.needed
+def test_both_views_work_under_a_path_prefix(browser, url, tmp_path):
+    prefix = "java/"
+    with course_site(tmp_path, url) as site:
+        page = Playground.visit(browser, site + prefix)
+        assert page.run() == "Finished"
+        assert page.console().startswith("Hello from Java")
+        requested = page.script("return performance.getEntriesByType('resource').map(one => one.name)")
+        assert all(name.startswith(site + prefix) for name in requested)
+        assert not [name for name in requested if re.search("v1/cluster|v1/stats|/logs/", name)]
+        dashboard = Dashboard(browser)
+        dashboard.click("Cluster")
+        dashboard.wait_for("#log", "started as gateway")
+        dashboard.click("Playground")
+        assert browser.current_url == site + prefix

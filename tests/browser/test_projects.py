@@ -1,0 +1,139 @@
+"""Projects lose no work: files, links, reloads, and what release 0.2.1 stored."""
+
+from __future__ import annotations
+
+import json
+import zipfile
+
+import pytest
+from selenium.webdriver.common.keys import Keys
+
+from tests.browser.pages import Playground, clear_storage, fragment_of
+
+pytestmark = pytest.mark.integration
+
+MINE = 'class Mine { String it = "ä🦆"; }'
+
+
+def test_files_are_created_renamed_and_deleted_and_survive_a_reload(page: Playground):
+    page.click("New file")
+    page.press("my dog", Keys.ENTER)
+    assert "without spaces" in page.text("dialog [role=alert]")
+    page.chord(Keys.CONTROL, "a")
+    page.press("Dog", Keys.ENTER)
+    page.until(lambda: page.focused() == "Content of Dog.java", "the file is open")
+    page.press("Dog next; // Dog")
+    page.click("Rename file")
+    page.press("Cat", Keys.ENTER)
+    page.until(lambda: page.code() == "public class Cat {\n    Cat next; // Dog\n}\n", "the class is renamed")
+    page.click("Delete file")
+    assert page.tabs() == ["Hello.java"]
+    page.click("Undo")
+    page.paste("public class Bird { }")
+    page.until(lambda: page.tabs() == ["Hello.java", "Bird.java"], "the file is named after its class")
+    page.reload()
+    assert (page.tabs(), page.code()) == (["Hello.java", "Bird.java"], "public class Bird { }")
+
+
+def test_a_replaced_project_can_be_restored_after_a_reload(page: Playground):
+    page.paste(MINE)
+    page.example("Guessing game")
+    page.example("An exception")
+    page.reload()
+    assert page.tabs() == ["Average.java"]
+    page.click("Project")
+    page.click("Restore")
+    assert page.code() == MINE
+
+
+def test_a_link_holds_the_project_until_it_is_edited(page: Playground, url):
+    name = "<img src=x onerror=alert(1)>.txt"
+    page.load({"Mine.java": MINE, name: "text"})
+    page.paste(f"{MINE} ")
+    assert "#" not in page.chrome.current_url
+    page.click("Share")
+    page.wait_for("#notice", "contains the whole project")
+    page = Playground.visit(page.chrome, page.chrome.current_url)
+    page.until(lambda: page.texts("[role=tab]") == ["Mine.java", name], "the project is back")
+    assert (page.code(), page.all("img")) == (f"{MINE} ", [])
+    page.paste("class Later { }")
+    page.reload()
+    assert page.code() == "class Later { }"
+    Playground.visit(page.chrome, f"{url}#p=nonsense").wait_for("#notice", "can't be read")
+
+
+def test_links_and_saved_text_of_release_0_2_1_open(browser, url):
+    source = "public class A { public String run() { return B.NAME; } }\npublic enum B { NAME; }"
+    source = source.replace("B.NAME;", "B.NAME + new java.util.Scanner(System.in).next();")
+    stored = {"source": MINE, "args": "one", "stdin": "", "java": ""}
+    clear_storage(browser, url)
+    script = "localStorage.program = arguments[0]; localStorage.replaced = arguments[1]"
+    browser.execute_script(script, json.dumps(stored), json.dumps([{**stored, "source": "class Older { }"}]))
+    browser.get(url + fragment_of({"source": source, "args": "", "stdin": "42", "java": ""}))
+    page = Playground(browser)
+    page.wait_for("#notice", "replaced")
+    assert (page.run(), page.console()) == ("Finished", "NAME42\n")
+    page.click("Restore it")
+    assert (page.tabs(), page.code(), page.get("#args").get_property("value")) == (["Mine.java"], MINE, "one")
+    page.click("Project")
+    page.click("Restore")
+    assert page.code() == "class Older { }"
+
+
+def test_a_file_is_opened_in_its_encoding_or_refused_with_the_line(page: Playground, tmp_path):
+    page.paste(MINE)
+    file = tmp_path / "Ünï.java"
+    for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+        file.write_bytes(f"// {encoding}\r\nclass Ünï {{}}\r\n".encode(encoding))
+        page.get("#pick-files").send_keys(str(file))
+        page.until(lambda text=encoding: page.code() == f"// {text}\nclass Ünï {{}}\n", "it is open")
+    file.write_bytes("// one\n// zwölf\n".encode("cp1252"))
+    page.get("#pick-files").send_keys(str(file))
+    page.wait_for("#notice", "line 2 is not UTF-8")
+    assert page.tabs() == ["Hello.java", "Ünï.java"]
+
+
+def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tmp_path, downloads):
+    source = """package app; public class App { public static void main(String[] a) throws Exception {
+        System.out.print(App.class.getResourceAsStream("/data.bin").read()); } }"""
+    files = {
+        "src/main/java/app/App.java": source.encode(),
+        "notes.txt": b"\xef\xbb\xbfone\r\ntwo",
+        "src/main/resources/data.bin": b"\xff\0",
+    }
+    for name, data in (files | {"target/App.txt": b"", "App.class": b""}).items():
+        (file := tmp_path / "lab" / name).parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(data)
+    page.get("#pick-folder").send_keys(str(tmp_path / "lab"))
+    page.wait_for("#notice", "Opened 3 files. Skipped 2")
+    assert (page.run(), page.console()) == ("Finished", "255")
+    page.click("Project")
+    page.click("Download")
+    with zipfile.ZipFile(downloads()) as archive:
+        assert {name.removeprefix("App/"): archive.read(name) for name in archive.namelist()} == files
+    page.example("Hello")
+    page.get("#pick-files").send_keys(str(downloads()))
+    page.until(lambda: page.tabs() == list(files), "the archive is open")
+
+
+@pytest.mark.exhaustive
+def test_an_archive_above_the_limit_is_refused(page: Playground, tmp_path):
+    with zipfile.ZipFile(tmp_path / "large.zip", "w", zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr("Main.java", b" " * 9 * 2**20)
+    page.get("#pick-files").send_keys(str(tmp_path / "large.zip"))
+    page.wait_for("#notice", "at most 500 files and 8 MiB")
+    assert page.tabs() == ["Hello.java"]
+
+
+def test_without_the_libraries_there_is_a_text_area_and_a_warning(browser, url):
+    browser.execute_cdp_cmd("Network.enable", {})
+    browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": ["*/libraries.js"]})
+    try:
+        page = Playground.visit(browser, url)
+        page.wait_for("#notice", "plain text area")
+        page.get("#editor textarea").clear()
+        page.get("#editor textarea").send_keys('public class A { public String run() { return "plain"; } }')
+        assert (page.run(), page.console()) == ("Finished", "plain\n")
+    finally:
+        browser.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
+        browser.execute_cdp_cmd("Network.disable", {})
