@@ -8,12 +8,15 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from pathlib import Path
 
+import attrs
 import click
 
 from cluster import client
 from cluster.cli import grade_output as output
+from cluster.cli import grade_package
 from cluster.cli.interrupt import interruptible
 from cluster.cli.options import directory_option, gateways_option, local_cluster
+from cluster.client.judging import submission_of
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.grading.assignment import read_assignment
 from cluster.grading.class_list import read_class_list
@@ -21,6 +24,8 @@ from cluster.grading.csv_output import Dialect, dialect_of_this_machine, shown
 from cluster.grading.feedback import points_of
 from cluster.grading.grades import Grade
 from cluster.grading.model import Assignment
+from cluster.grading.packages.expectations import needs_all_tests
+from cluster.grading.packages.problem import Problem
 from cluster.grading.platforms import Student, Submission
 from cluster.grading.results import STATE, retire_import_files, write_results
 from cluster.grading.spool import GradeSpool
@@ -63,7 +68,13 @@ REPORTED_DELAY_S = 2.0
 @click.option(
     "--check",
     is_flag=True,
-    help="Grade nobody: list each file with its role and each test with its points, and run the solution.",
+    help="Grade nobody: list each file with its role and each test with its points, and run the solution. "
+    "For a problem package: run the jury's Java solutions, and compare their verdicts with the expected ones.",
+)
+@click.option(
+    "--run-validators",
+    is_flag=True,
+    help="Build and run a package's output validator on this machine, under bubblewrap, if it is not in Java.",
 )
 @click.argument("assignment", type=click.Path(path_type=Path))
 @click.argument("submissions", nargs=-1, type=click.Path(path_type=Path, exists=True))
@@ -80,8 +91,11 @@ def grade(
     *,
     again: bool,
     check: bool,
+    run_validators: bool,
 ) -> None:
     """Grade submissions with the tests in the folder ASSIGNMENT.
+
+    ASSIGNMENT may be a contest problem package (ICPC, Polygon or CMS), as a folder or a zip file.
 
     SUBMISSIONS are files, folders and zip files with one submission or with those of a whole class, also as
     Moodle, Canvas, Blackboard, ILIAS and GitHub Classroom export them. The folder of results gets
@@ -97,13 +111,18 @@ def grade(
             "--check takes no SUBMISSIONS." if check else "Missing argument 'SUBMISSIONS...'."
         )
     folder = results or _default_results_folder(assignment)
-    model = read_assignment(assignment, [*submissions, folder, *([class_list] if class_list else [])])
+    apart = [*submissions, folder, *([class_list] if class_list else [])]
+    model = read_assignment(assignment, apart, run_validators=run_validators)
     listed = read_class_list(class_list.read_bytes(), str(class_list)) if class_list else None
     found, warnings = ([], []) if check else find_submissions(submissions, [assignment, folder])
     output.print_summary(model, found)
-    if check:
+    if model.problem:
+        grade_package.print_rules(model.problem)
+    elif check:
         output.print_files(model)
     gateway = ",".join(gateways) or local_cluster(directory).gateway_url
+    if check and model.problem:
+        ctx.exit(_check_package(gateway, model, model.problem, folder, again=again))
     if check:
         ctx.exit(_check(gateway, model, folder, again=again))
     with tempfile.NamedTemporaryFile() as file:
@@ -118,6 +137,8 @@ def grade(
         if rubric := grades[0].rubric:
             output.print_decisions(model, rubric.assignment)
             warnings += rubric.warnings
+            if rubric.limits:
+                grade_package.print_limits(rubric.limits)
         if not model.solution or any(warning.startswith("The solution") for warning in warnings):
             warnings += output.find_unpassed(grades)
         warnings += write_results(folder, model.title, grades, listed, _dialect(decimal), warnings)
@@ -143,6 +164,24 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 
 
+def _check_package(
+    gateway: str, assignment: Assignment, problem: Problem, folder: Path, *, again: bool
+) -> int:
+    """Run the jury's Java solutions, print their verdicts, and return the exit status."""
+    if not problem.solutions:
+        _print_warnings(["The package has no jury solution in Java, so no verdict is verified"])
+        return 0
+    if any(needs_all_tests(solution) for solution in problem.solutions):
+        problem = attrs.evolve(problem, stop=False)
+    submissions = [submission_of(solution) for solution in problem.solutions]
+    grades = list(
+        _grade_all(gateway, attrs.evolve(assignment, problem=problem), submissions, folder, again=again)
+    )
+    agree = grade_package.print_check(problem, grades)
+    _print_warnings(grades[0].rubric.warnings if grades[0].rubric else ())
+    return 0 if agree else EXIT_CHECK_FAILED
+
+
 def _is_unfinished(result: Grade) -> bool:
     return any(test.share is None for test in result.tests)
 
@@ -154,7 +193,7 @@ def _print_warnings(warnings: Sequence[str]) -> None:
 
 def _default_results_folder(assignment: Path) -> Path:
     whole = assignment.resolve()
-    return whole.with_name(f"{whole.name}-results")
+    return whole.with_name(f"{whole.name if whole.is_dir() else whole.stem}-results")
 
 
 def _open_store(folder: Path, *, again: bool) -> Store:

@@ -15,6 +15,7 @@ import attrs
 
 from cluster.client.calls import Calls
 from cluster.client.grading_jobs import InMemory, JobQueue, Kept, Pause, Step, Steps, Work
+from cluster.client.judging import judging_steps
 from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.grading import baseline
@@ -63,6 +64,14 @@ def grading_steps(
     queue = JobQueue(calls, model.title, cache)
     runtimes = yield calls.runtimes()  # fails fast if there is no gateway
     model, environment = yield Work(lambda: prepare_environment(model, runtimes))
+    if problem := model.problem:
+        try:
+            yield from judging_steps(queue, model, problem, environment, runtimes, found)
+        except ConfigError:
+            yield Work(cache.finish)
+            raise
+        yield Work(cache.finish)
+        return
     if any(source.inferred for source in model.sources):
         model = yield Work(lambda: resolve_roles(model, _survey(model, found)))
     requests = yield Work(lambda: Requests(model, environment))

@@ -9,6 +9,8 @@ from __future__ import annotations
 import hashlib
 from collections import deque
 from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import suppress
+from functools import partial
 from http import HTTPStatus
 from typing import Any, Protocol, TypeVar
 
@@ -162,6 +164,7 @@ class JobQueue:
         self._kept = kept
         self._label = label[:LABEL_MAX]
         self._uploaded: set[str] = set()
+        self._created: set[str] = set()
         self._batch_max = IN_FLIGHT_MAX
         self._waiting: deque[_Program] = deque()
         self._in_flight: deque[_Program] = deque()
@@ -185,6 +188,14 @@ class JobQueue:
                 yield from self._send()
             if self._in_flight:
                 yield from self._poll()
+
+    def delete_uploads(self) -> Steps:
+        """Delete the files that this queue uploaded, unless another job still needs them."""
+        for name in sorted(self._created):
+            with suppress(Rejected):
+                yield Call("DELETE", f"/v1/files/{name}", type(None), build_headers(self._calls.token))
+        self._uploaded -= self._created
+        self._created.clear()
 
     def _finish(self, owner: _Batch) -> Steps:
         results = [result for result in owner.results if result is not None]
@@ -260,13 +271,14 @@ class JobQueue:
 
     def _upload(self, task: Task) -> Steps:
         """Upload the contents that a request names by their hashes, if the gateway does not have them."""
-        for name, data in task.uploads.items():
+        for name in task.uploads:
             if name in self._uploaded:
                 continue
             headers = {**build_headers(self._calls.token), "Content-Type": "application/octet-stream"}
             try:
                 yield from _send_with_retry(Call("HEAD", f"/v1/files/{name}", type(None), headers))
             except Rejected:
+                data = yield Work(partial(task.uploads.__getitem__, name))
                 try:
                     yield from _send_with_retry(Call("PUT", f"/v1/files/{name}", type(None), headers, data))
                 except Rejected as error:
@@ -275,6 +287,7 @@ class JobQueue:
                             "the gateway's release does not support large tests: update the gateway"
                         ) from error
                     raise
+                self._created.add(name)
             self._uploaded.add(name)
 
     def _poll(self) -> Steps:
@@ -298,7 +311,7 @@ class JobQueue:
         if result is not None and result.unfinished:
             yield from self._handle_failure(program, Problem(result.unfinished))
         elif result is not None:
-            yield from self._handle_result(program, truncate(result))
+            yield from self._handle_result(program, result)
         elif job.problem is not None:
             yield from self._handle_failure(program, job.problem)
         else:
@@ -312,7 +325,7 @@ class JobQueue:
         else:
             part = problem.result or RunResult("")
             whole = msgspec.structs.replace(part, verdict="expired", message=problem.detail)
-            yield from self._handle_result(program, truncate(whole))
+            yield from self._handle_result(program, whole)
 
     def _handle_result(self, program: _Program, result: RunResult) -> Steps:
         """Store a result, and yield the grade if it was the last one."""
@@ -364,6 +377,7 @@ def _cached(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> RunResul
 
 def _store_result(task: Task, wanted: Sequence[int], result: RunResult, kept: Kept) -> RunResult:
     """Store the cacheable parts of a result, and return the result of the whole task."""
+    result = truncate(task.review(wanted, result) if task.review else result)
     fresh = dict(zip(wanted, result.runs, strict=False))
     verdicts = {result.verdict, *(test.verdict for test in result.unit_tests)}
     if not result.runs and not verdicts & INCONCLUSIVE:

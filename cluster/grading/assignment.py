@@ -6,7 +6,6 @@ import difflib
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from fnmatch import fnmatchcase
 from pathlib import Path
 
 import attrs
@@ -29,6 +28,7 @@ from cluster.grading.model import (
     Role,
     SourceFile,
 )
+from cluster.grading.packages.reader import is_package, read_package
 from cluster.grading.settings import FILES, read_settings
 from cluster.grading.source_roles import infer_role
 from cluster.grading.trees import (
@@ -38,6 +38,8 @@ from cluster.grading.trees import (
     composed,
     is_archive,
     is_other_archive,
+    matches_pattern,
+    normalize_path,
     tree_of,
 )
 from cluster.java_source import read_declarations
@@ -67,15 +69,20 @@ _BUILD_FILES = frozenset({"pom.xml", "build.xml", "makefile", "gradlew", "gradle
 _SETTING = "assignment.yml"
 
 
-def read_assignment(folder: Path, apart: Collection[Path] = ()) -> Assignment:
-    """Read an assignment.
+def read_assignment(
+    folder: Path, apart: Collection[Path] = (), *, run_validators: bool = False
+) -> Assignment:
+    """Read an assignment, or a contest problem package.
 
     Args:
         apart: files and folders to exclude, such as the submissions.
+        run_validators: a package's output validators that are not in Java may run on this machine.
 
     Raises:
         ConfigError: it is invalid; one line for each problem.
     """
+    if is_package(folder):
+        return read_package(folder, apart, run_validators=run_validators)
     if not folder.is_dir():
         raise ConfigError(f"{folder}: there is no such folder; an assignment is a folder with tests")
     try:
@@ -98,7 +105,7 @@ class _Reader:
         self._checker = self._take_program(self._settings.checker, Role.CHECKER)
         self._interactor = self._take_program(self._settings.interactor, Role.INTERACTOR)
         self._solution = self._take_solution()
-        for path in [path for path in self._remaining if _matches(path, self._settings.leave_out)]:
+        for path in [path for path in self._remaining if matches_pattern(path, self._settings.leave_out)]:
             self._take(path, Role.IGNORED, "`leave_out`")
         self._layout = read_layout(
             folder, {path for path in self._remaining if not _is_in_other_project(path)}
@@ -154,12 +161,12 @@ class _Reader:
     def _check_patterns(self) -> None:
         for key in ("files", "student_files", "provided_files", "test_files", "jars"):
             for pattern in getattr(self._settings, key) or ():
-                if not any(_matches(path, [pattern]) for path in self._remaining):
+                if not any(matches_pattern(path, [pattern]) for path in self._remaining):
                     raise self._error(key, f"no file matches `{pattern}`")
 
     def _take_program(self, setting: str, role: Role) -> ProvidedFiles | None:
         """Take the files of the checker or the interactor."""
-        name = _normalize(setting)
+        name = normalize_path(setting)
         if not name:
             return None
         paths = [path for path in self._remaining if path == name or path.startswith(f"{name}/")]
@@ -179,7 +186,7 @@ class _Reader:
         )
 
     def _take_solution(self) -> tuple[Entry, ...]:
-        if name := _normalize(self._settings.solution):
+        if name := normalize_path(self._settings.solution):
             folder = self._folder / name
             if not folder.is_dir():
                 raise self._error("solution", f"`{name}` is not a folder")
@@ -229,7 +236,7 @@ class _Reader:
             Role.PROVIDED: settings.provided_files,
             Role.STUDENT: settings.student_files,
         }
-        configured = next((role for role, names in patterns.items() if _matches(path, names)), None)
+        configured = next((role for role, names in patterns.items() if matches_pattern(path, names)), None)
         has_tests, in_main = declares_tests(text), "src/main/" in self._main_root(path)
         if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
             self._take(path, Role.IGNORED, "declares no class")
@@ -280,12 +287,14 @@ class _Reader:
         resources = (*self._layout.test_resources, *self._layout.main_resources)
         for path in [path for path in self._remaining if path.lower().endswith(".jar")]:
             folder, _slash, name = path.rpartition("/")
-            is_named = path in self._layout.jars or _matches(path, self._settings.jars)
-            if not is_named and (path.startswith(resources) or _matches(path, self._settings.files or ())):
+            is_named = path in self._layout.jars or matches_pattern(path, self._settings.jars)
+            if not is_named and (
+                path.startswith(resources) or matches_pattern(path, self._settings.files or ())
+            ):
                 continue
             if not is_named and folder and not _LIBRARY_FOLDERS.intersection(folder.lower().split("/")):
                 self._take(path, Role.IGNORED, "not in `lib` or `jars`")
-            elif _TEST_FRAMEWORK_JAR.fullmatch(name) and not _matches(path, self._settings.jars):
+            elif _TEST_FRAMEWORK_JAR.fullmatch(name) and not matches_pattern(path, self._settings.jars):
                 self._take(path, Role.IGNORED, "the cluster has JUnit")
             else:
                 jars[path.replace("/", "-") if name in jars else name] = self._take(path, Role.LIBRARY).read()
@@ -306,7 +315,9 @@ class _Reader:
             elif not is_named and (reason := self._exclusion(folder + slash)):
                 self._take(path, Role.IGNORED, reason)
             elif _is_document(path) and not (
-                self._is_resource(path) or name in file_names or _matches(path, self._settings.files or ())
+                self._is_resource(path)
+                or name in file_names
+                or matches_pattern(path, self._settings.files or ())
             ):
                 self._take(path, Role.IGNORED, "a document or build file")
 
@@ -321,7 +332,7 @@ class _Reader:
                 if not (path.startswith(self._layout.test_roots) and self._layout.name != PLAIN)
                 and not self._is_resource(path)
                 and not named.intersection(path.split("/"))
-                and not _matches(path, self._settings.files or ())
+                and not matches_pattern(path, self._settings.files or ())
             ]
         cases = []
         for pair in pairs_of(paths, judged=bool(self._checker or self._interactor)):
@@ -343,7 +354,7 @@ class _Reader:
             *(*filter(None, layout.main_roots), *_PLAIN_CLASS_PATH),
         )
         for path in list(self._remaining):
-            if isinstance(selection, tuple) and not _matches(path, selection):
+            if isinstance(selection, tuple) and not matches_pattern(path, selection):
                 self._take(path, Role.IGNORED, "not in `files`")
                 continue
             in_project = self._in_module(path)
@@ -362,23 +373,10 @@ def _explain_empty_tests(sources: Iterable[SourceFile]) -> Iterator[str]:
         )
 
 
-def _normalize(path: str) -> str:
-    return path.replace("\\", "/").strip("/").removeprefix("./")
-
-
 def _is_in_other_project(path: str) -> bool:
     """Whether a file belongs to a copy of the project, such as a submission or a template."""
     return "/src/" in path and bool(
         _RESERVED_FOLDERS.intersection(path.lower().partition("/src/")[0].split("/"))
-    )
-
-
-def _matches(path: str, patterns: Iterable[str]) -> bool:
-    """Whether a pattern matches a file's path, its name, or a folder above it."""
-    parts = path.split("/")
-    candidates = [*("/".join(parts[:count]) for count in range(1, len(parts) + 1)), parts[-1]]
-    return any(
-        fnmatchcase(each, composed(_normalize(pattern))) for pattern in patterns for each in candidates
     )
 
 

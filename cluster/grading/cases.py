@@ -2,7 +2,8 @@
 
 `1.in` and `1.out` or `1.ans`, `input1.txt` and `output1.txt`, `in/1.txt` and `out/1.txt`, `01` and `01.a`,
 `input/input0.txt` and `output/output0.txt`: what they share is a word that tells input from output. Two files
-belong together if their names are the same without that word.
+belong together if their names are the same without that word. If the extension is such a word, it alone
+decides, so `big_answer.in` is an input.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ _OUTPUT = frozenset(
         *("ans", "answer", "answers", "expected", "solution", "sol", "ok", "a"),
     }
 )
+_EXTENSIONS = {**dict.fromkeys(_INPUT, "in"), **dict.fromkeys(_OUTPUT, "out")}
 _WORDS = re.compile(r"[A-Za-z]+|[0-9]+|[^A-Za-z0-9]")
 _INPUT_EXTENSION = re.compile(r"\.in[p]?\Z", re.IGNORECASE)
 """The extension of a file that is certainly an input."""
@@ -86,6 +88,11 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
 
 def _split_role(name: str) -> tuple[str, str]:
     """Split a file name into its stem and its role: `in`, `out` or empty."""
+    stem, _dot, extension = name.removesuffix(_TEXT).rpartition(".")
+    if stem and (role := _EXTENSIONS.get(extension.lower(), "")):
+        folder, _slash, base = stem.rpartition("/")
+        folders = (part for part in folder.split("/") if part.lower() not in _INPUT | _OUTPUT)
+        return "/".join(filter(None, (*folders, base))), role
     kept, role = [], ""
     for word in _WORDS.findall(name.removesuffix(_TEXT)):
         lower = word.lower()

@@ -9,6 +9,7 @@ import attrs
 from msgspec import UnsetType
 
 from cluster.grading.contents import abbreviate
+from cluster.grading.packages.problem import Judgement
 from cluster.grading.platforms import Submission
 from cluster.grading.responses import CaseResult, Compilation, RunResult, UnitResult
 from cluster.grading.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
@@ -84,6 +85,7 @@ class Grade:
         notes: remarks on the submission.
         trouble: why it could not be graded; empty if it was.
         rubric: what it was scored against.
+        judgement: its verdict and scores by the rules of a problem package.
     """
 
     submission: Submission
@@ -94,6 +96,7 @@ class Grade:
     notes: tuple[str, ...] = ()
     trouble: str = ""
     rubric: Rubric | None = attrs.field(default=None, repr=False, eq=False)
+    judgement: Judgement | None = None
 
     @property
     def name(self) -> str:

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import attrs
 
+from cluster.grading.packages.problem import Problem
 from cluster.grading.settings import Settings
 from cluster.grading.trees import Entry
 
@@ -121,6 +122,7 @@ class Assignment:
         source_root: the folder in which tests expect the students' sources.
         solution: the files of the reference solution.
         other_files: the roles of all files that are not among `sources`.
+        problem: the rules of a problem package. It has the contents of `cases`, which are read on demand.
     """
 
     title: str
@@ -138,6 +140,7 @@ class Assignment:
     solution: tuple[Entry, ...] = ()
     other_files: tuple[FileRole, ...] = ()
     warnings: tuple[str, ...] = ()
+    problem: Problem | None = None
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""

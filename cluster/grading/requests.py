@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 import attrs
@@ -22,6 +22,7 @@ from cluster.grading.environment import Environment
 from cluster.grading.java_text import find_imports, find_words, fingerprint
 from cluster.grading.junit_source import declares_tests
 from cluster.grading.model import Assignment, Case, Role
+from cluster.grading.responses import RunResult
 from cluster.grading.settings import CompareSettings
 from cluster.grading.source_roles import find_reachable, find_test_words
 from cluster.java_source import read_declarations
@@ -65,14 +66,16 @@ class Task:
         keys: the hashes of the request with each of the tests.
         uploads: what the JSON names by hashes.
         stop: no test after the first that fails is run.
+        review: completes the result of the wanted tests on the client, before it is cached.
     """
 
     request: Mapping[str, Any]
     key: str
     tests: tuple[Mapping[str, Any], ...]
     keys: tuple[str, ...]
-    uploads: Uploads
+    uploads: Mapping[str, bytes]
     stop: bool
+    review: Callable[[Sequence[int], RunResult], RunResult] | None = None
 
     def body(self, wanted: Sequence[int]) -> dict[str, Any]:
         """Return the JSON of a request with these tests."""
@@ -95,14 +98,14 @@ class Requests:
         self._unit_tests = {**_graded_test_sources(assignment), **assignment.tests}
         self.test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
-        self._data = [(file, _content(file.content, self._uploads)) for file in assignment.data]
+        self._data = [(file, encode_content(file.content, self._uploads)) for file in assignment.data]
         self.fixed_data = {
             path: file.content for file in assignment.data if not file.replaceable for path in file.paths
         }
         self._common = self._options()
         self._judging = self._judging_options()
         self._tests = tuple(self._test(case) for case in assignment.cases)
-        self._hashes = tuple(_hash({**test, "name": ""}) for test in self._tests)
+        self._hashes = tuple(hash_json({**test, "name": ""}) for test in self._tests)
 
     def tasks(self, contents: Contents) -> tuple[list[Task], tuple[str, ...]]:
         """Return the tasks that grade a submission, and remarks on files that the assignment replaces.
@@ -168,7 +171,7 @@ class Requests:
             java = {"assertions": True, **java}  # as in Maven and Gradle
             unit_tests = {"files": {**supplied, **self._unit_tests}}
             request = {**self._common, "java": java, "files": files, "unit_tests": unit_tests}
-            yield Task(request, _hash([self._environment.identity, request]), (), (), uploads, False)
+            yield Task(request, hash_json([self._environment.identity, request]), (), (), uploads, False)
 
     def _case_tasks(
         self, files: dict[str, Any], supplied: dict[str, Any], uploads: Uploads
@@ -177,11 +180,11 @@ class Requests:
         if not self._tests:
             return
         request = {**self._common, **self._judging, "files": {**files, **supplied}}
-        key = _hash([self._environment.identity, request])
+        key = hash_json([self._environment.identity, request])
         stop = self._assignment.settings.stop
         for at in range(0, len(self._tests), TESTS_MAX):
             tests = self._tests[at : at + TESTS_MAX]
-            keys = tuple(_hash([key, each]) for each in self._hashes[at : at + TESTS_MAX])
+            keys = tuple(hash_json([key, each]) for each in self._hashes[at : at + TESTS_MAX])
             yield Task(request, key, tests, keys, uploads, stop)
 
     def _judging_options(self) -> dict[str, Any]:
@@ -192,7 +195,7 @@ class Requests:
         for field, helper in (("checker", assignment.checker), ("interactor", assignment.interactor)):
             if helper:
                 judged[field] = {"files": self._files(helper.sources, helper.data)}
-        if comparison := _comparison(settings.compare):
+        if comparison := comparison_of(settings.compare):
             judged["compare"] = comparison
         if settings.stop:
             judged["stop"] = "first_failure"
@@ -201,9 +204,9 @@ class Requests:
     def _options(self) -> dict[str, Any]:
         settings = self._assignment.settings
         common: dict[str, Any] = {}
-        if java := _non_defaults(self._environment.java):
+        if java := non_defaults(self._environment.java):
             common["java"] = java
-        if limits := _non_defaults(settings.limits):
+        if limits := non_defaults(settings.limits):
             common["limits"] = limits
         if settings.libraries:
             common["libraries"] = settings.libraries
@@ -215,7 +218,7 @@ class Requests:
         self, sources: Mapping[str, str], data: Mapping[str, bytes], uploads: Uploads | None = None
     ) -> dict[str, Any]:
         uploads = self._uploads if uploads is None else uploads
-        return {**sources, **{name: _content(each, uploads) for name, each in data.items()}}
+        return {**sources, **{name: encode_content(each, uploads) for name, each in data.items()}}
 
     def _test(self, case: Case) -> dict[str, Any]:
         test: dict[str, Any] = {
@@ -225,7 +228,7 @@ class Requests:
         }
         for field, data in (("stdin", case.stdin or None), ("expected", case.expected)):
             if data is not None:
-                content = _content(data, self._uploads)
+                content = encode_content(data, self._uploads)
                 if isinstance(content, dict) and "base64" in content:
                     test[f"{field}_base64"] = content["base64"]
                 else:
@@ -233,7 +236,8 @@ class Requests:
         return test
 
 
-def _content(data: bytes, uploads: Uploads) -> str | dict[str, str]:
+def encode_content(data: bytes, uploads: Uploads) -> str | dict[str, str]:
+    """Return the JSON for a file's contents; large contents are added to `uploads`."""
     if len(data) >= UPLOAD_MIN:
         return _upload(data, uploads)
     try:
@@ -262,11 +266,12 @@ def _graded_test_sources(assignment: Assignment) -> dict[str, str]:
     return sources
 
 
-def _comparison(compare: str | CompareSettings) -> dict[str, Any]:
-    return {"mode": compare} if isinstance(compare, str) else _non_defaults(compare)
+def comparison_of(compare: str | CompareSettings) -> dict[str, Any]:
+    """Return `compare` of a request."""
+    return {"mode": compare} if isinstance(compare, str) else non_defaults(compare)
 
 
-def _non_defaults(section: msgspec.Struct) -> dict[str, Any]:
+def non_defaults(section: msgspec.Struct) -> dict[str, Any]:
     """Return the settings that differ from their defaults."""
     fields = msgspec.structs.fields(section)
     values = {field.name: getattr(section, field.name) for field in fields}
@@ -277,5 +282,6 @@ def _non_defaults(section: msgspec.Struct) -> dict[str, Any]:
     }
 
 
-def _hash(value: object) -> str:
+def hash_json(value: object) -> str:
+    """Return a hash that does not depend on the order of keys."""
     return hashlib.sha256(msgspec.json.encode(value, order="sorted")).hexdigest()

@@ -40,6 +40,10 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
     points: float | None = None
     points_max: float | None = None
     wall_s: float = 0.0
+    cpu_s: float = 0.0
+    score: float | None = None
+    stdout_base64: str = ""
+    stdout_truncated: bool = False
 
 
 class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -136,7 +140,9 @@ def truncate(result: RunResult) -> RunResult:
         result,
         compilation=compilation,
         runs=tuple(
-            msgspec.structs.replace(run, stdout=run.stdout[:OUTPUT_MAX], stderr=run.stderr[:OUTPUT_MAX])
+            msgspec.structs.replace(
+                run, stdout=run.stdout[:OUTPUT_MAX], stderr=run.stderr[:OUTPUT_MAX], stdout_base64=""
+            )
             for run in result.runs
         ),
         unit_tests=tuple(

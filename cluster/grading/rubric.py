@@ -70,12 +70,14 @@ class Rubric:
         items: the unit tests, then the input/output tests.
         private_files: names of the sources whose compiler messages only the teacher may see.
         warnings: for the teacher.
+        limits: those with which the tests of a problem package ran.
     """
 
     assignment: Assignment
     items: tuple[Item, ...]
     private_files: frozenset[str] = frozenset()
     warnings: tuple[str, ...] = ()
+    limits: Mapping[str, float] = attrs.Factory(dict)
 
 
 def index_results(results: Iterable[UnitResult]) -> dict[TestId, UnitResult]:

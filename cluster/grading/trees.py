@@ -10,8 +10,9 @@ import os
 import unicodedata
 import zipfile
 import zlib
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import datetime
+from fnmatch import fnmatchcase
 from pathlib import Path, PurePosixPath
 from struct import unpack_from
 
@@ -180,6 +181,20 @@ def is_other_archive(name: str) -> bool:
 def composed(name: str) -> str:
     """Return a name in Unicode NFC: macOS stores names decomposed."""
     return unicodedata.normalize("NFC", name)
+
+
+def normalize_path(path: str) -> str:
+    """Return a path from the settings with slashes, relative to the assignment."""
+    return path.replace("\\", "/").strip("/").removeprefix("./")
+
+
+def matches_pattern(path: str, patterns: Iterable[str]) -> bool:
+    """Whether a pattern matches a file's path, its name, or a folder above it."""
+    parts = path.split("/")
+    candidates = [*("/".join(parts[:count]) for count in range(1, len(parts) + 1)), parts[-1]]
+    return any(
+        fnmatchcase(each, composed(normalize_path(pattern))) for pattern in patterns for each in candidates
+    )
 
 
 def without_generated(tree: Tree) -> Tree:

@@ -1,0 +1,63 @@
+"""The output of `javacluster grade --check` for a problem package."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import click
+
+from cluster.cli.grade_output import print_table
+from cluster.grading.csv_output import number, shown
+from cluster.grading.grades import Grade
+from cluster.grading.packages.expectations import find_differences
+from cluster.grading.packages.problem import Code, Problem
+from cluster.limits import MIB
+
+_SIZES = {"memory_bytes": "memory", "output_bytes": "output", "stack_bytes": "stack"}
+
+
+def print_rules(problem: Problem) -> None:
+    """Print how outputs are judged and scored."""
+    judges = ", ".join(each.path for each in problem.validators) or problem.standard or "assignment.yml"
+    flags = sorted({" ".join(test.flags) for test in problem.tests} - {""})
+    click.echo(shown(f"  validation: {judges}" + "".join(f" ({each})" for each in flags)))
+    rule = "the first rejected test decides" if problem.stop else "all tests run"
+    click.echo(f"  maximum score: {number(problem.points_max)}; {rule}")
+
+
+def print_limits(limits: Mapping[str, float]) -> None:
+    """Print the limits with which submissions ran."""
+    sizes = (f"{limits[key] / MIB:g} MiB of {name}" for key, name in _SIZES.items())
+    click.echo(f"Limits: {limits['cpu_s']:g} s of CPU time, {', '.join(sizes)}")
+
+
+def print_check(problem: Problem, grades: Sequence[Grade]) -> bool:
+    """Print the expected and the actual result of each jury solution; return whether all agree."""
+    solutions = {solution.name: solution for solution in problem.solutions}
+    rows, accepted, agreeing = [], [], 0
+    for grade in sorted(grades, key=lambda each: each.name):
+        solution, judgement = solutions[grade.name], grade.judgement
+        if judgement is None:
+            rows.append((grade.name, solution.expected, "-", "-", "-", f"DIFFERS: {grade.trouble}"))
+            continue
+        differences = find_differences(solution, judgement, grade.tests, problem.points_max)
+        if differences and judgement.code is Code.CE:
+            differences = [grade.compiler or differences[0]]
+        agreeing += bool(solution.expected) and not differences
+        remark = f"DIFFERS: {differences[0]}" if differences else "as expected" * bool(solution.expected)
+        points = "-" if judgement.score is None else number(judgement.score)
+        time = f"{judgement.slowest_s:.2f} s"
+        rows.append((grade.name, solution.expected or "-", judgement.code.value, points, time, remark))
+        if judgement.code is Code.AC and solution.sets_time_limit:
+            accepted.append((judgement.slowest_s, grade.name, judgement.slowest_test))
+    print_table([("SOLUTION", "EXPECTED", "VERDICT", "SCORE", "CPU TIME", "REMARK"), *rows])
+    if rubric := grades[0].rubric:
+        print_limits(rubric.limits)
+        if accepted:
+            seconds, name, test = max(accepted)
+            limit_s = rubric.limits["cpu_s"]
+            share = f"{seconds:.2f} s of {limit_s:g} s ({seconds / limit_s:.0%})"
+            click.echo(shown(f"Slowest accepted: {share}, {name} on {test}"))
+    stated = sum(bool(solution.expected) for solution in problem.solutions)
+    click.echo(f"{agreeing} of {stated} expected results are reproduced")
+    return not any(row[-1].startswith("DIFFERS") for row in rows)

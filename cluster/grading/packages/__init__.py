@@ -1,0 +1,1 @@
+"""Contest problem packages (ICPC, Polygon, CMS): their readers, validators and scoring."""

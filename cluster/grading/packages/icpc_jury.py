@@ -1,0 +1,116 @@
+"""Reads the Java solutions in `submissions/` of an ICPC package, with their expected results."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+
+import attrs
+
+from cluster.grading.packages.documents import Document, Points
+from cluster.grading.packages.expectations import matches_glob
+from cluster.grading.packages.files import File, Files
+from cluster.grading.packages.problem import Code, JurySolution, Requirement
+from cluster.grading.packages.programs import language_of
+
+_AC, _WA, _TLE, _RTE = (frozenset({code}) for code in (Code.AC, Code.WA, Code.TLE, Code.RTE))
+_LEGACY_FOLDERS = {
+    "accepted": Requirement(overall=_AC),
+    "partially_accepted": Requirement(overall=_AC, partial=True),
+    "wrong_answer": Requirement(overall=_WA),
+    "time_limit_exceeded": Requirement(overall=_TLE),
+    "run_time_error": Requirement(overall=_RTE),
+}
+_OTHER_FOLDERS = {
+    "rejected": Requirement(required=_WA | _TLE | _RTE),
+    "compiler_error": Requirement(overall=frozenset({Code.CE})),
+}
+_MODERN_FOLDERS = {
+    **_OTHER_FOLDERS,
+    "accepted": Requirement(permitted=_AC),
+    "wrong_answer": Requirement(permitted=_AC | _WA, required=_WA),
+    "time_limit_exceeded": Requirement(permitted=_AC | _TLE, required=_TLE),
+    "run_time_error": Requirement(permitted=_AC | _RTE, required=_RTE),
+    "brute_force": Requirement(permitted=_AC | _TLE | _RTE, required=_TLE | _RTE),
+}
+_DOMJUDGE_TAG = re.compile(rb"@EXPECTED_RESULTS@: *([A-Za-z_, -]+)")
+_DOMJUDGE_CODES = {
+    **dict.fromkeys(("CORRECT", "ACCEPTED"), Code.AC),
+    **dict.fromkeys(("WRONG-ANSWER", "NO-OUTPUT", "OUTPUT-LIMIT"), Code.WA),
+    **dict.fromkeys(("TIMELIMIT", "TIME-LIMIT-EXCEEDED"), Code.TLE),
+    **dict.fromkeys(("RUN-ERROR", "RUN-TIME-ERROR"), Code.RTE),
+    "COMPILER-ERROR": Code.CE,
+}
+_RULE_KEYS = ("permitted", "required", "score", "message", "use_for_time_limit")
+_METADATA_KEYS = ("language", "entrypoint", "authors", "model_solution")
+
+
+def read_solutions(files: Files, *, is_legacy: bool, is_scoring: bool) -> tuple[JurySolution, ...]:
+    """Return the Java solutions."""
+    rules = Document.read(files.get("submissions/submissions.yaml"))
+    defaults = _OTHER_FOLDERS | _LEGACY_FOLDERS if is_legacy else _MODERN_FOLDERS
+    solutions = []
+    for folder in files.children("submissions"):
+        for name in files.children(f"submissions/{folder}"):
+            program = files.program(f"submissions/{folder}/{name}")
+            if not any(language_of(each) == "Java" for each in program):
+                continue
+            solution = JurySolution(f"{folder}/{name}", program, sets_time_limit=folder == "accepted")
+            if folder not in _LEGACY_FOLDERS and (codes := _read_domjudge_tag(program)):
+                expected = " or ".join(sorted(codes))
+                solution = attrs.evolve(
+                    solution, expected=expected, requirements=(Requirement(overall=codes),)
+                )
+            elif default := defaults.get(folder):
+                if is_scoring and is_legacy and folder == "accepted":
+                    default = attrs.evolve(default, permitted=_AC)
+                solution = attrs.evolve(solution, expected=folder, requirements=(default,))
+            solutions.append(_apply_rules(solution, rules))
+    return tuple(solutions)
+
+
+def _read_domjudge_tag(program: Mapping[str, File]) -> frozenset[Code]:
+    tags = (tag for file in program.values() if file.size for tag in _DOMJUDGE_TAG.findall(file.read()))
+    words = next(tags, b"").decode().upper().replace("_", "-").replace(",", " ").split()
+    return frozenset(_DOMJUDGE_CODES[word] for word in words if word in _DOMJUDGE_CODES)
+
+
+def _apply_rules(solution: JurySolution, rules: Document) -> JurySolution:
+    """Apply submissions.yaml. The name of a folder changes its default; other patterns add requirements."""
+    default = solution.requirements[0] if solution.requirements else Requirement()
+    added: list[Requirement] = []
+    for pattern in rules.values:
+        if not matches_glob(solution.name, pattern):
+            continue
+        rule = rules.section(pattern)
+        if pattern == solution.name.partition("/")[0]:
+            default = _read_requirement(rule, default)
+        else:
+            added.append(_read_requirement(rule, Requirement()))
+        added += _read_group_requirements(rule)
+        solution = attrs.evolve(
+            solution,
+            main_class=rule.get("entrypoint", str, solution.main_class),
+            sets_time_limit=solution.sets_time_limit and rule.values.get("use_for_time_limit") is not False,
+        )
+    requirements = tuple(each for each in (default, *added) if each != Requirement())
+    expected = solution.expected or ("submissions.yaml" if requirements else "")
+    return attrs.evolve(solution, expected=expected, requirements=requirements)
+
+
+def _read_group_requirements(rule: Document) -> Iterator[Requirement]:
+    for key in rule.values:
+        if key not in (*_RULE_KEYS, *_METADATA_KEYS):
+            yield _read_requirement(rule.section(key).allow(_RULE_KEYS), Requirement(tests=key))
+
+
+def _read_requirement(rule: Document, default: Requirement) -> Requirement:
+    score = rule.get("score", Points | tuple[Points, Points], default.score)
+    return attrs.evolve(
+        default,
+        overall=frozenset() if rule.values.keys() & {"permitted", "required"} else default.overall,
+        permitted=rule.get("permitted", frozenset[Code], default.permitted),
+        required=rule.get("required", frozenset[Code], default.required),
+        score=(score, score) if isinstance(score, float) else score,
+        message=rule.get("message", str, default.message),
+    )

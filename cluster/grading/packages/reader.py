@@ -1,0 +1,184 @@
+"""Recognises a problem package, and reads it into the assignment model."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Callable, Collection, Iterator
+from pathlib import Path
+
+import attrs
+import msgspec
+
+from cluster.api.comparisons import parse_icpc_flags
+from cluster.errors import ConfigError
+from cluster.grading.contents import abbreviate, is_valid_path
+from cluster.grading.model import Assignment, Case, FileRole, Role
+from cluster.grading.packages import cms, icpc, polygon
+from cluster.grading.packages.files import ARCHIVES, Files, list_files
+from cluster.grading.packages.problem import Problem, Validator
+from cluster.grading.settings import FILES, CompareSettings, Settings, read_settings
+from cluster.grading.trees import composed, matches_pattern, normalize_path
+
+_DMOJ = "init.yml"
+_READERS: dict[str, Callable[[Files], Problem]] = {
+    icpc.SETTINGS: icpc.read_icpc,
+    icpc.DOMJUDGE_SETTINGS: icpc.read_icpc,
+    polygon.SETTINGS: polygon.read_polygon,
+    cms.SETTINGS: cms.read_cms,
+}
+_SIGNATURES = {
+    icpc.SETTINGS: re.compile(rb""),
+    icpc.DOMJUDGE_SETTINGS: re.compile(rb""),
+    polygon.SETTINGS: re.compile(rb"<judging\b|<problem\b[^<>]*short-name"),
+    cms.SETTINGS: re.compile(
+        rb"\b(n_input|time_limit|timeout|memory_limit|memlimit|nome_breve|output_only)\b"
+    ),
+    _DMOJ: re.compile(rb"\b(test_cases|archive)\b"),
+}
+"""The file that marks each format, and what tells it from a course's data file of the same name."""
+
+_SIGNATURE_BYTES = 64 * 1024
+_SETTINGS = frozenset(
+    {
+        *("title", "java", "libraries", "dependencies", "limits", "main_class", "compare", "checker"),
+        *("interactor", "stop", "points", "groups", "out_of", "leave_out", "hidden"),
+    }
+)
+"""Keys of assignment.yml that can override a package."""
+
+
+def is_package(path: Path) -> bool:
+    """Whether a path is a problem package, and not a plain folder of tests.
+
+    Raises:
+        ConfigError: it is a folder of several packages, whose tests must not be mixed.
+    """
+    if not path.is_dir():
+        return path.is_file() and path.name.lower().endswith(ARCHIVES)
+    if _has_marker(path):
+        return True
+    inner = [each for each in sorted(path.glob("[!.]*")) if _has_marker(each) and _has_tests(each)]
+    if inner:
+        raise ConfigError(f"{path}: grade one problem package at a time: {abbreviate([*map(str, inner)])}")
+    return False
+
+
+def _has_marker(folder: Path) -> bool:
+    for name, signature in _SIGNATURES.items():
+        if os.path.isfile(folder / name):
+            try:
+                with (folder / name).open("rb") as file:
+                    if signature.search(file.read(_SIGNATURE_BYTES).replace(b"\0", b"")):
+                        return True
+            except OSError as error:
+                raise ConfigError(f"{folder / name}: {error.strerror}") from error
+    return False
+
+
+def _has_tests(folder: Path) -> bool:
+    return any((folder / name).is_dir() for name in ("data/secret", "tests", "input"))
+
+
+def read_package(path: Path, apart: Collection[Path] = (), *, run_validators: bool = False) -> Assignment:
+    """Read a package from a folder or a zip file.
+
+    Args:
+        run_validators: validators that are not in Java may be built and run on this machine.
+
+    Raises:
+        ConfigError: it is invalid, or uses a feature that is not supported.
+    """
+    name = path.resolve().name if path.is_dir() else path.stem
+    assignment = read_files(list_files(path, apart), composed(name))
+    for validator in assignment.problem.native_validators if assignment.problem else ():
+        if not run_validators:
+            raise ConfigError(
+                f"{validator.path}: this output validator ({validator.language}) cannot run on workers: "
+                "pass --run-validators to build and run it on this machine, in a sandbox"
+            )
+    return assignment
+
+
+def read_files(files: Files, name: str) -> Assignment:
+    """Read the files of a package."""
+    settings = _read_settings(files)
+    files = Files(
+        {path: file for path, file in files.items() if not matches_pattern(path, settings.leave_out)}
+    )
+    reader = next((reader for marker, reader in _READERS.items() if marker in files), None)
+    if reader is None and _DMOJ in files:
+        raise ConfigError(f"{_DMOJ}: DMOJ packages are not supported: convert it to the ICPC format")
+    if reader is None and not files.below("data/secret"):
+        raise ConfigError(f"{name}: a zip file must be a problem package, with one of {', '.join(_READERS)}")
+    problem = _override((reader or icpc.read_icpc)(files), settings, files)
+    _check(problem)
+    return Assignment(
+        settings.title or problem.title or name,
+        settings,
+        f"{problem.format} package",
+        cases=tuple(Case(test.name, test.args) for test in problem.tests),
+        other_files=tuple(_list_roles(problem)),
+        problem=problem,
+    )
+
+
+def _read_settings(files: Files) -> Settings:
+    name = next((name for name in FILES if name in files), None)
+    settings, defaults = read_settings(files[name].read(), name) if name else Settings(), Settings()
+    for key in settings.__struct_fields__:
+        if key not in _SETTINGS and getattr(settings, key) != getattr(defaults, key):
+            raise ConfigError(f"{name}: {key}: does not apply to a problem package: remove it")
+    return settings
+
+
+def _override(problem: Problem, settings: Settings, files: Files) -> Problem:
+    """Apply the settings that replace the package's validation or scoring."""
+    if path := normalize_path(settings.checker or settings.interactor):
+        program = files.program(path)
+        if not any(name.endswith(".java") for name in program):
+            raise ConfigError(f"assignment.yml: `{path}` is no Java source")
+        validator = Validator(path, program, "Java", "testlib")
+        problem = attrs.evolve(problem, validators=(validator,), interactive=bool(settings.interactor))
+    elif settings.compare != CompareSettings():
+        if problem.interactive:
+            raise ConfigError("assignment.yml: compare: does not apply to an interactive problem")
+        problem = attrs.evolve(problem, validators=(), standard="")
+    if overrides_scoring(settings):
+        return attrs.evolve(problem, stop=settings.stop)
+    if settings.stop and not problem.stop:
+        raise ConfigError("assignment.yml: stop: the package's scoring needs all tests: remove it")
+    return problem
+
+
+def overrides_scoring(settings: Settings) -> bool:
+    """Whether assignment.yml gives the points, instead of the package."""
+    return bool(settings.groups) or settings.points is not msgspec.UNSET
+
+
+def _check(problem: Problem) -> None:
+    validators = problem.validators
+    if problem.interactive and problem.native_validators:
+        first = problem.native_validators[0]
+        raise ConfigError(f"{first.path}: native interactors ({first.language}) are not supported, only Java")
+    if len(validators) > 1 and len(problem.native_validators) < len(validators):
+        raise ConfigError(f"{validators[1].path}: a Java output validator must be the only one")
+    if problem.standard == "icpc" and not validators:
+        for flags, name in {test.flags: test.name for test in problem.tests}.items():
+            try:
+                parse_icpc_flags(flags)
+            except ValueError as error:
+                raise ConfigError(f"{name}: flags of the default output validator: {error}") from error
+    names = [*problem.included, *(name for test in problem.tests for name in test.files)]
+    for name in filter(None, (*names, problem.input_file, problem.output_file)):
+        if not is_valid_path(name):
+            raise ConfigError(f"{name!r}: a submission cannot get a file with this name")
+
+
+def _list_roles(problem: Problem) -> Iterator[FileRole]:
+    for file in problem.included.values():
+        yield FileRole(file.path, Role.PROVIDED, "included with every submission")
+    for validator in problem.validators:
+        place = "workers" if validator.language == "Java" else "this machine"
+        role = Role.INTERACTOR if problem.interactive else Role.CHECKER
+        yield FileRole(validator.path, role, f"{validator.language}, on {place}")
