@@ -69,12 +69,12 @@ REPORTED_DELAY_S = 2.0
     "--check",
     is_flag=True,
     help="Grade nobody: list each file with its role and each test with its points, and run the solution. "
-    "For a problem package: run the jury's Java solutions, and compare their verdicts with the expected ones.",
+    "For a problem package: run the jury's Java solutions, and verify their verdicts.",
 )
 @click.option(
     "--run-validators",
     is_flag=True,
-    help="Build and run a package's output validator on this machine, under bubblewrap, if it is not in Java.",
+    help="Run a package's output validator on this machine, under bubblewrap, if it is not in Java.",
 )
 @click.argument("assignment", type=click.Path(path_type=Path))
 @click.argument("submissions", nargs=-1, type=click.Path(path_type=Path, exists=True))

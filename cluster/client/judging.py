@@ -92,7 +92,7 @@ class _Attempt:
     notes: tuple[str, ...]
     done: Callable[[_Attempt], Grade | None]
     runs: dict[int, CaseResult] = attrs.Factory(dict)
-    result: RunResult = RunResult("ok")
+    result: RunResult = attrs.Factory(lambda: RunResult("ok"))
 
 
 class _Judging:
@@ -154,7 +154,8 @@ class _Judging:
         remedy = "to choose it, set `limits: {cpu_s: SECONDS}` in assignment.yml"
         if times:
             limit_s = derive_time_limit(self._problem.limits, max(times))
-            origin = f"{self._problem.limits.time_multiplier:g} times the slowest accepted Java solution, rounded up"
+            multiplier = self._problem.limits.time_multiplier
+            origin = f"{multiplier:g} times the slowest accepted Java solution, rounded up"
         else:
             limit_s, origin = runtimes.limits.cpu_s, "the cluster's default"
         if shortfalls := find_shortfalls(runtimes, {"cpu_s": limit_s}):

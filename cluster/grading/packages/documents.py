@@ -82,6 +82,6 @@ def require_files(missing: Sequence[str], remedy: str) -> None:
     """Refuse a package whose inputs or answers have not been generated."""
     if missing:
         raise ConfigError(
-            f"{abbreviate(missing)}: missing. Packages without generated tests and answers are not supported: "
-            f"{remedy}"
+            f"{abbreviate(missing)}: missing. Packages without generated tests and answers "
+            f"are not supported: {remedy}"
         )

@@ -46,7 +46,10 @@ class _Tests:
         paths = [path for path in paths if ".files/" not in path]
         if any(path.count("/") > DEPTH_MAX for path in paths):
             raise ConfigError(f"data/: has more than {DEPTH_MAX} levels of folders")
-        if not any(path.startswith("data/secret/") and path.endswith(".in") for path in paths):
+        tops = {path.split("/")[1] for path in paths if path.endswith(".in")}
+        # DOMjudge accepts a problem that has only samples. Generators hint at missing tests.
+        is_complete = files.children("data") == ["sample"] and not files.below("generators")
+        if "secret" not in tops and not (tops and is_complete and "scoring" not in features):
             require_files(["data/secret/*.in"], _GENERATE)
         partners = [f"{path[:-3]}.ans" for path in paths if path.endswith(".in")]
         partners += [f"{path[:-4]}.in" for path in paths if path.endswith(".ans")]

@@ -87,7 +87,7 @@ class NativeValidator:
         missing = ["bubblewrap"] * (not self._bwrap) + [t for t in tools if not shutil.which(t, path=_PATH)]
         if missing:
             raise EnvironmentFault(
-                f"{validator.path}: this output validator needs Linux with {' and '.join(missing)}: install it"
+                f"{validator.path}: this validator needs Linux with {' and '.join(missing)}: install it"
             )
         for name, file in validator.files.items():
             _write(self._program / name, file.stream())

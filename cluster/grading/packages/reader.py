@@ -38,6 +38,7 @@ _SIGNATURES = {
 }
 """The file that marks each format, and what tells it from a course's data file of the same name."""
 
+_ONLY_SAMPLES = "The package has no data/secret, so submissions are judged by the samples alone"
 _SIGNATURE_BYTES = 64 * 1024
 _SETTINGS = frozenset(
     {
@@ -119,6 +120,7 @@ def read_files(files: Files, name: str) -> Assignment:
         f"{problem.format} package",
         cases=tuple(Case(test.name, test.args) for test in problem.tests),
         other_files=tuple(_list_roles(problem)),
+        warnings=(_ONLY_SAMPLES,) * all(test.name.startswith("sample/") for test in problem.tests),
         problem=problem,
     )
 
