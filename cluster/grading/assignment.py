@@ -82,7 +82,7 @@ def read_assignment(
         ConfigError: it is invalid; one line for each problem.
     """
     if is_package(folder):
-        return read_package(folder, apart, run_validators=run_validators)
+        return read_package(folder, run_validators=run_validators)
     if not folder.is_dir():
         raise ConfigError(f"{folder}: there is no such folder; an assignment is a folder with tests")
     try:

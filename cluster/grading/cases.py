@@ -65,8 +65,11 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
         ConfigError: an input has no output, or several.
     """
     grouped: dict[str, _Files] = defaultdict(_Files)
+    by_extension = set(map(_split_extension, files))
     for file in files:
-        stem, role = _split_role(file)
+        stem, role = _split_extension(file)
+        if not {(stem, "in"), (stem, "out")} <= by_extension:
+            stem, role = _split_role(file)
         group = grouped[stem]
         {"in": group.inputs, "out": group.outputs, "": group.others}[role].append(file)
     found, unpaired = [], []
@@ -77,8 +80,10 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
         elif (len(inputs) > 1 and group.outputs) or (len(group.outputs) > 1 and inputs):
             names = ", ".join(sorted([*inputs, *group.outputs]))
             raise ConfigError(f"{names}: can't match inputs and outputs: name them as 1.in and 1.out")
-        elif inputs and not group.outputs and _INPUT_EXTENSION.search(inputs[0]):
-            unpaired.append((stem, inputs[0], ""))
+        elif not group.outputs:
+            unpaired += [
+                (_split_extension(each)[0], each, "") for each in inputs if _INPUT_EXTENSION.search(each)
+            ]
     if unpaired and not judged:
         names = ", ".join(sorted(each[1] for each in unpaired)[:5])
         example = _INPUT_EXTENSION.sub(".out", unpaired[0][1])
@@ -86,14 +91,15 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
     return _named(sorted([*found, *unpaired], key=lambda each: _natural_key(each[0])))
 
 
+def _split_extension(name: str) -> tuple[str, str]:
+    """Split a file name at its extension; the role is empty if the extension names none."""
+    stem, _dot, extension = name.removesuffix(_TEXT).rpartition(".")
+    return stem, _EXTENSIONS.get(extension.lower(), "") if stem else ""
+
+
 def _split_role(name: str) -> tuple[str, str]:
     """Split a file name into its stem and its role: `in`, `out` or empty."""
-    stem, _dot, extension = name.removesuffix(_TEXT).rpartition(".")
-    if stem and (role := _EXTENSIONS.get(extension.lower(), "")):
-        folder, _slash, base = stem.rpartition("/")
-        folders = (part for part in folder.split("/") if part.lower() not in _INPUT | _OUTPUT)
-        return "/".join(filter(None, (*folders, base))), role
-    kept, role = [], ""
+    kept, role = [], _split_extension(name)[1]
     for word in _WORDS.findall(name.removesuffix(_TEXT)):
         lower = word.lower()
         if lower in _INPUT and role in {"", "in"}:

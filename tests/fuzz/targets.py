@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from tests.fuzz import bodies, connect, dependencies, files, http, jars, java, mind, source, wire
+from tests.fuzz import bodies, connect, dependencies, files, http, jars, java, mind, packages, source, wire
 from tests.fuzz.target import Target
 
-_MODULES = (wire, mind, bodies, http, connect, files, java, jars, source, dependencies)
+_MODULES = (wire, mind, bodies, http, connect, files, java, jars, source, dependencies, packages)
 
 TARGETS: dict[str, Target] = {target.name: target for module in _MODULES for target in module.TARGETS}
 

@@ -115,7 +115,7 @@ class Files(Mapping[str, File]):
         return {posixpath.basename(path): self[path]} if path in self else self.below(path)
 
 
-def list_files(path: Path, apart: Collection[Path] = ()) -> Files:
+def list_files(path: Path) -> Files:
     """List a folder, or a zip file with or without a top folder.
 
     Symbolic links are followed. Reading a link that leaves the package is an error, since a package from
@@ -126,8 +126,8 @@ def list_files(path: Path, apart: Collection[Path] = ()) -> Files:
     """
     found: dict[str, File] = {}
     try:
-        top, excluded = path.resolve(), {each.resolve() for each in apart}
-        for file in _walk(top, top, "", excluded) if path.is_dir() else _list_members(zipfile.ZipFile(path)):
+        top = path.resolve()
+        for file in _walk(top, top, "", ()) if path.is_dir() else _list_members(zipfile.ZipFile(path)):
             found[file.path] = file
             if len(found) > ENTRIES_MAX:
                 raise ConfigError(f"{path}: has more than {ENTRIES_MAX} files")
@@ -140,18 +140,22 @@ def _is_ignored(name: str) -> bool:
     return name == "__MACOSX" or (name.startswith((".", "-")) and name != TIME_LIMIT_FILE)
 
 
-def _walk(top: Path, folder: Path, prefix: str, excluded: Collection[Path]) -> Iterator[File]:
+def _walk(top: Path, folder: Path, prefix: str, ancestors: Collection[Path]) -> Iterator[File]:
     for name in sorted(os.listdir(folder)):
         path = folder / name
         target = Path(os.path.realpath(path)) if path.is_symlink() else path
-        if _is_ignored(name) or path in excluded:
+        if _is_ignored(name) or path in ancestors:
             continue
         if not target.is_relative_to(top) or not target.exists():
             yield _broken_link(prefix + name)
         elif target.is_dir():
-            yield from _walk(top, target, f"{prefix}{name}/", {*excluded, path})  # a cycle ends at its link
+            yield from _walk(top, target, f"{prefix}{name}/", {*ancestors, path})  # a cycle ends at its link
         elif target.is_file():
-            yield File(prefix + name, target.stat().st_size, partial(target.open, "rb"))
+            yield File(prefix + name, target.stat().st_size, partial(_open_binary, target))
+
+
+def _open_binary(path: Path) -> IO[bytes]:
+    return path.open("rb")
 
 
 def _broken_link(path: str) -> File:

@@ -105,7 +105,8 @@ def _read_group_requirements(rule: Document) -> Iterator[Requirement]:
 
 
 def _read_requirement(rule: Document, default: Requirement) -> Requirement:
-    score = rule.get("score", Points | tuple[Points, Points], default.score)
+    is_range = isinstance(rule.values.get("score"), list)  # msgspec crashes on a union of these two types
+    score = rule.get("score", tuple[Points, Points] if is_range else Points, default.score)
     return attrs.evolve(
         default,
         overall=frozenset() if rule.values.keys() & {"permitted", "required"} else default.overall,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import attrs
@@ -39,6 +39,12 @@ _SIGNATURES = {
 """The file that marks each format, and what tells it from a course's data file of the same name."""
 
 _ONLY_SAMPLES = "The package has no data/secret, so submissions are judged by the samples alone"
+_FOLDERS = (
+    *("data/sample", "include", "include/java", "include/default", "output_validator", "static_validator"),
+    *("check", "cor", "gen", "sol"),
+)
+"""Optional folders that change verdicts."""
+
 _SIGNATURE_BYTES = 64 * 1024
 _SETTINGS = frozenset(
     {
@@ -81,7 +87,7 @@ def _has_tests(folder: Path) -> bool:
     return any((folder / name).is_dir() for name in ("data/secret", "tests", "input"))
 
 
-def read_package(path: Path, apart: Collection[Path] = (), *, run_validators: bool = False) -> Assignment:
+def read_package(path: Path, *, run_validators: bool = False) -> Assignment:
     """Read a package from a folder or a zip file.
 
     Args:
@@ -91,7 +97,7 @@ def read_package(path: Path, apart: Collection[Path] = (), *, run_validators: bo
         ConfigError: it is invalid, or uses a feature that is not supported.
     """
     name = path.resolve().name if path.is_dir() else path.stem
-    assignment = read_files(list_files(path, apart), composed(name))
+    assignment = read_files(list_files(path), composed(name))
     for validator in assignment.problem.native_validators if assignment.problem else ():
         if not run_validators:
             raise ConfigError(
@@ -107,6 +113,9 @@ def read_files(files: Files, name: str) -> Assignment:
     files = Files(
         {path: file for path, file in files.items() if not matches_pattern(path, settings.leave_out)}
     )
+    for folder in _FOLDERS:
+        if folder in files:
+            files[folder].read()  # raises for a link to outside, which must not count as a missing folder
     reader = next((reader for marker, reader in _READERS.items() if marker in files), None)
     if reader is None and _DMOJ in files:
         raise ConfigError(f"{_DMOJ}: DMOJ packages are not supported: convert it to the ICPC format")

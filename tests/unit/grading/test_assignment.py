@@ -36,6 +36,12 @@ def made(top: Path, **files: str | bytes) -> Path:
         ("sum.in.1 sum.out.1", "sum.1"),
         ("tests/a/input.txt tests/a/output.txt tests/b/input.txt tests/b/output.txt", "a b"),
         ("1.txt expected/1.txt", "1"),
+        (
+            "big_answer.in big_answer.ans all_in_one.in all_in_one.ans big.in big.ans",
+            "all_in_one big big_answer",
+        ),
+        ("no_solution.in no_solution.out", "no_solution"),
+        ("input1.in output1.out in/2.in out/2.out", "1 2"),
         ("in.txt names.txt check-in.csv", ""),
     ],
 )

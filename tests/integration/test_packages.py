@@ -1,0 +1,70 @@
+"""Problem packages are judged on a real cluster."""
+
+from __future__ import annotations
+
+import pytest
+
+from cluster.client import Client
+from cluster.grading.assignment import read_assignment
+from tests.unit.grading.test_packages import cms, write
+
+pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
+
+CPU = "java.lang.management.ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()"
+CUSTOM = {"problem.yaml": "validation: custom\nlimits: {memory: 256}", ".timelimit": "5"}
+SUM = {"data/secret/1.in": "10\n", "data/secret/1.ans": "5 5\n"}
+
+
+def java(body):
+    return (
+        "import java.io.*; import java.util.*; public class Main { public static void main(String[] a) "
+        f"throws Exception {{ Scanner in = new Scanner(System.in); {body} }} }}"
+    )
+
+
+@pytest.fixture
+def grade(shared, tmp_path):
+    def grade(files, *bodies):
+        assignment = read_assignment(write(tmp_path / "p", files), run_validators=True)
+        teams = write(tmp_path / "teams", {f"t{at}/Main.java": java(body) for at, body in enumerate(bodies)})
+        return sorted(
+            Client(f"http://127.0.0.1:{shared.http_port}").grade(assignment, teams),
+            key=lambda each: each.name,
+        )
+
+    return grade
+
+
+def test_a_java_validator_has_the_formats_calling_convention(grade):
+    check = "System.exit(in.nextInt() + in.nextInt() == new Scanner(new File(a[0])).nextInt() ? 42 : 43);"
+    files = CUSTOM | SUM | {"output_validators/v/Main.java": java(check)}
+    grades = grade(files, 'System.out.print("3 7");', 'System.out.print("3 8");', "syntax error")
+    assert [(each.judgement.code, each.points) for each in grades] == [("AC", 1), ("WA", 0), ("CE", 0)]
+    assert "error" in grades[2].compiler
+
+
+def test_a_python_validator_gets_whole_outputs_and_uploads_are_deleted(grade, shared):
+    check = (
+        "import sys\nsys.exit(42 if len(sys.stdin.buffer.read()) == int(open(sys.argv[1]).read()) else 43)"
+    )
+    files = CUSTOM | SUM | {"data/secret/2.in": "5000000" + " " * 5000, "data/secret/2.ans": ""}
+    before = Client(f"http://127.0.0.1:{shared.http_port}").uploads().files
+    output = "byte[] b = new byte[in.nextInt()]; b[0] = -1; System.out.write(b); System.out.flush();"
+    grades = grade(files | {"output_validators/v.py": check}, output, "")
+    assert [each.points for each in grades] == [1, 0]
+    assert Client(f"http://127.0.0.1:{shared.http_port}").uploads().files == before
+
+
+def test_cms_submissions_use_named_files(grade):
+    copy = 'try (var out = new PrintWriter("output.txt")) { '
+    copy += 'out.print(new Scanner(new File("input.txt")).next()); }'
+    grades = grade(
+        cms("memory_limit: 256"), copy + "System.exit(0);", "System.out.println(1);", copy + "System.exit(3);"
+    )
+    assert [(each.judgement.code, each.points) for each in grades] == [("AC", 100), ("WA", 0), ("RTE", 0)]
+
+
+def test_a_run_above_the_time_limit_is_rejected_despite_the_margin(grade):
+    files = {"problem.yaml": "limits: {memory: 256}", ".timelimit": "2"} | SUM
+    body = f'long end = {CPU} + 2_050_000_000L; while ({CPU} < end); System.out.print("5 5");'
+    assert grade(files, body, 'System.out.print("5 5");')[0].judgement.code == "TLE"
