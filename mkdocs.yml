@@ -89,6 +89,7 @@ nav:
       - Interactive programs: http/interactive.md
       - Asynchronous jobs: http/jobs.md
       - Uploaded files: http/files.md
+      - Returned files: http/returned-files.md
       - Callbacks (webhooks): http/call-backs.md
       - Calls from web pages: http/web-pages.md
       - Errors and limits: http/errors.md

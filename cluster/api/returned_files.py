@@ -7,6 +7,7 @@ import re
 from typing import Literal
 
 from cluster.limits import MIB
+from cluster.wire.jobs import OmissionReason, OmittedFile
 
 BYTES_MAX = 8 * MIB
 """Size of the returned files of all runs of a request."""
@@ -15,6 +16,8 @@ FILES_MAX = 100
 REQUEST_FILES_MAX = 1000
 """Returned files of all runs of a request."""
 PATTERNS_MAX = 100
+UNLISTED = "."
+"""The name of an omitted file that stands for files which are not listed."""
 NAME_CHARACTERS_MAX = 255
 
 _SEGMENT = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u009f/:\\]*"
@@ -41,6 +44,21 @@ _SIGNATURES: dict[MediaType, re.Pattern[bytes]] = {
     "image/bmp": re.compile(rb"BM....\0\0\0\0", re.DOTALL),
 }
 _CHUNK_BYTES = 64 * 1024
+
+_REASONS = {
+    OmissionReason.TOO_LARGE: f"is too large: all files together may have {BYTES_MAX // MIB} MiB",
+    OmissionReason.TOO_MANY: "is beyond the limit on the number of files",
+    OmissionReason.TOO_DEEP: "is nested too deeply",
+    OmissionReason.NOT_REGULAR: "is a link or a special file",
+    OmissionReason.BAD_NAME: "has a name that is not valid on all systems",
+    OmissionReason.UNREADABLE: "can't be read",
+}
+
+
+def describe_omission(file: OmittedFile) -> str:
+    """Return the file's name, safe for a terminal, and why it is not returned."""
+    name = "the rest of the working directory" if file.name == UNLISTED else repr(file.name)
+    return f"{name} {_REASONS[file.reason]}"
 
 
 def is_valid_name(name: str) -> bool:

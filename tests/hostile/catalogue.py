@@ -23,7 +23,7 @@ from tests.support.java_driver import main_class
 OK, FAILED, TIME, MEMORY = Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT
 OUTPUT, SIGNALLED = Verdict.OUTPUT_LIMIT, Verdict.SIGNALLED
 
-ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 14, "N": 7, "C": 14, "J": 14, "W": 8}
+ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 16, "N": 7, "C": 14, "J": 14, "W": 8}
 """How many rows the catalogue has in each part."""
 
 UNSAFE = (
@@ -754,6 +754,8 @@ ELSEWHERE = {
     "O6": f"{_PROGRAMS}::test_every_byte_survives",
     "O13": "unit/gateway/test_sse.py::test_a_reader_that_does_not_read_costs_nothing_and_stalls_nobody",
     "F7": f"{_REQUESTS}::test_what_breaks_the_schema_is_422_with_its_place",
+    "F15": "hostile/test_returned_files.py::test_links_and_sparse_files_are_not_returned",
+    "F16": "unit/java/test_returned_files.py::test_only_regular_files_are_read",
     "F10": f"{_PROGRAMS}::test_no_program_hears_anothers_lock",
     "N5": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
     "N6": f"{_FILTER}::test_what_no_jvm_needs_is_refused",

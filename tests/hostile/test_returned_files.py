@@ -39,9 +39,7 @@ def test_new_and_changed_files_are_returned_after_any_ending(
     assert run.files == (DataFile("changed.txt", b"new"), DataFile("out/new.txt", b"new"))
 
 
-def test_links_to_the_host_are_not_followed_and_sparse_files_not_read(
-    java: JavaDriver, tmp_path: Path
-) -> None:
+def test_links_and_sparse_files_are_not_returned(java: JavaDriver, tmp_path: Path) -> None:
     (tmp_path / "secret.txt").write_text("secret")
     body = f"""
         Files.createSymbolicLink(Path.of("file"), Path.of("{tmp_path}/secret.txt"));

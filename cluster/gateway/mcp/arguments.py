@@ -91,12 +91,19 @@ class RunJava(Common, frozen=True, kw_only=True):
     main_class: Annotated[
         str, Meta(description="The class to start, only if several have a `main` method.")
     ] = ""
+    return_files: Annotated[
+        bool,
+        Meta(
+            description="Return the files that the program writes to its working directory: images are shown."
+        ),
+    ] = False
 
     def request(self) -> dict[str, Any]:
         among_files = any(name.endswith(SOURCE_ENDING) for name in self.files or ())
         if self.source is UNSET and not among_files:
             raise JobError("there is no program: put it into `source`, or into `files` as Main.java")
-        asked = {name: getattr(self, name) for name in ("source", "files", "stdin", "args", "main_class")}
+        names = ("source", "files", "stdin", "args", "main_class", "return_files")
+        asked = {name: getattr(self, name) for name in names}
         return {**super().request(), **{name: value for name, value in asked.items() if value}}
 
     def texts(self) -> Texts:

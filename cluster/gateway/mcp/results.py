@@ -11,6 +11,7 @@ import msgspec
 from msgspec import Meta
 
 from cluster.api.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
+from cluster.gateway.mcp.returned_files import FileAnswer, format_files
 from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, find_location
 from cluster.java_source import strip_code
 from cluster.limits import MIB
@@ -44,6 +45,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     java: Annotated[str, Meta(description="Version of the JDK that ran it.")] = ""
     seconds: float = 0.0
     cached: Annotated[bool, Meta(description="The result and its `seconds` are from an earlier run.")] = False
+    files: tuple[FileAnswer, ...] = ()
 
     def text(self) -> str:
         """Render as plain text."""
@@ -55,7 +57,7 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         )
         shown = (f"{title}:\n{text.rstrip()}" for title, text in sections if text.strip())
         note = ["Cached result of an earlier, identical run."] if self.cached else []
-        return "\n\n".join((self.summary, *shown, *note))
+        return "\n\n".join((self.summary, *shown, *(file.text() for file in self.files), *note))
 
 
 class TestAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -118,7 +120,7 @@ class Environment(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
                 *(libraries if self.libraries else ["No libraries but the JDK's own."]),
                 f"Time: {self.time_s:g} s, with `time_s` up to {self.time_s_max:g} s.",
                 f"Heap: {self.memory_mib:g} MiB, with `memory_mib` up to {self.memory_mib_max:g} MiB.",
-                "No network. Files that a program writes are gone when it ends.",
+                "No network. Written files are gone after a run, unless you pass `return_files`.",
             )
         )
 
@@ -149,6 +151,7 @@ def format_run_result(result: ProgramResult, sources: Mapping[str, str]) -> Answ
         java=result.java or "",
         seconds=round(run.wall_s, 3),
         cached=result.cached,
+        files=format_files(result),
     )
 
 
@@ -255,7 +258,10 @@ _EXCEPTION_ADVICE = (
         re.compile(r"return value of \"java\.lang\.Class(?:Loader)?\.getResource"),
         "A resource is found by its whole name in `files`: `/data/words.txt` is the file data/words.txt.",
     ),
-    (re.compile(r"^java\.awt\.HeadlessException"), "There is no screen: programs can only write text."),
+    (
+        re.compile(r"^java\.awt\.HeadlessException"),
+        "There is no screen: draw on a BufferedImage, write it as PNG, and pass `return_files`.",
+    ),
 )
 
 _CODE_ADVICE = (

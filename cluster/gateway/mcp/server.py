@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, Protocol
 
 import msgspec
@@ -14,6 +14,7 @@ from mcp_types import (
     INVALID_PARAMS,
     CallToolRequestParams,
     CallToolResult,
+    ImageContent,
     ListToolsResult,
     PaginatedRequestParams,
     TextContent,
@@ -21,10 +22,11 @@ from mcp_types import (
     ToolAnnotations,
 )
 
-from cluster.api.schemas import ProgramResult, Runtimes
+from cluster.api.schemas import ProgramResult, ReturnedFile, Runtimes
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
 from cluster.gateway.mcp.arguments import plain, read
 from cluster.gateway.mcp.results import Answer, Environment, JUnitAnswer, format_environment
+from cluster.gateway.mcp.returned_files import select_images
 from cluster.gateway.mcp.tools import (
     ENVIRONMENT,
     ENVIRONMENT_DESCRIPTION,
@@ -83,7 +85,7 @@ def server_of(cluster: Cluster) -> Server[Any]:
                 raise MCPError(INVALID_PARAMS, f"There is no tool `{params.name[:80]}`, only {known}.")
             arguments = read(params.arguments, tool.arguments)
             result = await _insisted(cluster, arguments.request(), context.request)
-            return _on_response(tool.read(result, arguments.texts()))
+            return _on_response(tool.read(result, arguments.texts()), select_images(result))
         except Unavailable as error:
             return _failed(f"The program was not run, and this is not its fault: {error}")
         except (JobError, RemoteProtocolError) as error:
@@ -112,9 +114,12 @@ async def _insisted(cluster: Cluster, request: Mapping[str, Any], context: Any) 
     return await cluster.run(request, context)
 
 
-def _on_response(response: Answer | JUnitAnswer | Environment) -> CallToolResult:
+def _on_response(
+    response: Answer | JUnitAnswer | Environment, images: Iterable[ReturnedFile] = ()
+) -> CallToolResult:
+    attached = [ImageContent(type="image", data=image.base64, mime_type=image.media_type) for image in images]
     return CallToolResult(
-        content=[TextContent(type="text", text=response.text())],
+        content=[TextContent(type="text", text=response.text()), *attached],
         structured_content=msgspec.to_builtins(response),
     )
 

@@ -15,14 +15,13 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 from itertools import islice
 
-from cluster.api.returned_files import NAME_CHARACTERS_MAX, is_valid_name
+from cluster.api.returned_files import NAME_CHARACTERS_MAX, UNLISTED, is_valid_name
 from cluster.wire.jobs import DataFile, OmissionReason, OmittedFile, ReturnFiles
 
 DEPTH_MAX = 16
 """Components of a returned file's path."""
 STEPS_MAX = 20_000
 """Directory entries that are examined; each counts once for each pattern that it is matched with."""
-WHOLE_DIRECTORY = "."
 
 _ANY_FOLDERS = "**"
 _ALL_FILES = "**/*"
@@ -31,7 +30,7 @@ _FLAGS = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_NOCTTY | os.O_CLOEXE
 _Patterns = frozenset[tuple[str, ...]]
 """The components of patterns that remain to be matched below a folder."""
 Collected = tuple[tuple[DataFile, ...], tuple[OmittedFile, ...]]
-UNREADABLE: Collected = (), (OmittedFile(WHOLE_DIRECTORY, OmissionReason.UNREADABLE),)
+UNREADABLE: Collected = (), (OmittedFile(UNLISTED, OmissionReason.UNREADABLE),)
 
 
 class WorkingDirectory:
@@ -77,7 +76,7 @@ class _Collector:
         self._omitted: list[OmittedFile] = []
 
     def finish(self) -> Collected:
-        rest = [OmittedFile(WHOLE_DIRECTORY, OmissionReason.TOO_MANY)] if self._is_incomplete else []
+        rest = [OmittedFile(UNLISTED, OmissionReason.TOO_MANY)] if self._is_incomplete else []
         return tuple(sorted(self._files, key=lambda file: file.name)), (*self._omitted, *rest)
 
     def visit(

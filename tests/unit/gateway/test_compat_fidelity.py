@@ -140,7 +140,7 @@ def test_too_much_output_has_a_message(gateway):
         (jobe(parameters={"interpreterargs": ["-Xrs -server"], "numprocs": 9}), "-server, numprocs"),
         (jobe(parameters={"runargs": ["< in.txt"], "cputime": "3s"}), "shell syntax in runargs, cputime"),
         (piston(input="1", compile_memory_limit=-1), "input"),
-        (fusion(timeout=3, fetch_files=["a"]), "timeout, fetch_files"),
+        (fusion(timeout=3, fetch_files=["a", "/etc/passwd"]), "timeout, fetch_files"),
         (("/run_code?wiat=3", fusion(timeout=3)[1]), "?wiat, timeout"),
         (("/v1/run?stdin=1", {"source": SOURCE}), "?stdin"),
     ],

@@ -28,6 +28,8 @@ from cluster.wire.jobs import (
     DataFile,
     Diagnostic,
     Input,
+    OmissionReason,
+    OmittedFile,
     Outcome,
     Program,
     Reason,
@@ -439,3 +441,18 @@ def test_results_that_nobody_fetches_have_a_bounded_capacity(monkeypatch: pytest
                 begun[-1].callback(JobResponse("", GOOD))
             assert again.called
             begun.clear()
+
+
+def test_fetched_files_have_the_names_of_the_request(gateway):
+    run = Run(
+        Verdict.OK,
+        exit_code=0,
+        files=(DataFile("out/a", b"12"),),
+        files_omitted=(OmittedFile("link", OmissionReason.NOT_REGULAR),),
+    )
+    sent = send(gateway, fetch_files=["./out/a", "/tmp/out/a", "missing", "link", "../etc/passwd"])
+    assert gateway.arrived().program.return_files.patterns == ("link", "missing", "out/a")
+    gateway.answer(Outcome(Verdict.OK, compilation=Compilation(), runs=(run,)))
+    _status, body = told(gateway, sent)
+    assert body["files"] == {"./out/a": "MTI=", "/tmp/out/a": "MTI="}
+    assert body["message"] == "not fetched: 'link' is a link or a special file"

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from cluster.api.schemas import ProgramResult, RunResult, Runtimes
+from cluster.api.schemas import ProgramResult, ReturnedFile, RunResult, Runtimes
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import Verdict
 
@@ -94,3 +94,29 @@ def test_an_unknown_tool_and_an_unknown_argument_are_named() -> None:
     assert answer(Cluster(), "java_environment", {"x": 1})[1].startswith(
         "The program was not run: there is no argument `x`"
     )
+
+
+def test_returned_images_are_images_and_text_is_text():
+    from mcp import Client
+
+    from cluster.gateway.mcp.server import server_of
+
+    class Draws(Cluster):
+        async def run(self, request, _context):
+            assert request["return_files"] is True
+            files = (
+                ReturnedFile("a.png", 3, "image/png", "AAAA"),
+                ReturnedFile("b.txt", 2, "text/plain", "MTI="),
+            )
+            return ProgramResult(
+                job="j", verdict=Verdict.OK, runs=(RunResult(verdict=Verdict.OK, files=files),)
+            )
+
+    async def call():
+        async with Client(server_of(Draws())) as client:
+            return await client.call_tool("run_java", PROGRAM | {"return_files": True})
+
+    text, image = asyncio.run(call()).content
+    assert (image.type, image.mime_type, image.data) == ("image", "image/png", "AAAA")
+    assert "File a.png (image/png, 3 bytes; attached image 1)" in text.text
+    assert text.text.endswith("File b.txt (text/plain, 2 bytes):\n12")

@@ -92,14 +92,14 @@ class SandboxFusion:
             return await dependencies.measure(lambda: self._perform(call, caller))
 
         if not wait_s:
-            return _reply(await run(), ignored)
+            return _reply(await run(), call, ignored)
         response = await self._kept.answer(
             (caller.name or "", body), wait_s, lambda: Deferred.fromCoroutine(run())
         )
         if response is None:
             document = fusion.error_of("there is no result yet: send the same call again")
             return encode_reply(document, HTTPStatus.GATEWAY_TIMEOUT)
-        return _reply(response, ignored)
+        return _reply(response, call, ignored)
 
     async def _perform(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program when its turn comes."""
@@ -149,7 +149,7 @@ class SandboxFusion:
         return f"Bearer {password or name}"
 
 
-def _reply(response: JobResponse, ignored: Iterable[str]) -> Reply:
+def _reply(response: JobResponse, call: Call, ignored: Iterable[str]) -> Reply:
     """Return a response.
 
     What the cluster could not run gets the status 504, upon which training frameworks try again.
@@ -160,7 +160,9 @@ def _reply(response: JobResponse, ignored: Iterable[str]) -> Reply:
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
     headers = cache_headers(response) | ignored_headers([*ignored, *fusion.skipped_classes(response)])
     return encode_reply(
-        fusion.answer_of(response), HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK, headers
+        fusion.answer_of(response, call.fetched),
+        HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK,
+        headers,
     )
 
 

@@ -12,6 +12,12 @@ from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
+from cluster.gateway.compat.sandboxfusion.fetched_files import (
+    describe_omissions,
+    encode_files,
+    request_files,
+    resolve_names,
+)
 from cluster.gateway.compat.submitted_files import size_error, sort_contents
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles
@@ -112,10 +118,12 @@ class Call(msgspec.Struct, frozen=True):
     """A program, and the memory that it may have if that in its limits is not enough.
 
     Nearly all programs need little, and a worker has virtual machines with the default memory waiting.
+    `fetched` has the path of each file to return, by its name in the request.
     """
 
     program: Program
     memory_bytes: int
+    fetched: dict[str, str] = {}
 
 
 def call_of(
@@ -152,6 +160,7 @@ def call_of(
         tuple(source for source in contents.sources if source not in compiled),
         tuple(file for file in contents.files if file.name.endswith(_BINARIES)),
     )
+    fetched = {} if tested else resolve_names(asked.fetch_files)
     program = Program(
         tuple(compiled),
         inputs=(Input((), stdin),),
@@ -160,13 +169,14 @@ def call_of(
         options=Options() if tested else Options(assertions=True, expected_class=MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
+        return_files=request_files(fetched),
     )
     if words := size_error(program, source_bytes):
         raise Unprocessable(words, "code")
     report_unknown(parse_json(json_of(body), dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored)
-    if asked.fetch_files:
+    if any(name not in fetched for name in asked.fetch_files):
         ignored("fetch_files")
-    return Call(program, _memory(asked, maximum))
+    return Call(program, _memory(asked, maximum), fetched)
 
 
 def _decoded(body: bytes) -> RunCode:
@@ -246,7 +256,7 @@ def second_try(call: Call, outcome: Outcome, maximum: Limits, *, alone: bool) ->
 
 def _limited(call: Call, **changes: Any) -> Call:
     limits = msgspec.structs.replace(call.program.limits, **changes)
-    return Call(msgspec.structs.replace(call.program, limits=limits), call.memory_bytes)
+    return Call(msgspec.structs.replace(call.program, limits=limits), call.memory_bytes, call.fetched)
 
 
 def error_of(message: str) -> Answer:
@@ -254,8 +264,8 @@ def error_of(message: str) -> Answer:
     return Answer(status=SANDBOX_ERROR, message=message)
 
 
-def answer_of(response: JobResponse) -> Answer:
-    """Translate a response into SandboxFusion's."""
+def answer_of(response: JobResponse, fetched: dict[str, str] | None = None) -> Answer:
+    """Translate a response into SandboxFusion's; for `fetched` see `Call`."""
     result = response.result
     if isinstance(result, Refusal):
         return error_of(result.message)
@@ -270,10 +280,11 @@ def answer_of(response: JobResponse) -> Answer:
     good = last.status == FINISHED and last.return_code == 0
     return Answer(
         status=SUCCESS if good else FAILED,
-        message=_output_limit_message(result),
+        message="; ".join(filter(None, (_output_limit_message(result), describe_omissions(result)))),
         compile_result=compiled,
         run_result=ran,
         executor_pod_name=str(result.worker) if result.worker >= 0 else None,
+        files=encode_files(result, fetched or {}),
     )
 
 

@@ -1,0 +1,68 @@
+"""Saves the files that a run has returned, and writes only inside the folder that the user has named."""
+
+from __future__ import annotations
+
+import os
+import secrets
+from collections.abc import Sequence
+from pathlib import Path, PureWindowsPath
+
+import click
+
+from cluster.api.returned_files import describe_omission, is_valid_name
+from cluster.api.schemas import ProgramResult, ReturnedFile
+from cluster.errors import EnvironmentFault
+
+
+def build_request_fields(folder: Path | None, patterns: Sequence[str]) -> dict[str, object]:
+    """Return the request's fields for `--save-files` and `--save`; none without them, for old gateways."""
+    if folder is None and patterns:
+        raise click.UsageError("--save needs --save-files FOLDER")
+    if folder is None:
+        return {}
+    return {"return_files": [Path(pattern).as_posix() for pattern in patterns] or True}
+
+
+def save_files(result: ProgramResult, folder: Path) -> None:
+    """Write the returned files, and report each one on standard error.
+
+    Raises:
+        EnvironmentFault: some files could not be written; the others are saved.
+    """
+    failures = []
+    for run in result.runs:
+        for file in run.files or ():
+            try:
+                click.echo(f"saved {_save(file, folder)}", err=True)
+            except (OSError, ValueError) as error:
+                failures.append(f"{file.name!r}: {getattr(error, 'strerror', None) or error}")
+        for omitted in run.files_omitted or ():
+            click.echo(f"warning: not saved: {describe_omission(omitted)}", err=True)
+        if not run.files and not run.files_omitted:
+            click.echo("warning: the program left no files to save", err=True)
+    if failures:
+        raise EnvironmentFault(f"can't save in {folder}: {'; '.join(failures)}")
+
+
+def _save(file: ReturnedFile, folder: Path) -> Path:
+    """Write one file; its name is checked again here, because it comes from the network."""
+    parts = file.name.split("/")
+    if not is_valid_name(file.name) or (os.name == "nt" and any(map(_is_reserved, parts))):
+        raise ValueError("this is not a valid name of a file")
+    target = folder.joinpath(*parts)
+    if not Path(os.path.realpath(target.parent)).is_relative_to(os.path.realpath(folder)):
+        raise ValueError("a link in its path leads out of the folder")
+    target.parent.mkdir(parents=True, exist_ok=True)
+    temporary = target.with_name(f".{secrets.token_hex(8)}")
+    try:
+        with temporary.open("xb") as stream:
+            stream.write(file.data)
+        temporary.replace(target)  # replaces a link, instead of writing through it
+    finally:
+        temporary.unlink(missing_ok=True)
+    return target
+
+
+def _is_reserved(name: str) -> bool:
+    """Return whether Windows takes a name for a device, or for another name."""
+    return name.endswith((" ", ".")) or PureWindowsPath(name).is_reserved()
