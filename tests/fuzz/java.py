@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 
+from cluster.api.comparisons import STANDARDS, parse_icpc_flags
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
 from cluster.java.compile.nondeterminism import detect_nondeterminism
+from cluster.java.judging.standards import MalformedAnswer, find_difference
 from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import AnswerBuffer, Record, RecordReader, decode_answer
 from cluster.java.vm.verdict import Evidence, judge
@@ -184,6 +187,23 @@ def _seeds_output() -> Iterator[bytes]:
         yield bytes([step]) + MARKER.join([b"one\xff", b"two", b"", b"three", MARKER[:5]])
 
 
+def comparison(data: bytes) -> None:
+    """Compare an expected output with an output, which follows a NUL; flags follow another one."""
+    expected, output, words = (*data.split(b"\0", 2), b"", b"")[:3]
+    flags = words.decode("latin-1").split()
+    try:
+        parse_icpc_flags(flags)
+    except ValueError:
+        flags = []
+    for standard in STANDARDS:
+        with suppress(MalformedAnswer):
+            find_difference(standard, flags, expected, output).encode()
+
+
+def _seeds_comparison() -> Iterable[bytes]:
+    return b"1 2.5\r\nYES\n\x001 0x1.4p1\nyes\x00float_tolerance 1e-6 space_change_sensitive", b"-7\n\x007e0"
+
+
 def _no_seeds() -> Iterable[bytes]:
     return ()  # classes are compiled: they are in the corpus
 
@@ -197,6 +217,7 @@ CLASS = Target(
 )
 TARGETS = (
     CLASS,
+    Target("comparison", "a message, or a malformed answer", comparison, _seeds_comparison, 1024),
     Target(
         "answer",
         "answers in order, a decision each, or a refusal",

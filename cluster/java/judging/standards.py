@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from io import BytesIO
-from itertools import chain, islice, zip_longest
+from itertools import islice, zip_longest
 from typing import Any
 
 import attrs
@@ -194,21 +194,21 @@ def _compare_unordered(expected: bytes, output: bytes) -> str:
     return "" if missing is None else f"{missing} is missing"
 
 
-def _read_lines(text: bytes) -> Iterator[bytes]:
-    """Yield lines as testlib reads them: it skips a carriage return, and takes the next byte as it is."""
-    for line in BytesIO(text):
-        yield (re.sub(rb"(?s)\r(.)", rb"\1", line) if b"\r" in line else line).removesuffix(b"\n")
+def _read_line(line: bytes) -> bytes:
+    """Return a line as testlib reads it: for a carriage return, it takes the next byte or EOF."""
+    return re.sub(rb"(?s)\r(.?)", lambda found: found[1] or b"\xff", line).removesuffix(b"\n")
 
 
 def _compare_testlib_lines(key: Callable[[bytes], object], expected: bytes, output: bytes) -> str:
     """Compare the lines of the expected output, except an empty last one; then only blanks may follow."""
-    wanted, got = list(_read_lines(expected)), _read_lines(output)
-    if wanted and not wanted[-1]:
-        wanted.pop()
-    if difference := _compare_lines(key, wanted, islice(got, len(wanted))):
+    count = expected.count(b"\n") + (not expected.endswith(b"\n"))
+    count -= not _read_line(expected[expected.rfind(b"\n", 0, -1) + 1 :])
+    got = BytesIO(output)
+    lines = (map(_read_line, islice(text, count)) for text in (BytesIO(expected), got))
+    if difference := _compare_lines(key, *lines):
         return difference
-    extra = next(chain.from_iterable(map(_split, got)), None)
-    return "" if extra is None else f"after line {len(wanted)}: {describe_mismatch(None, extra)}"
+    extra = next(_split(got.read()), None)
+    return "" if extra is None else f"after line {count}: {describe_mismatch(None, extra)}"
 
 
 _TESTLIB: dict[str, Callable[[bytes, bytes], str]] = {

@@ -155,3 +155,33 @@ def test_a_tenant_has_as_much_as_he_leaves_free(gateway: Gateway, monkeypatch: p
         assert database.put_file("ann", "a" * 64, b"", uploads.SAFE_S + 2) is True
         assert not database.file_sizes("ann", ["0" * 64], 9)
         assert database.file_sizes("ann", ["4" * 64, "a" * 64], 9) == {"4" * 64: 0, "a" * 64: 0}
+
+
+@pytest.mark.parametrize("path", ["/v1/run", "/v1/jobs"])
+def test_a_file_can_be_deleted_once_its_job_has_ended(gateway, path):
+    put(gateway)
+    put(gateway, b"other")
+    assert send(gateway, path, stdin={"sha256": HASH}) is None
+    assert gateway.fetch("DELETE", f"/v1/files/{HASH}")[0].code == 409
+    assert json.loads(gateway.fetch("DELETE", "/v1/files")[1]) == {"deleted": 1, "bytes": 5}
+    gateway.answer(returned(b""))
+    assert [gateway.fetch("DELETE", f"/v1/files/{HASH}")[0].code for _ in range(2)] == [200, 404]
+    assert json.loads(gateway.fetch("GET", "/v1/files")[1])["files"] == 0
+
+
+def test_a_full_quota_is_a_final_error_that_names_the_setting():
+    gateway = Gateway(GatewaySettings(uploads_bytes=3 * uploads.OVERHEAD))
+    assert put(gateway, b"other") == 201
+    response, body = gateway.fetch("PUT", f"/v1/files/{HASH}", data=DATA)
+    assert (response.code, response.headers.hasHeader("Retry-After")) == (413, False)
+    assert "gateway.uploads_bytes" in json.loads(body)["detail"]
+    gateway.fetch("DELETE", "/v1/files")
+    assert put(gateway) == 201
+
+
+def test_only_an_input_may_have_several_parts(gateway):
+    put(gateway)
+    parts = {"sha256": [HASH, HASH]}
+    assert send(gateway, tests=[{"expected": parts}])["path"] == "$.tests[0].expected.sha256"
+    assert send(gateway, stdin=parts) is None
+    assert gateway.arrived().program.uploads == (Upload("stdin", HASH, size=len(DATA)),) * 2

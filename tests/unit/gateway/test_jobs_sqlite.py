@@ -121,6 +121,21 @@ def test_id_with_a_nul_is_not_found(jobs: JobStore) -> None:
         assert jobs.find("a\0b", 0) is None
 
 
+def test_only_uploads_that_no_job_needs_are_deleted(jobs: JobStore) -> None:
+    named, running, unused = (letter * 64 for letter in "abc")
+    with jobs.transaction():
+        for tenant, name in (("ann", named), ("bob", named), ("ann", running), ("ann", unused)):
+            jobs.put_file(tenant, name, b"data", 0.0)
+    program = Program((Source("", "x"),), uploads=(Upload("stdin", named),))
+    add(jobs, attrs.evolve(job("j"), tenant="ann", spec=JobSpec(program)))
+    with jobs.transaction():
+        assert jobs.delete_files("bob", [named, unused], frozenset()) == {named: 4}
+        found = jobs.delete_files("ann", jobs.list_files("ann"), frozenset({running}))
+        assert found == {named: None, running: None, unused: 4}
+        assert jobs.read_files([named, running]) == [b"data"] * 2
+        assert jobs.measure_files("ann") == (2, 2 * 4100, SETTINGS.uploads_bytes // 2)
+
+
 def test_uploads_stay_as_long_as_a_pending_job_names_them(jobs: JobStore) -> None:
     names = ["a" * 64, "b" * 64]
     program = Program((Source("", "x"),), uploads=(Upload("stdin", names[0]), Upload("expected", names[0])))

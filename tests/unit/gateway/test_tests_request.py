@@ -113,6 +113,16 @@ CONTRADICTIONS = [
         '"mode": "tokens"',
     ),
     ({"tests": ONE, "compare": {"mode": "token"}}, "$.compare.mode", '"exact" or "lines" or "tokens"'),
+    ({"tests": ONE, "compare": {"standard": "wcmp"}}, "$.compare.standard", "testlib/wcmp"),
+    (
+        {"tests": ONE, "compare": {"standard": "cms", "ignore_case": True}},
+        "$.compare.ignore_case",
+        "leave out",
+    ),
+    ({"tests": ONE, "compare": {"flags": ["case_sensitive"]}}, "$.compare.flags", '"standard": "icpc"'),
+    ({"tests": ONE, "compare": {"standard": "icpc", "flags": ["x"]}}, "$.compare.flags", "no flag `x`"),
+    ({"unit_tests": True, "return_files": True}, "$.return_files", "unit tests return no files"),
+    ({"return_files": ["../a"]}, "$.return_files[0]", "relative path"),
     ({"stop": "first_failure"}, "$.stop", "give `tests`"),
     ({"stop": True}, "$.stop", '"first_failure"'),
     (

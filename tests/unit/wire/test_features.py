@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
+
 from cluster.wire.features import JUDGING, RUNTIMES, SUPPORT_FILES, needs_of
-from cluster.wire.jobs import Helper, Judging, Options, Program, Source, Support
+from cluster.wire.jobs import Helper, Judging, Options, Program, ReturnFiles, Source, Support, Upload
 
 
 def test_a_worker_has_the_jdk_and_the_libraries_of_a_checker_too() -> None:
@@ -19,3 +21,19 @@ def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> Non
     source = (Source("M.java", ""),)
     assert needs_of(Program(source)) == ()
     assert needs_of(Program(source, support=Support(source))) == (SUPPORT_FILES,)
+
+
+@pytest.mark.parametrize(
+    ("fields", "feature"),
+    [
+        ({"judging": Judging((), ignore_case=True)}, "contest-judging"),
+        ({"judging": Judging((), standard="cms")}, "contest-judging"),
+        ({"judging": Judging((), interactor=Helper((), icpc=True))}, "contest-judging"),
+        ({"judging": Judging((), checker=Helper((), args=("a",)))}, "contest-judging"),
+        ({"options": Options(thread_stack_bytes=1)}, "thread-stack"),
+        ({"uploads": (Upload("stdin", "a"), Upload("stdin", "b"))}, "large-inputs"),
+        ({"return_files": ReturnFiles(1, 1)}, "returned-files"),
+    ],
+)
+def test_a_field_that_old_workers_would_ignore_needs_a_feature(fields, feature):
+    assert feature in needs_of(Program((), **fields))
