@@ -207,6 +207,8 @@ def run(
         "limits": limits,
         **({} if main_class else start),
     }
+    if "unit_tests" in request:  # the gateway refuses arguments and input for them, even empty ones
+        request = {name: value for name, value in request.items() if value}
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
     # Only the given options are sent: a gateway of an earlier release rejects fields that it does not know.
     if options := {name: value for name, value in java.items() if value or value == ""}:

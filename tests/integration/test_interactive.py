@@ -202,4 +202,4 @@ def test_a_gateway_that_stops_tells_the_user(run, cluster):
         terminal.type("", after="Zahl? ")
         cluster.down()
         assert terminal.finish() == 75
-        assert "before the program did" not in terminal.screen, "the gateway has sent the reason"
+        assert "the gateway is stopping" in terminal.screen
