@@ -36,6 +36,7 @@ from cluster.cli.class_path import (
 )
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.returned_files import build_request_fields, save_files
 from cluster.cli.source_finder import choose_start, find_sources
 from cluster.cli.sources import common_names, files_of, read_data, read_sources, sources_of
 from cluster.client.jars import LocalJar, hash_jars
@@ -152,6 +153,20 @@ def _parse_properties(
     metavar="NAME=VALUE",
     help="Set a system property, as `java -D` does.",
 )
+@click.option(
+    "--save-files",
+    "save_folder",
+    type=click.Path(path_type=Path, file_okay=False),
+    metavar="FOLDER",
+    help="Save the files that the program creates or changes here, replacing any of the same name.",
+)
+@click.option(
+    "--save",
+    "save_patterns",
+    multiple=True,
+    metavar="PATTERN",
+    help="With --save-files, save only the matching files, such as 'out/*.png'.",
+)
 @click.option("--fresh", is_flag=True, help="Ignore cached results.")
 @click.option("--time", "timing", is_flag=True, help="Print node and times to standard error.")
 @click.option("--json", "as_json", is_flag=True, help="Print the whole result as JSON.")
@@ -175,6 +190,8 @@ def run(
     fresh: bool,
     timing: bool,
     as_json: bool,
+    save_folder: Path | None,
+    save_patterns: tuple[str, ...],
     **java: Any,
 ) -> None:
     """Compile and run Java source files on the cluster.
@@ -206,6 +223,7 @@ def run(
         "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
         "limits": limits,
         **({} if main_class else start),
+        **build_request_fields(save_folder, save_patterns),
     }
     if "unit_tests" in request:  # the gateway refuses arguments and input for them, even empty ones
         request = {name: value for name, value in request.items() if value}
@@ -238,6 +256,8 @@ def run(
         compiler_text = result.compilation.text if result.compilation else ""
         if hint := result.hint or unread_build_hint(found, files, compiler_text):
             click.echo(f"hint: {hint}", err=True)
+    if save_folder is not None:
+        save_files(result, save_folder)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
