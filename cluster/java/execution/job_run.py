@@ -27,7 +27,7 @@ from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import Answer, jar_files
 from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
 from cluster.limits import INPUT_MAX, Limits, bounded
 from cluster.wire.features import has_large_input
@@ -254,6 +254,8 @@ class JobRun:
         Raises:
             WorkerUnavailable: none can be started now.
         """
+        if jar_files(self.program.support):
+            self._context.pool.warm_up_jars(key.java, self.jar_cache.warmup_path)
         try:
             one_shot = self._context.pool.take(key, fresh=fresh)
         except OSError as error:

@@ -42,6 +42,7 @@ public final class Launcher {
     private static final int RUN = 't';
     private static final int OPEN = 'o';
     private static final int WARM_TESTS = 'u';
+    private static final int WARM_JAR = 'j';
     private static final String NOTHING = "/dev/null";
     private static final String OUT_OF_MEMORY = "java.lang.OutOfMemoryError";
     private static final String OUT_OF_MEMORY_OF = OUT_OF_MEMORY + ": ";
@@ -84,7 +85,8 @@ public final class Launcher {
         write(record('R', new byte[0]));
         UnitTests tests = null;
         int order = control.read();
-        for (int step = 0; order == WARM || order == OPEN || order == WARM_TESTS; order = control.read()) {
+        for (int step = 0; order == WARM || order == OPEN || order == WARM_TESTS || order == WARM_JAR;
+                order = control.read()) {
             if (order == OPEN) {  // what follows at once, the program or a warm-up, needs no response to this
                 tests = new UnitTests(exactly((int) number(exactly(Integer.BYTES, control), 0), control), classPath);
                 classPath = tests.classPath;
@@ -92,6 +94,8 @@ public final class Launcher {
             }
             if (order == WARM_TESTS) {
                 tests.warmUp();
+            } else if (order == WARM_JAR) {
+                Warmup.openJar(Task.text(new DataInputStream(control)));
             } else {
                 Warmup.perform(step++);
             }

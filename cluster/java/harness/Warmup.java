@@ -3,8 +3,12 @@ package javacluster.internal;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +40,15 @@ final class Warmup {
             case 2 -> streams();
             case 3 -> formats();
             default -> { }
+        }
+    }
+
+    /** Loads a class from the node's own jar, so that the JIT compiles the code that indexes a jar. */
+    static void openJar(String path) {
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {new File(path).toURI().toURL()}, null)) {
+            Class.forName("javacluster.warmup.Empty", true, loader);
+        } catch (IOException | ClassNotFoundException missing) {
+            // the JVM works without this step
         }
     }
 

@@ -22,6 +22,7 @@ from threading import Lock
 import attrs
 
 from cluster.java.uploads.jar_contents import prepare_jar
+from cluster.java.uploads.warmup_jar import build_warmup_jar
 from cluster.limits import MIB
 
 INSIDE_JARS = "/run/jars"
@@ -31,6 +32,7 @@ CACHE_BYTES = 512 * MIB
 _PREFIX = "jars-"
 _MOUNTED = "mounted"
 _CACHED = "cached"
+_WARMUP = "warmup.jar"
 _NOT_LISTABLE = 0o311
 """Also for the owner: programs run as this user unless the node is root, and their mount is read-only."""
 _MIN_BYTES = 64 * 1024
@@ -122,6 +124,7 @@ class JarCache:
                     raise OSError(f"{self._directory} could not be created when the node started")
                 self._create()
             data, has_mockito = prepare_jar(read(), for_tests=for_tests)
+            self._write_warmup_jar()
             jar = CachedJar(key, max(len(data), _MIN_BYTES), has_mockito)
             self._evict(jar.size)
             path = self._directory / _CACHED / key
@@ -135,6 +138,13 @@ class JarCache:
                 path.unlink(missing_ok=True)
                 raise
             return jar
+
+    def _write_warmup_jar(self) -> None:
+        path, new = (self._directory / name / _WARMUP for name in (_MOUNTED, _CACHED))
+        if not path.exists():
+            new.write_bytes(build_warmup_jar())
+            new.chmod(0o444)
+            new.rename(path)
 
     def _use(self, key: str) -> CachedJar | None:
         with self._lock:
@@ -170,7 +180,15 @@ class JarCache:
 
     def path_of(self, jar: CachedJar) -> str:
         """Return the path at which JVMs find an acquired jar."""
-        return f"{INSIDE_JARS if self._inside_libraries else self._directory / _MOUNTED}/{jar.link}"
+        return self._locate(jar.link)
+
+    @property
+    def warmup_path(self) -> str:
+        """The path at which JVMs find the warm-up jar, once any jar was acquired."""
+        return self._locate(_WARMUP)
+
+    def _locate(self, name: str) -> str:
+        return f"{INSIDE_JARS if self._inside_libraries else self._directory / _MOUNTED}/{name}"
 
     def find_library(self, name: str) -> LibraryJars:
         """Return the jars of a library of this worker.

@@ -140,6 +140,7 @@ class OneShot:
         clock: for deadlines.
         jvm: a process that was just started; its `on_data` is replaced.
         opening: that of the unit tests which this JVM runs as its first warm-up step; empty for none.
+        jar_warmup: the order of a further warm-up step, for programs with jars; empty for none.
 
     Attributes:
         ready: the JVM waits for its program; `on_ready` is called when this becomes true, and after each
@@ -158,12 +159,13 @@ class OneShot:
             by itself, which the first process of a namespace can't do; only `halt(137)` looks the same.
     """
 
-    def __init__(self, clock: IReactorTime, jvm: Jvm, opening: bytes = b"") -> None:
+    def __init__(self, clock: IReactorTime, jvm: Jvm, opening: bytes = b"", jar_warmup: bytes = b"") -> None:
         self._clock = clock
         self._jvm = jvm
         self._opening = opening
         self._opened = False
-        self._steps = STEPS + bool(opening)
+        self._jar_warmup = jar_warmup
+        self._steps = STEPS + bool(opening) + bool(jar_warmup)
         self._reader = RecordReader(64)
         self._task: Task | None = None
         self._limits = Limits()
@@ -262,9 +264,11 @@ class OneShot:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
             self._warming_up = True
-            warms_tests = bool(self._opening) and not self._opened
-            self._opened = self._opened or warms_tests
-            self._jvm.write(CONTROL, self._opening + WARM_TESTS_ORDER if warms_tests else WARM_ORDER)
+            if self._opening and not self._opened:
+                order, self._opened = self._opening + WARM_TESTS_ORDER, True
+            else:
+                order, self._jar_warmup = self._jar_warmup or WARM_ORDER, b""
+            self._jvm.write(CONTROL, order)
 
     def written(self, stream: Stream) -> bytearray:
         """Return the buffer of the program's output; it grows up to the limit, and `on_output` is called."""

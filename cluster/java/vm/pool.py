@@ -23,6 +23,7 @@ from cluster.java.vm.flags import program_flags, program_kernel_limits
 from cluster.java.vm.one_shot import OneShot
 from cluster.java.vm.pool_key import Demand, PoolKey
 from cluster.java.vm.process import Ending, Jvm
+from cluster.java.vm.protocol import encode_jar_warmup
 from cluster.limits import Limits
 
 AFTER_S = 0.002
@@ -42,6 +43,9 @@ LOOKS = 20
 
 OPENINGS_MAX = 16
 """Different sets of libraries with which JVMs warm up unit tests."""
+
+JAR_WARMUP_S = 600.0
+"""Seconds after a program with jars in which new JVMs also warm up for jars."""
 
 DEAD = 2
 """If this many JVMs with one key died in a row before they were ready, and no other with it is ready, that
@@ -107,6 +111,7 @@ class RunnerPool:
         self._clock = clock
         self.sandboxes: dict[int, Sandbox] = {}
         self._openings: dict[tuple[int, tuple[str, ...]], bytes] = {}
+        self._jar_warmups: dict[int, tuple[bytes, float]] = {}
         self._demand = Demand(size, default)
         self._cpu_s = cpu_s
         self._idle = idle
@@ -171,6 +176,10 @@ class RunnerPool:
         self._openings[key.java, key.tested_with] = opening
         if len(self._openings) > OPENINGS_MAX:
             del self._openings[next(iter(self._openings))]
+
+    def warm_up_jars(self, java: int, path: str) -> None:
+        """Have the next JVMs of this JDK open the warm-up jar at `path` while they wait."""
+        self._jar_warmups[java] = encode_jar_warmup(path), self._clock.seconds() + JAR_WARMUP_S
 
     def _waiting_of(self, key: PoolKey) -> OneShot | None:
         """Remove and return the waiting JVM with this key that would start a program soonest, or None."""
@@ -287,7 +296,9 @@ class RunnerPool:
             limits, room=key.stack_room, input_room=key.input_room, **stacks
         )
         jvm = Jvm(confined=sandbox.confined)
-        one = OneShot(self._clock, jvm, self._openings.get((key.java, key.tested_with), b""))
+        opening = self._openings.get((key.java, key.tested_with), b"")
+        jar_warmup, until = self._jar_warmups.get(key.java, (b"", 0.0))
+        one = OneShot(self._clock, jvm, opening, jar_warmup if self._clock.seconds() < until else b"")
         jvm.confinement = sandbox.spawn(
             jvm, (*flags, LAUNCHER), kernel_limits, for_program=True, tested_with=key.tested_with
         )

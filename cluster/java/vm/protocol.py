@@ -41,6 +41,11 @@ def _text(text: str) -> bytes:
     return _packed(text.encode("utf-8", "replace"))
 
 
+def encode_jar_warmup(path: str) -> bytes:
+    """Return the order to a waiting launcher to open the warm-up jar at this path."""
+    return b"j" + _text(path)
+
+
 class _Cursor:
     """Reads a response without running past its end."""
 

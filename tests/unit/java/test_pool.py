@@ -16,10 +16,10 @@ from twisted.python.failure import Failure
 from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.pool import AFTER_S, CALM_S, DEAD, LOOK_S, PATIENCE_S, RunnerPool
+from cluster.java.vm.pool import AFTER_S, CALM_S, DEAD, JAR_WARMUP_S, LOOK_S, PATIENCE_S, RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
-from cluster.java.vm.protocol import WARM_ORDER
+from cluster.java.vm.protocol import WARM_ORDER, encode_jar_warmup
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options
 
@@ -159,6 +159,18 @@ def test_the_warm_up_waits_for_an_idle_host_and_finishes_one_jvm_first() -> None
         scene.say(0, b"W")
     assert scene.orders(1) == WARM_ORDER
     assert scene.pool.snapshot().rehearsed == 1
+
+
+@pytest.mark.parametrize(("later_s", "first"), [(0, encode_jar_warmup("/w.jar")), (JAR_WARMUP_S, WARM_ORDER)])
+def test_jvms_warm_up_for_jars_only_after_a_recent_program_with_jars(later_s, first) -> None:
+    scene = Scene()
+    scene.pool.warm_up_jars(USUAL.java, "/w.jar")
+    scene.clock.advance(later_s)
+    scene.full()
+    scene.idle = True
+    scene.clock.advance(LOOK_S)
+    scene.say(0, b"W")
+    assert scene.orders(0) == first + WARM_ORDER
 
 
 def test_the_warmest_idle_jvm_is_taken_first() -> None:
