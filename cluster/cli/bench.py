@@ -13,6 +13,7 @@ from cluster.local.cluster import PEERS_MAX
 from cluster.tools.bench import (
     calls,
     compute,
+    dialogues,
     engines,
     failover,
     java,
@@ -29,7 +30,7 @@ MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 EXIT_GROWN = 1
 
 JAVA, JDKS, COMPUTE, TESTS = "java", "jdks", "compute", "tests"
-CALLS, SURVIVAL, FAILOVER = "calls", "survival", "failover"
+CALLS, DIALOGUES, SURVIVAL, FAILOVER = "calls", "dialogues", "survival", "failover"
 
 
 def _log(text: str) -> None:
@@ -40,12 +41,13 @@ def _log(text: str) -> None:
 @click.option(
     "--part",
     "parts",
-    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, CALLS, SURVIVAL, FAILOVER]),
+    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, CALLS, DIALOGUES, SURVIVAL, FAILOVER]),
     multiple=True,
     help="Measure only this part. java: programs beside plain java. jdks: JDKs and libraries. "
     "compute: CPU-bound programs and large input beside plain java. tests: unit "
     "tests beside JUnit's console, and fifty inputs beside plain java. calls: a thousand calls at the same "
-    "time. survival: the loss of a leader. failover: each kind of loss, many times.  "
+    "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "
+    "loss, many times.  "
     "[default: all but failover]",
 )
 @click.option(
@@ -62,6 +64,13 @@ def _log(text: str) -> None:
     multiple=True,
     help="Parts jdks, compute and tests: directory of another JDK to measure.  "
     "[default: each installed release]",
+)
+@click.option(
+    "--waiting",
+    type=click.IntRange(1, 4000),
+    default=200,
+    show_default=True,
+    help="Part dialogues: number of programs that wait for input.",
 )
 @click.option(
     "--kills",
@@ -95,6 +104,7 @@ def bench(
     parts: tuple[str, ...],
     programs: int,
     homes: tuple[str, ...],
+    waiting: int,
     kills: int,
     losses: tuple[str, ...],
     peers: int,
@@ -138,6 +148,9 @@ def bench(
     if CALLS in parts or not parts:
         called = results[CALLS] = calls.measure(base_port, _log)
         publish("calls.md", calls.format_page(called))
+    if DIALOGUES in parts or not parts:
+        waited = results[DIALOGUES] = dialogues.measure(waiting, programs, base_port, _log)
+        publish("dialogues.md", dialogues.format_page(waited))
     if SURVIVAL in parts or not parts:
         survived = results[SURVIVAL] = survival.measure(kills, programs, base_port, _log)
         if not as_json:

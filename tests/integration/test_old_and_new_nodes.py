@@ -12,6 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from cluster.client import Client, Retry
+from cluster.errors import ClusterError
 from tests.integration.live import HELLO, Answer, Live, eventually
 from tests.support.prepared import java_settings
 from tests.support.releases import source_of
@@ -70,6 +72,21 @@ def checked(cluster: Live, label: str) -> Answer:
     return cluster.request("POST", "/v1/run", json.dumps(body).encode(), headers)
 
 
+def talk(cluster: Live) -> str:
+    """Return an interactive program's output, or why it was refused."""
+    main = "public static void main(String[] a) throws Exception { System.out.print(System.in.read()); }"
+    source = f"class Echo {{ {main} }}"
+    try:
+        with Client(f"http://127.0.0.1:{cluster.http_port}", retry=Retry(tries=1)).connect(
+            source
+        ) as dialogue:
+            dialogue.read()
+            dialogue.send("A")
+            return dialogue.read()
+    except ClusterError as error:
+        return str(error)
+
+
 def another_leads(cluster: Live) -> None:
     """Stop the leader, and start it again once another node leads."""
     leader, epoch = cluster.led()
@@ -96,8 +113,10 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live) -> None:
             if leader == OLD:
                 assert answer.status == 503
                 assert "the leader's release does not support assertions" in answer.text
+                assert "the leader's release does not support interactive" in talk(cluster)
                 break
             assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
+            assert talk(cluster) == "65"
         led.add(leader == OLD)
         if led == {True, False}:
             return

@@ -94,7 +94,11 @@ def _fewer_asks(schedule: Schedule, still: Fails) -> Schedule:
     def only(asks: tuple[object, ...]) -> Schedule:
         return msgspec.structs.replace(schedule, asks=asks)
 
-    return only(ddmin(schedule.asks, lambda asks: still(only(asks))))
+    fewer = only(ddmin(schedule.asks, lambda asks: still(only(asks))))
+    if not fewer.talks:
+        return fewer
+    talks = ddmin(fewer.talks, lambda talks: still(msgspec.structs.replace(fewer, talks=talks)))
+    return msgspec.structs.replace(fewer, talks=talks)
 
 
 def _fewer_nodes(schedule: Schedule, still: Fails) -> Schedule:
@@ -146,6 +150,7 @@ def without(schedule: Schedule, *gone: int) -> Schedule:
         ),
         faults=tuple(kept for fault in schedule.faults if (kept := _aimed(fault, moved)) is not None),
         asks=tuple(msgspec.structs.replace(a, gateway=moved.get(a.gateway, first)) for a in schedule.asks),
+        talks=tuple(msgspec.structs.replace(t, gateway=moved.get(t.gateway, first)) for t in schedule.talks),
         broken=tuple(moved[node] for node in schedule.broken if node in moved),
         old=tuple(moved[node] for node in schedule.old if node in moved),
     )
@@ -182,7 +187,7 @@ def _calmer(schedule: Schedule, still: Fails) -> Schedule:
 
 def _shorter(schedule: Schedule, still: Fails) -> Schedule:
     """Heal as soon after the last fault and the last client as the schedule still fails."""
-    least = 1 + max((one.at_ms for one in (*schedule.faults, *schedule.asks)), default=0)
+    least = 1 + max((one.at_ms for one in (*schedule.faults, *schedule.asks, *schedule.talks)), default=0)
     for quarters in range(4):
         chaos_ms = least + (schedule.chaos_ms - least) * quarters // 4
         candidate = msgspec.structs.replace(schedule, chaos_ms=chaos_ms)

@@ -1,0 +1,238 @@
+"""The rules of interactive jobs (D1-D7), at the gateway, the leader and the worker."""
+
+from __future__ import annotations
+
+import pytest
+from msgspec.structs import replace
+
+from cluster.config import CacheSettings, GatewaySettings, WorkSettings
+from cluster.config.dialogues import DialogueSettings
+from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
+from cluster.core.effects import FeedRun, ResumeRun, ShowDialogue, StartRun
+from cluster.core.events import InputArrived, RunProgressed
+from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.leader.scheduler import Scheduler
+from cluster.core.jobs.worker.executor import Executor
+from cluster.gateway.dialogue import Dialogue, InputRefused
+from cluster.ids import NodeId, Role
+from cluster.limits import DIALOGUE_INPUT_MAX, FEED_MAX
+from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.features import FEATURES, INTERACTIVE
+from cluster.wire.jobs import Compilation, Outcome, Piece, Reason, Run, Stream, Verdict
+from cluster.wire.messages import Assign, AttemptKey, Feed, Fenced, Progress, Progressed, Result, Submit
+from tests.support.work import (
+    BOOT,
+    EPOCH,
+    GATEWAY,
+    LEADER,
+    answers,
+    assigned,
+    durable_state,
+    frames,
+    hello,
+    job,
+    outcome,
+    request,
+    submit,
+    welcome_gateway,
+)
+
+KEY = AttemptKey("a", EPOCH, 1)
+COMPILED = Compilation()
+CHANNEL = 7
+
+
+def events(steps):
+    return [event for step in steps if isinstance(step, ShowDialogue) for event in step.events]
+
+
+class Gateway:
+    """A gateway with the interactive job `a`."""
+
+    def __init__(self, features=FEATURES, **limits):
+        work = WorkSettings(dialogues=DialogueSettings(**limits))
+        self.requests = Requests(work, GatewaySettings(), CacheSettings(), GATEWAY)
+        self.requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0, frozenset(features))
+        self.first = self.ask(1, "a")
+
+    def ask(self, number, name, interactive=True, **flags):
+        return self.requests.request(
+            request(number, name, "class A {}", interactive=interactive, **flags), 0.0
+        )
+
+    def type(self, data, end=False):
+        return self.requests.add_input(InputArrived(1, data, end), 0.0)
+
+    def report(self, data=b"", offset=0, *, run=1, compilation=COMPILED, **state):
+        pieces = (Piece(0, Stream.STDOUT, offset, data),)
+        dialogue = DialogueState(run, stdout=offset + len(data), **state)
+        steps = self.requests.receive(CHANNEL, Progressed(EPOCH, 2, KEY, compilation, pieces, dialogue), 0.0)
+        self.requests.validate()
+        return steps
+
+    def end(self, stdout):
+        done = Outcome(Verdict.OK, "", COMPILED, (Run(Verdict.OK, stdout=stdout),))
+        return self.requests.receive(CHANNEL, Result(EPOCH, "a", done), 0.0)
+
+
+def test_d2_input_is_sent_in_parts_and_repeated_until_it_is_acknowledged():
+    gateway = Gateway()
+    gateway.report(waiting=True)
+    (first,) = frames(gateway.type(b"x" * FEED_MAX + b"y"), Feed)
+    assert first == Feed(EPOCH, "a", 1, 0, b"x" * FEED_MAX)
+    assert not gateway.type(b"", end=True)
+    assert frames(gateway.requests.tick(1.0), Feed) == [first]
+    rest = gateway.report(received=FEED_MAX, compilation=None)
+    assert frames(rest, Feed) == [Feed(EPOCH, "a", 1, FEED_MAX, b"y", end=True)]
+
+
+def test_d2_a_program_that_polls_its_input_gets_it_without_waiting():
+    gateway = Gateway()
+    gateway.type(b"x")
+    assert not frames(gateway.report(), Feed)
+    assert frames(gateway.requests.tick(1.0), Feed)[0].data == b"x"
+
+
+def test_d3_a_lost_prompt_is_asked_for_before_the_client_hears_of_the_wait():
+    gateway = Gateway()
+    gateway.report(b"a")
+    steps = gateway.report(b"", 3, waiting=True, compilation=None)
+    assert ([feed.action for feed in frames(steps, Feed)], events(steps)) == ([Action.REPEAT], [])
+    assert events(gateway.report(b"a? ", waiting=True)) == [Output(Stream.STDOUT, 1, b"? "), Waiting(0)]
+
+
+def test_d4_a_replay_pauses_where_the_program_waited_and_shows_only_new_output():
+    gateway = Gateway()
+    gateway.report(b"?", waiting=True)
+    gateway.type(b"1\n")
+    gateway.report(b"?", 1, received=2, waiting=True)
+    gateway.type(b"2\n")
+    for received, line in ((0, b"1\n"), (2, b"2\n")):
+        steps = gateway.report(b"?", received // 2, run=2, received=received, waiting=True)
+        assert (frames(steps, Feed), events(steps)) == ([Feed(EPOCH, "a", 2, received, line)], [])
+    assert events(gateway.end(b"??3")) == [Output(Stream.STDOUT, 2, b"3")]
+
+
+@pytest.mark.parametrize("replayed", [b"?other", b"?"], ids=["different", "shorter"])
+def test_d4_a_replay_that_differs_restarts_without_the_input(replayed):
+    gateway = Gateway()
+    gateway.report(b"?", waiting=True)
+    gateway.type(b"1\n")
+    gateway.report(b"one", 1, received=2, waiting=True)
+    gateway.report(b"?", run=2, waiting=True)
+    steps = gateway.report(replayed, run=2, received=2, waiting=True)
+    assert [type(event) for event in events(steps)] == [Restarted]
+    assert frames(steps, Feed) == [Feed(EPOCH, "a", 2, action=Action.RESTART)]
+    steps = gateway.report(b"?", run=3, waiting=True)
+    assert (frames(steps, Feed), events(steps)) == ([], [Output(Stream.STDOUT, 0, b"?"), Waiting(0)])
+
+
+def test_d4_the_result_of_another_run_follows_a_notice():
+    gateway = Gateway()
+    gateway.report(b"one")
+    restarted, output = events(gateway.end(b"two"))
+    assert (type(restarted), output) == (Restarted, Output(Stream.STDOUT, 0, b"two"))
+
+
+def test_d5_a_program_that_never_reads_is_cached_whatever_its_client_sends():
+    gateway = Gateway()
+    gateway.type(b"ahead\n", end=True)
+    gateway.report()
+    gateway.end(b"hello")
+    steps = gateway.ask(2, "b")
+    assert events(steps) == [Compiled(COMPILED), Output(Stream.STDOUT, 0, b"hello")]
+    assert answers(steps)[0].cached
+
+
+def test_d5_dialogues_are_neither_shared_nor_cached_nor_served_a_batch_result():
+    gateway = Gateway()
+    assert frames(gateway.ask(2, "batch", interactive=False), Submit)
+    gateway.requests.receive(CHANNEL, Result(EPOCH, "batch", outcome()), 0.0)
+    assert frames(gateway.ask(3, "b"), Submit)
+    gateway.report(waiting=True)
+    gateway.type(b"", end=True)
+    gateway.end(b"")
+    assert frames(gateway.ask(4, "c"), Submit)
+
+
+def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
+    gateway = Gateway(tenant_max=1, gateway_max=2)
+    assert "this tenant has 1" in answers(gateway.ask(2, "b"))[0].result.message
+    assert not answers(gateway.ask(3, "c", tenant="other"))
+    assert answers(gateway.ask(4, "d", tenant="third"))[0].result.reason is Reason.OVERLOADED
+    gateway.requests.abandon(1, 0.0)
+    assert not answers(gateway.ask(5, "e"))
+    gateway.requests.validate()
+
+
+def test_v3_an_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
+    gateway = Gateway(features=set(FEATURES) - {INTERACTIVE})
+    steps = (*gateway.first, *gateway.type(b"x"), *gateway.requests.tick(2.0), *gateway.requests.tick(10.0))
+    assert not frames(steps, Submit) + frames(steps, Feed)
+    assert "does not support interactive: update" in answers(steps)[0].result.message
+
+
+def interactive(name):
+    return replace(job(name), progress=True, interactive=True, needs=(INTERACTIVE,))
+
+
+def test_d2_d6_the_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot():
+    scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
+    worker = 20
+    scheduler.hello(worker, NodeId(2), Role.WORKER, replace(hello(2, slots=1), features=FEATURES), 0.0)
+    gateway = welcome_gateway(scheduler)[0].channel
+    scheduler.receive(gateway, replace(submit("a"), job=interactive("a")), 0.0)
+    assert not assigned(scheduler.receive(gateway, submit("b"), 0.0))
+    parked = Progress(KEY, dialogue=DialogueState(1, slot=SlotUse.RELEASED))
+    assert assigned(scheduler.receive(worker, parked, 0.0)) == [(worker, "b")]
+    feed = Feed(EPOCH, "a", 1, 0, b"x")
+    assert frames(scheduler.receive(gateway, feed, 0.0), Feed, worker) == [feed]
+    for channel, stray in (
+        (gateway, replace(feed, epoch=0)),
+        (gateway, replace(feed, job="b")),
+        (worker, feed),
+    ):
+        assert not frames(scheduler.receive(channel, stray, 0.0), Feed)
+    scheduler.validate()
+
+
+def test_d2_d6_a_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs():
+    executor = Executor(WorkSettings(), NodeId(1), durable_state(1, LEADER))
+    executor.capacity(1, 0.0)
+    executor.welcomed(CHANNEL, EPOCH, 0.0)
+
+    def order(frame):
+        return executor.receive(CHANNEL, LEADER, BOOT, frame, 0.0)
+
+    def starts(asked):
+        return any(isinstance(step, StartRun) for step in order(Assign(EPOCH, 1, asked, 60.0)))
+
+    def report(slot):
+        return executor.run_progressed(RunProgressed("a", dialogue=DialogueState(1, slot=slot)))
+
+    assert starts(interactive("a"))
+    assert order(Feed(EPOCH, "a", 1)) == (FeedRun(Feed(EPOCH, "a", 1)),)
+    assert [type(step.frame) for step in order(Feed(0, "a", 1))] == [Fenced]
+    report(SlotUse.RELEASED)
+    assert starts(job("b"))
+    assert ResumeRun("a") not in report(SlotUse.WANTED)
+    assert ResumeRun("a") in executor.run_finished("b", outcome(), 0.0)
+    report(SlotUse.WANTED)  # sent before it was resumed
+    assert not starts(job("c"))
+    executor.validate()
+
+
+def test_d1_the_routes_handle_buffers_early_input_bounds_it_and_keeps_characters_whole():
+    shown, forwarded = [], []
+    dialogue = Dialogue(shown.append)
+    dialogue.send(b"early")
+    with pytest.raises(InputRefused, match="at most"):
+        dialogue.send(bytes(DIALOGUE_INPUT_MAX))
+    dialogue.end_input()
+    with pytest.raises(InputRefused, match="ended"):
+        dialogue.send(b"late")
+    halves = [Output(Stream.STDOUT, 0, b"a\xc3"), Output(Stream.STDOUT, 2, b"\xa9\xc3"), Waiting(5)]
+    dialogue.show([*halves, Restarted("")], lambda *sent: forwarded.append(sent))
+    dialogue.send(b"anew")
+    assert [(one.offset, one.data) for one in shown[:3]] == [(0, b"a"), (1, b"\xc3\xa9"), (3, b"\xc3")]
+    assert forwarded == [(b"early", True), (b"anew", False)]
