@@ -135,3 +135,4 @@ nav:
       - Faster string concatenation and lambdas: decisions/0013-linkage-without-method-handles.md
       - Gossip in both directions: decisions/0014-gossip-both-ways.md
       - Several gateways share jobs in PostgreSQL: decisions/0015-jobs-of-several-gateways.md
+      - Dialogues are replayed: decisions/0016-dialogues-are-replayed.md

@@ -501,7 +501,7 @@ def _every_leader_knows(_self: Requests, _needs: Any) -> bool:
     return True
 
 
-def _every_worker_knows(self: Workers, job: str, _needs: Any = ()) -> Worker | None:
+def _every_worker_knows(self: Workers, job: str, *_wishes: Any) -> Worker | None:
     """Any worker is given any job."""
     return _next_ready(self, job)
 

@@ -208,6 +208,9 @@ class HttpConnection(HTTPChannel):
     def _protocolUpgradeForWebsockets(self, protocol: Any) -> None:
         """Hand over to `upgraded`. Twisted would replace `connectionLost`, which releases the limits."""
         assert self.upgraded is not None  # noqa: S101 (for the type checker: `websocket.accept` sets it)
+        # Nagle's algorithm would hold a second small message back until the client's delayed ACK, for 40 ms.
+        if set_no_delay := getattr(self.transport, "setTcpNoDelay", None):
+            set_no_delay(True)
         self.upgraded.attach(protocol)
         if self._half_closed or self._dataBuffer:  # a client must wait for the handshake's response
             self.disconnect()
