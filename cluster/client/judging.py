@@ -16,7 +16,7 @@ from msgspec import UnsetType
 from cluster.api.capacity import find_shortfalls
 from cluster.api.schemas import Runtimes
 from cluster.client.grading_jobs import JobQueue, Step, Steps, Work
-from cluster.errors import ConfigError, JobError, Unavailable
+from cluster.errors import ConfigError, JobError
 from cluster.grading.contents import contents_of
 from cluster.grading.environment import Environment
 from cluster.grading.grades import DECIMALS, Grade, score, ungraded
@@ -147,7 +147,7 @@ class _Judging:
             judgement = judge(self._problem, self._list_runs(attempt))
             if judgement.code is Code.JE:
                 name = attempt.submission.student.name
-                raise Unavailable(f"the time limit cannot be derived from {name}: {judgement.error}")
+                raise ConfigError(f"the time limit cannot be derived from {name}: {judgement.error}")
             if judgement.code is Code.AC:
                 times.append(judgement.slowest_s)
                 accepted[attempt.submission.student.name] = attempt

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import hashlib
+
 import pytest
 
 from cluster.client import Client
+from cluster.client.errors import Rejected
 from cluster.grading.assignment import read_assignment
 from tests.unit.grading.test_packages import cms, write
 
@@ -48,11 +51,14 @@ def test_a_python_validator_gets_whole_outputs_and_uploads_are_deleted(grade, sh
         "import sys\nsys.exit(42 if len(sys.stdin.buffer.read()) == int(open(sys.argv[1]).read()) else 43)"
     )
     files = CUSTOM | SUM | {"data/secret/2.in": "5000000" + " " * 5000, "data/secret/2.ans": ""}
-    before = Client(f"http://127.0.0.1:{shared.http_port}").uploads().files
     output = "byte[] b = new byte[in.nextInt()]; b[0] = -1; System.out.write(b); System.out.flush();"
     grades = grade(files | {"output_validators/v.py": check}, output, "")
     assert [each.points for each in grades] == [1, 0]
-    assert Client(f"http://127.0.0.1:{shared.http_port}").uploads().files == before
+    with pytest.raises(Rejected) as error:
+        Client(f"http://127.0.0.1:{shared.http_port}").delete_upload(
+            hashlib.sha256(files["data/secret/2.in"].encode()).hexdigest()
+        )
+    assert error.value.status == 404
 
 
 def test_cms_submissions_use_named_files(grade):
