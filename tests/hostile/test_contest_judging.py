@@ -70,12 +70,12 @@ def test_threads_get_the_requested_stack(java: JavaDriver, stack_bytes: int, pri
 def test_the_largest_input_is_a_file_for_the_program_and_its_checker(
     node: JavaDriver, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
-    parts = [bytes([number]) * 8 * MIB for number in (1, 2)]
-    order = [0, 1, 1, 0, 0, 0, 0, 1]
-    uploads = tuple(Upload("stdin", hashlib.sha256(parts[each]).hexdigest(), size=8 * MIB) for each in order)
+    parts = [bytes([number]) * MIB for number in (1, 2)]
+    order = [0, 1, 1, 1] * 16
+    uploads = tuple(Upload("stdin", hashlib.sha256(parts[each]).hexdigest(), size=MIB) for each in order)
     body = """
         System.out.print(System.in.available());
-        for (int first; (first = System.in.read()) >= 0; System.in.skipNBytes((8 << 20) - 1))
+        for (int first; (first = System.in.read()) >= 0; System.in.skipNBytes((1 << 20) - 1))
             System.out.print(" " + first);
     """
     checker = _validator(f"System.exit(new File(args[0]).length() == {INPUT_MAX} ? 42 : 43);")
@@ -86,4 +86,4 @@ def test_the_largest_input_is_a_file_for_the_program_and_its_checker(
     (run,) = node.outcome(program).runs
     shutil.rmtree(next(tmp_path_factory.getbasetemp().glob("state*/uploads")))
     assert node.outcome(Program(ECHO, uploads=uploads)).missing
-    assert (run.verdict, run.stdout.decode()) == (Verdict.OK, f"{INPUT_MAX} 1 2 2 1 1 1 1 2")
+    assert (run.verdict, run.stdout.decode()) == (Verdict.OK, str(INPUT_MAX) + " 1 2 2 2" * 16)

@@ -536,6 +536,8 @@ class OneShot:
             self._done.callback(self._broken())
             return
         run = self._finished(self._task, ending)
+        # This object is part of reference cycles: a large input would stay until a full garbage collection.
+        self._task = attrs.evolve(self._task, given=Input(), files=())
         if self._files is None:
             self._done.callback(run)
         else:
