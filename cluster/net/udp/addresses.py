@@ -35,7 +35,8 @@ class Addresses:
     """Members' IP addresses. A name that does not resolve any longer keeps its last address.
 
     With `dynamic`, a named member has the source address of its latest authentic datagram: DNS caches are
-    out of date for longer than an election may take. Only the names of silent members are resolved then.
+    out of date for longer than an election may take. Only the names of silent members are resolved then,
+    and an unchanged answer, which may be cached, replaces that address only after `RESOLVE_EVERY_S`.
     """
 
     def __init__(
@@ -49,6 +50,8 @@ class Addresses:
         self._names = {node: host for node, host in hosts.items() if not is_literal(host)}
         self._dynamic = dynamic
         self._heard: set[NodeId] = set()
+        self._trusted_until: dict[NodeId, float] = {}
+        self._answers: dict[str, str] = {}
         self._timer: IDelayedCall | None = None
         self._running = False
 
@@ -61,6 +64,7 @@ class Addresses:
         if self._dynamic and node in self._names:
             self._known[node] = source
             self._heard.add(node)
+            self._trusted_until[node] = self._reactor.seconds() + RESOLVE_EVERY_S
 
     def start(self) -> Deferred[None]:
         """Resolve every name, repeatedly until `stop`; the Deferred fires when all were tried once."""
@@ -92,8 +96,11 @@ class Addresses:
         )
 
     def _resolved(self, host: str, address: str) -> None:
+        changed = self._answers.get(host) != address
+        self._answers[host] = address
         for node, name in self._names.items():
-            if name == host and node not in self._heard:
+            trusted = not changed and self._reactor.seconds() < self._trusted_until.get(node, 0.0)
+            if name == host and node not in self._heard and not trusted:
                 self._known[node] = address
 
     def _failed(self, host: str, failure: Failure) -> None:

@@ -294,6 +294,17 @@ def test_a_silent_member_with_a_dynamic_address_is_resolved_again_soon() -> None
     assert world.addresses.get(NodeId(2)) == "10.0.0.9"
 
 
+def test_a_short_silence_does_not_bring_back_the_address_in_a_stale_dns_cache() -> None:
+    world = World({NodeId(1): "127.0.0.1", NodeId(2): "two.test"}, dynamic=True).listening()
+    world.names["two.test"] = "10.0.0.1"
+    success_result_of(world.addresses.start())
+    world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), ("10.0.0.7", 9002))
+    world.reactor.pump([where.RESOLVE_AGAIN_S] * 15)
+    assert world.addresses.get(NodeId(2)) == "10.0.0.7"
+    world.reactor.advance(where.RESOLVE_EVERY_S)
+    assert world.addresses.get(NodeId(2)) == "10.0.0.1"
+
+
 def test_literals_need_no_resolver_and_no_timer() -> None:
     world = World({NodeId(1): "::1", NodeId(2): "::2", NodeId(3): "10.0.0.3"})
     success_result_of(world.addresses.start())
