@@ -107,9 +107,23 @@ def test_a_setting_of_one_role_restarts_no_other_and_large_numbers_stay_integers
         ((IMAGE, "peers.replicas=4"), "replicas"),
         ((IMAGE, "workers.replicas=4"), "replicas"),
         ((IMAGE, "workers.autoscaling.enabled=true,workers.autoscaling.cpuPercent=0"), "cpuPercent"),
+        ((IMAGE, "workers.autoscaling.enabled=true,workers.autoscaling.minReplicas=11"), "maxReplicas"),
     ],
 )
 def test_wrong_values_are_refused_by_name(values, message):
     done = helm("template", "jc", values=values)
     assert done.returncode != 0
     assert message in done.stderr
+
+
+@pytest.mark.parametrize("name", ["2026-exam", "java.101", "a" * 45])
+def test_a_release_name_that_kubernetes_would_reject_is_refused_before_the_installation(name):
+    assert "the release's name" in helm("template", name, values=(IMAGE,)).stderr
+
+
+def test_the_setup_job_also_checks_rollbacks_and_its_resources_can_be_selected():
+    hooks = [each["metadata"] for (_, name), each in render().items() if name == "jc-setup"]
+    assert len(hooks) == 4
+    for hook in hooks:
+        assert hook["annotations"]["helm.sh/hook"] == "pre-install,pre-upgrade,pre-rollback"
+        assert hook["labels"] == {"app.kubernetes.io/part-of": "jc"}

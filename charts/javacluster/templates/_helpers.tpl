@@ -1,6 +1,8 @@
-{{/* The prefix of all names. A StatefulSet's name has at most 52 characters. */}}
+{{/* The prefix of all names. A Service's name is a DNS label, and a StatefulSet's has at most 52 characters. */}}
 {{- define "javacluster.name" -}}
-{{- if gt (len .Release.Name) 44 }}{{ fail "the release's name has more than 44 characters" }}{{ end -}}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,43}$" .Release.Name) }}
+  {{- fail "the release's name must start with a letter, and have no dot and at most 44 characters" }}
+{{- end -}}
 {{ .Release.Name }}
 {{- end }}
 

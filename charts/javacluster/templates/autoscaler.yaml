@@ -4,6 +4,9 @@
 {{- if not (or .cpuPercent .backlogPerWorker) }}
 {{- fail "workers.autoscaling: set cpuPercent or backlogPerWorker" }}
 {{- end }}
+{{- if gt (int .minReplicas) (int .maxReplicas) }}
+{{- fail "workers.autoscaling: minReplicas exceeds maxReplicas" }}
+{{- end }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

@@ -2,8 +2,11 @@
 {{- $name := include "javacluster.name" . }}
 {{- define "javacluster.hook" -}}
 name: {{ include "javacluster.name" .root }}-setup
+labels:
+  app.kubernetes.io/part-of: {{ .root.Release.Name | quote }}  # `helm uninstall` leaves a failed hook behind
 annotations:
-  helm.sh/hook: pre-install,pre-upgrade
+  # A rollback may return to a revision that this Job has refused.
+  helm.sh/hook: pre-install,pre-upgrade,pre-rollback
   helm.sh/hook-weight: {{ quote .weight }}
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
