@@ -17,6 +17,8 @@ settings:
 sandbox:
   # The path of containers/seccomp.json below each kubelet's seccomp directory. Empty: `Unconfined`.
   seccompProfile: ""
+  # `Unconfined`, or the name of a profile on the hosts that allows mounts. Empty: for hosts without AppArmor.
+  appArmorProfile: Unconfined
 
 peers:
   replicas: 3  # can't be changed after the installation

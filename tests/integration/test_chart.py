@@ -87,6 +87,17 @@ def test_no_container_is_privileged_and_only_nodes_with_a_sandbox_leave_the_defa
     assert relaxed == {("peer", "node"), ("worker", "node")}
 
 
+@pytest.mark.parametrize(
+    ("name", "profile"), [("", None), ("bwrap", {"type": "Localhost", "localhostProfile": "bwrap"})]
+)
+def test_the_sandbox_can_do_without_unconfined_profiles(name, profile):
+    rendered = render(f"sandbox.appArmorProfile={name},sandbox.seccompProfile=javacluster.json")
+    assert "Unconfined" not in str(rendered)
+    assert (
+        find_pod(rendered, "jc-worker")["containers"][0]["securityContext"].get("appArmorProfile") == profile
+    )
+
+
 def test_an_upgrade_does_not_set_the_number_of_workers():
     assert "replicas" not in render()["StatefulSet", "jc-worker"]["spec"]
 

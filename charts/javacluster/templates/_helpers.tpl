@@ -52,7 +52,11 @@ securityContext:
   capabilities: {drop: [ALL]}
   {{- if .sandbox }}
   # bubblewrap creates a user namespace and mounts file systems in it; the runtime's profiles forbid both.
+  {{- if eq $values.sandbox.appArmorProfile "Unconfined" }}
   appArmorProfile: {type: Unconfined}
+  {{- else if $values.sandbox.appArmorProfile }}
+  appArmorProfile: {type: Localhost, localhostProfile: {{ quote $values.sandbox.appArmorProfile }}}
+  {{- end }}
   {{- with $values.sandbox.seccompProfile }}
   seccompProfile: {type: Localhost, localhostProfile: {{ quote . }}}
   {{- else }}
