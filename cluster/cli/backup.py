@@ -81,7 +81,7 @@ def _find_store(config: Path | None, directory: Path, instead: str) -> Path:
         raise ConfigError(f"{config}: the jobs are in PostgreSQL: use {instead} (docs/how-to/backup.md)")
     if not os.access(settings.state_directory, os.R_OK | os.X_OK):
         raise EnvironmentFault(
-            f"{settings.state_directory}: missing or not readable: run this as root or as the gateway's user, "
+            f"{settings.state_directory}: missing or not readable: run this as root or the gateway's user, "
             "after `javacluster init`"
         )
     return Path(settings.state_directory) / FILE

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import shlex
 import shutil
 import signal
 import sys
@@ -58,6 +59,13 @@ EXIT_VIOLATION = 1
     "Then some gateways are also removed with their disks.",
 )
 @click.option(
+    "--stop-database",
+    metavar="COMMAND",
+    help="Command that stops the database of --jobs-store; no shell runs it. With --start-database, the "
+    "drill also restarts the database.",
+)
+@click.option("--start-database", metavar="COMMAND", help="Command that starts that database, and returns.")
+@click.option(
     "--base-port", type=click.IntRange(1024, MAX_PORT), default=DEFAULT.base_port, show_default=True
 )
 @click.option(
@@ -83,6 +91,8 @@ def drill(
     rate: float,
     jobs: float,
     jobs_store: Path | None,
+    stop_database: str | None,
+    start_database: str | None,
     base_port: int,
     output: Path | None,
     *,
@@ -95,6 +105,7 @@ def drill(
     Exits with 1 if a request or accepted job was lost, answered twice or answered wrongly, or if a job ran
     again without a fault.
     """
+    commands = _database_commands(jobs_store, stop_database, start_database)
     _exit_on_sigterm()
     store = "" if jobs_store is None else str(jobs_store)
     plan = Plan(minutes, seed, peers, gateways, clients, rate, base_port, cuts, jobs, store)
@@ -102,7 +113,7 @@ def drill(
     place.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="javacluster-drill-") as directory:
         made = Path(directory) / "cluster"
-        report, svg = Drill(plan, made, log=lambda text: click.echo(text, err=True)).run()
+        report, svg = Drill(plan, made, lambda text: click.echo(text, err=True), commands).run()
         if report.account.violations:
             _keep_logs(made, place / "logs")
     lines = summary(report)
@@ -114,6 +125,20 @@ def drill(
     click.echo(f"written to {place}: summary.txt, summary.json, timeline.svg")
     if report.account.violations:
         ctx.exit(EXIT_VIOLATION)
+
+
+def _database_commands(
+    jobs_store: Path | None, stop: str | None, start: str | None
+) -> tuple[list[str], list[str]] | None:
+    if stop is None and start is None:
+        return None
+    try:
+        commands = shlex.split(stop or ""), shlex.split(start or "")
+    except ValueError as error:
+        raise click.UsageError(f"a command of the database can't be parsed: {error}") from error
+    if jobs_store is None or not all(commands):
+        raise click.UsageError("--stop-database and --start-database need each other, and --jobs-store")
+    return commands
 
 
 def _exit_on_sigterm() -> None:

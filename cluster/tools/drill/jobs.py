@@ -2,7 +2,8 @@
 
 They send several jobs in one go, so that some wait for their turn. Most jobs have an `Idempotency-Key`: if
 the connection breaks, the client retries the request, and some are sent twice although they were accepted.
-Jobs without a key are sent once. `jobs_audit` evaluates the record.
+Jobs without a key are sent once. Most jobs read their input from an upload of their own, which no worker has
+cached. `jobs_audit` evaluates the record.
 """
 
 from __future__ import annotations
@@ -35,6 +36,9 @@ BURST = 6
 WITHOUT_KEY = 5
 """One job in this many has no key."""
 
+WITHOUT_UPLOAD = 7
+"""One job in this many has no upload."""
+
 SENT_TWICE = 3
 """One job in this many is sent again after it was accepted, if it has a key."""
 
@@ -53,6 +57,7 @@ RESULT_TIMEOUT_S = 300.0
 VERIFIED_MAX = 2000
 """Most jobs whose results are read once more at the end of a drill."""
 
+CREATED = 201
 ACCEPTED = 202
 
 
@@ -62,8 +67,9 @@ class SentJob(msgspec.Struct, frozen=True):
     Attributes:
         expected: what the program returns.
         key: the `Idempotency-Key`, or empty.
-        sends: every request that sent the job; there are several only with a key.
+        sends: every request that sent the job, and each failed attempt to upload its input.
         polls: every request for the result, except while the job was pending.
+        upload: the program's input, which is uploaded before the job is sent; or empty.
     """
 
     number: int
@@ -71,6 +77,7 @@ class SentJob(msgspec.Struct, frozen=True):
     key: str
     sends: tuple[Attempt, ...]
     polls: tuple[Attempt, ...] = ()
+    upload: str = ""
 
     @property
     def accepted(self) -> Attempt | None:
@@ -199,10 +206,11 @@ class JobLoad:
         with self._lock:
             self._next += 1
             number = self._next
-        _source, expected = program(self._seed, FIRST + number)
+        upload = f" input {self._name}-{number}" if number % WITHOUT_UPLOAD else ""
+        _source, expected = program(self._seed, FIRST + number, upload)
         key = f"{self._name}-{number}" if number % WITHOUT_KEY else ""
         gateway = self._nodes[(client + number) % len(self._nodes)]
-        job = self._send_until_accepted(SentJob(number, expected, key, ()), gateway)
+        job = self._send_until_accepted(SentJob(number, expected, key, (), upload=upload), gateway)
         if (accepted := job.accepted) is not None:
             with self._accepted:
                 self._pending[accepted.gateway] += 1
@@ -212,15 +220,23 @@ class JobLoad:
 
     def _send_until_accepted(self, job: SentJob, gateway: int) -> SentJob:
         """Send a job; without a key not again after the connection broke, as two jobs might run."""
-        source, _expected = program(self._seed, FIRST + job.number)
-        body = msgspec.json.encode({"source": source}).decode()
+        source, _expected = program(self._seed, FIRST + job.number, job.upload)
+        sha256 = hashlib.sha256(job.upload.encode()).hexdigest()
+        stdin = {"stdin": {"sha256": sha256}} if job.upload else {}
+        body = msgspec.json.encode({"source": source, **stdin}).decode()
+        uploaded = not job.upload or job.accepted is not None
         headers = {"Content-Type": "application/json"} | ({"Idempotency-Key": job.key} if job.key else {})
         begin = time.monotonic()
         attempts: list[Attempt] = []
         while True:
-            attempt, _text = exchange(gateway, self._gateways[gateway], "POST", "/v1/jobs", body, headers)
+            address = self._gateways[gateway]
+            if not uploaded:
+                attempt, _text = exchange(gateway, address, "PUT", f"/v1/files/{sha256}", job.upload, {})
+                uploaded = attempt.status in {OK, CREATED}
+            if uploaded:
+                attempt, _text = exchange(gateway, address, "POST", "/v1/jobs", body, headers)
             attempts.append(attempt)
-            if attempt.status == 0 and (job.key or not attempt.connected):
+            if attempt.status == 0 and (job.key or not attempt.connected or not uploaded):
                 time.sleep(RECONNECT_DELAY_S)
                 gateway = self._next_gateway(gateway)
             elif attempt.status in RETRYABLE:

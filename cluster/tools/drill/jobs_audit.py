@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 import msgspec
 
+from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.tools.bench import Percentiles
 from cluster.tools.drill.audit import Outage, find_violations, name_of, percentiles_of, reason_of
 from cluster.tools.drill.jobs import ACCEPTED, SentJob
@@ -30,6 +31,7 @@ class JobsAudit(msgspec.Struct, frozen=True):
         wrong: jobs with an incorrect result.
         repeated: requests that sent a job again with the same key.
         interrupted: accepted jobs that had no response yet when their gateway had a fault.
+        with_upload: accepted jobs that read an upload.
         refusals: refused requests, by the reason's first words.
         latency: times from the acceptance until the client had the response; it asks for one after the other.
         violations: as text.
@@ -44,6 +46,7 @@ class JobsAudit(msgspec.Struct, frozen=True):
     wrong: int = 0
     repeated: int = 0
     interrupted: int = 0
+    with_upload: int = 0
     refusals: dict[str, int] = {}
     latency: Percentiles | None = None
     violations: tuple[str, ...] = ()
@@ -86,6 +89,7 @@ def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int |
         wrong=ends["wrong"],
         repeated=sum(sent.status == ACCEPTED for job in jobs for sent in job.sends[1:]),
         interrupted=interrupted,
+        with_upload=sum(job.accepted is not None and bool(job.upload) for job in jobs),
         refusals=dict(Counter(refused).most_common()),
         latency=percentiles_of(latency),
         violations=tuple(violations),
@@ -149,10 +153,15 @@ def _doubled(jobs: Sequence[SentJob]) -> Iterator[str]:
 def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
     """Yield where the gateways keep more or fewer jobs than they accepted.
 
-    They may have one of each client that never got a response.
+    They may have one of each client that never got a response. A commit during which the database failed may
+    have succeeded, too, and only a key lets the retry find its job.
     """
     least = sum(job.accepted is not None for job in jobs)
     most = least + sum(job.accepted is None and any(not s.status for s in job.sends) for job in jobs)
+    most += sum(
+        (job.accepted is None or not job.key) and any(STORE_UNAVAILABLE in s.message for s in job.sends)
+        for job in jobs
+    )
     if not least <= stored <= most:
         yield f"the gateways keep {stored} jobs, and accepted {least}"
 
@@ -160,7 +169,7 @@ def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
 def format_lines(account: JobsAudit) -> list[str]:
     """Format the audit as lines."""
     lines = [
-        f"jobs accepted       {account.accepted} of {account.sent}",
+        f"jobs accepted       {account.accepted} of {account.sent}, {account.with_upload} with an upload",
         f"correct responses   {account.answered}",
         f"lost {account.lost}, wrong {account.wrong}, refused {account.refused}, "
         f"cut off before they were accepted {account.cut_off}",

@@ -36,7 +36,7 @@ _PROGRAM = """public class P{number} {{
   public String run() throws Exception {{
     long x = {number}; for (int i = 0; i < 1000; i++) x = (x * 31 + 7) % 1000003;
     Thread.sleep({sleep_ms});
-    return "{tag} " + x;
+    return {tag} + " " + x;
   }}
 }}
 """
@@ -91,14 +91,18 @@ class Request(msgspec.Struct, frozen=True):
         return last.status == OK and last.message == self.expected
 
 
-def program(seed: int, number: int) -> tuple[str, str]:
-    """Return the source of a program that no other number has, and the text that it returns."""
+def program(seed: int, number: int, stdin: str = "") -> tuple[str, str]:
+    """Return the source of a program that no other number has, and the text that it returns.
+
+    With `stdin`, the program reads its standard input, and returns that text only if it gets this input.
+    """
     x = number
     for _ in range(1000):
         x = (x * 31 + 7) % 1000003
     tag = f"s{seed}-{number}"
     sleep = SLOW_MS[number // SLOW_EVERY % len(SLOW_MS)] if number % SLOW_EVERY == 0 else 0
-    return _PROGRAM.format(number=number, tag=tag, sleep_ms=sleep), f"{tag} {x}"
+    expression = f'"{tag}" + new String(System.in.readAllBytes())' if stdin else f'"{tag}"'
+    return _PROGRAM.format(number=number, tag=expression, sleep_ms=sleep), f"{tag}{stdin} {x}"
 
 
 class Load:

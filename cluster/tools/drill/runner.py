@@ -10,7 +10,7 @@ import contextlib
 import platform
 import signal
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
@@ -22,7 +22,7 @@ from cluster.limits import MIB
 from cluster.local import namespaces, processes
 from cluster.local.cluster import READY_S, Layout, LocalCluster
 from cluster.tools.bench import HTTP_ABOVE_BASE, machine
-from cluster.tools.drill import history, jobs_audit, timeline
+from cluster.tools.drill import database, history, jobs_audit, timeline
 from cluster.tools.drill.audit import Audit, Outage, audit_requests, format_lines
 from cluster.tools.drill.jobs import JobLoad
 from cluster.tools.drill.jobs_audit import JobsAudit
@@ -52,6 +52,9 @@ BURST_S = 15.0
 
 LEASE_S = 12.0
 """How long a gateway is away at least for its jobs to be taken over: a little longer than its lease lasts."""
+
+NOTICED_S = 30.0
+"""How long a gateway may take to report that its database is down; longer is a violation."""
 
 TAKEN_OVER_S = 180.0
 """How long the jobs of a gateway that is gone for good may take; longer is a violation."""
@@ -106,13 +109,26 @@ class Report(msgspec.Struct, frozen=True):
     """Why the schedule had no network partitions; empty when it had some."""
     jobs: JobsAudit = JobsAudit()
     """Results of the asynchronous jobs; the violations are those of `account`, too."""
+    database_restarts: tuple[int, ...] = ()
+    """For each restart of the database, the accepted jobs whose clients had no result yet."""
 
 
 class Drill:
     """One drill; call `run` only once."""
 
-    def __init__(self, plan: Plan, directory: Path, log: Callable[[str], None]) -> None:
-        """Prepare the drill; `run` makes the cluster in `directory`, and nothing starts before."""
+    def __init__(
+        self,
+        plan: Plan,
+        directory: Path,
+        log: Callable[[str], None],
+        database_commands: tuple[Sequence[str], Sequence[str]] | None = None,
+    ) -> None:
+        """Prepare the drill; `run` makes the cluster in `directory`, and nothing starts before.
+
+        `database_commands` stop and start the database of `plan.jobs_store`.
+        """
+        self._database_commands = database_commands
+        self._database_restarts: list[int] = []
         self._plan = plan
         self._log = log
         self._cluster = LocalCluster(directory)
@@ -190,6 +206,7 @@ class Drill:
             msgspec.structs.replace(account, violations=violations),
             self._without_cuts,
             kept,
+            tuple(self._database_restarts),
         )
         return report, timeline.draw(self._timeline(load, logs, utc_offset, seconds))
 
@@ -208,7 +225,8 @@ class Drill:
         injected = 0
         plan, cuts = self._plan, self._layout.network is not None
         size = {"peers": plan.peers, "gateways": plan.gateways}
-        for fault in faults(plan.seed, **size, cuts=cuts, shared=bool(plan.jobs_store)):
+        shared, restarts = bool(plan.jobs_store), self._database_commands is not None
+        for fault in faults(plan.seed, **size, cuts=cuts, shared=shared, database=restarts):
             time.sleep(max(0.0, min(fault.pause_s, until - time.monotonic())))
             if time.monotonic() >= until:
                 break
@@ -242,6 +260,8 @@ class Drill:
                 self._pause(fault, gateway, fault.outage_s + (LEASE_S if self._plan.jobs_store else 0.0))
             case Kind.LOSE_GATEWAY:
                 self._lose(fault, gateway)
+            case Kind.RESTART_DATABASE:
+                self._restart_database(fault, gateway)
             case _ if fault.kind in CUTS:
                 self._cut(fault, Targets(leader, follower, gateway))
             case Kind.ROLL:
@@ -287,6 +307,29 @@ class Drill:
             left = self._jobs.count_pending(gateway)
             self._violations.append(f"nobody answered for {left} jobs of gateway {gateway}, which was lost")
         self._restart(fault, (gateway,), affected)
+
+    def _restart_database(self, fault: Fault, gateway: int) -> None:
+        """Stop the database, every second time beyond the leases; no rerun is excused by that."""
+        assert self._database_commands is not None  # noqa: S101  (else the schedule has no such fault)
+        stop, start = self._database_commands
+        seconds = fault.outage_s + (LEASE_S if len(self._database_restarts) % 2 else 0.0)
+        self._log_timed(f"fault {fault.number}: {fault.kind}: down for {seconds:g} s")
+        self._wait_for_jobs(gateway)
+        database.run_command(stop)
+        try:
+            self._database_restarts.append(sum(map(self._jobs.count_pending, self._layout.gateway_ids())))
+            time.sleep(seconds)
+            noticed = wait_until(lambda: not self._has_store(gateway), NOTICED_S)
+        finally:
+            database.run_command(start)
+        if not noticed:
+            self._violations.append(f"fault {fault.number}: gateway {gateway} reports no database failure")
+
+    def _has_store(self, gateway: int) -> bool:
+        with contextlib.suppress(Unavailable, RemoteProtocolError):
+            store = client.look(self._cluster.http_url(gateway)).job_store
+            return store is None or store.ok
+        return True
 
     def _pause(self, fault: Fault, node: int, seconds: float) -> None:
         self._log_timed(f"fault {fault.number}: {fault.kind}: node {node} for {seconds:g} s")
@@ -353,7 +396,7 @@ class Drill:
         return None
 
     def _is_healthy(self) -> bool:
-        """Return whether every node runs, says that it is ready, and follows the same leader."""
+        """Return whether every node is ready and follows the same leader, and the job stores work."""
         leaders = set()
         for node in self._layout.ids():
             try:
@@ -361,7 +404,7 @@ class Drill:
             except (Unavailable, RemoteProtocolError):
                 return False
             leaders.add(view.leader)
-            if not view.ready or len(leaders) > 1:
+            if not view.ready or len(leaders) > 1 or (view.job_store and not view.job_store.ok):
                 return False
         return leaders != {None}
 
@@ -415,4 +458,6 @@ def summary(report: Report) -> list[str]:
         lines.append(f"no network partitions: {report.without_cuts}")
     if report.jobs.sent:
         lines.extend(jobs_audit.format_lines(report.jobs))
+    if restarts := report.database_restarts:
+        lines.append(f"database restarts   {len(restarts)}, while clients waited for {sum(restarts)} jobs")
     return [*lines, *format_lines(report.account)]

@@ -40,6 +40,7 @@ class Kind(enum.StrEnum):
     DEAF_FOLLOWER = "follower hears nobody"
     CUT_LINK = "cut between leader and follower"
     SPLIT = "split: leader, follower and gateway on one side"
+    RESTART_DATABASE = "database restart"
 
 
 WEIGHTS: tuple[tuple[Kind, int], ...] = (
@@ -64,6 +65,7 @@ WEIGHTS: tuple[tuple[Kind, int], ...] = (
     (Kind.DEAF_FOLLOWER, 1),
     (Kind.CUT_LINK, 1),
     (Kind.SPLIT, 1),
+    (Kind.RESTART_DATABASE, 8),
 )
 
 TWO_PEERS = frozenset({Kind.KILL_BOTH, Kind.KILL_TWO_LEADERS, Kind.SPLIT})
@@ -154,11 +156,13 @@ def partition(kind: Kind, targets: Targets, nodes: Collection[int]) -> tuple[fro
     return affected, between(affected, to=not deaf, back=kind is not Kind.MUTE_LEADER)
 
 
-def faults(seed: int, *, peers: int, gateways: int, cuts: bool, shared: bool = False) -> Iterator[Fault]:
+def faults(
+    seed: int, *, peers: int, gateways: int, cuts: bool, shared: bool = False, database: bool = False
+) -> Iterator[Fault]:
     """Yield the endless schedule of a seed; it has only kinds that leave such a cluster able to serve.
 
     Without `cuts` no fault partitions the network, and a gateway loses its disk only if the jobs are in a
-    `shared` database. The same seed gives another schedule then.
+    `shared` database, which restarts only with `database`. The same seed gives another schedule then.
     """
     rng = random.Random(seed)  # noqa: S311 - a schedule must be repeatable, not unguessable
     possible = [
@@ -169,6 +173,7 @@ def faults(seed: int, *, peers: int, gateways: int, cuts: bool, shared: bool = F
         and (gateways >= 2 or kind not in GATEWAYS)
         and (cuts or kind not in CUTS)
         and (shared or kind is not Kind.LOSE_GATEWAY)
+        and (database or kind is not Kind.RESTART_DATABASE)
     ]
     number = 0
     while True:

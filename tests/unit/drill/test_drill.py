@@ -53,24 +53,24 @@ def test_a_seed_decides_the_whole_schedule() -> None:
 
 def test_every_fault_kind_occurs_in_each_round() -> None:
     deal = sum(times for _, times in WEIGHTS)
-    dealt = itertools.islice(faults(3, peers=5, gateways=2, cuts=True, shared=True), deal)
+    dealt = itertools.islice(faults(3, peers=5, gateways=2, cuts=True, shared=True, database=True), deal)
     assert {fault.kind for fault in dealt} == set(Kind)
 
 
 def test_a_gateway_loses_its_disk_only_where_another_one_has_its_jobs() -> None:
     kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=True), 100)}
-    assert kinds == set(Kind) - {Kind.LOSE_GATEWAY}
+    assert kinds == set(Kind) - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
 
 
 def test_small_cluster_keeps_a_quorum_and_a_gateway() -> None:
     deal = faults(3, peers=3, gateways=1, cuts=True)
     kinds = {fault.kind for fault in itertools.islice(deal, 100)}
-    assert kinds == set(Kind) - TWO_PEERS - GATEWAYS
+    assert kinds == set(Kind) - TWO_PEERS - GATEWAYS - {Kind.RESTART_DATABASE}
 
 
 def test_no_partitions_without_network_namespaces() -> None:
     kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=False), 100)}
-    assert kinds == set(Kind) - CUTS - {Kind.LOSE_GATEWAY}
+    assert kinds == set(Kind) - CUTS - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
 
 
 NODES = range(7)

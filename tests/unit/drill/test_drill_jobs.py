@@ -148,3 +148,25 @@ def test_client_retries_with_idempotency_key_and_polls(
     assert {gateway for gateway, _method in gateways.asked} == asked
     without = load._send_until_accepted(SentJob(2, "", "", ()), 0)
     assert [sent.status for sent in without.sends] == [0]
+
+
+def test_an_upload_is_retried_also_for_a_job_without_a_key(monkeypatch: pytest.MonkeyPatch) -> None:
+    statuses, sent = iter((0, 201, 202)), []
+
+    def exchange(gateway, _address, method, path, body, _headers):
+        sent.append((method, path, body))
+        return Attempt(gateway, 0, 0, next(statuses), ""), ""
+
+    monkeypatch.setattr(sent_jobs, "exchange", exchange)
+    monkeypatch.setattr(sent_jobs, "RECONNECT_DELAY_S", 0.0)
+    done = JobLoad({0: ("", 0)}, 1.0, 1)._send_until_accepted(SentJob(1, "", "", (), upload="input"), 0)
+    assert [attempt.status for attempt in done.sends] == [0, 202]
+    upload = ("PUT", f"/v1/files/{json.loads(sent[2][2])['stdin']['sha256']}", "input")
+    assert sent[:2] == [upload] * 2
+
+
+@pytest.mark.parametrize(("key", "fine"), [("", True), ("k", False)])
+def test_a_commit_in_doubt_excuses_a_second_job_only_without_a_key(key: str, fine: bool) -> None:
+    in_doubt = Attempt(6, 1, 2, 503, "jobs can't be stored now: the database of jobs does not answer", "10")
+    account = audit_jobs([job([in_doubt, accepted()], [ended()], key=key)], [], stored=2)
+    assert (account.violations == ()) is fine
