@@ -3,6 +3,7 @@
 - name: Restore the job stores
   hosts: gateways:!retired
   gather_facts: false
+  become: true
   serial: 1
   any_errors_fatal: true
   tasks:

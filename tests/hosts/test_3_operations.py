@@ -6,14 +6,19 @@ import json
 import os
 import re
 import shutil
+import socket
+import ssl
 import subprocess
 import sys
+from contextlib import closing
+from http.client import HTTPSConnection
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.hosts.fleet import HELLO, ROOT, Fleet, ansible, eventually
+from tests.support.https import Authority
 
 PROMETHEUS = "http://127.0.0.1:9090/api/v1"
 
@@ -318,6 +323,55 @@ def test_a_time_daemon_is_installed_only_where_there_is_none(fleet: Fleet, tmp_p
         assert host.package("chrony").is_installed
     finally:
         fleet.run(gateway, "dpkg --purge chrony systemd-timesyncd; systemctl unmask chrony systemd-timesyncd")
+
+
+def test_a_gateway_serves_https_and_its_jobs_survive_a_restore(fleet: Fleet, tmp_path: Path) -> None:
+    """The playbooks' own probes work with TLS, and a renewal restarts nothing."""
+    gateway, authority = fleet.group("gateways")[0], Authority(tmp_path)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(authority.ca_file)
+    variables = {
+        "javacluster_tls_certificate_file": str(authority.certificate_file),
+        "javacluster_tls_key_file": str(authority.key_file),
+        "javacluster_backup_directory": str(tmp_path / "backups"),
+    }
+    options = ("--limit", gateway, "-e", json.dumps(variables))
+
+    def connect() -> ssl.SSLSocket:
+        plain = socket.create_connection((fleet.address(gateway), 8888), 120)
+        return context.wrap_socket(plain, server_hostname="localhost")
+
+    def request(method: str, path: str, body: str | None = None) -> tuple[int, Any]:
+        with closing(HTTPSConnection("localhost", 8888)) as connection:
+            connection.sock = connect()
+            connection.request(method, path, body, {"Content-Type": "application/json"} if body else {})
+            response = connection.getresponse()
+            return response.status, json.loads(response.read())
+
+    def serial_number() -> int:
+        with connect() as connection:
+            return int(connection.getpeercert()["serialNumber"], 16)
+
+    authority.issue()
+    fleet.playbook("deploy", *options)
+    fleet.healthy()
+    fleet.playbook("verify", *options)
+    assert fleet.request(gateway, 8888, "GET", "/v1/runtimes").status == 400
+    renewed = authority.issue()
+    assert not [each for each in changes(fleet.playbook("deploy", *options)) if "Restart the service" in each]
+    eventually(lambda: serial_number() == renewed.serial_number, "the renewed certificate is served")
+
+    source = 'public class A { public String run() { return "kept"; } }'
+    status, job = request("POST", "/v1/jobs", json.dumps({"source": source}))
+    assert status == 202, job
+    path = f"/v1/jobs/{job['job']}"
+    eventually(lambda: request("GET", f"{path}?wait=10")[1]["status"] == "finished", "the job ends")
+    fleet.playbook("backup", *options)
+    assert (tmp_path / "backups" / f"{gateway}.sqlite").stat().st_mode & 0o777 == 0o600
+    assert (request("DELETE", path)[0], request("GET", path)[0]) == (200, 404)
+    fleet.playbook("restore", *options)
+    assert request("GET", path)[1]["result"]["runs"][0]["value"] == "kept"
+    assert fleet.on(gateway).file(f"{STATE}/jobs.sqlite").user == "javacluster"
 
 
 def test_gateways_get_the_job_database_and_the_callback_key_from_the_vault(

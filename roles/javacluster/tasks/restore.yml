@@ -12,11 +12,9 @@
     state: directory
     path: /var/tmp
     prefix: javacluster-restore-
-  become: true
   register: __javacluster_staging
 
 - name: Replace the job store
-  become: true
   block:
     - name: Restore | Copy the backup to the host
       ansible.builtin.copy:
