@@ -20,18 +20,22 @@ DRILL_S = 600.0
 SEED = "792"
 """The first fault kills a gateway, also where the network can't be cut."""
 
+DATABASE_SEED = "16697"
+"""The same with a database; the second fault restarts it."""
+
 
 @pytest.fixture
 def store(tmp_path: Path) -> Iterator[tuple[str, ...]]:
     """Gateways share a database where PostgreSQL is installed; elsewhere each has a file of its own."""
     if postgres.binaries() is None and not os.environ.get(postgres.REQUIRED):
-        yield ()
+        yield "--seed", SEED
         return
-    with postgres.running() as server:
+    with postgres.running() as server, server.commands() as (stop, start):
         address = tmp_path / "address"
         address.touch(0o600)
         address.write_text(server.address)
-        yield "--jobs-store", str(address)
+        commands = ("--stop-database", stop, "--start-database", start)
+        yield "--seed", DATABASE_SEED, "--jobs-store", str(address), *commands
 
 
 def test_a_short_drill_accounts_for_every_request_and_every_accepted_job(
@@ -40,7 +44,7 @@ def test_a_short_drill_accounts_for_every_request_and_every_accepted_job(
     """The drill also cuts the network if the tests run as root."""
     size = ("--peers", "3", "--gateways", "2", "--clients", "3", "--rate", "1")
     place = ("--base-port", str(free_base_port()), "--output", str(tmp_path / "drill"))
-    ran = javacluster("drill", "--minutes", "1", "--seed", SEED, *size, *place, *store, seconds=DRILL_S)
+    ran = javacluster("drill", "--minutes", "1", *size, *place, *store, seconds=DRILL_S)
     assert ran.code == 0, f"{ran.out}{ran.err}"
     assert "no violation" in ran.out
     report = json.loads((tmp_path / "drill" / "summary.json").read_text())
@@ -49,7 +53,9 @@ def test_a_short_drill_accounts_for_every_request_and_every_accepted_job(
     jobs = report["jobs"]
     assert jobs["accepted"] == jobs["answered"] > 10
     assert jobs["interrupted"] > 0, "no gateway was struck while it had jobs"
+    assert jobs["with_upload"] > 0
     assert report["faults"] >= 1
+    assert bool(report["database_restarts"]) == ("--jobs-store" in store and report["faults"] >= 2)
     assert (tmp_path / "drill" / "timeline.svg").read_text().startswith("<svg")
 
 

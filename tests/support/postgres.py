@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -72,6 +73,23 @@ class Server:
     def run(self, program: str, *arguments: str | Path) -> None:
         """Run one of PostgreSQL's client programs on the database."""
         subprocess.run([self.programs / program, "-d", self.address, *arguments], check=True)
+
+    @contextmanager
+    def commands(self) -> Iterator[tuple[str, str]]:
+        """The commands that stop the server as in a crash, and start it, for another process to run."""
+        user = ("runuser", "-u", USER, "--") if os.getuid() == 0 else ()
+        control = ["env", "-C", str(self.folder), *user, str(self.programs / "pg_ctl"), "-D", "data"]
+        options = " ".join((f"-k {self.folder}", *(f"-c {setting}" for setting in SETTINGS)))
+        stop, start = (
+            [*control, "-m", "immediate", "stop"],
+            [*control, "-l", "pg_ctl.log", "-o", options, "start"],
+        )
+        self.stop()
+        subprocess.run(start, check=True, stdout=subprocess.DEVNULL)
+        try:
+            yield shlex.join(stop), shlex.join(start)
+        finally:
+            subprocess.run(stop, check=False, stdout=subprocess.DEVNULL)
 
     def stop(self) -> None:
         """Stop at once: the server ends its connections, as if it had crashed."""

@@ -20,6 +20,9 @@ _LEADING = re.compile(r"leading epoch (\d+)$")
 _NO_LONGER = re.compile(r"no longer leading epoch (\d+)")
 _ASSIGNED = re.compile(r"job ([0-9a-f]{8}) assigned to node (\d+), attempt (\d+), epoch (\d+)$")
 _RUNNING = re.compile(r"running job ([0-9a-f]{8}), attempt (\d+), epoch (\d+)$")
+_NOT_RUN = re.compile(r"finished job ([0-9a-f]{8}): internal_error$")
+"""A worker that lacks an upload runs nothing and reports this; the gateway resends the job with the file.
+Any other internal error reaches the client, whose response the audit counts as wrong."""
 
 
 class Term(msgspec.Struct, frozen=True):
@@ -67,7 +70,7 @@ def read(directories: Iterable[Path]) -> History:
         for file in sorted((directory / "log").glob("verbose.log*")):
             with file.open(encoding="utf-8", errors="replace") as stream:
                 lines.extend(_entries(stream))
-    return parse(sorted(lines))
+    return parse(sorted(lines, key=lambda line: line[0]))  # stable: a node logs several lines a millisecond
 
 
 def parse(lines: Iterable[tuple[float, int, str]]) -> History:
@@ -75,6 +78,8 @@ def parse(lines: Iterable[tuple[float, int, str]]) -> History:
     terms: dict[tuple[int, int], Term] = {}
     assigned: list[Start] = []
     runs: list[Start] = []
+    latest: dict[tuple[str, int], int] = {}
+    not_run: set[int] = set()
     for at, node, text in lines:
         if found := _LEADING.match(text):
             terms[node, int(found[1])] = Term(node, int(found[1]), at)
@@ -86,7 +91,11 @@ def parse(lines: Iterable[tuple[float, int, str]]) -> History:
             assigned.append(Start(found[1], node, at, (int(found[4]), int(found[3]))))
         elif found := _RUNNING.match(text):
             runs.append(Start(found[1], node, at, (int(found[3]), int(found[2]))))
-    return History(tuple(terms.values()), tuple(assigned), tuple(runs))
+            latest[found[1], node] = len(runs) - 1
+        elif (found := _NOT_RUN.match(text)) and (found[1], node) in latest:
+            not_run.add(latest.pop((found[1], node)))
+    started = tuple(run for index, run in enumerate(runs) if index not in not_run)
+    return History(tuple(terms.values()), tuple(assigned), started)
 
 
 def _entries(lines: Iterable[str]) -> Iterator[tuple[float, int, str]]:

@@ -219,6 +219,14 @@ def test_programs_and_their_results_are_distinct() -> None:
 # --- the history -----------------------------------------------------------------------------------
 
 
+@pytest.mark.parametrize(("verdict", "reruns"), [("internal_error", 0), ("ok", 1)])
+def test_asking_for_an_upload_is_no_run(verdict: str, reruns: int) -> None:
+    running = "running job 0123abcd, attempt 1, epoch 1"
+    lines = [(1.0, 1, running), (1.1, 1, f"finished job 0123abcd: {verdict}"), (1.2, 1, running)]
+    found = history.parse(lines)
+    assert (len(found.reruns()), found.runs[-1].at) == (reruns, 1.2)
+
+
 def test_leaders_and_runs_are_parsed_from_logs(tmp_path: Path) -> None:
     log = tmp_path / "log"
     log.mkdir()
