@@ -261,6 +261,33 @@ def test_prometheus_watches_and_its_rules_see_a_stopped_node(fleet: Fleet) -> No
     eventually(lambda: not alerts(), "no alert any more")
 
 
+SECOND_RELEASE = os.environ.get("HOSTS_SECOND_RELEASE", "")
+"""The source tree of release 0.2.1, from the history."""
+
+
+@pytest.mark.skipif(not SECOND_RELEASE, reason="needs the history with release 0.2.1: git fetch --unshallow")
+def test_a_rolling_update_from_release_0_2_1_loses_no_request_and_no_stored_job(fleet: Fleet) -> None:
+    """The old release also has to open the job store that this one has left."""
+    fleet.healthy()
+    before, versions, gateway = releases(fleet, fleet.peers[0]), fleet.versions(), fleet.group("gateways")[0]
+    fleet.playbook("deploy", "-e", f"javacluster_source={SECOND_RELEASE}", *APART)
+    assert releases(fleet, fleet.peers[0]) != before
+    eventually(lambda: fleet.versions() == {"0.2.1"}, "all run it")
+    fleet.healthy()
+    body = json.dumps({"source": HELLO.format("stored by 0.2.1")}).encode()
+    job = json.loads(fleet.request(gateway, 8888, "POST", "/v1/jobs", body, kind="application/json").text)[
+        "job"
+    ]
+
+    leader = fleet.leader()
+    with fleet.load():
+        said = fleet.playbook("rolling_update")
+    in_turn(fleet, said, leader)
+    assert {releases(fleet, host) for host in fleet.all} == {before}
+    eventually(lambda: fleet.versions() == versions, "all run the new one")
+    assert "Hello world! stored by 0.2.1" in fleet.request(gateway, 8888, "GET", f"/v1/jobs/{job}").text
+
+
 @needs_first_release
 def test_a_rolling_update_from_the_first_release_loses_no_request(fleet: Fleet, tmp_path: Path) -> None:
     """Gateways and followers restart one by one, the leader last, while clients wait (V1, V4).
