@@ -104,6 +104,9 @@ class GatewaySettings(Section, frozen=True):
     container: browsers' requests are checked as on loopback."""
     anonymous_rate: Annotated[float, Meta(ge=0, le=1_000_000)] = 0.0
     """Programs a second that one address may send without a token; 0: any number."""
+    assist_rate: Annotated[float, Meta(ge=0, le=1_000_000)] = 50.0
+    """Requests a second for diagnostics and completions that one tenant, or one address without a token, may
+    send; 0 switches these endpoints off."""
     cors_origins: tuple[str, ...] = ()
     """Origins of the web pages that may call, such as `https://blog.example`; `*`: all pages. Empty: no page
     but the gateway's own, and where a token is needed, any page may call Jobe's and Judge0's interfaces."""

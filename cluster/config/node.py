@@ -206,6 +206,8 @@ class JavaSettings(Section, frozen=True):
     cache_directory: str = ""
     """Directory of the artifact cache: files made once for a JDK, 180 MB; empty: the state directory.
     Nodes may share one."""
+    assist_memory_bytes: Bytes = 384 * MIB
+    """Memory of the compiler that answers editors. It starts at their first request, one for each JDK."""
     compiler_memory_bytes: Bytes = 512 * MIB
     compiler_recycle_after: Count = 2000
     compiler_warmup_rounds: Annotated[int, Meta(ge=1, le=1000)] = 24

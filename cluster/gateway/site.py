@@ -26,6 +26,7 @@ from cluster.gateway.parsing.source_request import read_source
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
+from cluster.gateway.routes.assist import AssistRoutes
 from cluster.gateway.routes.dependencies import GatewayDependencies, RouteDependencies
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FILE
@@ -57,6 +58,8 @@ class GatewaySite(NodeSite):
             ("POST", COMPILE_AND_RUN): (),
             ("POST", "/v1/run"): (),
             ("POST", "/v1/jobs"): (),
+            ("POST", "/v1/diagnostics"): (),
+            ("POST", "/v1/completions"): (),
             ("GET", "/v1/jobs/<job>"): ("wait",),
             ("POST", "/run_code"): ("wait",),
         }
@@ -67,6 +70,7 @@ class GatewaySite(NodeSite):
             **attrs.asdict(gateway, recurse=False), node=dependencies, stats=RollingStats()
         )
         self._api = Api(self._gateway)
+        self._assist = AssistRoutes(self._gateway)
         gateway.jobs.on_response = self._gateway.record_response
         self._page = Page(gateway.settings.cors_origins)
         self._interfaces = compat_interfaces(self._gateway)
@@ -80,7 +84,9 @@ class GatewaySite(NodeSite):
         guarded_routes = (
             one for interface in self._interfaces.values() for one in interface.guarded_routes()
         )
-        self._early_check = EarlyCheck(gateway.access, (*OUR_OWN, *guarded_routes))
+        self._early_check = EarlyCheck(
+            gateway.access, (*OUR_OWN, *self._assist.guarded_routes(), *guarded_routes)
+        )
         open_paths = (
             path
             for name in OPEN_TO_PAGES & self._interfaces.keys()
@@ -98,6 +104,7 @@ class GatewaySite(NodeSite):
         return (
             *super().endpoints(),
             *self._api.endpoints(),
+            *self._assist.endpoints(),
             (COMPILE_AND_RUN, "POST", self.compile_and_run),
             *(endpoint for interface in self._interfaces.values() for endpoint in interface.endpoints()),
             *Description(self._describe).endpoints(),

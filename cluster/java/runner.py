@@ -119,6 +119,7 @@ class JavaRunner:
         self._toolchains: Toolchains | None = None
         self._pool: RunnerPool | None = None
         self._works: dict[str, JobRun] = {}
+        self._queries: dict[str, Deferred[Outcome]] = {}
         self._awaiting_jdk: dict[str, Deferred[None]] = {}
         self._uploads = UploadStore(state_directory / UPLOADS)
         self._serving = False
@@ -179,6 +180,7 @@ class JavaRunner:
             cgroups.Subtree(group, self._in_thread) if group is not None else None,
             self._default_limits,
             self._is_stopping,
+            found.offered,
         )
         own = self._own = Toolchain(context, kit, self._step)
         yield own.open()
@@ -248,6 +250,8 @@ class JavaRunner:
         """
         if release := _started(self._toolchains).find_lazy(job.program):
             return self._run_when_prepared(release, job, remaining_s)
+        if job.program.query is not None:
+            return self._analyze(job)
         try:
             work = self._begin(job, remaining_s)
         except WorkerUnavailable:
@@ -277,6 +281,18 @@ class JavaRunner:
 
         return done.addErrback(broken).addCallback(settled)
 
+    def _analyze(self, job: Job) -> Deferred[Outcome | None]:
+        toolchain = _started(self._toolchains).choose(job.program.options.java)
+        if toolchain is None:
+            return succeed(None)
+
+        def forget(outcome: Outcome) -> Outcome | None:
+            del self._queries[job.id]
+            return outcome
+
+        query = self._queries[job.id] = toolchain.analyzer.analyze(job.program)
+        return query.addCallback(forget)
+
     @inlineCallbacks
     def _run_when_prepared(
         self, release: int, job: Job, remaining_s: float
@@ -299,7 +315,7 @@ class JavaRunner:
         """Cancel a running job; its Deferred fires with `cancelled` once all its processes are dead."""
         if work := self._works.get(job_id):
             work.cancel()
-        elif waiter := self._awaiting_jdk.get(job_id):
+        elif waiter := self._awaiting_jdk.get(job_id) or self._queries.get(job_id):
             waiter.cancel()
 
     def repeat(self, job_id: str) -> None:
@@ -377,6 +393,7 @@ class JavaRunner:
             [toolchain.snapshot() for toolchain in toolchains],
             self._pool,
             [toolchain.classes for toolchain in toolchains],
+            analyzers=[toolchain.analyzer for toolchain in toolchains],
             running=len(self._works),
             killed_externally=self._killed_externally,
             archived=bool(self._own and self._own.archived),

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 
 import attrs
 
+from cluster.java.assist.analyzer import Analyzer
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import CompilerSnapshot
 from cluster.java.vm.pool import PoolSnapshot, RunnerPool
@@ -71,6 +72,9 @@ class JavaSnapshot:
     """Whether waiting JVMs map their classes from the CDS archive."""
     troubled: bool
     """Whether the host lacks something that it needs to run programs; the node metadata says what."""
+    analyzers: int = 0
+    """Running compilers for editors."""
+    analyzer_starts: int = 0
 
 
 def snapshot_of(
@@ -78,6 +82,7 @@ def snapshot_of(
     pool: RunnerPool | None,
     caches: Sequence[CompilationCache],
     *,
+    analyzers: Sequence[Analyzer],
     running: int,
     killed_externally: int,
     archived: bool,
@@ -89,6 +94,7 @@ def snapshot_of(
         compilers: that of the worker's own JDK first.
         pool: the waiting JVMs.
         caches: the compiled classes of each JDK.
+        analyzers: the compiler for editors of each JDK.
         running: jobs.
         killed_externally: see `JavaSnapshot.struck`.
         archived: see `JavaSnapshot`.
@@ -117,4 +123,6 @@ def snapshot_of(
         compilers_lost=compiling.lost,
         archived=archived,
         troubled=troubled,
+        analyzers=sum(each.is_running for each in analyzers),
+        analyzer_starts=sum(each.starts for each in analyzers),
     )

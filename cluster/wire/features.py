@@ -55,6 +55,9 @@ RETURNED_FILES = "returned-files"
 INTERACTIVE = "interactive"
 """Support for `Job.interactive` and the frame `Feed`."""
 
+QUERIES = "queries"
+"""Support for `Program.query`."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -71,6 +74,7 @@ FEATURES = (
     THREAD_STACK,
     LARGE_INPUTS,
     RETURNED_FILES,
+    QUERIES,
 )
 """All features of this release."""
 
@@ -106,6 +110,7 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         CONTEST_JUDGING: program.judging is not None and _is_contest_judging(program.judging),
         THREAD_STACK: options.thread_stack_bytes,
         LARGE_INPUTS: has_large_input(program),
+        QUERIES: program.query is not None,
         RETURNED_FILES: program.return_files is not None,
     }
     needs += [feature for feature, is_used in used.items() if is_used]

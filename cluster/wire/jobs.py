@@ -11,6 +11,7 @@ from typing import Annotated
 import msgspec
 
 from cluster.limits import MIB, RUNS_MAX, Limits
+from cluster.wire.queries import Query, QueryResult
 
 JARS_BYTES_MAX = 64 * MIB
 """Size of all jars of one program."""
@@ -264,6 +265,7 @@ class Program(msgspec.Struct, frozen=True):
         uploads: parts that are left out of the other fields.
         contents: bytes of uploads that are sent along, in any order.
         support: files that only count where the program uses them.
+        query: the sources are analyzed for an editor, and nothing is run (Q1).
     """
 
     sources: tuple[Source, ...]
@@ -278,6 +280,7 @@ class Program(msgspec.Struct, frozen=True):
     contents: tuple[bytes, ...] = ()
     support: Support | None = None
     return_files: ReturnFiles | None = None
+    query: Query | None = None
 
 
 class Job(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -504,6 +507,7 @@ class Outcome(msgspec.Struct, frozen=True):
         left_out: names of the program's files that did not count, because they are the tests' or a library's.
         missing: hashes of uploads that the worker does not have: it ran nothing, and another job with their
             bytes is needed.
+        query: the result of `Program.query`.
     """
 
     verdict: Verdict
@@ -516,6 +520,7 @@ class Outcome(msgspec.Struct, frozen=True):
     left_out: tuple[str, ...] = ()
     missing: tuple[str, ...] = ()
     points_max: float | None = None
+    query: QueryResult | None = None
 
 
 def deterministic(outcome: Outcome) -> bool:

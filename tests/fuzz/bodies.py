@@ -10,6 +10,7 @@ from typing import Any
 
 import msgspec
 
+from cluster.api.assist import CompletionsRequest
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.judge0 import translate as judge0
@@ -17,8 +18,9 @@ from cluster.gateway.compat.judge0.parameters import NO_JSON, UNEVEN, parameters
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.submitted_files import sort_contents, unpack
+from cluster.gateway.parsing.assist_request import parse_query
 from cluster.gateway.parsing.data_files import InvalidFiles
-from cluster.gateway.parsing.run_request import program_of, read_request
+from cluster.gateway.parsing.run_request import decode_json, program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits
 from cluster.wire.codec import encode_frame
@@ -58,6 +60,18 @@ def v1(data: bytes) -> None:
         _said(problem.status, str(problem))
         return
     _sendable(program)
+
+
+def completions(data: bytes) -> None:
+    """`POST /v1/completions`, which has all fields of `/v1/diagnostics`."""
+    try:
+        program = parse_query(decode_json(data, CompletionsRequest), USUAL, HIGHEST, SOURCE_MAX)
+    except HttpProblem as problem:
+        _said(problem.status, str(problem))
+        return
+    _sendable(program)
+    cursor = program.query.cursor
+    require(2 * cursor.offset <= len(program.sources[cursor.source].text.encode("utf-16-le")), "in the text")
 
 
 def jobe_run(data: bytes) -> None:
@@ -203,6 +217,8 @@ JUDGE0 = {
 }
 
 
+CURSOR = {"files": {"A.java": f"// é\r\n{SOURCE}"}, "file": "A.java", "line": 2, "column": 7}
+
 RUN_CODE = {
     "code": SOURCE,
     "language": "junit",
@@ -228,6 +244,7 @@ def _seeds_judge0() -> Iterator[bytes]:
 _BODY = "a program within every bound, or a refusal that blames the client"
 TARGETS = (
     Target("v1", _BODY, v1, _json(*V1), BYTES_MAX),
+    Target("completions", _BODY, completions, _json(CURSOR), BYTES_MAX),
     Target("jobe", _BODY, jobe_run, _json(JOBE), BYTES_MAX),
     Target("piston", _BODY, piston_execute, _json(PISTON), BYTES_MAX),
     Target("sandboxfusion", _BODY, run_code, _json(RUN_CODE), BYTES_MAX),

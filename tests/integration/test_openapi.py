@@ -30,6 +30,9 @@ ORIGINAL = "/compileandrun"
 WEB_SOCKET = "/v1/connect"
 """Schemathesis sends no handshake, so each request is refused."""
 
+COMPLETIONS = "/v1/completions"
+"""A schema cannot say that the cursor must be inside one of the files."""
+
 SETTINGS = """
 [parameters]
 "query.follow" = 0
@@ -42,6 +45,8 @@ BY_CLUSTER = {
     "BatchedJob": ["libraries", "callback"],
     "JavaAsked": ["version", "release", "preview"],
     "HelperAsked": ["libraries"],
+    "DiagnosticsRequest": ["libraries"],
+    "CompletionsRequest": ["libraries"],
     "DataAsked": ["sha256"],
 }
 """Fields of requests that are not sent: what they may have depends on hosts, settings and uploads."""
@@ -59,13 +64,24 @@ OTHER_SYSTEMS = ("jobe", "piston", "judge0", "sandboxfusion")
 OWN = tuple(part for name in (*OTHER_SYSTEMS, "mcp") for part in ("--exclude-tag", name))
 
 SCOPES = (
-    (*OWN, "--exclude-path", ORIGINAL, "--exclude-path", WEB_SOCKET, "--exclude-path-regex", JOBS),
+    (
+        *OWN,
+        *(part for path in (ORIGINAL, WEB_SOCKET, COMPLETIONS) for part in ("--exclude-path", path)),
+        *("--exclude-path-regex", JOBS),
+    ),
     (
         *OWN,
         *("--include-path-regex", JOBS),
         *("--exclude-checks", "positive_data_acceptance,negative_data_rejection"),
     ),
-    ("--include-path", ORIGINAL, "--exclude-checks", "positive_data_acceptance"),
+    (
+        "--include-path",
+        ORIGINAL,
+        "--include-path",
+        COMPLETIONS,
+        "--exclude-checks",
+        "positive_data_acceptance",
+    ),
 )
 
 

@@ -24,6 +24,9 @@ def outcome_bytes(outcome: Outcome) -> int:
     if outcome.compilation is not None:
         total += _utf8(outcome.compilation.text)
         total += sum(_utf8(found.message) + _utf8(found.file) for found in outcome.compilation.diagnostics)
+    if (result := outcome.query) is not None:
+        total += sum(OVERHEAD + _utf8(found.message) for found in result.diagnostics)
+        total += sum(_utf8(found.name + found.detail + found.imported) for found in result.completions)
     for test in outcome.unit_tests:
         total += OVERHEAD + len(test.stdout) + _utf8(test.message) + _utf8(test.trace)
         total += _utf8(test.expected or "") + _utf8(test.actual or "")

@@ -27,11 +27,13 @@ class GuardedRoute:
         path: the whole path; or with a `/` at its end, the beginning of several.
         authorization: gives the client's token in the form of an `Authorization` header.
         refusal: makes a response that clients of this interface understand.
+        is_query: requests count towards the rate of editors' queries, not that of programs.
     """
 
     path: str
     authorization: Callable[[Header], str | None]
     refusal: Callable[[HttpProblem], Reply]
+    is_query: bool = False
 
 
 OUR_OWN = (
@@ -65,7 +67,7 @@ class EarlyCheck:
             return None
         try:
             caller = self._access.caller(route.authorization(header), address)
-            self._access.spend(caller)
+            (self._access.spend_query if route.is_query else self._access.spend)(caller)
         except HttpProblem as problem:
             return route.refusal(problem)
         return caller

@@ -96,10 +96,12 @@ class Access:
         anonymous: bool,
         anonymous_rate: float = 0.0,
         has_tenants: bool = False,
+        query_rate: float = 0.0,
     ) -> None:
         """With `anonymous`, accept requests without a token, but never one with a wrong token.
 
         `anonymous_rate` is the number of programs a second that one address may send without a token; 0: any.
+        `query_rate` is the number of editors' queries a second of one tenant or one such address; 0: any.
         """
         self.needed = not anonymous
         self.has_tenants = has_tenants
@@ -114,6 +116,8 @@ class Access:
         self._reads: dict[str, _Bucket] = {}
         self._anonymous_rate = anonymous_rate
         self._addresses: OrderedDict[str, _Bucket] = OrderedDict()
+        self._query_rate = query_rate
+        self._queries: OrderedDict[tuple[str | None, str], _Bucket] = OrderedDict()
         self.replace(tokens)
 
     def __len__(self) -> int:
@@ -245,6 +249,30 @@ class Access:
             raise self._limited(token.name, f"may ask for {rate:g} jobs and logs a second", wait_s)
         bucket.level -= 1
 
+    def spend_query(self, caller: Caller) -> None:
+        """Count one request for diagnostics or completions; the caller's rate of programs is not affected.
+
+        Raises:
+            HttpProblem: 429, as in `look`.
+        """
+        if not (rate := self._query_rate):
+            return
+        key, burst, now = _query_key(caller), max(1.0, ADDRESS_BURST * rate), self._clock()
+        bucket = self._queries.setdefault(key, _Bucket(burst, now))
+        self._queries.move_to_end(key)
+        if len(self._queries) > ADDRESSES_MAX:
+            self._queries.popitem(last=False)
+        if (wait_s := bucket.fill(now, rate, burst)) is not None:
+            who = caller.name or "one address"
+            text = f"{who} may ask for {rate:g} diagnostics and completions a second: try again in {wait_s} s"
+            raise HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": str(wait_s)})
+        bucket.level -= 1
+
+    def charge_queries(self, caller: Caller, count: int) -> None:
+        """Count a request that `spend_query` has admitted as this many more; later ones wait for that."""
+        if (bucket := self._queries.get(_query_key(caller))) is not None:
+            bucket.level -= count
+
     def _limited(self, name: str, what: str, wait_s: int, who: str = "") -> HttpProblem:
         self.counters[name, "limited"] += 1
         text = f"{who or name} {what}: try again in {wait_s} s"
@@ -272,7 +300,12 @@ def access_of(settings: GatewaySettings, clock: Callable[[], float]) -> Access:
         anonymous=settings.allow_anonymous or not settings.tokens_file,
         anonymous_rate=settings.anonymous_rate,
         has_tenants=bool(settings.tokens_file),
+        query_rate=settings.assist_rate,
     )
+
+
+def _query_key(caller: Caller) -> tuple[str | None, str]:
+    return caller.name, _subscriber(caller.address) if caller.name is None else ""
 
 
 def _subscriber(address: str) -> str:

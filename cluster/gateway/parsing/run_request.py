@@ -9,7 +9,7 @@ import msgspec
 from msgspec import UNSET
 
 from cluster.api.schema_errors import explain_syntax_error, explain_validation_error
-from cluster.api.schemas import LimitsAsked, RunRequest
+from cluster.api.schemas import Asked, LimitsAsked, RunRequest
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.gateway.parsing.data_files import total_disk_usage
 from cluster.gateway.parsing.default_limits import default_wall_s
@@ -25,7 +25,7 @@ from cluster.gateway.problems import JSON, HttpProblem, invalid
 from cluster.limits import Limits, written
 from cluster.wire.jobs import Program, Upload
 
-RequestT = TypeVar("RequestT", bound=RunRequest)
+RequestT = TypeVar("RequestT", bound=Asked)
 
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:

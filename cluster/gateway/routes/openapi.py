@@ -11,6 +11,7 @@ import msgspec
 
 from twisted.web.server import Request
 
+from cluster.api import assist
 from cluster.api.capacity import STACKS
 from cluster.api.comparisons import ICPC, SWITCHES, TOLERANCES
 from cluster.api.schemas import (
@@ -69,6 +70,8 @@ _EVENT_TYPES = {
 """The type that the `data:` of each event holds."""
 
 TYPES = (
+    *(assist.DiagnosticsRequest, assist.DiagnosticsResponse),
+    *(assist.CompletionsRequest, assist.CompletionsResponse),
     *(RunRequest, JobAsked, BatchedJob, BatchAnswer, JobList, DeletedJobs, UploadUsage, DeletedFiles),
     *(ProgramResult, Problem, FileInfo, Runtimes, Stats, CallbackKey, ClusterInfo, *_EVENT_TYPES.values()),
 )
@@ -241,6 +244,7 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                 guarded=True,
             )
         },
+        **(_assist_paths() if settings.assist_rate else {}),
         "/v1/runtimes": _read("getRuntimes", "List JDKs, libraries and limits.", Runtimes),
         "/v1/connect": {
             "get": _operation(
@@ -326,6 +330,32 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
             )
         },
         **{f"/logs/{kind}": {"get": _log(kind)} for kind in ("summary", "verbose")},
+    }
+
+
+def _assist_paths() -> dict[str, Any]:
+    problems = (400, 401, 413, 415, 422, 429, 503)
+    return {
+        assist.DIAGNOSTICS: {
+            "post": _operation(
+                "getDiagnostics",
+                "Return the compiler's errors and warnings for a project, without running it.",
+                {"200": _answer("The diagnostics.", assist.DiagnosticsResponse)},
+                problems,
+                _sent(assist.DiagnosticsRequest),
+                guarded=True,
+            )
+        },
+        assist.COMPLETIONS: {
+            "post": _operation(
+                "getCompletions",
+                "Return the names that may stand at a cursor in a project.",
+                {"200": _answer("The completions.", assist.CompletionsResponse)},
+                problems,
+                _sent(assist.CompletionsRequest),
+                guarded=True,
+            )
+        },
     }
 
 
@@ -542,8 +572,9 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
     ]
     components["DataAsked"]["oneOf"] = [{"required": ["base64"]}, {"required": ["sha256"]}]
     _complete_program(components["HelperAsked"], settings)
-    files = components["UnitTestsAsked"]["properties"]["files"]
-    files |= {"not": _ONLY_DATA, "patternProperties": {_SOURCE: {"type": "string"}}}
+    for name in ("UnitTestsAsked", "DiagnosticsRequest", "CompletionsRequest"):
+        files = components[name]["properties"]["files"]
+        files |= {"not": _ONLY_DATA, "patternProperties": {_SOURCE: {"type": "string"}}}
     without = [{"not": {"required": [name]}} for name in ("relative", "absolute")]
     tokens = {"properties": {"mode": {"const": Comparison.TOKENS}}}
     compare = components["CompareAsked"]

@@ -12,7 +12,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
-import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -34,13 +33,9 @@ import java.util.Set;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticListener;
 import javax.tools.FileObject;
-import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
-import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
@@ -287,8 +282,6 @@ public final class Compiler {
 
     /** The contexts for programs with the same options, and the files that they see. */
     private final class Kind {
-        private final StandardJavaFileManager platform =
-                javac.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8);
         private final Memory files;
         private final Options options;
         private final Support known;
@@ -300,14 +293,7 @@ public final class Compiler {
         Kind(Options options, Support known) throws IOException {
             this.options = options;
             this.known = known;
-            if (!options.libraries().isEmpty()) {
-                List<File> jars = new ArrayList<>();
-                for (String jar : Libraries.classPath(options.libraries()).split(File.pathSeparator)) {
-                    jars.add(new File(jar));
-                }
-                platform.setLocation(StandardLocation.CLASS_PATH, jars);
-            }
-            files = new Memory(platform, !options.libraries().isEmpty());
+            files = new Memory(javac, options.libraries());
             flags = options.flags(javac);
             warm = new Warm(flags, !known.isEmpty());
             spare = new Warm(flags, !known.isEmpty());
@@ -348,7 +334,7 @@ public final class Compiler {
         }
 
         void close() throws IOException {
-            platform.close();
+            files.release();
         }
     }
 
@@ -691,63 +677,19 @@ public final class Compiler {
     }
 
     /**
-     * Shows javac the JDK's own modules, the classes of libraries, what is beside the program, and nothing else of the
-     * host's; takes its classes.
+     * Adds what is beside the program to the visible files, and takes its classes.
      * There is one for all compilations of a kind, because a context that is used again remembers the first that it saw.
      */
-    private static final class Memory extends ForwardingJavaFileManager<JavaFileManager> {
-        private final boolean libraries;
+    private static final class Memory extends VisibleFiles {
         private Compilation owner;
 
-        /** @param libraries whether the class path of {@code platform} has some. */
-        Memory(JavaFileManager platform, boolean libraries) {
-            super(platform);
-            this.libraries = libraries;
-        }
-
-        private boolean shown(Location location) {
-            return location == StandardLocation.CLASS_PATH ? libraries : ofJdk(location);
-        }
-
-        private static boolean ofJdk(Location location) {
-            return location == StandardLocation.SYSTEM_MODULES
-                    || location == StandardLocation.PLATFORM_CLASS_PATH
-                    || !(location instanceof StandardLocation);
-        }
-
-        /** Nothing of a library is run here: no annotation processor and no plug-in is found by this one. */
-        @Override
-        public ClassLoader getClassLoader(Location location) {
-            return ClassLoader.getPlatformClassLoader();
+        Memory(JavaCompiler javac, List<String> libraries) throws IOException {
+            super(javac, libraries);
         }
 
         @Override
-        public Iterable<JavaFileObject> list(
-                Location location, String packageName, Set<JavaFileObject.Kind> kinds, boolean recurse)
-                throws IOException {
-            if (location == StandardLocation.CLASS_PATH) {
-                List<JavaFileObject> beside = owner.support.list(packageName, kinds);
-                Iterable<JavaFileObject> classes = ofLibraries(packageName, kinds, recurse);
-                if (beside.isEmpty()) {
-                    return classes;
-                }
-                List<JavaFileObject> all = new ArrayList<>();
-                classes.forEach(all::add);
-                all.addAll(beside);
-                return all;
-            }
-            return shown(location) ? super.list(location, packageName, kinds, recurse) : List.of();
-        }
-
-        /** The classes of libraries; sources that a jar has beside its classes stay there. */
-        private Iterable<JavaFileObject> ofLibraries(
-                String packageName, Set<JavaFileObject.Kind> kinds, boolean recurse) throws IOException {
-            if (!libraries) {
-                return List.of();
-            }
-            Set<JavaFileObject.Kind> compiled = EnumSet.copyOf(kinds);
-            compiled.remove(JavaFileObject.Kind.SOURCE);
-            return super.list(StandardLocation.CLASS_PATH, packageName, compiled, recurse);
+        List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) throws IOException {
+            return owner.support.list(packageName, kinds);
         }
 
         @Override
@@ -763,40 +705,6 @@ public final class Compiler {
                 Location location, String className, JavaFileObject.Kind kind, FileObject sibling) {
             return new Output(className.replace('.', '/'), sibling instanceof Support.Named, owner);
         }
-
-        @Override
-        public FileObject getFileForInput(Location location, String packageName, String relativeName)
-                throws IOException {
-            return ofJdk(location) ? super.getFileForInput(location, packageName, relativeName) : null;
-        }
-
-        @Override
-        public JavaFileObject getJavaFileForInput(Location location, String className, JavaFileObject.Kind kind)
-                throws IOException {
-            return shown(location) ? super.getJavaFileForInput(location, className, kind) : null;
-        }
-
-        @Override
-        public FileObject getFileForOutput(
-                Location location, String packageName, String relativeName, FileObject sibling) {
-            throw new UnsupportedOperationException("nothing but classes is written");
-        }
-
-        @Override
-        public boolean hasLocation(Location location) {
-            return location == StandardLocation.CLASS_OUTPUT || shown(location) && super.hasLocation(location);
-        }
-
-        @Override
-        public boolean isSameFile(FileObject one, FileObject other) {
-            return one == other || one.toUri().equals(other.toUri());
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
     }
 
     /** What javac prints outside the diagnostics: kept only as far as it is ever looked at. */

@@ -13,7 +13,7 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.training import sources as training
 
 HARNESS = "harness"
-"""The compiler and the launcher."""
+"""The compiler, the analyzer and the launcher."""
 INSIDE = "inside"
 """Classes of the launcher that are different inside `java.base`."""
 IMAGE = "image"
@@ -28,7 +28,7 @@ QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 """Flags for a JVM that does not run for long."""
 
 _SOURCES = {
-    HARNESS: ("*.java",),
+    HARNESS: ("*.java", "assist/*.java"),
     INSIDE: ("inside/ClassPath.java", "inside/Host.java"),
     IMAGE: ("modules/Image.java",),
     LINKED: ("inside/Concat.java", "inside/Instances.java", "inside/StringConcatFactory.java"),
@@ -82,7 +82,7 @@ def sources() -> dict[str, bytes]:
     harness = resources.files("cluster.java").joinpath("harness")
     found = {
         f"{folder}{entry.name}": entry.read_bytes()
-        for folder in ("", "inside/", "modules/")
+        for folder in ("", "assist/", "inside/", "modules/")
         for entry in harness.joinpath(folder).iterdir()
         if entry.name.endswith(".java")
     }

@@ -25,6 +25,7 @@ from cluster.java.jdk.compilation import HARNESS, compile_parts, sources
 from cluster.java.jdk.find import Jdk
 
 COMPILER = "javacluster.internal.Compiler"
+ANALYZER = "javacluster.internal.Analyzer"
 LAUNCHER = "javacluster.internal.Launcher"
 LIBRARIES = "javacluster.libraries"
 """The property that gives both programs the directory of the libraries."""

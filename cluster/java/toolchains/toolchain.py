@@ -13,6 +13,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
+from cluster.java.assist.analyzer import Analyzer
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import Compiler, CompilerSnapshot
 from cluster.java.compile.lazy_compiler import LazyCompiler
@@ -32,7 +33,7 @@ from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import Answer
 from cluster.limits import Limits
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
-from cluster.wire.runtimes import feature_release
+from cluster.wire.runtimes import Library, feature_release
 
 T = TypeVar("T")
 
@@ -55,6 +56,7 @@ class ToolchainContext:
         subtree: the cgroup for JVMs; None where there is none.
         default_limits: the limits of most programs.
         is_stopping: whether the node stops.
+        offered: the libraries in that directory.
     """
 
     reactor: Any
@@ -66,6 +68,7 @@ class ToolchainContext:
     subtree: Subtree | None
     default_limits: Limits
     is_stopping: Callable[[], bool]
+    offered: tuple[Library, ...] = ()
 
 
 class Toolchain:
@@ -82,6 +85,7 @@ class Toolchain:
         release: the JDK's feature release.
         version: such as `17.0.15`.
         classes: compiles, and remembers what was compiled.
+        analyzer: answers the queries of editors.
         archived: whether its waiting JVMs map their classes from a CDS archive.
     """
 
@@ -104,6 +108,7 @@ class Toolchain:
         self.release = feature_release(kit.version)
         self.version = kit.version
         self.classes = CompilationCache(context.reactor, self)
+        self.analyzer = Analyzer(context.reactor, self._spawn_analyzer)
         self.archived = False
 
     @property
@@ -215,6 +220,16 @@ class Toolchain:
             jvm, java, compiler_kernel_limits(memory_bytes), for_program=False
         )
 
+    def _spawn_analyzer(self) -> Jvm:
+        memory_bytes = self._context.java.assist_memory_bytes
+        libraries = (",".join((each.name, *each.packages)) for each in self._context.offered)
+        java = (*compiler_flags(memory_bytes), harness.ANALYZER, *libraries)
+        jvm = Jvm(confined=self.sandbox.confined)
+        jvm.confinement = self.sandbox.spawn(
+            jvm, java, compiler_kernel_limits(memory_bytes), for_program=False
+        )
+        return jvm
+
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
     ) -> Deferred[Answer | str]:
@@ -232,6 +247,7 @@ class Toolchain:
         if self._compiler is not None:
             yield self._compiler.stop()
         yield self._lazy.rest()
+        yield self.analyzer.stop()
 
     def settled(self) -> Deferred[Any]:
         """Return a Deferred that fires once nothing is left of the dead JVMs of all JDKs."""

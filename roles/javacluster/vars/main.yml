@@ -98,6 +98,7 @@ __javacluster_document: >-
 __javacluster_newer_settings:
   - cache.nondeterministic
   - dynamic_addresses
+  - java.assist_memory_bytes
   - java.compiler_warmup_rounds
   - java.default
   - java.homes
@@ -111,6 +112,7 @@ __javacluster_newer_settings:
   - limits_max.tmp_bytes
   - limits_max.wall_s
   - gateway.anonymous_rate
+  - gateway.assist_rate
   - gateway.cors_origins
   - gateway.jobs_store_file
   - gateway.local_only

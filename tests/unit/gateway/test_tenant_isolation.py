@@ -17,6 +17,8 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestArrived
 from cluster.gateway.compat.routes import INTERFACES
+from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.queries import QueryResult
 from tests.unit.gateway.fakes import JOB, Gateway, a_view, returned
 
 SECRET = "secret-of-ann"
@@ -58,6 +60,7 @@ class Row:
 JUDGE0 = {"source_code": SOURCE, "language_id": 62}
 PISTON = {"language": "java", "version": "*", "files": [{"content": SOURCE}]}
 JOBE_RUN = {"language_id": "java", "sourcecode": SOURCE, "file_list": [["fileofann", "data.txt"]]}
+PROJECT = {"files": {"Main.java": SOURCE}}
 WITH_UPLOAD = {"source": SOURCE, "tests": [{"stdin": {"sha256": SHA256}}]}
 
 ROUTES = {
@@ -66,6 +69,8 @@ ROUTES = {
     **{  # without a handshake here; test_connect.py has tokens, uploads and revocation on the WebSocket
         ("GET", f"{base}/connect"): Row(426, 426, 426) for base in ("/v1", "/api/v2", "/api/v2/piston")
     },
+    ("POST", "/v1/diagnostics"): Row(200, 200, 200, PROJECT),
+    ("POST", "/v1/completions"): Row(200, 200, 200, PROJECT | {"file": "Main.java", "line": 1, "column": 1}),
     ("POST", "/v1/jobs"): Row(202, 422, 422, WITH_UPLOAD),
     ("GET", "/v1/jobs"): Row(200, 200, 401),
     ("DELETE", "/v1/jobs"): Row(200, 200, 401, query=f"label={SECRET}"),
@@ -124,7 +129,11 @@ def call(gateway, token, method, path, body=None, content_type="application/json
     before = len(gateway.events)
     pending = gateway.send(method, path, data=data, headers=headers)
     if len(gateway.events) > before and isinstance(gateway.events[-1], RequestArrived):
-        gateway.answer(returned(SECRET.encode() if token == "ann" else b"other"))
+        text = SECRET if token == "ann" else "other"
+        is_query = gateway.arrived().program.query is not None
+        gateway.answer(
+            Outcome(Verdict.OK, query=QueryResult(prefix=text)) if is_query else returned(text.encode())
+        )
     response, content = gateway.result(pending)
     return response.code, content
 

@@ -103,6 +103,12 @@ class Assignments:
         if state is None and self._too_much(frame):
             self.delivery.refuse(connection.node, job, self._overloaded(frame.job.needs))
             return
+        worker = None
+        if state is None and frame.job.program.query is not None:
+            jobs_wait = self._job_table.waiting() > 0
+            if (worker := self._workers.find_for_query(job, frame.job.needs, jobs_wait=jobs_wait)) is None:
+                self.delivery.refuse(connection.node, job, self._explain_dropped(frame.job.needs))
+                return
         self._job_table.reopen(job)
         patience, deadline = now + frame.queue_s, now + frame.remaining_s
         request = JobRequest(
@@ -118,6 +124,9 @@ class Assignments:
         self._timers.clear(("orphan", job, 0))
         self._timers.clear(("forget", job, 0))
         self._timers.set(("deadline", job, 0), request.deadline)
+        if worker is not None:
+            self._send_to(worker, job, now)
+            return
         if state.outcome is not None:
             self.delivery.tell(job, connection.channel)
         elif not state.workers:
@@ -280,8 +289,9 @@ class Assignments:
         if attempt.cancelled:
             return
         self.counters.returned += 1
-        self._workers.pause(worker, paused=True)
-        self._timers.set(("pause", "", worker.node), now + PAUSE_S)
+        if not attempt.is_query:
+            self._workers.pause(worker, paused=True)
+            self._timers.set(("pause", "", worker.node), now + PAUSE_S)
         self._out.log(f"job {key.job[:8]} handed back by node {worker.node}", Level.VERBOSE)
         del self._job_table.jobs[key.job].workers[worker.node]
         self.requeue(key.job, now)
@@ -296,6 +306,9 @@ class Assignments:
             self._job_table.forget(job)
         elif state.request.deadline <= now:
             self._expire(job, now)
+        elif state.request.job.program.query is not None:
+            self.delivery.refuse(state.request.gateway, job, self._explain_dropped(state.request.job.needs))
+            self._forget(job)
         else:
             state.request.queue_until = now + self._settings.queue_timeout_s
             self._timers.set(("queue", job, 0), state.request.queue_until)
@@ -318,22 +331,28 @@ class Assignments:
                 continue
             queue.take(job)
             self._timers.clear(("queue", job, 0))
-            state.attempt += 1
-            state.workers[worker.node] = None
-            state.given_to.add(worker.node)
-            key = AttemptKey(job, self._epoch, state.attempt)
-            self._workers.put(worker, job, Attempt(key, since=now))
-            worker.given += 1
-            self._note_location(job, now)
-            self.counters.assigned += 1
-            remaining = max(0.0, state.request.deadline - now)
-            self._out.send(worker.channel, Assign(self._epoch, state.attempt, state.request.job, remaining))
-            if (ping := self._workers.sent(worker, state.request.size)) is not None:
-                self._out.send(worker.channel, ping)
-            if state.request.job.progress:
-                self.delivery.progressed(worker, Progress(worker.attempts[job].key))
-            attempt = f"attempt {state.attempt}, epoch {self._epoch}"
-            self._out.log(f"job {job[:8]} assigned to node {worker.node}, {attempt}", Level.VERBOSE)
+            self._send_to(worker, job, now)
+
+    def _send_to(self, worker: Worker, job: str, now: float) -> None:
+        state = self._job_table.jobs[job]
+        assert state.request is not None
+        is_query = state.request.job.program.query is not None
+        state.attempt += 1
+        state.workers[worker.node] = None
+        state.given_to.add(worker.node)
+        key = AttemptKey(job, self._epoch, state.attempt)
+        self._workers.put(worker, job, Attempt(key, since=None if is_query else now, is_query=is_query))
+        worker.given += not is_query
+        self._note_location(job, now)
+        self.counters.assigned += 1
+        remaining = max(0.0, state.request.deadline - now)
+        self._out.send(worker.channel, Assign(self._epoch, state.attempt, state.request.job, remaining))
+        if (ping := self._workers.sent(worker, state.request.size)) is not None:
+            self._out.send(worker.channel, ping)
+        if state.request.job.progress:
+            self.delivery.progressed(worker, Progress(worker.attempts[job].key))
+        attempt = f"attempt {state.attempt}, epoch {self._epoch}"
+        self._out.log(f"job {job[:8]} assigned to node {worker.node}, {attempt}", Level.VERBOSE)
 
     def _note_location(self, job: str, now: float) -> None:
         """Schedule notifying the job's gateway of which worker has it."""
@@ -384,6 +403,12 @@ class Assignments:
             text = self._missing(needs)
         self.delivery.refuse(state.request.gateway, job, Refusal(reason, text, self._retry_after(needs)))
         self._forget(job)
+
+    def _explain_dropped(self, needs: Features) -> Refusal:
+        """Return the refusal of a query, which never waits in the queue (Q2)."""
+        if self._workers.slots() and not self._workers.pools(needs):
+            return Refusal(Reason.NO_WORKER, self._missing(needs), RETRY_MAX_S)
+        return Refusal(Reason.OVERLOADED, "no worker has capacity for editors now: try again later")
 
     def _missing(self, needs: Features) -> str:
         """Say what no worker has that a job needs."""

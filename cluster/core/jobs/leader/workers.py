@@ -20,6 +20,11 @@ from cluster.wire.jobs import Features
 from cluster.wire.messages import AttemptKey, Hello, Ping, Slots
 from cluster.wire.runtimes import NO_OFFER, Offer, capabilities, is_of_host
 
+QUERIES_PREFERRED = 2
+"""Queries at one worker from which on the next worker gets some, and so starts a compiler for them (Q2)."""
+QUERIES_MAX = 8
+"""Queries at one worker from which on further ones are refused."""
+
 
 @attrs.define
 class Attempt:
@@ -31,6 +36,7 @@ class Attempt:
         finished: the job is finished there and its stored result is under way; it holds no slot.
         since: when this leader gave it to the worker; None when it was reported.
         parked: an interactive run that waits for input; it holds no slot (D6).
+        is_query: a query; it holds no slot (Q2).
     """
 
     key: AttemptKey
@@ -38,11 +44,12 @@ class Attempt:
     finished: bool = False
     since: float | None = None
     parked: bool = False
+    is_query: bool = False
 
     @property
     def holds_slot(self) -> bool:
         """Whether it counts against the slots of its worker."""
-        return not self.finished and not self.parked
+        return not (self.finished or self.parked or self.is_query)
 
 
 @attrs.define
@@ -354,6 +361,23 @@ class Workers:
     def _is_available(self, worker: Worker, needs: Features) -> bool:
         is_out = worker.draining or worker.paused or worker.node in self._suspects
         return bool(worker.slots) and not is_out and worker.pool.suits(needs)
+
+    def find_for_query(self, job: str, needs: Features, *, jobs_wait: bool) -> Worker | None:
+        """Return the worker for a query: always the first ones, so that the others start no compiler (Q2).
+
+        While jobs wait, only workers with a free slot count.
+        """
+        best, fewest = None, QUERIES_MAX
+        for worker in map(self._workers.__getitem__, self._order):
+            takes = worker.ready() if jobs_wait else worker.window.open
+            if not takes or job in worker.attempts or not self._is_available(worker, needs):
+                continue
+            queries = sum(attempt.is_query for attempt in worker.attempts.values())
+            if queries < fewest:
+                best, fewest = worker, queries
+            if fewest < QUERIES_PREFERRED:
+                break
+        return best
 
     def any_ready(self, needs: Features = ()) -> bool:
         """Whether any worker can take a job with these needs."""

@@ -65,6 +65,7 @@ class Run:
         cancelled: its result is wanted no longer.
         expired: it was stopped at its deadline.
         interactive: its client sends input while it runs.
+        is_query: it needs no slot (Q2).
     """
 
     key: AttemptKey
@@ -76,6 +77,7 @@ class Run:
     cancelled: bool = False
     expired: bool = False
     interactive: bool = False
+    is_query: bool = False
 
 
 @attrs.frozen
@@ -87,7 +89,7 @@ class ExecutorSnapshot:
         returned: jobs handed back unrun.
         dropped: stored results that were dropped because of the limits of W5.
         strays: ends of runs that are unknown here.
-        parked: those of `running` that hold no slot (D6).
+        parked: those of `running` that hold no slot (D6, Q2).
     """
 
     slots: int
@@ -329,7 +331,7 @@ class Executor:
             returned=self._returned,
             dropped=self._results.dropped,
             strays=self._strays,
-            parked=len(self._parked) + len(self._suspended),
+            parked=len(self._runs) - self._busy(),
         )
 
     def validate(self) -> None:
@@ -385,7 +387,9 @@ class Executor:
             return (SendFrame(channel, Finished(result.key, result.outcome)),)
         # The leader may not have heard yet that a JDK or a library is gone.
         able = self._has.issuperset(frame.job.needs)
-        if key in self._seen or self._draining or self._busy() >= self._slots or not able:
+        is_query = frame.job.program.query is not None
+        is_full = not self._slots if is_query else self._busy() >= self._slots
+        if key in self._seen or self._draining or is_full or not able:
             return self._hand_back(channel, key)
         self._seen[key] = None
         if len(self._seen) > SEEN_MAX:
@@ -393,6 +397,7 @@ class Executor:
         left = time_to_run(frame.remaining_s)
         self._runs[key.job] = Run(key, key, now + left, len(frame.job.program.inputs), token=None)
         self._runs[key.job].interactive = frame.job.interactive
+        self._runs[key.job].is_query = is_query
         self._timers.set(key.job, now + left)
         return (
             self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}"),
@@ -433,7 +438,8 @@ class Executor:
     # --- slots -------------------------------------------------------------------------------------
 
     def _busy(self) -> int:
-        return len(self._runs) - len(self._parked) - len(self._suspended)
+        programs = sum(not run.is_query for run in self._runs.values())
+        return programs - len(self._parked) - len(self._suspended)
 
     def _note_slot(self, job: str, use: SlotUse | None) -> Effects:
         """Note a run's need for a slot, or its end (None), and resume the runs that now have one (D6)."""

@@ -1,0 +1,122 @@
+"""`POST /v1/diagnostics` and `POST /v1/completions`: the compiler's help for editors."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from http import HTTPStatus
+
+import msgspec
+
+from twisted.web.server import Request
+
+from cluster.api.assist import (
+    BODY_BYTES_MAX,
+    COMPLETIONS,
+    DIAGNOSTICS,
+    Completion,
+    CompletionsRequest,
+    CompletionsResponse,
+    DiagnosticsRequest,
+    DiagnosticsResponse,
+    SourceDiagnostic,
+)
+from cluster.core.shared.quota import Quota
+from cluster.errors import Unavailable
+from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.auth.tokens_and_rate_limits import bearer
+from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.parsing.assist_request import match_name, parse_query
+from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.problems import HttpProblem, Reply, encode_reply, invalid, problem_reply
+from cluster.gateway.routes.dependencies import RouteDependencies
+from cluster.gateway.routes.endpoint import RETRY_S, Endpoint, within_quota
+from cluster.gateway.server.requests import body_of, caller_of
+from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.queries import QueryResult
+
+PENDING_MAX = 64
+"""Queries that wait for a response at one gateway."""
+QUEUE_S = 1.0
+"""Time for which a query waits for a leader."""
+RUN_S = 10.0
+"""Time for which a query waits for its worker, which may have to start a compiler first."""
+BYTES_PER_QUERY = 32 * 1024
+"""A request counts towards the rate once more for each this many bytes, as larger projects cost more."""
+
+
+class AssistRoutes:
+    """The endpoints for editors; there are none if `gateway.assist_rate` is 0."""
+
+    def __init__(self, dependencies: RouteDependencies) -> None:
+        self._dependencies = dependencies
+        self._pending = Quota(PENDING_MAX)
+
+    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
+        """Return each endpoint with its path and method."""
+        if not self._dependencies.settings.assist_rate:
+            return ()
+        return ((DIAGNOSTICS, "POST", self.diagnostics), (COMPLETIONS, "POST", self.completions))
+
+    def guarded_routes(self) -> Iterable[GuardedRoute]:
+        """Return the paths whose token and rate are checked before the body is read."""
+        return (
+            GuardedRoute(path, bearer, lambda problem: problem_reply(problem, plain=False), is_query=True)
+            for path, _method, _endpoint in self.endpoints()
+        )
+
+    async def diagnostics(self, request: Request) -> Reply:
+        """Return the errors and warnings that a run of the project would give."""
+        asked, result = await self._query(request, DiagnosticsRequest)
+        names = list(asked.files)
+        found = tuple(
+            SourceDiagnostic(**msgspec.structs.asdict(each) | {"file": match_name(each.file, names) or ""})
+            for each in result.diagnostics
+        )
+        return encode_reply(DiagnosticsResponse(found, result.truncated))
+
+    async def completions(self, request: Request) -> Reply:
+        """Return the names that may stand at the cursor."""
+        _asked, result = await self._query(request, CompletionsRequest)
+        found = tuple(
+            Completion(each.name, each.kind, each.detail, each.imported or None)
+            for each in result.completions
+        )
+        return encode_reply(CompletionsResponse(result.prefix, found, result.truncated))
+
+    async def _query(
+        self, request: Request, schema: type[DiagnosticsRequest]
+    ) -> tuple[DiagnosticsRequest, QueryResult]:
+        gateway = self._dependencies
+        is_counted = getattr(request, "caller", None) is not None  # by `EarlyCheck`, if there is a body
+        caller = caller_of(request, gateway.access)
+        if not is_counted:
+            gateway.access.spend_query(caller)
+        body = body_of(request)
+        gateway.access.charge_queries(caller, len(body) // BYTES_PER_QUERY)
+        if len(body) > BODY_BYTES_MAX:
+            text = f"the request has {len(body)} bytes: at most {BODY_BYTES_MAX} are allowed here"
+            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        if gateway.requests.pending > gateway.settings.pending_max // 2:
+            raise Unavailable("this gateway is busy with programs: try again later", RETRY_S)
+        encoding = request.getHeader("Content-Encoding")
+        asked = decode_json(json_of(body, request.getHeader("Content-Type"), encoding), schema)
+        program = parse_query(asked, gateway.limits, gateway.limits_max, gateway.settings.source_bytes)
+        options = SubmitOptions(
+            read_cache=False, write_cache=False, tenant=caller.name or "", queue_s=QUEUE_S, run_s=RUN_S
+        )
+        with within_quota(self._pending, gateway.holder(request), "requests for diagnostics or completions"):
+            response = await gateway.requests.submit(program, options)
+        return asked, _unwrap(response.result)
+
+
+def _unwrap(result: Outcome | Refusal) -> QueryResult:
+    """Return a query's result, or raise 422 if a retry would fail too, else 503."""
+    if isinstance(result, Refusal):
+        if result.reason is Reason.UNSUPPORTED:
+            raise invalid(f"$.{result.option}" if result.option else "$", result.message)
+        raise Unavailable(result.message, max(result.retry_after_s, RETRY_S))
+    if result.query is not None:
+        return result.query
+    if result.verdict is Verdict.COMPILE_ERROR:
+        raise invalid("$.files", result.message)
+    raise Unavailable("no worker could analyze the sources in time: try again later", RETRY_S)

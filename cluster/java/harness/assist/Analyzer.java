@@ -1,0 +1,217 @@
+package javacluster.internal;
+
+import com.sun.source.util.JavacTask;
+import com.sun.tools.javac.api.JavacTaskPool;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import javax.tools.DiagnosticListener;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.ToolProvider;
+
+/**
+ * Answers an editor's queries for diagnostics and completions; it never runs any of the sources.
+ *
+ * <p>A request is the index of the cursor's source (negative for diagnostics), the cursor's offset, and a request as
+ * for {@link Compiler}. The response is four bytes of length and JSON ({@code cluster.wire.queries.QueryResult}).
+ *
+ * <p>Each query gets a javac context that has seen no other query and is discarded afterwards. The next one is
+ * prepared with {@link #PRIMER} while no request waits.
+ */
+public final class Analyzer {
+    private static final long STACK_BYTES = 4L << 20;
+    private static final int BROKEN = 4;
+
+    /** Combinations of options and kind of query for which a context is prepared; each takes about 10 MB. */
+    private static final int CONFIGURATIONS_MAX = 6;
+
+    /** Completion needs types despite syntax errors, and the names of parameters. */
+    private static final List<String> COMPLETION_FLAGS = List.of("-XDshould-stop.ifError=ATTR", "-parameters");
+
+    /** Makes javac read the classes that most programs use. Its class has a name that no source is likely to use. */
+    private static final String PRIMER = """
+            import java.util.*;
+            class $Primer {
+                public static void main(String[] args) throws Exception {
+                    List<Integer> list = new ArrayList<Integer>();
+                    Map<String, Double> map = new HashMap<String, Double>();
+                    for (int each : list) {
+                        map.put(new Scanner(System.in).next().trim(), Math.abs(each + 0.5));
+                    }
+                    System.out.println(new StringBuilder().append(map) + "" + args.length);
+                }
+            }
+            """;
+
+    private final JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
+    private final ClassIndex index;
+
+    /** The most recently used one is last. */
+    private final Map<Key, Configuration> configurations = new LinkedHashMap<>(8, 0.75f, true);
+
+    private record Key(Options options, boolean completes) {}
+
+    private Analyzer(ClassIndex index) {
+        this.index = index;
+    }
+
+    /** @param libraries see {@link ClassIndex#ClassIndex} */
+    public static void main(String[] libraries) {
+        new Thread(null, () -> serve(List.of(libraries)), "analyzer", STACK_BYTES).start();
+    }
+
+    private static void serve(List<String> libraries) {
+        var in = new DataInputStream(new BufferedInputStream(new FileInputStream(FileDescriptor.in)));
+        var out = new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
+        try {
+            Libraries.prepare();
+            Analyzer analyzer = new Analyzer(new ClassIndex(libraries));
+            out.writeInt(0); // ready
+            out.flush();
+            while (true) {
+                int file = in.readInt();
+                int offset = in.readInt();
+                byte[] response = analyzer.respond(file, offset, in.readNBytes(in.readInt()));
+                out.writeInt(response.length);
+                out.write(response);
+                out.flush();
+                while (in.available() == 0 && analyzer.prepareOne()) {
+                    // a request may arrive between two contexts
+                }
+            }
+        } catch (EOFException end) {
+            return;
+        } catch (Throwable broken) {
+            broken.printStackTrace();
+            Runtime.getRuntime().halt(BROKEN);
+        }
+    }
+
+    private byte[] respond(int file, int offset, byte[] request) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(request));
+        in.readInt(); // the compiler's request number
+        Options options = Options.read(in);
+        in.readInt(); // the number of the unit tests' own sources
+        List<Source> sources = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            sources.add(new Source(Compiler.text(in), Compiler.text(in)));
+        }
+        Configuration configuration = configure(new Key(options, file >= 0));
+        Map<String, Object> result;
+        try {
+            result = file < 0 ? diagnose(configuration, sources) : complete(configuration, sources, file, offset);
+        } catch (Warm.Refused refused) {
+            configurations.remove(configuration.key).files.release();
+            result = file < 0 ? DiagnosticReport.refuse(refused.getMessage()) : Map.of();
+        } catch (RuntimeException | AssertionError | StackOverflowError | OutOfMemoryError crash) {
+            result = Map.of("crashed", true);
+        }
+        return Json.encode(result).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private Map<String, Object> diagnose(Configuration configuration, List<Source> sources) {
+        DiagnosticReport report = new DiagnosticReport(index);
+        return configuration.runOnce(sources, report, report::compile);
+    }
+
+    private Map<String, Object> complete(Configuration configuration, List<Source> sources, int file, int offset) {
+        Cursor cursor = new Cursor(sources.get(file), offset);
+        if (cursor.isInNumber()) {
+            return Map.of("prefix", cursor.prefix);
+        }
+        Source marked = cursor.mark(javac, configuration.files, configuration.key.options);
+        sources.set(file, marked);
+        return configuration.runOnce(
+                sources, diagnostic -> {}, task -> new Completer(task, index, cursor.prefix).complete(marked));
+    }
+
+    private Configuration configure(Key key) throws IOException {
+        Configuration found = configurations.get(key);
+        if (found == null) {
+            if (configurations.size() == CONFIGURATIONS_MAX) {
+                configurations.remove(configurations.keySet().iterator().next()).files.release();
+            }
+            found = new Configuration(key);
+            configurations.put(key, found);
+        }
+        return found;
+    }
+
+    /** Prepares a context that is missing; returns whether there was one. */
+    private boolean prepareOne() {
+        for (Configuration configuration : configurations.values()) {
+            if (configuration.prepared == null) {
+                configuration.prepare();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The flags and files of queries with the same key, and the context for the next of them. */
+    private final class Configuration {
+        private final Key key;
+        private final VisibleFiles files;
+        private final List<String> flags;
+        private JavacTaskPool prepared;
+
+        Configuration(Key key) throws IOException {
+            this.key = key;
+            files = new VisibleFiles(javac, key.options.libraries());
+            flags = key.options.flags(javac);
+            if (key.completes) {
+                flags.addAll(COMPLETION_FLAGS);
+            }
+        }
+
+        void prepare() {
+            prepared = new JavacTaskPool(1);
+            run(prepared, List.of(new Source("", PRIMER)), diagnostic -> {}, JavacTask::call);
+        }
+
+        <T> T runOnce(List<Source> sources, DiagnosticListener<JavaFileObject> listener, Function<JavacTask, T> work) {
+            JavacTaskPool pool = prepared == null ? new JavacTaskPool(1) : prepared;
+            prepared = null;
+            return run(pool, sources, listener, work);
+        }
+
+        /** @throws Warm.Refused if javac does not take the flags */
+        private <T> T run(
+                JavacTaskPool pool,
+                List<Source> sources,
+                DiagnosticListener<JavaFileObject> listener,
+                Function<JavacTask, T> work) {
+            List<T> result = new ArrayList<>();
+            boolean[] started = {false};
+            try {
+                pool.getTask(Writer.nullWriter(), files, listener, flags, null, sources, task -> {
+                    started[0] = true;
+                    return result.add(work.apply(task));
+                });
+            } catch (RuntimeException | AssertionError failure) {
+                if (!started[0] && failure instanceof IllegalArgumentException) {
+                    throw new Warm.Refused(failure.getMessage());
+                }
+                if (result.isEmpty()) { // else only the pool's cleanup failed, on trees with errors
+                    throw failure;
+                }
+            }
+            return result.get(0);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+"""Queries take no slot, never wait in the queue, and are dropped before any job (Q1, Q2)."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from cluster.config import WorkSettings
+from cluster.core.effects import StartRun
+from cluster.core.jobs.leader.scheduler import Scheduler
+from cluster.core.jobs.leader.workers import QUERIES_MAX, QUERIES_PREFERRED
+from cluster.core.jobs.worker.executor import Executor
+from cluster.ids import NodeId, Role
+from cluster.wire.features import FEATURES, QUERIES, needs_of
+from cluster.wire.jobs import Job, Reason
+from cluster.wire.messages import Assign, AttemptKey, Refused, Returned, Submit
+from cluster.wire.queries import Query
+from tests.support.work import (
+    BOOT,
+    EPOCH,
+    GATEWAY,
+    GATEWAY_CHANNEL,
+    LEADER,
+    assigned,
+    durable_state,
+    frames,
+    hello,
+    job,
+    program,
+    submit,
+    welcome_gateway,
+)
+
+
+def query(name):
+    asked = replace(program(), query=Query())
+    return Submit(Job(name, GATEWAY, asked, needs=needs_of(asked)), False, 0, 1.0, 10.0)
+
+
+def leading(*features):
+    """Return a leader with workers 1, 2 and so on, which have one slot each and these features."""
+    scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
+    for node, has in enumerate(features, 1):
+        scheduler.hello(10 * node, NodeId(node), Role.WORKER, replace(hello(node), features=has), 0.0)
+    welcome_gateway(scheduler)
+    return scheduler
+
+
+def send(scheduler, frame, channel=GATEWAY_CHANNEL):
+    steps = scheduler.receive(channel, frame, 0.0)
+    scheduler.validate()
+    return steps
+
+
+def test_q2_a_query_neither_takes_nor_needs_a_slot():
+    scheduler = leading(FEATURES)
+    for frame in (query("before"), submit("run"), query("beside")):
+        assert assigned(send(scheduler, frame)) == [(10, frame.job.id)]
+
+
+def test_q2_queries_are_dropped_while_a_job_waits():
+    scheduler = leading(FEATURES)
+    send(scheduler, submit("runs"))
+    send(scheduler, submit("waits"))
+    assert frames(send(scheduler, query("q")), Refused)[0].refusal.reason is Reason.OVERLOADED
+    assert scheduler.queued == 1
+
+
+def test_q2_queries_stay_with_the_first_worker_and_are_bounded():
+    scheduler = leading(FEATURES, FEATURES)
+    channels = [assigned(send(scheduler, query(str(n))))[0][0] for n in range(2 * QUERIES_MAX)]
+    assert channels[: QUERIES_PREFERRED + 1] == [10] * QUERIES_PREFERRED + [20]
+    assert channels.count(10) == QUERIES_MAX
+    assert frames(send(scheduler, query("more")), Refused)
+
+
+def test_q2_a_query_that_loses_its_worker_is_dropped_and_delays_no_job():
+    scheduler = leading(FEATURES)
+    send(scheduler, query("returned"))
+    send(scheduler, query("lost"))
+    assert frames(send(scheduler, Returned(AttemptKey("returned", EPOCH, 1)), 10), Refused)
+    assert assigned(send(scheduler, submit("run"))) == [(10, "run")]
+    assert [each.job for each in frames(scheduler.channel_closed(10, "gone", 0.0), Refused)] == ["lost"]
+    scheduler.validate()
+
+
+def test_q1_only_workers_with_the_feature_get_queries():
+    old = tuple(name for name in FEATURES if name != QUERIES)
+    assert assigned(send(leading(old, FEATURES), query("q"))) == [(20, "q")]
+    assert "update the workers" in frames(send(leading(old), query("q")), Refused)[0].refusal.message
+
+
+def test_q2_a_worker_counts_no_slot_for_a_query():
+    executor = Executor(WorkSettings(), NodeId(1), durable_state(EPOCH, LEADER))
+    executor.capacity(1, 0.0)
+    for each in (query("before").job, job("run"), query("beside").job):
+        steps = executor.receive(7, LEADER, BOOT, Assign(EPOCH, 1, each, 10.0), 0.0)
+        assert any(isinstance(step, StartRun) for step in steps)
+    assert executor.load() == (1, 1)
+    executor.validate()

@@ -1,0 +1,90 @@
+"""The analyzer's process starts on first use, and is bounded in time (Q3)."""
+
+from __future__ import annotations
+
+import pytest
+
+from twisted.internet.defer import Deferred
+from twisted.internet.task import Clock
+
+from cluster.java.assist import analyzer as limits
+from cluster.java.assist.analyzer import Analyzer
+from cluster.java.sandbox.sandbox import STDOUT
+from cluster.java.vm.process import Ending
+from cluster.wire.jobs import Program, Source, Verdict
+from cluster.wire.queries import Query
+from tests.support.deferreds import success_result_of
+
+QUERY = Program((Source("A.java", "class A { }"),), query=Query())
+
+
+class FakeJvm:
+    complaint = ""
+
+    def __init__(self):
+        self.ended, self.requests = Deferred(), []
+
+    def write(self, _descriptor, data):
+        self.requests.append(data)
+
+    def respond(self, payload=b"{}"):
+        self.on_data(STDOUT, len(payload).to_bytes(4, "big") + payload)
+
+    def kill(self):
+        self.ended.callback(Ending(None, 9))
+
+
+@pytest.fixture
+def world():
+    clock, jvms = Clock(), []
+    return Analyzer(clock, lambda: jvms.append(FakeJvm()) or jvms[-1]), clock, jvms
+
+
+def test_the_process_runs_only_while_it_is_used(world):
+    analyzer, clock, jvms = world
+    assert jvms == []
+    result = analyzer.analyze(QUERY)
+    jvms[0].respond(b"")
+    jvms[0].respond()
+    assert success_result_of(result).verdict is Verdict.OK
+    clock.advance(limits.IDLE_S)
+    assert (analyzer.is_running, clock.getDelayedCalls()) == (False, [])
+
+
+@pytest.mark.parametrize("fail", ["timeout", "garbage"])
+def test_a_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, fail):
+    analyzer, clock, jvms = world
+    first, second = analyzer.analyze(QUERY), analyzer.analyze(QUERY)
+    jvms[0].respond(b"")
+    if fail == "timeout":
+        clock.advance(limits.QUERY_S)
+    else:
+        jvms[0].respond(b"{")
+    assert success_result_of(first).verdict is Verdict.COMPILE_ERROR
+    jvms[1].respond(b"")
+    jvms[1].respond()
+    assert success_result_of(second).verdict is Verdict.OK
+
+
+def test_the_response_to_a_cancelled_query_goes_to_no_other(world):
+    analyzer, _clock, jvms = world
+    running, waiting, kept = (analyzer.analyze(QUERY) for _ in range(3))
+    jvms[0].respond(b"")
+    running.cancel()
+    waiting.cancel()
+    jvms[0].respond(b'{"prefix": "cancelled"}')
+    jvms[0].respond(b'{"prefix": "kept"}')
+    assert success_result_of(running).verdict is Verdict.CANCELLED
+    assert (success_result_of(kept).query.prefix, len(jvms[0].requests)) == ("kept", 2)
+
+
+def test_a_failed_start_drops_queries_for_a_while(world):
+    analyzer, clock, jvms = world
+    first = analyzer.analyze(QUERY)
+    clock.advance(limits.START_S)
+    for result in (first, analyzer.analyze(QUERY)):
+        assert success_result_of(result).verdict is Verdict.CANCELLED
+    clock.advance(limits.BACKOFF_S)
+    waiting = analyzer.analyze(QUERY)
+    success_result_of(analyzer.stop())
+    assert (success_result_of(waiting).verdict, len(jvms)) == (Verdict.CANCELLED, 2)
