@@ -1,0 +1,133 @@
+"""Measures diagnostics and completion for a file of 100 lines, in turn with hello-world runs."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import secrets
+import time
+from collections.abc import Callable
+
+import msgspec
+
+from cluster.api.assist import COMPLETIONS, DIAGNOSTICS
+from cluster.errors import ClusterError
+from cluster.tools import http_client
+from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench.java import PAUSE_S
+from cluster.tools.bench.temporary import temporary_cluster
+
+TARGET = 2.0
+"""Highest ratio of a request's median time to that of a hello-world run."""
+TIMEOUT_S = 60.0
+WARM_UP_ROUNDS = 20
+RUN = "hello-world run"
+
+_HELLO = 'public class Hello { public static void main(String[] a) { System.out.print("TAG"); } }'
+_METHOD = """
+    static double average#(List<Integer> marks, Map<String, Integer> counts) {
+        int sum = 0;
+        for (int mark : marks) {
+            sum += Math.max(mark, #);
+            counts.merge(String.format("mark %d", mark), 1, Integer::sum);
+        }
+        System.out.println("passed: " + marks.stream().filter(mark -> mark > #).count());
+        return marks.isEmpty() ? 0 : (double) sum / marks.size();
+    }
+"""
+_MAIN = """
+    public static void main(String[] args) {
+        Scanner in = new Scanner(System.in);
+        List<Integer> marks = new ArrayList<>(List.of(in.nextInt(), "TAG".length()));
+        LINE
+    }
+}
+"""
+SOURCE = "import java.util.*;\n\npublic class Marks {\n" + "".join(
+    [*(_METHOD.replace("#", str(number)) for number in range(9)), _MAIN]
+)
+_LINE = SOURCE[: SOURCE.index("LINE")].count("\n") + 1
+_INDENT = 8
+
+
+class AssistReport(msgspec.Struct, frozen=True):
+    """Times by kind of request, and the load average before and after them."""
+
+    machine: str
+    load: tuple[float, float]
+    times: dict[str, Percentiles]
+
+    def compute_ratio(self, kind: str) -> float:
+        """Return the median time of a kind of request, in hello-world runs."""
+        return self.times[kind].p50_ms / self.times[RUN].p50_ms
+
+
+def measure(rounds: int, base_port: int, log: Callable[[str], None]) -> AssistReport:
+    """Make a cluster, measure with it, and remove it.
+
+    Raises:
+        ClusterError: the cluster did not start, or a response was wrong.
+    """
+    log(f"diagnostics and completion beside hello-world runs, {rounds} times")
+    with temporary_cluster(base_port) as cluster:
+        time_requests(cluster.gateway_url, WARM_UP_ROUNDS)
+        time.sleep(SETTLE_S)
+        before = os.getloadavg()[0]
+        times = time_requests(cluster.gateway_url, rounds)
+        return AssistReport(machine(), (before, os.getloadavg()[0]), times)
+
+
+def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
+    """Send each kind of request in turn, with sources that differ each time.
+
+    Raises:
+        ClusterError: a response was wrong.
+    """
+    seconds: dict[str, list[float]] = {}
+    address = http_client.parse_address(gateway)
+    with contextlib.closing(http_client.Connection(address, TIMEOUT_S)) as connection:
+        for _ in range(rounds):
+            for kind, (path, request, expected) in _build_requests(secrets.token_hex(8)).items():
+                time.sleep(PAUSE_S)
+                began = time.perf_counter()
+                connection.send_json(path, request)
+                response = connection.receive()
+                seconds.setdefault(kind, []).append(time.perf_counter() - began)
+                if response.status != http_client.OK or expected not in response.text:
+                    raise ClusterError(f"wrong response to {kind}: {response.status} {response.text[:300]}")
+    return {kind: Percentiles.of(each) for kind, each in seconds.items()}
+
+
+def _build_requests(tag: str) -> dict[str, tuple[str, object, str]]:
+    """Return path, body and a part of the right response for each kind of request."""
+
+    def project(line: str) -> dict[str, object]:
+        return {"files": {"Marks.java": SOURCE.replace("TAG", tag).replace("LINE", line)}}
+
+    def cursor(line: str) -> dict[str, object]:
+        return project(line) | {"file": "Marks.java", "line": _LINE, "column": _INDENT + len(line) + 1}
+
+    return {
+        RUN: ("/v1/run", {"source": _HELLO.replace("TAG", tag)}, f'"stdout":{json.dumps(tag)}'),
+        "diagnostics, no error": (DIAGNOSTICS, project("marks.clear();"), '"diagnostics":[]'),
+        "diagnostics, missing import": (DIAGNOSTICS, project("LocalDate day;"), "java.time.LocalDate"),
+        "completion of a member": (COMPLETIONS, cursor("marks."), '"isEmpty"'),
+        "completion of a name": (COMPLETIONS, cursor("Lo"), "java.time.LocalDate"),
+    }
+
+
+def format_page(report: AssistReport) -> str:
+    """Format the report as a Markdown page."""
+    rows = (
+        (kind, f"{times.p50_ms:.0f}", f"{times.p90_ms:.0f}", f"{report.compute_ratio(kind):.2f}")
+        for kind, times in report.times.items()
+    )
+    return markdown.page(
+        "Diagnostics and completion",
+        f"Times over HTTP for a file of {len(SOURCE.splitlines())} lines, with pauses of {1000 * PAUSE_S:.0f} ms. "
+        f"All sources are different. The target is a ratio of at most {TARGET:g}.",
+        "Command: `javacluster bench --part assist`",
+        markdown.machine_line(report.machine, report.load),
+        markdown.table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),
+    )
