@@ -87,6 +87,7 @@ nav:
       - JUnit tests: http/unit-tests.md
       - Libraries and jars: http/libraries.md
       - Interactive programs: http/interactive.md
+      - Diagnostics and completion: http/editors.md
       - Asynchronous jobs: http/jobs.md
       - Uploaded files: http/files.md
       - Returned files: http/returned-files.md

@@ -11,6 +11,7 @@ import msgspec
 
 from cluster.local.cluster import PEERS_MAX
 from cluster.tools.bench import (
+    assist,
     calls,
     compute,
     dialogues,
@@ -31,6 +32,7 @@ EXIT_GROWN = 1
 
 JAVA, JDKS, COMPUTE, TESTS = "java", "jdks", "compute", "tests"
 CALLS, DIALOGUES, SURVIVAL, FAILOVER = "calls", "dialogues", "survival", "failover"
+ASSIST = "assist"
 
 
 def _log(text: str) -> None:
@@ -41,14 +43,14 @@ def _log(text: str) -> None:
 @click.option(
     "--part",
     "parts",
-    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, CALLS, DIALOGUES, SURVIVAL, FAILOVER]),
+    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, ASSIST, CALLS, DIALOGUES, SURVIVAL, FAILOVER]),
     multiple=True,
     help="Measure only this part. java: programs beside plain java. jdks: JDKs and libraries. "
     "compute: CPU-bound programs and large input beside plain java. tests: unit "
     "tests beside JUnit's console, and fifty inputs beside plain java. calls: a thousand calls at the same "
     "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "
-    "loss, many times.  "
-    "[default: all but failover]",
+    "loss, many times. assist: diagnostics and completion beside hello-world runs.  "
+    "[default: all but assist and failover]",
 )
 @click.option(
     "--programs",
@@ -145,6 +147,9 @@ def bench(
         spread = submission.measure(base_port, _log)
         results[TESTS] = {**attrs.asdict(tested), "submission": spread}
         publish("unit-tests.md", f"{unit_tests.format_page(tested)}\n{submission.format_line(spread)}.\n")
+    if ASSIST in parts:
+        assisted = results[ASSIST] = assist.measure(programs, base_port, _log)
+        publish("assist.md", assist.format_page(assisted))
     if CALLS in parts or not parts:
         called = results[CALLS] = calls.measure(base_port, _log)
         publish("calls.md", calls.format_page(called))

@@ -40,7 +40,7 @@ def world():
     return Analyzer(clock, lambda: jvms.append(FakeJvm()) or jvms[-1]), clock, jvms
 
 
-def test_the_process_runs_only_while_it_is_used(world):
+def test_q3_the_process_runs_only_while_it_is_used(world):
     analyzer, clock, jvms = world
     assert jvms == []
     result = analyzer.analyze(QUERY)
@@ -52,7 +52,7 @@ def test_the_process_runs_only_while_it_is_used(world):
 
 
 @pytest.mark.parametrize("fail", ["timeout", "garbage"])
-def test_a_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, fail):
+def test_q3_a_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, fail):
     analyzer, clock, jvms = world
     first, second = analyzer.analyze(QUERY), analyzer.analyze(QUERY)
     jvms[0].respond(b"")
