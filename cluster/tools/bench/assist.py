@@ -126,7 +126,8 @@ def format_page(report: AssistReport) -> str:
     return markdown.page(
         "Diagnostics and completion",
         f"Times over HTTP for a file of {len(SOURCE.splitlines())} lines, "
-        f"with pauses of {1000 * PAUSE_S:.0f} ms. All sources are different. The target is a ratio of at most {TARGET:g}.",
+        f"with pauses of {1000 * PAUSE_S:.0f} ms. All sources are different. "
+        f"The target is a ratio of at most {TARGET:g}.",
         "Command: `javacluster bench --part assist`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),
