@@ -34,6 +34,7 @@ def go_back(cluster: Live) -> None:
     file = cluster.directory / f"node-{OLD}" / "node.yml"
     document = yaml.safe_load(file.read_text())
     document["java"] = {"cache_directory": str(source_of().parent / "java")}
+    document.pop("limits_max", None)  # `up` writes it on large hosts, and the first release does not know it
     file.write_text(yaml.safe_dump(document))
 
 
