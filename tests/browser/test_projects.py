@@ -93,6 +93,16 @@ def test_a_file_is_opened_in_its_encoding_or_refused_with_the_line(page: Playgro
     assert page.tabs() == ["Hello.java", "Ünï.java"]
 
 
+def test_a_dropped_file_is_added_and_not_inserted_into_the_open_one(page: Playground):
+    page.script("""const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File(["ann"], "names.txt"));
+        const event = new DragEvent("drop", {dataTransfer, bubbles: true, composed: true, cancelable: true});
+        root.querySelector(".cm-content").dispatchEvent(event)""")
+    page.until(lambda: page.tabs() == ["Hello.java", "names.txt"], "it is added")
+    page.click("Hello.java")
+    assert page.code().startswith("public class Hello {")
+
+
 def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tmp_path, downloads):
     source = """package app; public class App { public static void main(String[] a) throws Exception {
         System.out.print(App.class.getResourceAsStream("/data.bin").read()); } }"""

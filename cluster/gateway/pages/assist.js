@@ -34,10 +34,12 @@ export class Assistant {
         /** @type {{diagnostics: Diagnostic[]} | null} */
         const found = await this.#post("v1/diagnostics", project, {});
         if (revision !== this.#revision) return;
+        if (!found && this.#pausedUntil > Date.now() && attempt < RETRIES) {
+          this.schedule(project, attempt + 1);
+          return;
+        }
         const lenient = namelessSource(project.files);
         this.#report(found?.diagnostics.filter(({ code }) => !lenient || code !== WRONG_FILE_NAME) ?? null);
-        if (!found && this.#pausedUntil > Date.now() && attempt < RETRIES)
-          this.schedule(project, attempt + 1);
       },
       Math.max(DELAY_MS, this.#pausedUntil - Date.now() + 50),
     );

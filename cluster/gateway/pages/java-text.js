@@ -36,10 +36,11 @@ export function publicTypes(text) {
 
 /** Return the file name that suits a source.
  * @param {string} text */
-export function fileNameFor(text) {
+export function fileNameFor(text, fallback = "Main.java") {
   const top = topLevelOf(text);
   const first = MAIN.test(top) ? null : top.match(new RegExp(`\\b${TYPE}`, "u"))?.[1];
-  return `${publicTypes(text)[0] ?? first ?? "Main"}.java`;
+  const name = publicTypes(text)[0] ?? first;
+  return name ? `${name}.java` : fallback;
 }
 
 /** @param {string} text */

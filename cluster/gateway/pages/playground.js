@@ -2,7 +2,7 @@
 
 import { Notice } from "./dialogs.js";
 import { button, el, icon } from "./dom.js";
-import { contentOf, isTest, stemOf } from "./project.js";
+import { contentOf, hasOnlyTests, isTest, stemOf } from "./project.js";
 import { Runner } from "./runner.js";
 import { splitter } from "./splitter.js";
 import { Workspace } from "./workspace.js";
@@ -16,7 +16,7 @@ export class Playground {
   #originals;
   #saveTimer = 0;
   #runButton = button({ id: "run", class: "primary" }, () =>
-    this.runner.running ? this.runner.stop() : this.runner.start("run"),
+    this.runner.running ? this.runner.stop() : this.#run(),
   );
   testButton = button(
     { id: "test", title: "Run the JUnit tests (Ctrl+Shift+Enter)" },
@@ -145,7 +145,7 @@ export class Playground {
     if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.repeat) return;
     event.preventDefault();
     if (event.shiftKey) this.#test();
-    else this.runner.start("run");
+    else this.#run();
   }
 
   #save() {
@@ -155,6 +155,10 @@ export class Playground {
     this.notice.show("The browser can't store this project: it will be lost when you close the page.", {
       error: true,
     });
+  }
+
+  #run() {
+    this.runner.start(hasOnlyTests(this.project) ? "test" : "run");
   }
 
   #test() {

@@ -134,6 +134,21 @@ function splitArguments(text) {
   return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, "$1$2"));
 }
 
+/** Return the class that a file is named after, or else its first one. A compact source has the file's name.
+ * @param {ProjectFile} file */
+function mainClassOf({ name, text }) {
+  const declared = findIdentifier(text, stemOf(name)).length ? name : fileNameFor(text, name);
+  return [packageOf(text), stemOf(declared)].filter(Boolean).join(".");
+}
+
+/** Return whether a project has tests, and no program to start.
+ * @param {Project} project */
+export const hasOnlyTests = ({ files }) =>
+  files.some(isTest) &&
+  !files.some(
+    (file) => isSource(file) && (hasMain(file.text) || findIdentifier(file.text, "run", "\\s*\\(").length),
+  );
+
 /** Return the request for Run. It omits the tests, so that an unfinished one does not block the program.
  * @param {Project} project */
 export function runRequest(project) {
@@ -141,12 +156,10 @@ export function runRequest(project) {
   const files = program.some(isSource) ? program : project.files;
   const mains = files.filter((file) => isSource(file) && hasMain(file.text));
   const chosen = mains.length > 1 && mains.find((file) => file.name === project.active);
-  const mainClass =
-    chosen && [packageOf(chosen.text), stemOf(fileNameFor(chosen.text))].filter(Boolean).join(".");
   return {
     ...fileFields(files),
     ...javaField(project),
-    ...(chosen && { main_class: mainClass === "Main" ? stemOf(chosen.name) : mainClass }),
+    ...(chosen && { main_class: mainClassOf(chosen) }),
     ...(project.stdin && { stdin: project.stdin }),
     args: splitArguments(project.args),
   };

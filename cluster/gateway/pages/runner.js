@@ -34,6 +34,9 @@ export class Runner extends EventTarget {
   /** Whether the program reads its input from the console. */
   #typing = false;
   #inputUnavailable = false;
+  /** By line of output: a loop may print the same stack trace thousands of times.
+   * @type {Map<string, ReturnType<typeof findReference>>} */
+  #references = new Map();
   #console;
   #title = el("b");
   #verdict = el("span", { id: "verdict" });
@@ -55,8 +58,12 @@ export class Runner extends EventTarget {
     this.#gateway = gateway;
     this.#workspace = workspace;
     this.#console = new Console((line) => {
-      const found = findReference(workspace.project.files, line);
-      return found && { from: found.from, to: found.to, open: () => workspace.goTo(found.file, found.line) };
+      if (!this.#references.has(line))
+        this.#references.set(line, findReference(workspace.project.files, line));
+      const found = this.#references.get(line);
+      return found
+        ? { from: found.from, to: found.to, open: () => workspace.goTo(found.file, found.line) }
+        : null;
     });
     const welcome = el(
       "p",
@@ -100,6 +107,7 @@ export class Runner extends EventTarget {
     this.#connection = null;
     this.#showInput(false);
     this.#console.reset();
+    this.#references.clear();
     this.#console.input.value = "";
     this.#report.replaceChildren();
     this.#message.textContent = "";
@@ -141,12 +149,7 @@ export class Runner extends EventTarget {
     if (end?.type === "result") this.#showResult(end.result);
     else if (end) this.#showProblem(end.problem, end.retry_after_s);
     else if (connection.stopped) this.#setStatus("Stopped", "warn");
-    else
-      this.#showProblem({
-        status: 0,
-        title: "No connection",
-        detail: "The server can't be reached, or the connection was lost. Run the program again.",
-      });
+    else this.#showLostConnection();
     this.#console.draw();
     if (end?.type === "result" && end.result.verdict === "compile_error")
       this.#console.element.scrollTop = -1e9;
@@ -244,6 +247,16 @@ export class Runner extends EventTarget {
     const end = text.lastIndexOf("\n") + 1;
     this.#send(text.slice(0, end));
     input.value = text.slice(end);
+  }
+
+  /** A browser does not tell a script whether the server is down or has refused its origin. */
+  #showLostConnection() {
+    const foreign = this.#gateway.url.origin !== location.origin;
+    const advice = foreign
+      ? ` If it never works, the server's gateway.cors_origins may lack ${location.origin}.`
+      : "";
+    const detail = `The server can't be reached, or the connection was lost. Run the program again.${advice}`;
+    this.#showProblem({ status: 0, title: "No connection", detail });
   }
 
   /** @type {(problem: Problem, retryAfter?: number) => void} */
