@@ -88,14 +88,18 @@ def test_a_drawn_image_is_shown_and_other_files_are_downloads(page: Playground, 
 
 @pytest.mark.exhaustive
 def test_output_at_the_limit_adds_few_elements_and_can_be_scrolled(page: Playground, downloads):
-    page.load_main(r'for (int i = 0; ; i++) System.out.println("\033[3" + i % 7 + "m" + i);')
+    page.load_main(
+        "var out = new java.io.PrintStream(new java.io.BufferedOutputStream(System.out));"
+        r'for (int i = 0; ; i++) out.println("\033[3" + i % 7 + "m" + i);'
+    )
     assert page.run() == "Output limit"
     assert page.console().endswith("The output was cut at the limit.\n")
     page.click("Download the output")
     lines = downloads().read_text().splitlines()[:-2]
     assert len(lines) > 50_000
     assert lines == [str(number) for number in range(len(lines))]
-    assert page.script("return root.querySelectorAll('#console *').length") < len(lines) / 3
+    count = "return root.querySelectorAll('#console *').length"
+    page.until(lambda: page.script(count) < 5000, "only the lines near the view are drawn")
     page.script("root.querySelector('#console').scrollTop = -1e9")
     page.until(lambda: page.console().startswith("0\n1\n"), "the beginning is drawn")
 

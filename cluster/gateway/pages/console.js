@@ -1,6 +1,6 @@
 // The console: output in the order of writing, and a field for input at its end.
 //
-// Finished lines are grouped into blocks. A block's elements are made only when it comes into view, so the
+// Finished lines are grouped into blocks. A block has its elements only while it is near the view, so the
 // amount of output does not slow the page down.
 
 import { AnsiParser } from "./ansi.js";
@@ -15,7 +15,10 @@ const BLOCK_SIZE = 8192;
 /** A longer line is broken. */
 const LINE_SIZE = 8192;
 const LINKED_LINE_SIZE = 1000;
+/** Up to this many blocks all stay drawn, so that the browser can select and search them. */
+const BLOCKS_KEPT = 8;
 const DRAW_DELAY_MS = 25;
+const FLOOD_DRAW_DELAY_MS = 250;
 
 /** @param {Span} span */
 function drawSpan({ text, style, open }) {
@@ -84,9 +87,10 @@ export class Console {
   #placed = 0;
   #observer = new IntersectionObserver(
     (entries) => {
-      for (const { target, isIntersecting } of entries) {
-        const block = isIntersecting && this.#blocks.find(({ element }) => element === target);
-        if (block) this.#drawBlock(block);
+      for (const { target, isIntersecting, boundingClientRect } of entries) {
+        const block = this.#blocks.findLast(({ element }) => element === target);
+        if (block && isIntersecting) this.#drawBlock(block);
+        else if (block?.drawn && this.#flooded) this.#eraseBlock(block, `${boundingClientRect.height}px`);
       }
     },
     { root: this.element, rootMargin: "1000px" },
@@ -99,6 +103,10 @@ export class Console {
       if (!(event.target instanceof HTMLButtonElement) && !String(getSelection()))
         this.input.focus({ preventScroll: true });
     });
+  }
+
+  get #flooded() {
+    return this.#blocks.length > BLOCKS_KEPT;
   }
 
   get empty() {
@@ -137,7 +145,7 @@ export class Console {
       (plain, style) => this.#append(plain, style),
       () => this.#clear(),
     );
-    this.#timer ||= setTimeout(() => this.draw(), DRAW_DELAY_MS);
+    this.#timer ||= setTimeout(() => this.draw(), this.#flooded ? FLOOD_DRAW_DELAY_MS : DRAW_DELAY_MS);
   }
 
   /** Write lines of their own.
@@ -151,11 +159,9 @@ export class Console {
     this.#timer = 0;
     for (const block of this.#blocks.slice(this.#placed)) {
       if (!block.element.parentNode) this.#finished.append(block.element);
-      if (block.drawn || block === this.#blocks.at(-1)) this.#drawBlock(block);
-      else {
-        block.element.style.height = `${1.5 * block.lines}em`;
-        this.#observer.observe(block.element);
-      }
+      if (!this.#flooded || block.drawn || this.#blocks.slice(-2).includes(block)) this.#drawBlock(block);
+      else this.#eraseBlock(block, `${1.5 * block.lines}em`);
+      if (block !== this.#blocks.at(-1)) this.#observer.observe(block.element);
     }
     this.#placed = Math.max(0, this.#blocks.length - 1);
     this.#pending.replaceChildren(...this.#line.map(drawSpan));
@@ -163,10 +169,16 @@ export class Console {
 
   /** @param {Block} block */
   #drawBlock(block) {
-    this.#observer.unobserve(block.element);
     block.element.style.height = "";
     block.element.append(...block.spans.slice(block.drawn).map(drawSpan));
     block.drawn = block.spans.length;
+  }
+
+  /** @type {(block: Block, height: string) => void} */
+  #eraseBlock(block, height) {
+    block.element.style.height = height;
+    block.element.replaceChildren();
+    block.drawn = 0;
   }
 
   #clear() {

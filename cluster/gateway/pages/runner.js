@@ -178,9 +178,11 @@ export class Runner extends EventTarget {
       this.#setStatus("Running", "busy");
       this.#showInput(true);
     } else if (event.type === "output") {
-      const { stream, text, base64 } = event;
-      const bytes = base64 === undefined ? new TextEncoder().encode(text) : fromBase64(base64);
-      this.#console.write(this.#decoders[stream].decode(bytes, { stream: true }), stream);
+      const { stream, text, base64 = "" } = event;
+      this.#console.write(
+        text ?? this.#decoders[stream].decode(fromBase64(base64), { stream: true }),
+        stream,
+      );
     } else if (event.type === "waiting" && this.#typing) {
       this.#setStatus("Waiting for input", "waiting");
       this.#showInput(true);
@@ -305,7 +307,10 @@ export class Runner extends EventTarget {
       .join("\n");
     if (compilation) this.#workspace.showCompiled(diagnostics, this.#revision);
     if (broken && compilation?.text)
-      this.#console.writeLines(compilation.text.replace(/\n(?=\S)/g, "\n\n"), "compiler");
+      this.#console.writeLines(
+        compilation.text.replace(/\n(?=\S+\.java:\d+: |\d+ errors?$)/gm, "\n\n"),
+        "compiler",
+      );
     if (tests.length) this.#report.append(drawTests(tests, this.#workspace));
     else if (run) this.#showRun(run, compilation?.entry === "run");
   }
