@@ -1,0 +1,62 @@
+"""Diagnostics, completion and the import fix while the user types."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+from selenium.webdriver.common.keys import Keys
+
+from tests.browser.pages import Playground
+
+pytestmark = pytest.mark.integration
+
+DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
+
+
+def complete(page: Playground, name: str) -> None:
+    """Ask for completions until `name` is the first one, and accept it. A busy cluster drops requests."""
+
+    def offered() -> bool:
+        if not page.all(".cm-tooltip-autocomplete [aria-selected] .cm-completionIcon[class*=Icon-]"):
+            page.chord(Keys.CONTROL, " ")
+            time.sleep(1)
+        return page.texts("[aria-selected] .cm-completionLabel") == [name]
+
+    page.until(offered, f"{name} is offered")
+    time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
+    page.press(Keys.ENTER)
+
+
+def test_a_change_in_one_file_marks_the_error_in_another(page: Playground):
+    page.load({"Dog.java": DOG, "Walk.java": "class Walk {\n\t{ new Dog().bark(2); } }"})
+    page.wait_for("#summary", "No problems")
+    page.paste(DOG.replace("bark", "growl"))
+    page.wait_for("#summary", "1 error")
+    assert page.texts("[role=tab]:has(.badge)") == ["Walk.java1 errors"]
+    page.click("Walk.java:2")
+    assert page.text(".cm-lintRange-error").endswith("bark")
+
+
+def test_missing_imports_are_added_by_click_and_by_key(page: Playground):
+    page.load({"A.java": "package a;\n\nclass A {\n    Scanner in;\n    List<String> names;\n}"})
+    page.wait_for("#problems", "Import java.util.Scanner")
+    assert page.violations() == []
+    page.click("Import java.util.Scanner")
+    page.wait_for("#summary", "1 error")
+    page.press(Keys.DOWN)
+    page.chord(Keys.ALT, Keys.ENTER)
+    page.wait_for("#summary", "No problems")
+    assert page.code().startswith("package a;\n\nimport java.util.List;\nimport java.util.Scanner;\n\nclass")
+
+
+def test_members_of_other_files_are_completed_and_classes_are_imported(page: Playground):
+    page.load({"Walk.java": "class Walk { void go(Dog dog) {\n\n} }", "Dog.java": DOG})
+    page.wait_for("#summary", "No problems")
+    page.focus_editor()
+    page.press(Keys.DOWN, "dog.bar")
+    complete(page, "bark")
+    page.press("2", Keys.END, "; new ArrayDeq")
+    complete(page, "ArrayDeque")
+    assert page.code().startswith("import java.util.ArrayDeque;\n\n")
+    assert page.cursor_line()[1] == "dog.bark(2); new ArrayDeque"
