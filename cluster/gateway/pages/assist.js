@@ -3,7 +3,7 @@
 import { isSource, javaField, namelessSource } from "./project.js";
 
 const DELAY_MS = 500;
-const RETRIES = 3;
+const RETRIES = 8;
 const WRONG_FILE_NAME = "compiler.err.class.public.should.be.in.file";
 
 export class Assistant {

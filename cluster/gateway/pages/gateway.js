@@ -6,6 +6,9 @@ import { read, write } from "./storage.js";
 /** The gateway that served this script, with its path prefix. */
 export const OWN_URL = new URL("..", import.meta.url);
 
+/** The first diagnostics start a compiler, which takes long on a busy host. */
+const TIMEOUT_MS = 20_000;
+
 export class Gateway extends EventTarget {
   #key;
   #unsaved = "";
@@ -40,7 +43,7 @@ export class Gateway extends EventTarget {
 
   /** GET a path, or POST `body` as JSON.
    * @type {(path: string, options?: {body?: object, accept?: string, signal?: AbortSignal}) => Promise<Response>} */
-  fetch(path, { body, accept = "application/json", signal = AbortSignal.timeout(10_000) } = {}) {
+  fetch(path, { body, accept = "application/json", signal = AbortSignal.timeout(TIMEOUT_MS) } = {}) {
     const headers = {
       Accept: accept,
       ...(body && { "Content-Type": "application/json" }),
