@@ -122,6 +122,12 @@ __javacluster_newer_settings:
   - gateway.uploads_bytes
 
   - gateway.mcp
+  - work.dialogues.gateway_max
+  - work.dialogues.idle_s
+  - work.dialogues.tenant_max
+  - work.dialogues.total_s
+  - work.dialogues.waiting_bytes
+  - work.dialogues.waiting_max
   - work.jobs_wait_s
 # Whether node.yml may have one of them: their names are looked for among the keys of its JSON, where a
 # quotation mark inside a text has a backslash.
