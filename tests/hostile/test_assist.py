@@ -113,6 +113,12 @@ def test_nothing_is_offered_where_no_name_is_used(worker, line):
         ("class A extends Thr‸\n", "Thread"),
         ("class A { int size; void f() { this.‸", "size"),
         ("pub‸", "public"),
+        ("class A {\n public St‸\n return null; } }", "String"),
+        ("import java.util.Map.*; class A { Ent‸ }", "Entry"),
+        ("import static java.lang.Math.max; class A { int i = ma‸ }", "max"),
+        ("class A<Item> { void f() { class Local { } Loc‸ } }", "Local"),
+        ("class A<Item> { It‸ }", "Item"),
+        ("class A { void f() { new Thread() { int own; public void run() { ow‸ } }; } }", "own"),
     ],
 )
 def test_completion_works_in_declarations_and_unfinished_files(worker, text, name):
@@ -123,6 +129,9 @@ def test_completions_have_signatures_and_imports(worker):
     assert [each.detail for each in complete(worker, "account.dep‸")] == ["(int amount): void"]
     assert complete(worker, "names.get‸")[0].detail.endswith("): String")
     assert [each.imported for each in complete(worker, "ArrayLis‸")] == [""]
+    text = "import java.awt.List; import java.util.*; class A { List‸ }"
+    first = query(worker, {"A.java": text}).completions[0]
+    assert (first.name, first.detail, first.imported) == ("List", "java.awt", "")
     assert complete(worker, "LocalDat‸")[0].imported == "java.time.LocalDate"
 
 

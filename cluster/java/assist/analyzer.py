@@ -19,9 +19,10 @@ from twisted.logger import Logger
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.library_errors import refuse_lombok
 from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
-from cluster.java.vm.flags import OUT_OF_MEMORY
+from cluster.java.vm.flags import OUT_OF_MEMORY, compiler_flags
 from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import AnswerBuffer, encode_request
+from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Verdict
 from cluster.wire.queries import QueryResult, RangeDiagnostic
 
@@ -46,6 +47,12 @@ _TOO_SLOW = Outcome(Verdict.COMPILE_ERROR, f"analyzing these sources took longer
 class _Pending:
     request: bytes
     result: Deferred[Outcome]
+
+
+def build_flags(memory_bytes: int) -> tuple[str, ...]:
+    """Return the JVM's flags: the compiler's, with a young generation in which most contexts die."""
+    young = memory_bytes // 8 // MIB
+    return (*compiler_flags(memory_bytes), f"-Xmn{max(young, 8)}m", f"-Xms{max(2 * young, 32)}m")
 
 
 def encode_query(program: Program) -> bytes:

@@ -13,7 +13,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
-from cluster.java.assist.analyzer import Analyzer
+from cluster.java.assist.analyzer import Analyzer, build_flags
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import Compiler, CompilerSnapshot
 from cluster.java.compile.lazy_compiler import LazyCompiler
@@ -223,7 +223,7 @@ class Toolchain:
     def _spawn_analyzer(self) -> Jvm:
         memory_bytes = self._context.java.assist_memory_bytes
         libraries = (",".join((each.name, *each.packages)) for each in self._context.offered)
-        java = (*compiler_flags(memory_bytes), harness.ANALYZER, *libraries)
+        java = (*build_flags(memory_bytes), harness.ANALYZER, *libraries)
         jvm = Jvm(confined=self.sandbox.confined)
         jvm.confinement = self.sandbox.spawn(
             jvm, java, compiler_kernel_limits(memory_bytes), for_program=False

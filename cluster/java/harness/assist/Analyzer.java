@@ -53,6 +53,7 @@ public final class Analyzer {
                     for (int each : list) {
                         map.put(new Scanner(System.in).next().trim(), Math.abs(each + 0.5));
                     }
+                    list.stream().filter(each -> each > 0).map(String::valueOf).forEach(System.out::println);
                     System.out.println(new StringBuilder().append(map) + "" + args.length);
                 }
             }
@@ -81,6 +82,7 @@ public final class Analyzer {
         try {
             Libraries.prepare();
             Analyzer analyzer = new Analyzer(new ClassIndex(libraries));
+            analyzer.warmUp();
             out.writeInt(0); // ready
             out.flush();
             while (true) {
@@ -100,6 +102,13 @@ public final class Analyzer {
             broken.printStackTrace();
             Runtime.getRuntime().halt(BROKEN);
         }
+    }
+
+    /** Loads the classes of both kinds of query, so that this does not count towards the first one's time limit. */
+    private void warmUp() throws IOException {
+        List<Source> sources = new ArrayList<>(List.of(new Source("", PRIMER)));
+        diagnose(configure(new Key(Options.USUAL, false)), sources);
+        complete(configure(new Key(Options.USUAL, true)), sources, 0, PRIMER.indexOf("trim"));
     }
 
     private byte[] respond(int file, int offset, byte[] request) throws IOException {

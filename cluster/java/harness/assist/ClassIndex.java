@@ -13,10 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -54,7 +52,7 @@ final class ClassIndex {
     }
 
     private final List<Entry> entries = new ArrayList<>();
-    private final Map<String, Entry> byQualifiedName = new HashMap<>();
+    private final Set<String> qualifiedNames = new HashSet<>();
     private final Set<String> packages = new HashSet<>();
 
     /** @param libraries each a library's name and the packages that it is recognised by, joined by commas */
@@ -76,11 +74,6 @@ final class ClassIndex {
     /** All classes, those of the more common packages first. */
     List<Entry> entries() {
         return Collections.unmodifiableList(entries);
-    }
-
-    /** Returns the class with this name, or null. */
-    Entry find(String qualifiedName) {
-        return byQualifiedName.get(qualifiedName);
     }
 
     Set<String> packages() {
@@ -164,7 +157,7 @@ final class ClassIndex {
                         : (flags & ACC_ENUM) != 0 ? ElementKind.ENUM : ElementKind.CLASS;
         int dot = name.lastIndexOf('.');
         Entry entry = new Entry(name.substring(0, dot).intern(), name.substring(dot + 1), kind, module, true);
-        if (byQualifiedName.putIfAbsent(name, entry) == null) {
+        if (qualifiedNames.add(name)) {
             entries.add(entry);
             packages.add(packageOf(path));
         }

@@ -257,7 +257,7 @@ final class Completer {
     }
 
     private void add(Element element, TypeMirror type) {
-        if (element instanceof TypeElement || element instanceof TypeParameterElement) {
+        if (isType(element)) {
             String owner = element instanceof TypeElement ? element.getEnclosingElement().toString() : "";
             candidates.addClass(element.getSimpleName().toString(), element.getKind(), owner);
         } else {
@@ -306,22 +306,50 @@ final class Completer {
     }
 
     private void addVariablesAndMethods() {
-        List<Element> imported = new ArrayList<>();
-        for (Element element : listScope()) {
-            if (element.getKind().isField() || element.getKind() == ElementKind.METHOD) {
-                if (isStatic(element)) {
-                    imported.add(element);
-                }
-            } else if (!(element instanceof TypeElement || element instanceof TypeParameterElement)) {
+        for (Element element : listLocals()) {
+            if (!isType(element) && !element.getKind().isField() && element.getKind() != ElementKind.METHOD) {
                 add(element, element.asType());
             }
         }
-        addEnclosingMembers(member -> !(member instanceof TypeElement));
-        imported.forEach(element -> add(element, element.asType()));
+        addEnclosingMembers(member -> !isType(member), true);
+        addImported(member -> !isType(member));
     }
 
-    /** Adds the members of the classes around the cursor; in a static context, only static ones. */
-    private void addEnclosingMembers(Predicate<Element> isWanted) {
+    /**
+     * Adds what the import declarations name; returns the packages that they import on demand.
+     *
+     * <p>javac's scope of the imports is not used, because listing it reads all classes of those packages.
+     */
+    private Set<String> addImported(Predicate<Element> isWanted) {
+        Set<String> packages = new HashSet<>();
+        TreePath unit = new TreePath(path.getCompilationUnit());
+        for (ImportTree declaration : path.getCompilationUnit().getImports()) {
+            if (!(declaration.getQualifiedIdentifier() instanceof MemberSelectTree select) || isModule(declaration)) {
+                continue;
+            }
+            boolean isOnDemand = select.getIdentifier().contentEquals("*");
+            if (!declaration.isStatic() && !isOnDemand) {
+                Element type = trees.getElement(new TreePath(unit, select));
+                if (type != null && type.asType().getKind() == TypeKind.DECLARED && isWanted.test(type)) {
+                    add(type, null);
+                }
+            } else if (trees.getElement(new TreePath(unit, select.getExpression())) instanceof TypeElement owner) {
+                addMembers(owner.asType(), member -> (declaration.isStatic() ? isStatic(member) : isType(member))
+                        && (isOnDemand || member.getSimpleName().equals(select.getIdentifier()))
+                        && isWanted.test(member));
+            } else if (!declaration.isStatic()) {
+                packages.add(select.getExpression().toString());
+            }
+        }
+        return packages;
+    }
+
+    private static boolean isModule(ImportTree declaration) {
+        return declaration.toString().strip().startsWith("import module ");
+    }
+
+    /** Adds the members of the classes around the cursor, and in code {@code this}; in a static context, only static ones. */
+    private void addEnclosingMembers(Predicate<Element> isWanted, boolean inCode) {
         boolean inStatic = false;
         for (TreePath at = path; at.getParentPath() != null; at = at.getParentPath()) {
             Tree tree = at.getLeaf();
@@ -334,7 +362,7 @@ final class Completer {
                         }
                     }
                 }
-                if (!inStatic && !isWanted.test(type)) {
+                if (!inStatic && inCode) {
                     candidates.addKeywords("this super");
                 }
                 inStatic |= isStatic(type);
@@ -347,10 +375,10 @@ final class Completer {
         }
     }
 
-    /** Lists the local and imported names that match the prefix. Their classes are not read yet. */
-    private List<Element> listScope() {
+    /** Lists the names that match the prefix and are declared in the classes and blocks around the cursor. */
+    private List<Element> listLocals() {
         List<Element> found = new ArrayList<>();
-        for (Scope at = scope; at != null; at = at.getEnclosingScope()) {
+        for (Scope at = scope; at != null && at.getEnclosingClass() != null; at = at.getEnclosingScope()) {
             for (Element element : at.getLocalElements()) {
                 if (candidates.matches(element.getSimpleName())) {
                     found.add(element);
@@ -360,56 +388,52 @@ final class Completer {
         return found;
     }
 
+    /** Adds classes in the order in which they shadow each other, and then those that need an import. */
     private void addClasses(Predicate<ElementKind> isWanted) {
-        addEnclosingMembers(member -> member instanceof TypeElement && isWanted.test(member.getKind()));
+        Predicate<Element> isWantedType = element -> isType(element) && isWanted.test(element.getKind());
+        listLocals().stream().filter(isWantedType).forEach(element -> add(element, null));
+        addEnclosingMembers(isWantedType, false);
+        Set<String> packages = addImported(isWantedType);
+        packages.add("java.lang");
+        Set<String> modules = listImportedModules();
         String ownPackage = ClassIndex.packageOf(path.getCompilationUnit());
-        for (ClassIndex.Entry entry : declared) {
-            if (entry.owner().equals(ownPackage) && isWanted.test(entry.kind())) {
-                candidates.addClass(entry.name(), entry.kind(), ownPackage);
-            }
-        }
-        for (Element element : listScope()) {
-            if (element instanceof Symbol.ClassSymbol type) {
-                ClassIndex.Entry entry = index.find(type.getQualifiedName().toString());
-                if (entry != null && isWanted.test(entry.kind())) {
-                    candidates.addClass(entry.name(), entry.kind(), entry.owner());
-                } else if (entry == null && !index.packages().contains(type.owner.toString())
-                        && isWanted.test(type.getKind()) && trees.isAccessible(scope, type)) {
-                    add(type, null);
+        List<ClassIndex.Entry> importable = new ArrayList<>();
+        for (List<ClassIndex.Entry> entries : List.of(declared, index.entries())) {
+            for (ClassIndex.Entry entry : entries) {
+                String owner = entry.owner();
+                boolean isAccessible = owner.equals(ownPackage) || entry.isPublic() && !owner.isEmpty();
+                if (!isAccessible || !candidates.matches(entry.name()) || !isWanted.test(entry.kind())) {
+                    continue;
                 }
-            } else if (element instanceof TypeParameterElement && isWanted.test(element.getKind())) {
-                add(element, null);
+                boolean inModule = modules.contains(entry.module()) && index.packages().contains(owner);
+                if (owner.equals(ownPackage) || packages.contains(owner) || inModule) {
+                    candidates.addClass(entry.name(), entry.kind(), owner);
+                } else {
+                    importable.add(entry);
+                }
             }
         }
         candidates.incomplete = prefix.isEmpty();
         if (!prefix.isEmpty()) {
-            addImportable(isWanted);
+            importable.forEach(candidates::addImportable);
         }
     }
 
-    private void addImportable(Predicate<ElementKind> isWanted) {
+    private Set<String> listImportedModules() {
         Set<String> modules = new HashSet<>();
-        for (Tree declaration : path.getCompilationUnit().getImports()) {
-            String text = declaration.toString().strip();
-            if (text.startsWith("import module ")) {
-                modules.add(text.substring("import module ".length(), text.length() - 1));
+        for (ImportTree declaration : path.getCompilationUnit().getImports()) {
+            if (isModule(declaration)) {
+                modules.add(declaration.getQualifiedIdentifier().toString());
             }
         }
         if (topLevel instanceof Symbol symbol && (symbol.flags() & IMPLICIT_CLASS) != 0) {
             modules.add("java.base");
         }
-        for (List<ClassIndex.Entry> entries : List.of(declared, index.entries())) {
-            for (ClassIndex.Entry entry : entries) {
-                if (!candidates.matches(entry.name()) || !entry.isPublic() || !isWanted.test(entry.kind())) {
-                    continue;
-                }
-                if (modules.contains(entry.module()) && index.packages().contains(entry.owner())) {
-                    candidates.addClass(entry.name(), entry.kind(), entry.owner());
-                } else if (!entry.owner().isEmpty()) {
-                    candidates.addImportable(entry);
-                }
-            }
-        }
+        return modules;
+    }
+
+    private static boolean isType(Element element) {
+        return element instanceof TypeElement || element instanceof TypeParameterElement;
     }
 
     private static boolean isStatic(Element element) {

@@ -1,10 +1,16 @@
 package javacluster.internal;
 
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
 import com.sun.source.util.JavacTask;
+import com.sun.source.util.SourcePositions;
+import com.sun.source.util.TreeScanner;
+import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -64,13 +70,38 @@ final class Cursor {
         if (options.preview()) {
             flags.addAll(List.of("--enable-preview", "-source", Integer.toString(Runtime.version().feature())));
         }
+        JavacTask task = (JavacTask) javac.getTask(Writer.nullWriter(), files, counter, flags, null, variants);
+        List<CompilationUnitTree> units = new ArrayList<>();
         try {
-            ((JavacTask) javac.getTask(Writer.nullWriter(), files, counter, flags, null, variants)).parse();
+            task.parse().forEach(units::add);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        variants.sort(Comparator.comparingInt(variant -> errors.getOrDefault(variant, 0)));
-        return new Source(name, variants.get(0).text);
+        Source best = Collections.min(variants, Comparator.comparingInt(variant -> errors.getOrDefault(variant, 0)));
+        return new Source(name, dropOtherBodies(best.text, units.get(variants.indexOf(best)), task));
+    }
+
+    /** Empties the methods that do not contain the cursor: attributing them would take most of the time. */
+    private String dropOtherBodies(String text, CompilationUnitTree unit, JavacTask task) {
+        SourcePositions positions = Trees.instance(task).getSourcePositions();
+        StringBuilder kept = new StringBuilder();
+        int[] copied = {0};
+        new TreeScanner<Void, Void>() {
+            @Override
+            public Void visitMethod(MethodTree method, Void unused) {
+                if (method.getBody() != null) {
+                    int start = (int) positions.getStartPosition(unit, method.getBody());
+                    int end = (int) positions.getEndPosition(unit, method.getBody());
+                    boolean isBlock = start >= copied[0] && end > start && text.startsWith("{", start);
+                    if (isBlock && text.startsWith("}", end - 1) && (end <= before.length() || start > before.length())) {
+                        kept.append(text, copied[0], start).append("{}");
+                        copied[0] = end;
+                    }
+                }
+                return null;
+            }
+        }.scan(unit, null);
+        return kept.append(text, copied[0], text.length()).toString();
     }
 
     private List<String> listEndings() {
@@ -81,7 +112,7 @@ final class Cursor {
         String close = closeBrackets();
         return List.of(
                 close + ";", "()" + close + ";", " $" + close + ";", "", "()", close + "{}", " $" + close + "{}",
-                ":", ";;);", " $;;);");
+                ":", ";;);", " $;;);", " $() {");
     }
 
     /** Returns the brackets that close those which the cursor's line has opened. */
