@@ -15,12 +15,14 @@ DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
 
 
 def complete(page: Playground, name: str) -> None:
-    """Ask for completions until `name` is the first one, and accept it. A busy cluster drops requests."""
+    """Wait until `name` is the first completion, and accept it."""
+    dropped_at = time.monotonic() + 10
 
     def offered() -> bool:
-        if not page.all(".cm-tooltip-autocomplete [aria-selected] .cm-completionIcon[class*=Icon-]"):
+        nonlocal dropped_at
+        if time.monotonic() > dropped_at:  # a busy cluster drops requests
             page.chord(Keys.CONTROL, " ")
-            time.sleep(1)
+            dropped_at += 10
         return page.texts("[aria-selected] .cm-completionLabel") == [name]
 
     page.until(offered, f"{name} is offered")
