@@ -227,7 +227,7 @@ def test_a_drill_stops_the_leader_and_sees_no_request_fail(fleet: Fleet) -> None
 
 
 def test_prometheus_watches_and_its_rules_see_a_stopped_node(fleet: Fleet) -> None:
-    """Issue 3: Prometheus of the distribution, with targets of the inventory and alerts of the runbook."""
+    """The distribution's Prometheus, with the inventory's targets and the runbook's alerts."""
     gateway, victim = fleet.group("gateways")[0], fleet.followers()[0]
     extra = f"monitoring:\n  hosts:\n    {gateway}:\n"
     fleet.playbook("monitoring", extra=extra)
