@@ -17,6 +17,7 @@ from cluster.tools.bench import (
     dialogues,
     engines,
     failover,
+    jars,
     java,
     jdks,
     report,
@@ -32,7 +33,7 @@ EXIT_GROWN = 1
 
 JAVA, JDKS, COMPUTE, TESTS = "java", "jdks", "compute", "tests"
 CALLS, DIALOGUES, SURVIVAL, FAILOVER = "calls", "dialogues", "survival", "failover"
-ASSIST = "assist"
+ASSIST, JARS = "assist", "jars"
 
 
 def _log(text: str) -> None:
@@ -43,14 +44,14 @@ def _log(text: str) -> None:
 @click.option(
     "--part",
     "parts",
-    type=click.Choice([JAVA, JDKS, COMPUTE, TESTS, ASSIST, CALLS, DIALOGUES, SURVIVAL, FAILOVER]),
+    type=click.Choice([JAVA, JDKS, JARS, COMPUTE, TESTS, ASSIST, CALLS, DIALOGUES, SURVIVAL, FAILOVER]),
     multiple=True,
     help="Measure only this part. java: programs beside plain java. jdks: JDKs and libraries. "
     "compute: CPU-bound programs and large input beside plain java. tests: unit "
     "tests beside JUnit's console, and fifty inputs beside plain java. calls: a thousand calls at the same "
     "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "
-    "loss, many times. assist: diagnostics and completion beside hello-world runs.  "
-    "[default: all but assist and failover]",
+    "loss, many times. assist: diagnostics and completion beside hello-world runs. jars: a small program "
+    "with and without a 5 MB jar.  [default: all but jars, assist and failover]",
 )
 @click.option(
     "--programs",
@@ -138,6 +139,10 @@ def bench(
         compared = jdks.measure(homes, programs, _log)
         results[JDKS] = attrs.asdict(compared)
         publish("jdks.md", jdks.format_page(compared))
+    if JARS in parts:
+        attached = jars.measure(programs, base_port, _log)
+        results[JARS] = attrs.asdict(attached)
+        publish("jars.md", jars.format_page(attached))
     if COMPUTE in parts or not parts:
         computed = compute.measure(homes, _log)
         results[COMPUTE] = attrs.asdict(computed)

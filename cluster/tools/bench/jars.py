@@ -1,0 +1,103 @@
+"""Measures what a 5 MB jar adds to the latency of a small program, from the second request on."""
+
+from __future__ import annotations
+
+import random
+import subprocess
+import time
+import zipfile
+from collections.abc import Callable
+from pathlib import Path
+
+import attrs
+
+from cluster.client import Client
+from cluster.errors import Unavailable
+from cluster.java.jdk.find import find
+from cluster.tools.bench import SETTLE_S, Percentiles, machine, markdown
+from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
+from cluster.tools.bench.usage import load
+
+ENTRIES = 3400
+ENTRY_BYTES = 1350
+PAUSES_S = (0.5, 0.0)
+"""Pauses between programs: JVMs warm up only while a worker is idle."""
+
+_LIBRARY = (
+    "package library; public class Text { public static String of(long n) { return Long.toString(n); } }"
+)
+_PROGRAM = "public class Main {{ public static void main(String[] a) {{ System.out.print({}({}L)); }} }}"
+_KINDS = (
+    ("no jar", "Long.toString", False),
+    ("jar attached", "Long.toString", True),
+    ("class loaded from the jar", "library.Text.of", True),
+)
+
+
+@attrs.frozen
+class Report:
+    """The latencies by pause and kind of program, and the machine."""
+
+    machine: str
+    load: tuple[float, float]
+    latencies: tuple[tuple[float, dict[str, Percentiles]], ...]
+
+
+def measure(count: int, base_port: int, log: Callable[[str], None]) -> Report:
+    """Run `count` different programs of each kind through a cluster, in random order.
+
+    Raises:
+        ClusterError: the cluster does not start, or a program fails.
+    """
+    before, latencies = load(), []
+    with temporary_directory() as directory, temporary_cluster(base_port) as cluster:
+        client, jar = Client(cluster.gateway_url), _build_jar(directory)
+        _time_programs(client, jar, 5, 0.0)
+        time.sleep(SETTLE_S)
+        for pause_s in PAUSES_S:
+            log(f"jars: {count} programs of each kind, {pause_s} s apart")
+            _time_programs(client, jar, 2, pause_s)
+            latencies.append((pause_s, _time_programs(client, jar, count, pause_s)))
+    return Report(machine(), (before, load()), tuple(latencies))
+
+
+def _build_jar(directory: Path) -> Path:
+    (directory / "Text.java").write_text(_LIBRARY)
+    subprocess.run([find("").javac, "-d", directory, directory / "Text.java"], check=True)
+    with zipfile.ZipFile(directory / "library.jar", "w", zipfile.ZIP_DEFLATED) as jar:
+        jar.writestr("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\r\n\r\n")
+        jar.write(directory / "library/Text.class", "library/Text.class")
+        for number in range(ENTRIES):
+            name = f"org/example/library/package{number % 100}/UnusedClass{number}.class"
+            jar.writestr(name, random.randbytes(ENTRY_BYTES))  # noqa: S311
+    return directory / "library.jar"
+
+
+def _time_programs(client: Client, jar: Path, count: int, pause_s: float) -> dict[str, Percentiles]:
+    seconds: dict[str, list[float]] = {name: [] for name, _, _ in _KINDS}
+    for name, method, has_jar in random.sample(_KINDS * count, len(_KINDS) * count):
+        time.sleep(pause_s)
+        number = time.time_ns()
+        begin = time.perf_counter()
+        result = client.run(_PROGRAM.format(method, number), jars=[jar] if has_jar else [])
+        seconds[name].append(time.perf_counter() - begin)
+        if not result.runs or result.runs[0].stdout != str(number):
+            raise Unavailable(f"{name}: {result.verdict}: {result.message}")
+    return {name: Percentiles.of(each) for name, each in seconds.items()}
+
+
+def format_page(report: Report) -> str:
+    """Format the report as a Markdown page."""
+    rows = [
+        (f"{pause_s:g} s", name, f"{each.p50_ms:.1f}", f"{each.p50_ms / kinds[_KINDS[0][0]].p50_ms:.2f}")
+        for pause_s, kinds in report.latencies
+        for name, each in kinds.items()
+    ]
+    return markdown.page(
+        "Jars in requests, measured",
+        f"One client sends different small programs to a cluster. The jar has 5 MB in {ENTRIES:,} entries, "
+        "and is already cached. JVMs warm up for opening a jar only during pauses.",
+        "Command: `javacluster bench --part jars --output docs/benchmarks`",
+        markdown.machine_line(report.machine, report.load),
+        markdown.table(("pause", "program", "p50 ms", "ratio"), rows, text_columns=2),
+    )
