@@ -486,7 +486,8 @@ class Node:
         if self._site is not None:
             yield from http_readings(self._site.connections, self._site.table.evicted, self._site.body_bytes)
         if self._config.me.role is Role.GATEWAY:
-            yield from access_readings(len(self._access), self._access.counters)
+            by_tenant = self._config.gateway.tenant_metrics
+            yield from access_readings(len(self._access), self._access.counters, by_tenant=by_tenant)
         if self._https is not None:
             yield from https_readings(self._https.ends, self._https.reload_ok)
         if self._callbacks is not None:

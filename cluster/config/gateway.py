@@ -112,6 +112,8 @@ class GatewaySettings(Section, frozen=True):
     but the gateway's own, and where a token is needed, any page may call Jobe's and Judge0's interfaces."""
     trusted_proxies: tuple[str, ...] = ()
     """Addresses and networks of proxies whose `X-Forwarded-For` or `Forwarded` gives a client's address."""
+    tenant_metrics: bool = True
+    """Whether `/metrics`, which needs no token, names the tenants. False: it shows only their sums."""
 
     mcp: bool = False
     """Whether `/mcp` serves assistants, by the Model Context Protocol; needs `pip install 'mcp>=2.4,<3'`."""

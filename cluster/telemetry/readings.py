@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 
 from cluster.api.job_store import JobStoreStatus
@@ -104,13 +105,18 @@ def dialogue_readings(parked: int, memory_bytes: int, ended: Mapping[str, int]) 
         yield _counter("dialogues_ended", text, value, {"limit": limit})
 
 
-def access_readings(tokens: int, counters: Mapping[tuple[str, str], int]) -> Iterator[Reading]:
-    """Yield a gateway's number of tokens, and its programs by tenant.
+def access_readings(
+    tokens: int, counters: Mapping[tuple[str, str], int], *, by_tenant: bool = True
+) -> Iterator[Reading]:
+    """Yield a gateway's number of tokens, and its programs by tenant, or summed under the empty name.
 
     Only tenants in the gateway's token file are counted by name, so that they are few.
     """
     yield _gauge("tokens", "Bearer tokens that this gateway accepts.", tokens)
-    for (tenant, result), value in sorted(counters.items()):
+    shown: Counter[tuple[str, str]] = Counter()
+    for (tenant, result), value in counters.items():
+        shown[tenant if by_tenant else "", result] += value
+    for (tenant, result), value in sorted(shown.items()):
         text = "Requests by tenant: taken, limited by its rate, or refused without a valid token."
         yield _counter("tenant_requests", text, value, {"tenant": tenant, "result": result})
 

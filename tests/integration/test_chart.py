@@ -62,6 +62,7 @@ def test_the_chart_passes_lint_and_its_settings_are_valid(values):
         assert release.settings == {role: checked.settings[role]}
         release.configure(*release.identify(f"jc-{role}-0"), "10.0.0.5")
     assert checked.settings[Role.GATEWAY]["gateway"]["tokens_file"]
+    assert checked.settings[Role.GATEWAY]["gateway"]["tenant_metrics"] is False
     assert "allow_anonymous" not in checked.settings[Role.GATEWAY]["gateway"]
 
 

@@ -24,7 +24,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $own := get (dict "peer" $values.peers "worker" $values.workers "gateway" $values.gateway) .role }}
 {{- $paths := dict "state_directory" "/var/lib/javacluster/state" "log" (dict "directory" "/var/lib/javacluster/log") }}
 {{- if eq .role "gateway" }}
-  {{- $gateway := dict "tokens_file" "/secrets/tokens/tokens.yml" "compat" (dict "callback_key_file" "callback.key") }}
+  {{- $gateway := dict "tokens_file" "/secrets/tokens/tokens.yml" "tenant_metrics" false "compat" (dict "callback_key_file" "callback.key") }}
   {{- if $own.databaseSecret }}
     {{- $_ := set $gateway "jobs_store_file" "/secrets/database/uri" }}
   {{- else if gt (int $own.replicas) 1 }}

@@ -6,6 +6,7 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from cluster.telemetry.metrics import Metrics, Reading
+from cluster.telemetry.readings import access_readings
 from cluster.wire.jobs import Compilation, Outcome, Reason, Refusal, Run, Verdict
 
 OK = Outcome(
@@ -83,3 +84,10 @@ def test_two_nodes_in_one_process_do_not_mix() -> None:
     one, other = Metrics(tuple), Metrics(tuple)
     one.responded("/", 200)
     assert not any(name.startswith("javacluster_http_responses") for name, _ in samples(other))
+
+
+@pytest.mark.parametrize(("by_tenant", "expected"), [(True, {"": 1, "ann": 2, "bob": 4}), (False, {"": 7})])
+def test_tenants_are_named_or_summed(by_tenant, expected):
+    counters = {("", "taken"): 1, ("ann", "taken"): 2, ("bob", "taken"): 4}
+    _tokens, *requests = access_readings(2, counters, by_tenant=by_tenant)
+    assert {reading.labels["tenant"]: reading.value for reading in requests} == expected
