@@ -231,11 +231,12 @@ class HttpConnection(HTTPChannel):
         self._tls = transport.protocol
         self._tls.dataReceived(hello)
 
-    def needs_https(self, path: bytes) -> bool:
+    def needs_https(self, path: bytes, *, has_token: bool) -> bool:
         """Whether a request for this path must be refused because the connection is not encrypted."""
         if self.site.tls_options is None or self._tls is not None:
             return False
-        return not allows_plain(path, cast(Any, self.getPeer()).host, cast(Any, self.getHost()).host)
+        peer, local = cast(Any, self.getPeer()).host, cast(Any, self.getHost()).host
+        return not allows_plain(path, peer, local, has_token=has_token)
 
     def close_transport(self) -> None:
         """Close once everything is written. Twisted alone would wait for a TLS client's `close_notify`."""
@@ -544,7 +545,7 @@ class BoundedRequest(Request):
         # The request's own path is set only once all of the request is here; until then the channel has it.
         path = self.channel._path
         self._takes_json = (unquote_to_bytes(path) if b"%" in path else path).startswith(JSON_PATHS)
-        if self.channel.needs_https(path):
+        if self.channel.needs_https(path, has_token=self.requestHeaders.hasHeader(b"Authorization")):
             self._refuse(HTTPS_REQUIRED)
             return
         if self.channel.proxied:

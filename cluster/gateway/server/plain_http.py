@@ -23,9 +23,12 @@ HTTPS_REQUIRED = HttpProblem(
 )
 
 
-def allows_plain(path: bytes, peer: str, local: str) -> bool:
-    """Whether a request is a probe, or never left this host; `peer` and `local` are the socket's ends."""
-    if path.partition(b"?")[0] in _PROBES or peer == local:
+def allows_plain(path: bytes, peer: str, local: str, *, has_token: bool) -> bool:
+    """Whether a request is a probe, or never left this host; `peer` and `local` are the socket's ends.
+
+    A probe with a token is refused, or its sender would never learn that it exposes the token.
+    """
+    if (path.partition(b"?")[0] in _PROBES and not has_token) or peer == local:
         return True
     address = ipaddress.ip_address(peer)
     return (getattr(address, "ipv4_mapped", None) or address).is_loopback

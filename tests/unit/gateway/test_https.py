@@ -129,3 +129,14 @@ def test_other_hosts_may_only_probe_without_tls(gateway, peer, path, status):
     response = Connection(site, transport).send(request.encode())
     assert response.startswith(b"HTTP/1.1 %d " % status)
     assert (b"needs HTTPS" in response) == (status == 400)
+
+
+@pytest.mark.parametrize(("peer", "status"), [("192.0.2.2", 400), ("127.0.0.1", 200)])
+def test_a_probe_that_exposes_a_token_is_refused(gateway, peer, status):
+    site = make_site(gateway.resource, GatewaySettings(), Clock())
+    site.tls_options = object
+    transport = Transport(IPv4Address("TCP", "192.0.2.1", 8888), IPv4Address("TCP", peer, 50000))
+    request = b"GET /v1/cluster HTTP/1.1\r\nHost: g\r\nAuthorization: Bearer secret\r\n\r\n"
+    response = Connection(site, transport).send(request)
+    assert response.startswith(b"HTTP/1.1 %d " % status)
+    assert (b"replace it" in response) == (status == 400)
