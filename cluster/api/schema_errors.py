@@ -74,7 +74,6 @@ _ENUM_VALUES = {
 """The allowed values of enum fields."""
 
 _FIELDS = {
-    "$": RunRequest.__struct_fields__,
     "$.limits": LimitsAsked.__struct_fields__,
     "$.java": JavaAsked.__struct_fields__,
     "$.tests": TestInput.__struct_fields__,
@@ -155,8 +154,10 @@ class _Files(msgspec.Struct):
     unit_tests: msgspec.Raw = msgspec.Raw(b"{}")
 
 
-def explain_validation_error(error: msgspec.ValidationError, body: bytes) -> tuple[str, str]:
-    """Return where a request breaks the schema, such as `$.limits.wall_s`, and what is wrong there."""
+def explain_validation_error(
+    error: msgspec.ValidationError, body: bytes, schema: type[msgspec.Struct] = RunRequest
+) -> tuple[str, str]:
+    """Return where a request breaks its schema, such as `$.limits.wall_s`, and what is wrong there."""
     message, separator, location = str(error).rpartition(" - at `")
     if not separator:
         message, location = str(error), "$"
@@ -169,7 +170,7 @@ def explain_validation_error(error: msgspec.ValidationError, body: bytes) -> tup
             'must be the file\'s text, or {"base64": "…"} for one that is no text',
         )
     if unknown := _UNKNOWN.fullmatch(message):
-        return path, _unknown_field(path, unknown[1])
+        return path, _unknown_field(path, unknown[1], schema)
     if words := _ENUM_VALUES.get(path):
         return path, "must be " + " or ".join(f'"{word}"' for word in words)
     found = _EXPECTED.fullmatch(message)
@@ -219,9 +220,9 @@ def _out_of_bounds(kind: str, length: bool, relation: str, bound: float) -> str:
     return f"must not have more than {number} {'characters' if kind == 'str' else 'entries'}"
 
 
-def _unknown_field(path: str, name: str) -> str:
+def _unknown_field(path: str, name: str, schema: type[msgspec.Struct]) -> str:
     """Report an unknown field, and suggest the intended one if possible."""
-    known = _FIELDS.get(path.partition("[")[0], ())
+    known = schema.__struct_fields__ if path == "$" else _FIELDS.get(path.partition("[")[0], ())
     if path.endswith((".stdin", ".expected")):
         known = Uploaded.__struct_fields__
     plain = re.sub("[_-]", "", name.lower())
@@ -230,6 +231,8 @@ def _unknown_field(path: str, name: str) -> str:
         return f"{text}: {_MISPLACED_FIELDS[plain]}"
     others = _ALIASES if path == "$" else _TEST_ALIASES if path.startswith("$.tests[") else {}
     suggestion = others.get(plain, "")
+    if path == "$" and re.split(r"[.[]", suggestion)[0] not in known:
+        suggestion = ""
     suggestion = suggestion or next(iter(get_close_matches(name.lower()[:_QUOTED_MAX], known, 1)), "")
     return f"{text}: write `{suggestion}`" if suggestion else f"{text}, only {', '.join(known)}"
 

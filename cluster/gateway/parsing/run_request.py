@@ -64,7 +64,7 @@ def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
     try:
         return parse_json(body, schema)
     except msgspec.ValidationError as error:
-        raise invalid(*explain_validation_error(error, body)) from error
+        raise invalid(*explain_validation_error(error, body, schema)) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         decode_text(body)  # raises a more specific error if it is not UTF-8
         raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error

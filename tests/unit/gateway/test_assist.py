@@ -71,6 +71,12 @@ def test_a_wrong_request_names_its_field(change, path):
     assert (status, body["path"]) == (422, path)
 
 
+@pytest.mark.parametrize("field", ["source", "code", "stdin", "timeout"])
+def test_an_unknown_field_gets_no_suggestion_that_only_a_run_takes(field):
+    detail = post(Gateway(), DIAGNOSTICS, **{field: ""})[1]["detail"]
+    assert detail == f'$: there is no field "{field}", only files, java, libraries'
+
+
 @pytest.mark.parametrize(
     ("result", "status"),
     [
