@@ -2,10 +2,23 @@
 
 from __future__ import annotations
 
-from tests.fuzz import bodies, connect, dependencies, files, http, jars, java, mind, packages, source, wire
+from tests.fuzz import (
+    bodies,
+    connect,
+    dependencies,
+    files,
+    http,
+    jars,
+    java,
+    json_limits,
+    mind,
+    packages,
+    source,
+    wire,
+)
 from tests.fuzz.target import Target
 
-_MODULES = (wire, mind, bodies, http, connect, files, java, jars, source, dependencies, packages)
+_MODULES = (wire, mind, bodies, json_limits, http, connect, files, java, jars, source, dependencies, packages)
 
 TARGETS: dict[str, Target] = {target.name: target for module in _MODULES for target in module.TARGETS}
 

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import hashlib
 import json
+import select
+import socket
+import socketserver
+import threading
 from collections.abc import Iterator
 from http.client import HTTPResponse, HTTPSConnection
 from typing import Any
 
 import pytest
 
+from cluster.client import Client
 from cluster.limits import MIB
 from tests.integration.live import Live, live_cluster
 from tests.support import nginx
@@ -89,3 +94,34 @@ def test_the_gateway_knows_its_own_page_by_the_name_in_the_browser(proxy: Proxy)
 def test_the_metrics_are_not_published(cluster: Live, proxy: Proxy, path: str) -> None:
     assert "javacluster_" in cluster.request("GET", "/metrics").text
     assert send(proxy.connect(), "GET", path).status == 404
+
+
+def test_the_client_retries_when_nginx_loses_the_gateway(cluster, tmp_path, monkeypatch):
+    """nginx responds 502 with its own page as long as its connections to the gateway break."""
+    delays = []
+
+    class Relay(socketserver.BaseRequestHandler):
+        def handle(self):
+            if len(delays) < 2:
+                return
+            with socket.create_connection(("127.0.0.1", cluster.http_port)) as gateway:
+                other = {gateway: self.request, self.request: gateway}
+                while data := (ready := select.select(list(other), [], [])[0][0]).recv(65536):
+                    other[ready].sendall(data)
+
+    resolve = socket.getaddrinfo
+    monkeypatch.setattr(
+        socket, "getaddrinfo", lambda _host, *rest, **named: resolve("127.0.0.1", *rest, **named)
+    )
+    monkeypatch.setenv("no_proxy", "*")
+    ports = cluster.base_port + 92, cluster.base_port + 93
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay) as relay:
+        threading.Thread(target=relay.serve_forever, daemon=True).start()
+        try:
+            with nginx.running(tmp_path, ports, relay.server_address[1]) as proxy:
+                url = f"https://{nginx.NAME}:{proxy.port}"
+                client = Client(url, ca_file=tmp_path / "certificate.pem", sleep=delays.append)
+                assert client.run(HELLO["source"]).runs[0].stdout == "hello"
+        finally:
+            relay.shutdown()
+    assert len(delays) == 2

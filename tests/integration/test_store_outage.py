@@ -1,8 +1,10 @@
 """A gateway whose job store fails: what the operator sees, and what clients can still do."""
 
+import hashlib
 import json
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
@@ -17,6 +19,9 @@ pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
 PROGRAM = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.out.print("done"); } }"""
+
+ECHO = """class B { public static void main(String[] a) throws Exception {
+    System.in.transferTo(System.out); } }"""
 
 TWISTED = """
 import sys
@@ -57,6 +62,8 @@ def check_outage(cluster, outage, error):
         )
         with pytest.raises(Refused, match="can't be stored"):
             Client(url_of(cluster), retry=Retry(1)).submit(PROGRAM % 1)
+        refused = cluster.request("DELETE", f"/v1/jobs/{pending}")
+        assert (refused.status, "retry-after" in refused.headers) == (503, True)
     eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
     assert client.job(pending).status == "pending"
     client.cancel(pending)
@@ -83,6 +90,36 @@ def test_postgresql_stops(tmp_path):
             eventually(lambda: cluster.metric(1, "slots_busy"), "it runs")
             server.stop()
             assert in_flight.result(120).runs[0].stdout == "done"
+
+
+@postgres.needed
+def test_a_job_with_an_upload_waits_for_postgresql(tmp_path):
+    """The job's turn comes while the database, which has the only copy of its input, is down."""
+    data = b"uploaded"
+    digest = hashlib.sha256(data).hexdigest()
+    body = json.dumps({"source": ECHO, "tests": [{"stdin": {"sha256": digest}}]}).encode()
+    address = tmp_path / "address"
+    address.touch(0o600)
+    with postgres.running() as server:
+        address.write_text(server.address)
+        with live_cluster(tmp_path / "c", 1, work__slots=1, gateway__jobs_store_file=address) as cluster:
+            client = Client(url_of(cluster))
+            assert cluster.request("PUT", f"/v1/files/{digest}", data).status == 201
+            first = client.submit(PROGRAM % 4000, limits={"wall_s": 60}).job
+            eventually(lambda: cluster.metric(1, "slots_busy"), "the first job has the only slot")
+            accepted = cluster.request("POST", "/v1/jobs", body, {"Content-Type": "application/json"})
+            assert accepted.status == 202
+            eventually(
+                lambda: cluster.metric(1, "queue") or client.job(first).status != "pending",
+                "the second job waits at the leader, unless this host is very slow",
+            )
+            server.stop()
+            eventually(lambda: cluster.metric(1, "queue") == 0, "the second job has its turn")
+            time.sleep(3)  # the worker asks for the upload
+            server.start()
+            eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
+            assert client.result(json.loads(accepted.text)["job"]).runs[0].stdout == "uploaded"
+            assert client.result(first).runs[0].stdout == "done"
 
 
 @NEEDS_ROOT

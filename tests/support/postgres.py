@@ -45,10 +45,10 @@ class Server:
     def address(self) -> str:
         return f"host={self.folder} port=5432 dbname=postgres user=jobs"
 
-    def start(self) -> None:
-        """Start, and wait until it answers."""
+    def start(self, *more: str, port: int = 5432) -> None:
+        """Start, with more settings, and wait until it answers."""
         arguments = [str(self.programs / "postgres"), "-D", str(self.folder / "data"), "-k", str(self.folder)]
-        settings = [word for setting in SETTINGS for word in ("-c", setting)]
+        settings = [word for setting in (*SETTINGS, *more, f"port={port}") for word in ("-c", setting)]
         with (self.folder / "log").open("ab") as log:
             self.process = subprocess.Popen(
                 [*arguments, *settings], stderr=log, **_ordinary_user(self.folder)
@@ -59,7 +59,7 @@ class Server:
             "-h",
             str(self.folder),
             "-p",
-            "5432",
+            str(port),
             "-U",
             "jobs",
             "-d",
