@@ -117,7 +117,7 @@ def grade(
     found, warnings = ([], []) if check else find_submissions(submissions, [assignment, folder])
     output.print_summary(model, found)
     if model.problem:
-        grade_package.print_rules(model.problem)
+        grade_package.print_rules(model.problem, model.settings)
     elif check:
         output.print_files(model)
     gateway = ",".join(gateways) or local_cluster(directory).gateway_url

@@ -10,19 +10,22 @@ from cluster.cli.grade_output import print_table
 from cluster.grading.csv_output import number, shown
 from cluster.grading.grades import Grade
 from cluster.grading.packages.expectations import find_differences
+from cluster.grading.packages.overrides import overrides_scoring
 from cluster.grading.packages.problem import Code, Problem
+from cluster.grading.settings import Settings
 from cluster.limits import MIB
 
 _SIZES = {"memory_bytes": "memory", "output_bytes": "output", "stack_bytes": "stack"}
 
 
-def print_rules(problem: Problem) -> None:
+def print_rules(problem: Problem, settings: Settings) -> None:
     """Print how outputs are judged and scored."""
     judges = ", ".join(each.path for each in problem.validators) or problem.standard or "assignment.yml"
     flags = sorted({" ".join(test.flags) for test in problem.tests} - {""})
     click.echo(shown(f"  validation: {judges}" + "".join(f" ({each})" for each in flags)))
     rule = "the first rejected test decides" if problem.stop else "all tests run"
-    click.echo(f"  maximum score: {number(problem.points_max)}; {rule}")
+    points = f"maximum score: {number(problem.points_max)}"
+    click.echo(f"  {'points: by assignment.yml' if overrides_scoring(settings) else points}; {rule}")
 
 
 def print_limits(limits: Mapping[str, float]) -> None:

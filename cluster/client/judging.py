@@ -21,10 +21,15 @@ from cluster.grading.contents import contents_of
 from cluster.grading.environment import Environment
 from cluster.grading.grades import DECIMALS, Grade, score, ungraded
 from cluster.grading.model import Assignment
-from cluster.grading.packages.limits import CALIBRATION_CPU_S, choose_limits, derive_time_limit
+from cluster.grading.packages.limits import (
+    CALIBRATION_CPU_S,
+    choose_limits,
+    derive_time_limit,
+    describe_lowered,
+)
 from cluster.grading.packages.native import NativeValidator
+from cluster.grading.packages.overrides import overrides_scoring
 from cluster.grading.packages.problem import Code, JurySolution, Problem
-from cluster.grading.packages.reader import overrides_scoring
 from cluster.grading.packages.review import NEAR_LIMIT, TRUNCATED
 from cluster.grading.packages.scoring import judge
 from cluster.grading.packages.tasks import Program, Tasks
@@ -115,7 +120,8 @@ class _Judging:
         """Judge all submissions."""
         calibrated: dict[str, _Attempt] = {}
         limit_s = limits.get("cpu_s") or (yield from self._calibrate(runtimes, calibrated))
-        self._rubric = attrs.evolve(self._rubric, limits={**limits, "cpu_s": limit_s})
+        warnings = (*self._rubric.warnings, *describe_lowered(self._problem, self._settings, limits))
+        self._rubric = attrs.evolve(self._rubric, limits={**limits, "cpu_s": limit_s}, warnings=warnings)
         for submission in submissions:
             if submission.is_reference and submission.student.name in calibrated:
                 yield self._grade(calibrated[submission.student.name])

@@ -79,6 +79,7 @@ class Case:
     Attributes:
         expected: None if a checker or an interactor decides, or if any output is accepted.
         points: None for the default.
+        aliases: further names by which settings may refer to it.
     """
 
     name: str
@@ -86,6 +87,7 @@ class Case:
     stdin: bytes = b""
     expected: bytes | None = None
     points: float | None = None
+    aliases: tuple[str, ...] = ()
 
 
 @attrs.frozen

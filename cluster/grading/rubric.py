@@ -127,9 +127,8 @@ def build_items(assignment: Assignment, baseline: RunResult | None, *, is_soluti
         for each in ids
     ]
     for case in assignment.cases:
-        items.append(
-            Item(case.name, case.name, (case.name,), DEFAULT_POINTS if case.points is None else case.points)
-        )
+        points = DEFAULT_POINTS if case.points is None else case.points
+        items.append(Item(case.name, case.name, (case.name, *case.aliases), points))
     return tuple(_apply_settings(item, settings) for item in items)
 
 

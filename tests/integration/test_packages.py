@@ -70,6 +70,20 @@ def test_cms_submissions_use_named_files(grade):
     assert [(each.judgement.code, each.points) for each in grades] == [("AC", 100), ("WA", 0), ("RTE", 0)]
 
 
+def test_cms_compares_lines_and_ignores_other_white_space(grade):
+    files = cms("memory_limit: 256\ninfile:\noutfile:", 1) | {"output/output0.txt": "a 1\n2\n"}
+    outputs = (r" a\t 1\r\n2\n\n", r"a 1 2\n", r"A 1\n2\n", r"\na 1\n2\n")
+    grades = grade(files, *(f'System.out.print("{each}");' for each in outputs))
+    assert [each.points for each in grades] == [100, 0, 0, 0]
+
+
+def test_a_package_with_settings_has_a_point_for_each_test(grade):
+    files = {"problem.yaml": "limits: {memory: 256}", "data/secret/0.in": "", "data/secret/0.ans": "0"} | SUM
+    for settings, points in (("title: A", (1, 2)), ('groups: [{tests: "*", points: 1}]\nstop: true', (0, 1))):
+        (result,) = grade(files | {"assignment.yml": settings}, 'System.out.print("5 5");')
+        assert (result.points, result.points_max) == points
+
+
 def test_a_run_above_the_time_limit_is_rejected_despite_the_margin(grade):
     files = {"problem.yaml": "limits: {memory: 256}", ".timelimit": "2"} | SUM
     body = f'long end = {CPU} + 2_050_000_000L; while ({CPU} < end); System.out.print("5 5");'

@@ -19,6 +19,7 @@ from cluster.grading.packages.problem import (
     Member,
     Problem,
     ProblemTest,
+    Replaced,
     Requirement,
     Validator,
 )
@@ -38,31 +39,24 @@ _SIMPLE_PATTERN = re.compile(r"[^*+{]*(?:[*+{][^*+{]*){0,4}")
 """A regular expression with so few repetitions that matching a short name cannot take long."""
 
 
-def read_cms(files: Files) -> Problem:
+def read_cms(files: Files, replaced: Replaced) -> Problem:
     """Read a task. Like CMS, this ignores unknown keys: other tools keep theirs in the same file.
 
     Raises:
         ConfigError: it is invalid, or uses a feature that is not supported.
     """
     settings = Document.read(files[SETTINGS])
-    _check_support(settings, files)
+    _check_support(settings, files, replaced)
     count, scoring = _read_scoring(settings, files)
     pairs = [(f"input/input{index}.txt", f"output/output{index}.txt") for index in range(count)]
     missing = [path for pair in pairs for path in pair if path not in files]
     require_files(missing if count else ["input/input0.txt"], "run cmsMake or task-maker first")
-    public = (
-        " ".join(settings.words("public_testcases") or settings.words("risultati")).replace(",", " ").split()
-    )
     megabytes = settings.get("memory_limit", Positive) or settings.get("memlimit", Positive, 0)
     return Problem(
         "CMS",
         str(settings.get("title", str | int, "") or settings.get("nome", str | int, "")),
-        tuple(
-            ProblemTest(
-                f"{index:03}", files[given], files[answer], secret={"all", str(index)}.isdisjoint(public)
-            )
-            for index, (given, answer) in enumerate(pairs)
-        ),
+        # All tests are secret: CMS shows the outcome of a public test, but never its answer.
+        tuple(ProblemTest(str(at), files[given], files[answer]) for at, (given, answer) in enumerate(pairs)),
         scoring,
         full_score(scoring),
         Limits(
@@ -70,7 +64,7 @@ def read_cms(files: Files) -> Problem:
             memory_bytes=int(megabytes * MIB) or None,
         ),
         standard="cms",
-        validators=tuple(_read_checker(files))[:1],
+        validators=() if replaced.validation else tuple(_read_checker(files))[:1],
         included=files.program(_GRADER),
         input_file=_read_file_name(settings, "infile", "input.txt"),
         output_file=_read_file_name(settings, "outfile", "output.txt"),
@@ -83,13 +77,13 @@ def _read_file_name(settings: Document, key: str, default: str) -> str:
     return str(settings.get(key, str, "" if key in settings.empty_keys else default))
 
 
-def _check_support(settings: Document, files: Files) -> None:
+def _check_support(settings: Document, files: Files, replaced: Replaced) -> None:
     for key in ("output_only", "output_only_testcases", "output_optional_testcases"):
         if settings.values.get(key, "") not in ("", False):
             settings.refuse(key, "output-only tasks are not supported")
     stems = {posixpath.splitext(path)[0]: path for path in files}
     for stem in _MANAGERS:
-        if stem in stems:
+        if stem in stems and not replaced.interaction:
             raise ConfigError(f"{stems[stem]}: communication tasks (native interactors) are not supported")
     if "sol/grader" in stems and _GRADER not in files:
         raise ConfigError(f"{stems['sol/grader']}: the task has a grader, but none for Java: add {_GRADER}")

@@ -10,7 +10,7 @@ from cluster.grading.packages.documents import Document, Points, Positive
 from cluster.grading.packages.files import TIME_LIMIT_FILE, File, Files
 from cluster.grading.packages.icpc_jury import read_solutions
 from cluster.grading.packages.icpc_tests import LegacyTests, ModernTests
-from cluster.grading.packages.problem import Limits, Problem, Validator
+from cluster.grading.packages.problem import Limits, Problem, Replaced, Validator
 from cluster.grading.packages.programs import read_validator
 from cluster.limits import MIB
 
@@ -42,7 +42,7 @@ _WITH_CONSTANTS = re.compile(r"(output_validators?|include|submissions/[^/]+)/.*
 _UNSUPPORTED = {"multi-pass": "multi-pass problems", "submit-answer": "submit-answer problems"}
 
 
-def read_icpc(files: Files) -> Problem:
+def read_icpc(files: Files, replaced: Replaced) -> Problem:
     """Read a package.
 
     Raises:
@@ -57,14 +57,20 @@ def read_icpc(files: Files) -> Problem:
     settings.allow(_LEGACY_KEYS if is_legacy else _MODERN_KEYS)
     _check_support(settings, files)
     files = _replace_constants(files, settings.section("constants"))
-    domjudge = _read_ini(files.get(DOMJUDGE_SETTINGS))
-    is_custom = not is_legacy or not features.isdisjoint({"custom", "interactive"})
+    domjudge = _read_ini(files.get(DOMJUDGE_SETTINGS), replaced)
+    if replaced.validation:
+        features -= {"custom", "score"}
+    if replaced.answers:
+        answers = (f"{path[:-3]}.ans" for path in files if path.startswith("data/") and path.endswith(".in"))
+        files = Files({**{path: File.of(path, b"") for path in answers}, **files})
+    is_required = not replaced.validation and not features.isdisjoint({"custom", "interactive"})
+    is_custom = is_required or not (is_legacy or replaced.validation)
     validators = _read_validators(files, is_legacy=is_legacy) if is_custom else ()
-    if not validators and not features.isdisjoint({"custom", "interactive"}):
+    if is_required and not validators:
         folder = "output_validators" if is_legacy else "output_validator"
         raise ConfigError(f"{SETTINGS}: the problem needs an output validator, and {folder}/ has none")
     flags = settings.words("validator_flags") or domjudge.words("special_compare_args")
-    tests = (LegacyTests if is_legacy else ModernTests)(files, flags, features)
+    tests = (LegacyTests if is_legacy else ModernTests)(files, flags, features, replaced)
     scoring, points_max, stop = tests.read(domjudge.get("points", Points, 1.0))
     names = settings.get("name", str | int | float | dict[str, str], "")
     title = names.get("en", next(iter(names.values()), "")) if isinstance(names, dict) else str(names)
@@ -75,6 +81,7 @@ def read_icpc(files: Files) -> Problem:
         scoring,
         points_max,
         _read_limits(settings.section("limits"), domjudge, files.get(TIME_LIMIT_FILE), is_legacy=is_legacy),
+        pass_fail="scoring" not in features,
         stop=stop,
         standard="icpc",
         validators=validators,
@@ -110,7 +117,7 @@ def _check_support(settings: Document, files: Files) -> None:
             section.refuse("objective", "problems whose score is minimised are not supported")
 
 
-def _read_ini(file: File | None) -> Document:
+def _read_ini(file: File | None, replaced: Replaced) -> Document:
     text, position, values = file.text().rstrip() if file else "", 0, {}
     while position < len(text):
         if not (line := _INI_LINE.match(text, position)):
@@ -119,14 +126,17 @@ def _read_ini(file: File | None) -> Document:
             values[line[1]] = value
         position = line.end()
     document = Document(DOMJUDGE_SETTINGS, values)
-    for key in values.keys() & {"special_run", "special_compare"}:
-        document.refuse(key, "programs of a DOMjudge server are not supported: add an output validator")
-    return document.allow(_DOMJUDGE_KEYS)
+    programs = {"special_run": replaced.interaction, "special_compare": replaced.validation}
+    for key, is_replaced in programs.items():
+        if key in values and not is_replaced:
+            document.refuse(key, "programs of a DOMjudge server are not supported: add an output validator")
+    return document.allow((*_DOMJUDGE_KEYS, *programs))
 
 
 def _read_limits(limits: Document, domjudge: Document, file: File | None, *, is_legacy: bool) -> Limits:
     limits.allow(_LIMIT_KEYS)
-    separate = Document(TIME_LIMIT_FILE, {"seconds": file.text().strip()} if file else None)
+    # DOMjudge ignores what follows the number, and real packages have stray quotes there.
+    separate = Document(TIME_LIMIT_FILE, {"seconds": file.text().strip(" \t\r\n'\"")} if file else None)
     multipliers = limits.section("time_multipliers").allow(("ac_to_time_limit", "time_limit_to_tle"))
     multiplier = limits.get("time_multiplier", Positive, 5.0 if is_legacy else 2.0)
     defaults = Limits()

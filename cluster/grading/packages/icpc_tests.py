@@ -11,7 +11,7 @@ import attrs
 from cluster.errors import ConfigError
 from cluster.grading.packages.documents import Document, Points, require_files
 from cluster.grading.packages.files import File, Files
-from cluster.grading.packages.problem import Group, Member, ProblemTest
+from cluster.grading.packages.problem import Group, Member, ProblemTest, Replaced
 from cluster.grading.packages.scoring import full_score, members_of, pass_fail
 
 DEPTH_MAX = 20
@@ -37,8 +37,11 @@ _UNBOUNDED = "problems with an unbounded score are not supported"
 class _Tests:
     """Collects the test cases in the order in which they are judged."""
 
-    def __init__(self, files: Files, flags: Sequence[str], features: frozenset[str]) -> None:
+    def __init__(
+        self, files: Files, flags: Sequence[str], features: frozenset[str], replaced: Replaced
+    ) -> None:
         self.tests: list[ProblemTest] = []
+        self._replaced = replaced
         self._files = files
         self._flags = tuple(flags)
         self._features = features
@@ -98,9 +101,9 @@ class LegacyTests(_Tests):
             )
         own = Document.read(self._files.get(f"{folder}/{_LEGACY_FILE}")).allow(_LEGACY_KEYS)
         settings = Document(own.place or folder, inherited | own.values)
-        if settings.get("grading", str, "default") != "default":
+        if settings.get("grading", str, "default") != "default" and not self._replaced.scoring:
             settings.refuse("grading", "custom graders are not supported")
-        flags = settings.words("grader_flags")
+        flags = () if settings.values.get("grading") == "custom" else settings.words("grader_flags")
         for flag in flags:
             if flag not in _GRADER_FLAGS:
                 settings.refuse("grader_flags", f"the default grader has no flag `{flag}`")
@@ -158,8 +161,10 @@ def _stops(root: Group) -> bool:
 class ModernTests(_Tests):
     """`sample`, `secret` and one level of groups, as version 2025-09 has them."""
 
-    def __init__(self, files: Files, flags: Sequence[str], features: frozenset[str]) -> None:
-        super().__init__(files, flags, features)
+    def __init__(
+        self, files: Files, flags: Sequence[str], features: frozenset[str], replaced: Replaced
+    ) -> None:
+        super().__init__(files, flags, features, replaced)
         self._earlier: dict[str, frozenset[int]] = {}
         """The test cases that must be accepted for each group to pass."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
 
 from cluster.api.capacity import STACKS, find_shortfalls
 from cluster.api.schemas import Runtimes
@@ -11,12 +12,15 @@ from cluster.errors import ConfigError
 from cluster.grading.packages.problem import Limits, Problem
 from cluster.grading.requests import non_defaults
 from cluster.grading.settings import Settings
-from cluster.limits import MIB
+from cluster.limits import LIMIT_RANGES, MIB
 
 STACK_BYTES = 64 * MIB
 OUTPUT_BYTES = 8 * MIB
 MEMORY_BYTES = 2048 * MIB
 """The usual values of contest systems. Unless the package states them, the cluster's maximum caps them."""
+
+OUTPUT_BYTES_MAX = next(most for name, _least, most in LIMIT_RANGES if name == "output_bytes")
+"""No setting allows more. A larger stated limit is lowered to it if every answer fits twice."""
 
 CALIBRATION_CPU_S = 60.0
 """The limit of accepted solutions while the time limit is derived from them."""
@@ -42,6 +46,8 @@ def choose_limits(problem: Problem, settings: Settings, runtimes: Runtimes) -> d
     largest_answer = max((test.answer for test in problem.tests), key=lambda file: file.size)
     if not problem.validators and not stated.output_bytes:
         limits["output_bytes"] = max(limits["output_bytes"], min(largest_answer.size, OUTPUT_BYTES))
+    if 2 * largest_answer.size <= OUTPUT_BYTES_MAX:
+        limits["output_bytes"] = min(limits["output_bytes"], OUTPUT_BYTES_MAX)
     file_bytes = bool(problem.input_file) * largest_input + bool(problem.output_file) * limits["output_bytes"]
     if file_bytes > runtimes.limits.tmp_bytes:
         limits["tmp_bytes"] = file_bytes + MIB
@@ -54,6 +60,17 @@ def choose_limits(problem: Problem, settings: Settings, runtimes: Runtimes) -> d
     if largest_answer.size > PART_BYTES and not problem.native_validators:
         raise ConfigError(f"{largest_answer.path}: answers above {PART_BYTES // MIB} MiB are not supported")
     return limits
+
+
+def describe_lowered(problem: Problem, settings: Settings, limits: Mapping[str, float]) -> list[str]:
+    """Return a warning if `choose_limits` lowered the package's output limit."""
+    stated, used = problem.limits.output_bytes or 0, limits["output_bytes"]
+    if stated <= used or settings.limits.output_bytes:
+        return []
+    return [
+        f"The package allows {stated / MIB:g} MiB of output, but no cluster allows more than "
+        f"{used / MIB:g} MiB: a submission that writes more is rejected"
+    ]
 
 
 def derive_time_limit(limits: Limits, slowest_s: float) -> float:

@@ -21,6 +21,7 @@ from cluster.grading.packages.problem import (
     Member,
     Problem,
     ProblemTest,
+    Replaced,
     Requirement,
     Validator,
 )
@@ -42,7 +43,7 @@ _TAGS = {
 }
 
 
-def read_polygon(files: Files) -> Problem:
+def read_polygon(files: Files, replaced: Replaced) -> Problem:
     """Read a package.
 
     Raises:
@@ -52,7 +53,7 @@ def read_polygon(files: Files) -> Problem:
     judging, testset = root.find("judging"), root.find("judging/testset[@name='tests']")
     if judging is None or testset is None:
         raise ConfigError(f"{SETTINGS}: there is no testset `tests`")
-    if root.find("assets/interactor") is not None:
+    if root.find("assets/interactor") is not None and not replaced.interaction:
         raise ConfigError(f"{SETTINGS}: testlib interactors are not supported")
     if judging.get("run-count", "1") != "1":
         raise ConfigError(f"{SETTINGS}: run-count: multi-pass problems are not supported")
@@ -61,7 +62,7 @@ def read_polygon(files: Files) -> Problem:
     tests = _read_tests(files, settings, elements)
     is_scored = any(_read_points(each) for each in (*elements, *testset.iterfind("groups/group")))
     scoring = _read_scoring(testset, elements) if is_scored else pass_fail(len(tests))
-    standard, validators = _read_checker(files, root)
+    standard, validators = ("", ()) if replaced.validation else _read_checker(files, root)
     names = {name.get("language"): name.get("value", "") for name in root.iterfind("names/name")}
     return Problem(
         "Polygon",
@@ -73,6 +74,7 @@ def read_polygon(files: Files) -> Problem:
             cpu_s=settings.get("time-limit", Positive, 0) / 1000 or None,
             memory_bytes=int(settings.get("memory-limit", Positive, 0)) or None,
         ),
+        pass_fail=not is_scored,
         stop=not is_scored,
         standard=standard,
         validators=validators,
@@ -105,9 +107,12 @@ def _read_tests(files: Files, settings: Document, elements: Sequence[Element]) -
     pairs = list(zip(*paths, strict=True))
     missing = [path for pair in pairs for path in pair if path not in files]
     require_files(missing, "download the full package from Polygon, or run doall.sh")
+    names = [posixpath.basename(given) for given, _answer in pairs]
+    if len(set(names)) < count:
+        names = [given for given, _answer in pairs]
     samples = {index for index, each in enumerate(elements) if each.get("sample") == "true"}
     return tuple(
-        ProblemTest(str(index + 1), files[given], files[answer], secret=index not in samples)
+        ProblemTest(names[index], files[given], files[answer], secret=index not in samples)
         for index, (given, answer) in enumerate(pairs)
     )
 

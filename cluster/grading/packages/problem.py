@@ -168,11 +168,22 @@ class Limits:
 
 
 @attrs.frozen
+class Replaced:
+    """The parts of a package that assignment.yml replaces, so that they may be missing or unsupported."""
+
+    validation: bool = False
+    answers: bool = False
+    interaction: bool = False
+    scoring: bool = False
+
+
+@attrs.frozen
 class Problem:
     """The tests of a package, and how they are judged and scored.
 
     Attributes:
         format: the name of the package format.
+        pass_fail: the package gives no points to tests or groups.
         stop: the first rejected test case decides the result.
         standard: the comparison, as `compare.standard` of a request names it, unless there are validators.
         validators: all of them must accept an output.
@@ -186,6 +197,7 @@ class Problem:
     scoring: Group
     points_max: float
     limits: Limits
+    pass_fail: bool = False
     stop: bool = False
     standard: str = ""
     validators: tuple[Validator, ...] = ()

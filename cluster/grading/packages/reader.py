@@ -7,21 +7,20 @@ import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-import attrs
-import msgspec
+from msgspec.structs import replace
 
 from cluster.api.comparisons import parse_icpc_flags
 from cluster.errors import ConfigError
 from cluster.grading.contents import abbreviate, is_valid_path
-from cluster.grading.model import Assignment, Case, FileRole, Role
-from cluster.grading.packages import cms, icpc, polygon
-from cluster.grading.packages.files import ARCHIVES, Files, list_files
-from cluster.grading.packages.problem import Problem, Validator
-from cluster.grading.settings import FILES, CompareSettings, Settings, read_settings
-from cluster.grading.trees import composed, matches_pattern, normalize_path
+from cluster.grading.model import Assignment, FileRole, Role
+from cluster.grading.packages import cms, icpc, overrides, polygon
+from cluster.grading.packages.files import ARCHIVES, TIME_LIMIT_FILE, Files, list_files
+from cluster.grading.packages.problem import Problem, Replaced
+from cluster.grading.settings import Settings
+from cluster.grading.trees import composed, matches_pattern
 
 _DMOJ = "init.yml"
-_READERS: dict[str, Callable[[Files], Problem]] = {
+_READERS: dict[str, Callable[[Files, Replaced], Problem]] = {
     icpc.SETTINGS: icpc.read_icpc,
     icpc.DOMJUDGE_SETTINGS: icpc.read_icpc,
     polygon.SETTINGS: polygon.read_polygon,
@@ -39,6 +38,10 @@ _SIGNATURES = {
 """The file that marks each format, and what tells it from a course's data file of the same name."""
 
 _ONLY_SAMPLES = "The package has no data/secret, so submissions are judged by the samples alone"
+_NO_SETTINGS = (
+    "The package has no problem.yaml, so outputs must match word by word. "
+    "If it needs a tolerance or a validator, state that in problem.yaml"
+)
 _FOLDERS = (
     *("data/sample", "include", "include/java", "include/default", "output_validator", "static_validator"),
     *("check", "cor", "gen", "sol"),
@@ -46,13 +49,6 @@ _FOLDERS = (
 """Optional folders that change verdicts."""
 
 _SIGNATURE_BYTES = 64 * 1024
-_SETTINGS = frozenset(
-    {
-        *("title", "java", "libraries", "dependencies", "limits", "main_class", "compare", "checker"),
-        *("interactor", "stop", "points", "groups", "out_of", "leave_out", "hidden"),
-    }
-)
-"""Keys of assignment.yml that can override a package."""
 
 
 def is_package(path: Path) -> bool:
@@ -72,6 +68,11 @@ def is_package(path: Path) -> bool:
 
 
 def _has_marker(folder: Path) -> bool:
+    # DOMjudge needs no problem.yaml.
+    if os.path.isdir(folder / "data/secret") and any(
+        os.path.exists(folder / name) for name in (TIME_LIMIT_FILE, "submissions/accepted")
+    ):
+        return True
     for name, signature in _SIGNATURES.items():
         if os.path.isfile(folder / name):
             try:
@@ -109,7 +110,8 @@ def read_package(path: Path, *, run_validators: bool = False) -> Assignment:
 
 def read_files(files: Files, name: str) -> Assignment:
     """Read the files of a package."""
-    settings = _read_settings(files)
+    stated = overrides.read_overrides(files)
+    settings = Settings() if stated is None else stated
     files = Files(
         {path: file for path, file in files.items() if not matches_pattern(path, settings.leave_out)}
     )
@@ -121,50 +123,25 @@ def read_files(files: Files, name: str) -> Assignment:
         raise ConfigError(f"{_DMOJ}: DMOJ packages are not supported: convert it to the ICPC format")
     if reader is None and not files.below("data/secret"):
         raise ConfigError(f"{name}: a zip file must be a problem package, with one of {', '.join(_READERS)}")
-    problem = _override((reader or icpc.read_icpc)(files), settings, files)
+    replaced = overrides.find_replaced(settings)
+    problem = (reader or icpc.read_icpc)(files, replaced)
+    warnings = [_ONLY_SAMPLES] * all(test.name.startswith("sample/") for test in problem.tests)
+    warnings += [_NO_SETTINGS] * (reader is None and not replaced.validation)
+    if stated is not None and problem.pass_fail and not overrides.overrides_scoring(settings):
+        # Files written for 0.2.1 rely on this default. `points: 1` would override the points of inline tests.
+        settings = replace(settings, points={})
+        warnings.append(overrides.POINT_PER_TEST)
+    problem = overrides.apply_overrides(problem, settings, files)
     _check(problem)
     return Assignment(
         settings.title or problem.title or name,
         settings,
         f"{problem.format} package",
-        cases=tuple(Case(test.name, test.args) for test in problem.tests),
+        cases=tuple(overrides.list_cases(problem, settings)),
         other_files=tuple(_list_roles(problem)),
-        warnings=(_ONLY_SAMPLES,) * all(test.name.startswith("sample/") for test in problem.tests),
+        warnings=tuple(warnings),
         problem=problem,
     )
-
-
-def _read_settings(files: Files) -> Settings:
-    name = next((name for name in FILES if name in files), None)
-    settings, defaults = read_settings(files[name].read(), name) if name else Settings(), Settings()
-    for key in settings.__struct_fields__:
-        if key not in _SETTINGS and getattr(settings, key) != getattr(defaults, key):
-            raise ConfigError(f"{name}: {key}: does not apply to a problem package: remove it")
-    return settings
-
-
-def _override(problem: Problem, settings: Settings, files: Files) -> Problem:
-    """Apply the settings that replace the package's validation or scoring."""
-    if path := normalize_path(settings.checker or settings.interactor):
-        program = files.program(path)
-        if not any(name.endswith(".java") for name in program):
-            raise ConfigError(f"assignment.yml: `{path}` is no Java source")
-        validator = Validator(path, program, "Java", "testlib")
-        problem = attrs.evolve(problem, validators=(validator,), interactive=bool(settings.interactor))
-    elif settings.compare != CompareSettings():
-        if problem.interactive:
-            raise ConfigError("assignment.yml: compare: does not apply to an interactive problem")
-        problem = attrs.evolve(problem, validators=(), standard="")
-    if overrides_scoring(settings):
-        return attrs.evolve(problem, stop=settings.stop)
-    if settings.stop and not problem.stop:
-        raise ConfigError("assignment.yml: stop: the package's scoring needs all tests: remove it")
-    return problem
-
-
-def overrides_scoring(settings: Settings) -> bool:
-    """Whether assignment.yml gives the points, instead of the package."""
-    return bool(settings.groups) or settings.points is not msgspec.UNSET
 
 
 def _check(problem: Problem) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import stat
 import tracemalloc
 import zipfile
@@ -17,13 +18,15 @@ from cluster.grading.contents import Contents
 from cluster.grading.environment import Environment
 from cluster.grading.grades import Test
 from cluster.grading.packages.expectations import find_differences
-from cluster.grading.packages.limits import choose_limits, derive_time_limit
+from cluster.grading.packages.limits import choose_limits, derive_time_limit, describe_lowered
+from cluster.grading.packages.overrides import POINT_PER_TEST, overrides_scoring
 from cluster.grading.packages.problem import Limits
 from cluster.grading.packages.programs import find_main_classes
 from cluster.grading.packages.review import NEAR_LIMIT, Review
 from cluster.grading.packages.scoring import judge
 from cluster.grading.packages.tasks import Tasks
 from cluster.grading.responses import CaseResult, RunResult
+from cluster.grading.rubric import build_items
 from cluster.grading.settings import JavaSettings
 from cluster.limits import MIB
 from tests.fuzz.packages import POLYGON
@@ -104,12 +107,87 @@ def test_a_submission_gets_only_the_included_files(tmp_path):
     "files",
     [
         {".timelimit": "\ufeff2.5\r\n"},
+        {".timelimit": "2.5\n'"},
         {"domjudge-problem.ini": "; note\r\ntimelimit='2.5'\r\nname = \"two\nlines\"\r\n"},
         {"problem.yaml": MODERN + "limits: {time_limit: 2.5}"},
     ],
 )
 def test_the_time_limit_is_read(read, files):
     assert read(icpc() | files).limits.cpu_s == 2.5
+
+
+@pytest.mark.parametrize("marker", [".timelimit", "submissions/accepted/A.java"])
+def test_a_domjudge_package_needs_no_problem_yaml(read, tmp_path, marker):
+    assert read(cases("secret/1")) is None
+    assert read({marker: "2"}).format == "ICPC legacy"
+    assert "no problem.yaml" in read_assignment(tmp_path).warnings[0]
+
+
+UNSCORED_POLYGON = {**polygon(), "problem.xml": re.sub(r' points="\d+"', "", POLYGON.decode())}
+
+
+@pytest.mark.parametrize(
+    ("files", "settings", "points"),
+    [
+        (icpc() | cases("secret/2"), "limits: {cpu_s: 2}", [1, 1]),
+        (icpc() | cases("secret/2"), "points: {'2': 5}", [1, 5]),
+        (icpc() | cases("secret/2"), "points: {secret/2: 5}", [1, 5]),
+        (icpc() | cases("sample/1"), "points: {'sample/*': 0}", [0, 1]),
+        (icpc(), "tests: [{stdin: a, expected: b, points: 3}]", [1, 3]),
+        (UNSCORED_POLYGON, "", [1, 1]),
+        (polygon(), "points: {'02': 5}", [1, 5]),
+        (cms(), "points: {'1': 5}", [1, 5]),
+    ],
+)
+def test_settings_of_a_plain_folder_give_the_same_points_in_a_package(tmp_path, files, settings, points):
+    assignment = read_assignment(write(tmp_path, files | {"assignment.yml": settings}))
+    assert overrides_scoring(assignment.settings)
+    assert not assignment.problem.stop
+    assert [item.points for item in build_items(assignment, None, is_solution=False)] == points
+    assert (POINT_PER_TEST in assignment.warnings) == (not settings.startswith("points"))
+
+
+def test_settings_without_points_keep_the_packages_points(tmp_path):
+    assignment = read_assignment(write(tmp_path, cms() | {"assignment.yml": "limits: {cpu_s: 2}"}))
+    assert not overrides_scoring(assignment.settings)
+
+
+@pytest.mark.parametrize(
+    ("files", "settings"),
+    [
+        (icpc("validation: custom"), "compare: {absolute: 0.1}"),
+        (icpc(MODERN) | {"output_validator/a.rs": ""}, "compare: tokens"),
+        (icpc() | {"domjudge-problem.ini": "special_compare = float"}, "compare: tokens"),
+        (icpc("validation: custom") | {"data/secret/2.in": ""}, "checker: C.java"),
+        (icpc("type: scoring") | {"data/testdata.yaml": "grading: custom\ngrader_flags: x"}, "points: 2"),
+        (polygon("<assets>", "<assets><interactor/>"), "interactor: C.java"),
+        (polygon("std::ncmp.cpp", ""), "checker: C.java"),
+        (cms() | {"check/manager.cpp": "", "check/checker.pas": ""}, "interactor: C.java"),
+    ],
+)
+def test_a_part_that_settings_replace_may_be_unsupported(read, files, settings):
+    with pytest.raises(ConfigError):
+        read(files)
+    assert not read({"assignment.yml": settings, "C.java": ""}).native_validators
+
+
+def test_files_adds_data_but_no_tests_or_sources(read):
+    others = {"words.txt": "", "submissions/accepted/A.java": "", "assignment.yml": "files: ['*']"}
+    assert list(read(icpc() | others).included) == ["problem.yaml", "words.txt"]
+
+
+def test_answers_of_public_cms_tests_stay_secret(read):
+    assert all(test.secret for test in read(cms("public_testcases: all")).tests)
+
+
+def test_an_output_limit_that_no_cluster_allows_is_lowered_if_the_answers_fit(tmp_path):
+    assignment = read_assignment(write(tmp_path, icpc("limits: {output: 24576}")))
+    limits = choose_limits(assignment.problem, assignment.settings, RUNTIMES)
+    assert limits["output_bytes"] == 8 * MIB
+    assert "24576 MiB" in describe_lowered(assignment.problem, assignment.settings, limits)[0]
+    assignment = read_assignment(write(tmp_path, {"data/secret/1.ans": "1" * 5 * MIB}))
+    with pytest.raises(ConfigError, match=r"limits_max\.output_bytes"):
+        choose_limits(assignment.problem, assignment.settings, RUNTIMES)
 
 
 def test_a_derived_time_limit_is_rounded_up():

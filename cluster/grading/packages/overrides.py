@@ -1,0 +1,119 @@
+"""Applies the `assignment.yml` of a package, which replaces parts of the package's rules."""
+
+from __future__ import annotations
+
+import posixpath
+from collections import Counter
+from collections.abc import Iterator
+
+import attrs
+from msgspec import UNSET, UnsetType
+
+from cluster.errors import ConfigError
+from cluster.grading.java_text import ENDING
+from cluster.grading.model import Case
+from cluster.grading.packages.files import File, Files
+from cluster.grading.packages.problem import Problem, ProblemTest, Replaced, Validator
+from cluster.grading.settings import FILES, CompareSettings, Settings, read_settings
+from cluster.grading.trees import matches_pattern, normalize_path
+
+POINT_PER_TEST = (
+    "The package has an assignment.yml, so each test is worth one point. Confirm this with `points: 1`, or "
+    'score it as pass-fail with `groups: [{tests: "*", points: 1}]` and `stop: true`'
+)
+
+_KEYS = frozenset(
+    {
+        *("title", "java", "libraries", "dependencies", "limits", "main_class", "compare", "checker"),
+        *("interactor", "stop", "points", "groups", "out_of", "leave_out", "hidden", "files", "tests"),
+    }
+)
+
+
+def read_overrides(files: Files) -> Settings | None:
+    """Return the settings of a package's assignment.yml; None if it has none."""
+    name = next((name for name in FILES if name in files), None)
+    if name is None:
+        return None
+    settings, defaults = read_settings(files[name].read(), name), Settings()
+    for key in settings.__struct_fields__:
+        if key not in _KEYS and getattr(settings, key) != getattr(defaults, key):
+            raise ConfigError(f"{name}: {key}: does not apply to a problem package: remove it")
+    return settings
+
+
+def overrides_scoring(settings: Settings) -> bool:
+    """Whether assignment.yml gives the points, instead of the package."""
+    return bool(settings.groups) or settings.points is not UNSET
+
+
+def find_replaced(settings: Settings) -> Replaced:
+    """Return the parts of a package that the settings replace."""
+    has_program = bool(settings.checker or settings.interactor)
+    return Replaced(
+        validation=has_program or settings.compare != CompareSettings(),
+        answers=has_program,
+        interaction=bool(settings.interactor),
+        scoring=overrides_scoring(settings),
+    )
+
+
+def apply_overrides(problem: Problem, settings: Settings, files: Files) -> Problem:
+    """Apply the settings that replace the package's validation or scoring, or add tests and files."""
+    if path := normalize_path(settings.checker or settings.interactor):
+        program = files.program(path)
+        if not any(name.endswith(ENDING) for name in program):
+            raise ConfigError(f"assignment.yml: `{path}` is no Java source")
+        validator = Validator(path, program, "Java", "testlib")
+        problem = attrs.evolve(problem, validators=(validator,), interactive=bool(settings.interactor))
+    elif settings.compare != CompareSettings():
+        if problem.interactive:
+            raise ConfigError("assignment.yml: compare: does not apply to an interactive problem")
+        problem = attrs.evolve(problem, validators=(), standard="")
+    problem = attrs.evolve(
+        problem,
+        tests=(*problem.tests, *_read_inline_tests(problem, settings)),
+        included={**dict(_select_files(problem, settings, files)), **problem.included},
+    )
+    if twice := [name for name, count in Counter(test.name for test in problem.tests).items() if count > 1]:
+        raise ConfigError(f"assignment.yml: tests: several tests are called `{twice[0]}`")
+    if overrides_scoring(settings):
+        return attrs.evolve(problem, stop=settings.stop)
+    if settings.tests:
+        raise ConfigError("assignment.yml: tests: the package's scoring omits them: set `points` or `groups`")
+    if settings.stop and not problem.stop:
+        raise ConfigError("assignment.yml: stop: the package's scoring needs all tests: remove it")
+    return problem
+
+
+def list_cases(problem: Problem, settings: Settings) -> Iterator[Case]:
+    """Yield the tests for the rubric. As in a plain folder, settings may omit the folders that all share."""
+    own = problem.tests[: len(problem.tests) - len(settings.tests)]
+    shared = len(posixpath.commonpath([posixpath.dirname(test.name) for test in own]))
+    for test in own:
+        yield Case(test.name, test.args, aliases=(test.name[shared + 1 :],) if shared else ())
+    for test, inline in zip(problem.tests[len(own) :], settings.tests, strict=True):
+        points = None if isinstance(inline.points, UnsetType) else inline.points
+        yield Case(test.name, test.args, points=points)
+
+
+def _read_inline_tests(problem: Problem, settings: Settings) -> Iterator[ProblemTest]:
+    for number, test in enumerate(settings.tests, len(problem.tests) + 1):
+        name = test.name or str(number)
+        if test.expected is UNSET and not problem.validators:
+            raise ConfigError(f"assignment.yml: tests: `{name}` needs `expected` in a problem package")
+        given, answer = (File.of(name, (text or "").encode()) for text in (test.stdin, test.expected))
+        yield ProblemTest(name, given, answer, test.args, problem.tests[-1].flags, secret=False)
+
+
+def _select_files(problem: Problem, settings: Settings, files: Files) -> Iterator[tuple[str, File]]:
+    """Yield the data files that `files` names. A pattern never selects a source, a test or the checker."""
+    private = {file.path for test in problem.tests for file in (test.input, test.answer)}
+    private |= {file.path for validator in problem.validators for file in validator.files.values()}
+    for pattern in settings.files or ():
+        paths = [path for path in files if matches_pattern(path, (pattern,))]
+        if not paths:
+            raise ConfigError(f"assignment.yml: files: no file matches `{pattern}`")
+        for path in paths:
+            if path not in private and path not in FILES and not path.endswith(ENDING):
+                yield path, files[path]
