@@ -88,7 +88,7 @@ def pairs_of(files: Sequence[str], *, judged: bool) -> list[Pair]:
         names = ", ".join(sorted(each[1] for each in unpaired)[:5])
         example = _INPUT_EXTENSION.sub(".out", unpaired[0][1])
         raise ConfigError(f"{names}: the expected output is missing, such as {example}")
-    return _named(sorted([*found, *unpaired], key=lambda each: _natural_key(each[0])))
+    return _named(sorted([*found, *unpaired], key=lambda each: natural_key(each[0])))
 
 
 def _split_extension(name: str) -> tuple[str, str]:
@@ -127,6 +127,6 @@ def _named(found: Iterable[tuple[str, str, str]]) -> list[Pair]:
     ]
 
 
-def _natural_key(name: str) -> list[tuple[int, str]]:
+def natural_key(name: str) -> list[tuple[int, str]]:
     """Order `2` before `10`."""
     return [(int(word), "") if word.isdecimal() else (-1, word) for word in _WORDS.findall(name)]

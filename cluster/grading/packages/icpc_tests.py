@@ -9,6 +9,7 @@ from typing import Any, Literal
 import attrs
 
 from cluster.errors import ConfigError
+from cluster.grading.cases import natural_key
 from cluster.grading.packages.documents import Document, Points, require_files
 from cluster.grading.packages.files import File, Files
 from cluster.grading.packages.problem import Group, Member, ProblemTest, Replaced
@@ -66,7 +67,9 @@ class _Tests:
         paths = [f"{folder}/{name}" for name in self._files.children(folder)]
         folders = [(path, True) for path in paths if path not in self._files and not path.endswith(".files")]
         cases = [(path[:-3], False) for path in paths if path in self._files and path.endswith(".in")]
-        return sorted([*folders, *cases])
+        return sorted(
+            [*folders, *cases], key=(lambda each: natural_key(each[0])) if self._replaced.order else None
+        )
 
     def _add(self, stem: str, flags: Sequence[str], **fields: Any) -> int:
         fields.setdefault("secret", stem.startswith("data/secret/"))

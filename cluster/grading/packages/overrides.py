@@ -55,6 +55,7 @@ def find_replaced(settings: Settings) -> Replaced:
         answers=has_program,
         interaction=bool(settings.interactor),
         scoring=overrides_scoring(settings),
+        order=settings.stop,
     )
 
 

@@ -175,6 +175,8 @@ class Replaced:
     answers: bool = False
     interaction: bool = False
     scoring: bool = False
+    order: bool = False
+    """With `stop`, the order decides the points, so it is that of a plain folder: `2` before `10`."""
 
 
 @attrs.frozen

@@ -147,6 +147,11 @@ def test_settings_of_a_plain_folder_give_the_same_points_in_a_package(tmp_path, 
     assert (POINT_PER_TEST in assignment.warnings) == (not settings.startswith("points"))
 
 
+def test_stop_orders_tests_as_in_a_plain_folder(read):
+    assert [test.name for test in read(icpc() | cases("secret/2", "secret/10")).tests][1] == "secret/10"
+    assert [test.name for test in read({"assignment.yml": "stop: true"}).tests][1] == "secret/2"
+
+
 def test_settings_without_points_keep_the_packages_points(tmp_path):
     assignment = read_assignment(write(tmp_path, cms() | {"assignment.yml": "limits: {cpu_s: 2}"}))
     assert not overrides_scoring(assignment.settings)
