@@ -14,6 +14,7 @@ import attrs
 from werkzeug.datastructures import MIMEAccept
 from werkzeug.http import parse_accept_header, parse_etags
 
+from twisted.logger import Logger
 from twisted.web.server import Request
 
 from cluster.gateway.problems import TEXT, HttpProblem, Reply
@@ -70,8 +71,15 @@ class Page:
     Pages of `origins`, which may call the gateway, may also show the playground in a frame.
     """
 
+    _log = Logger()
+
     def __init__(self, origins: Iterable[str] = ()) -> None:
         self._files = _read_files()
+        if "libraries.js" not in self._files:  # pip hides the build's own warning
+            self._log.warn(
+                "the web page has a plain text area: its editor was not downloaded during installation. "
+                "Set NPM_CONFIG_REGISTRY to a reachable npm registry, and install again"
+            )
         self._playground_policy = POLICY.format(ancestors=" ".join(origins) or "'none'")
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:

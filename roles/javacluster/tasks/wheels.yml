@@ -27,6 +27,14 @@
     - not ansible_check_mode
     - javacluster_release | length == 0
 
+- name: Wheels | Show the build's warnings
+  ansible.builtin.debug:
+    msg: "{{ __javacluster_build_output.splitlines() }}"
+  vars:
+    __javacluster_build_output: "{{ __javacluster_built.results[0].stderr | default('') }}"
+  run_once: true
+  when: "'warning: the web page' in __javacluster_build_output"
+
 - name: Wheels | Name the release
   ansible.builtin.set_fact:
     __javacluster_wanted: >-

@@ -11,11 +11,12 @@ import attrs
 import pytest
 
 from twisted.internet.defer import Deferred, fail
+from twisted.logger import capturedLogs, formatEvent
 from twisted.web.test.requesthelper import DummyRequest
 
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.logs import FOLLOWERS_MAX
-from cluster.gateway.routes import cluster_info
+from cluster.gateway.routes import assets, cluster_info
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.peer_logs import PEER_TIMEOUT_S
@@ -310,3 +311,11 @@ def test_a_plain_node_compiles_nothing(gateway: Gateway) -> None:
     response = success_result_of(client.post("http://node/compileandrun", data=b"class A {}"))
     assert response.code == 404
     assert header(response, "Cached-Response") == "false"
+
+
+@pytest.mark.parametrize(("files", "warnings"), [({}, 1), ({"libraries.js": b""}, 0)])
+def test_a_gateway_without_the_editor_logs_a_warning(monkeypatch, files, warnings):
+    monkeypatch.setattr(assets, "_read_files", lambda: files)
+    with capturedLogs() as events:
+        Page()
+    assert sum("plain text area" in formatEvent(event) for event in events) == warnings
