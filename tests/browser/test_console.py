@@ -34,6 +34,26 @@ def test_a_failing_test_leads_to_its_line_and_passes_after_the_fix(page: Playgro
     assert page.verdict() == "3 of 3 tests passed"
 
 
+@pytest.mark.exhaustive
+def test_a_long_list_of_junit_4_failures_has_the_values_and_scrolls_by_itself(page: Playground):
+    tests = (f'@Test public void t{n:02}() {{ Assert.assertEquals("sum", {n}, -1); }}' for n in range(20))
+    page.load({"SumTest.java": f"import org.junit.*; public class SumTest {{ {' '.join(tests)} }}"})
+    assert page.run("Test") == "0 of 20 tests passed"
+    assert page.texts("#tests p") == ["sum"] * 20
+    assert sorted(map(int, page.texts("#tests dd"))) == [-1] * 20 + list(range(20))
+    assert page.script("return document.documentElement.scrollHeight <= innerHeight")
+
+
+@pytest.mark.exhaustive
+def test_windows_and_missing_dependencies_are_explained(page: Playground):
+    page.load_main("new java.awt.Frame();")
+    assert page.run() == "Runtime error"
+    assert "Windows and dialogs can't be shown" in page.text("#message")
+    page.load({"A.java": "import org.apache.commons.csv.*; class A { }", "pom.xml": "<project/>"})
+    assert page.run() == "Does not compile"
+    assert "dependencies in pom.xml are not downloaded" in page.text("#message")
+
+
 def test_a_stack_trace_links_to_the_project_and_not_to_classes_of_the_same_name(page: Playground):
     main = "public class Main { public static void main(String[] a) {\n  new my.ArrayList().first(); } }"
     own = "package my;\npublic class ArrayList { public void first() {\n"

@@ -43,6 +43,17 @@ def test_output_and_errors_keep_their_order_also_from_the_cache(page: Playground
         assert page.text("#console .stderr") == "1\n3\n5\n"
 
 
+def test_a_program_that_loses_its_last_worker_is_not_run_again_without_input(page: Playground):
+    page.script("""window.WebSocket = class {
+        constructor() {
+            const problem = {status: 503, title: "", detail: "no worker is alive", verdict: "no_worker"};
+            for (const event of [{type: "compiled"}, {type: "error", problem}])
+                setTimeout(() => this.onmessage({data: JSON.stringify(event)}));
+        }
+    }""")
+    assert (page.run(), page.console()) == ("No worker", "")
+
+
 @pytest.mark.exhaustive
 def test_a_guessing_game_is_won_although_the_leader_is_killed(page: Playground, cluster):
     """If the leader also ran the program, the game starts again with a new number, and says so."""

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.integration
 DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
 
 
-def complete(page: Playground, name: str) -> None:
+def complete(page: Playground, name: str, *, accept: bool = True) -> None:
     """Wait until `name` is the first completion, and accept it."""
     dropped_at = time.monotonic() + 10
 
@@ -26,8 +26,9 @@ def complete(page: Playground, name: str) -> None:
         return page.texts("[aria-selected] .cm-completionLabel") == [name]
 
     page.until(offered, f"{name} is offered")
-    time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
-    page.press(Keys.ENTER)
+    if accept:
+        time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
+        page.press(Keys.ENTER)
 
 
 def test_a_change_in_one_file_marks_the_error_in_another(page: Playground):
@@ -50,6 +51,16 @@ def test_missing_imports_are_added_by_click_and_by_key(page: Playground):
     page.chord(Keys.ALT, Keys.ENTER)
     page.wait_for("#summary", "No problems")
     assert page.code().startswith("package a;\n\nimport java.util.List;\nimport java.util.Scanner;\n\nclass")
+
+
+@pytest.mark.exhaustive
+def test_axe_reports_no_violation_while_a_long_completion_list_is_open(page: Playground):
+    page.load({"A.java": 'class A { int length = ""\n; }'})
+    page.wait_for("#summary", "1 error")
+    page.focus_editor()
+    page.press(Keys.END, ".")
+    complete(page, "charAt", accept=False)
+    assert page.violations() == []
 
 
 def test_members_of_other_files_are_completed_and_classes_are_imported(page: Playground):

@@ -41,6 +41,19 @@ def test_code_blocks_on_a_listed_site_are_edited_run_and_tested(browser, sites, 
     assert "Hello, " in hello.code()
 
 
+def test_a_code_block_is_read_as_it_is_shown_or_refused(browser, sites, url):
+    blocks = (
+        "<button>Copy</button><code><span>class</span> A {<br>&nbsp; // one<br>&nbsp; int a;<br>}</code>",
+        "class A { java.util.List<String> names; }",
+    )
+    body = "".join(f"<java-playground><pre>{block}</pre></java-playground>" for block in blocks)
+    browser.get(f"{sites[0]}/?" + quote(f'<script type="module" src="{url}pages/embed.js"></script>{body}'))
+    formatted, unescaped = (Playground(browser, f"java-playground:nth-of-type({one})") for one in (1, 2))
+    formatted.get("#run")
+    assert formatted.code() == "class A {\n  // one\n  int a;\n}"
+    unescaped.wait_for("[role=alert]", "has <string> in it. Write < as &lt;")
+
+
 @pytest.mark.exhaustive
 def test_a_site_that_is_not_listed_runs_nothing(browser, sites, url):
     hello, _ = open_course_page(browser, sites[1], url)

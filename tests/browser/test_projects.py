@@ -46,6 +46,69 @@ def test_a_replaced_project_can_be_restored_after_a_reload(page: Playground):
     assert page.code() == MINE
 
 
+@pytest.mark.exhaustive
+def test_two_browser_tabs_do_not_overwrite_each_others_work(page: Playground, url):
+    def edit(tab, text):
+        page.chrome.switch_to.window(tab)
+        page.paste(text)
+        page.until(lambda: text in page.script("return localStorage['javacluster:project']"), "it is stored")
+
+    first = page.chrome.current_window_handle
+    page.script("localStorage['javacluster:project'] = ''")
+    page.chrome.switch_to.new_window()
+    second = page.chrome.current_window_handle
+    try:
+        page.chrome.get(url)
+        page.get("#java")
+        for version in "12":
+            edit(first, f"class First{version} {{ }}")
+            edit(second, f"class Second{version} {{ }}")
+    finally:
+        page.chrome.switch_to.window(second)
+        page.chrome.close()
+        page.chrome.switch_to.window(first)
+    page.script("sessionStorage.clear()")
+    page.reload()
+    for text in ("class Second2 { }", "class First2 { }", "class Second2 { }"):
+        assert page.code() == text
+        page.click("Project")
+        page.click("Restore")
+
+
+def test_each_deletion_can_be_undone(page: Playground):
+    page.load({"A.java": "class A { }", "B.java": "class B { }", "C.java": "class C { }"})
+    for label in ("Delete file", "Delete file", "Undo", "Undo"):
+        page.click(label)
+    assert page.tabs() == ["A.java", "B.java", "C.java"]
+
+
+@pytest.mark.exhaustive
+def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Playground, tmp_path):
+    page.paste(MINE)
+    with zipfile.ZipFile(tmp_path / "lab.zip", "w", zipfile.ZIP_DEFLATED) as archive:
+        archive.writestr("Lab.java", "class Lab { }")
+        archive.writestr("sound.wav", bytes(4 * 2**20))
+    page.get("#pick-files").send_keys(str(tmp_path / "lab.zip"))
+    page.wait_for("#notice.error", "Opened 2 files. Your project was replaced. The browser can't store")
+    page.example("Hello")
+    page.wait_for("#notice.error", "only until you leave the page")
+    page.reload()
+    page.click("Project")
+    page.click("Restore")
+    assert page.code() == MINE
+
+
+@pytest.mark.exhaustive
+def test_names_in_an_archive_from_macos_keep_their_accents(page: Playground, tmp_path):
+    name = "Wu\u0308rfel.java".encode()  # decomposed, and without the UTF-8 flag
+    file = tmp_path / "lab.zip"
+    with zipfile.ZipFile(file, "w") as archive:
+        archive.writestr("x" * len(name), "class Würfel { }")
+    file.write_bytes(file.read_bytes().replace(b"x" * len(name), name))
+    page.get("#pick-files").send_keys(str(file))
+    page.until(lambda: page.tabs() == ["Würfel.java"], "the archive is open")
+
+
 def test_a_link_holds_the_project_until_it_is_edited(page: Playground, url):
     name = "<img src=x onerror=alert(1)>.txt"
     page.load({"Mine.java": MINE, name: "text"})
@@ -115,7 +178,7 @@ def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tm
         (file := tmp_path / "lab" / name).parent.mkdir(parents=True, exist_ok=True)
         file.write_bytes(data)
     page.get("#pick-folder").send_keys(str(tmp_path / "lab"))
-    page.wait_for("#notice", "Opened 3 files. Skipped 2")
+    page.wait_for("#notice", "Opened 3 files. Skipped 2 hidden or generated files (target/App.txt, …)")
     assert (page.run(), page.console()) == ("Finished", "255")
     page.click("Project")
     page.click("Download")

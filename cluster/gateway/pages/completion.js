@@ -44,9 +44,14 @@ function toOption({ name, kind, detail, import: needed }) {
   };
 }
 
+/** A list that scrolls must be focusable (WCAG 2.1.1). */
+const FOCUSABLE_LIST = cm.EditorView.updateListener.of(({ view }) =>
+  view.dom.querySelector(".cm-tooltip-autocomplete > ul")?.setAttribute("tabindex", "0"),
+);
+
 /** @param {(position: Position) => Promise<Completions | null>} complete */
 export function completion(complete) {
-  return cm.autocompletion({
+  const proposals = cm.autocompletion({
     activateOnTypingDelay: 150,
     override: [
       async (context) => {
@@ -68,4 +73,5 @@ export function completion(complete) {
       },
     ],
   });
+  return [proposals, FOCUSABLE_LIST];
 }

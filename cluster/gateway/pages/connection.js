@@ -13,6 +13,7 @@ export class Connection {
   /** @type {WebSocket | null} */
   #socket = null;
   #sent = 0;
+  #started = false;
 
   /**
    * @param {import("./gateway.js").Gateway} gateway
@@ -37,7 +38,7 @@ export class Connection {
   async run(request) {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
-    const oldWorkers = end?.type === "error" && end.problem.verdict === "no_worker";
+    const oldWorkers = end?.type === "error" && end.problem.verdict === "no_worker" && !this.#started;
     if (end && !oldWorkers) return end;
     this.#socket = null;
     this.#listener({ type: "input_unavailable" });
@@ -111,6 +112,7 @@ export class Connection {
         /** @type {RunEvent | RunEnd} */
         const event = JSON.parse(data);
         if (event.type === "result" || event.type === "error") return resolve(event);
+        if (event.type === "compiled") this.#started = true;
         if (event.type === "restarted") {
           this.#sent = 0;
           if (request.stdin) this.endInput();

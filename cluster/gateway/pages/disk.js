@@ -5,7 +5,7 @@ import { BYTES_MAX, baseName, checkName, FILES_MAX, isSource, stemOf } from "./p
 import { decodeText, formatSize, fromBase64, messageOf, toBase64 } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
-/** @typedef {{files: ProjectFile[], whole: boolean, skipped: number}} Opened `whole`: a folder or an archive */
+/** @typedef {{files: ProjectFile[], whole: boolean, skipped: string[]}} Opened `whole`: a folder or an archive */
 
 const ARCHIVE_MAX = 64 * 2 ** 20;
 const ENTRIES_MAX = 20_000;
@@ -41,26 +41,36 @@ function decodeFile(name, bytes) {
   return { name, text: "", base64: toBase64(bytes) };
 }
 
-/** @type {(archive: Blob) => Promise<{entries: [string, Uint8Array][], skipped: number}>} */
+/** Return an archive entry's path. Without the UTF-8 flag, which macOS omits, each character is a byte.
+ * @param {string} name */
+function decodePath(name) {
+  const path = name.replaceAll("\\", "/");
+  if (/[\u0100-\uffff]/.test(path)) return path;
+  const decoded = new TextDecoder().decode(Uint8Array.from(path, (character) => character.charCodeAt(0)));
+  return decoded.includes("\ufffd") ? path : decoded;
+}
+
+/** @type {(archive: Blob) => Promise<{entries: [string, Uint8Array][], skipped: string[]}>} */
 async function unzip(archive) {
   if (archive.size > ARCHIVE_MAX) throw new Error(TOO_LARGE);
   const libraries = await import("./libraries.js").catch(() => null);
   if (!libraries) throw new Error("this gateway can't read zip archives. Unpack it, and open the folder");
   /** @type {number[]} */
   const sizes = [];
-  let skipped = 0;
+  /** @type {string[]} */
+  const skipped = [];
   const unpacked = libraries.unzipSync(new Uint8Array(await archive.arrayBuffer()), {
     filter({ name, size, originalSize }) {
-      const path = name.replaceAll("\\", "/");
+      const path = decodePath(name);
       if (path.endsWith("/")) return false;
-      if (isSkipped(path)) skipped += 1;
+      if (isSkipped(path)) skipped.push(path);
       else sizes.push(Math.max(size, originalSize));
       checkSize(sizes);
       return !isSkipped(path);
     },
   });
   return {
-    entries: Object.entries(unpacked).map(([name, bytes]) => [name.replaceAll("\\", "/"), bytes]),
+    entries: Object.entries(unpacked).map(([name, bytes]) => [decodePath(name), bytes]),
     skipped,
   };
 }
@@ -73,16 +83,21 @@ export async function openFiles(chosen) {
   checkSize(wanted.map(({ file }) => file.size));
   let { entries, skipped } = zipped
     ? await unzip(chosen[0].file)
-    : { entries: [], skipped: chosen.length - wanted.length };
+    : { entries: [], skipped: chosen.map(({ name }) => name).filter((name) => whole && isSkipped(name)) };
   for (const { name, file } of wanted) entries.push([name, new Uint8Array(await file.arrayBuffer())]);
   if (whole && !entries.some(([name]) => isSource({ name }))) throw new Error("there is no .java file in it");
   const root = `${entries[0][0].split("/")[0]}/`;
   if (entries.every(([name]) => name.startsWith(root)))
     entries = entries.map(([name, bytes]) => [name.slice(root.length), bytes]);
-  const files = entries.map(([name, bytes]) => decodeFile(name, bytes));
+  const files = entries.map(([name, bytes]) => decodeFile(name.normalize(), bytes)); // macOS decomposes accents
   files.sort(
     (one, other) => Number(isSource(other)) - Number(isSource(one)) || one.name.localeCompare(other.name),
   );
+  // The notice names the first one, so those that a user might miss come first.
+  /** @param {string} name */
+  const rank = (name) => Number(HIDDEN.test(name) || GENERATED.test(name));
+  skipped.sort((one, other) => rank(one) - rank(other));
+  skipped = skipped.map((name) => (name.startsWith(root) ? name.slice(root.length) : name));
   return { files, whole, skipped };
 }
 

@@ -10,6 +10,26 @@ import { SavedProjects } from "./saved.js";
 import { toFragment } from "./share.js";
 import { messageOf } from "./text.js";
 
+/** Elements that syntax highlighters and rich-text editors put into a code block. */
+const FORMATTING = "a, b, br, code, div, em, font, i, mark, span, strong, u";
+
+/** Return a block's text. An unescaped `List<String>` would silently lose its type argument.
+ * @param {HTMLElement} block */
+function readBlock(block) {
+  const code = /** @type {HTMLElement} */ (
+    document.implementation.createHTMLDocument().importNode(block, true)
+  );
+  for (const control of code.querySelectorAll(
+    ":scope > :is(button, nav):has(~ code), :scope > code ~ button",
+  ))
+    control.remove(); // a site generator's copy button
+  const tag = code.querySelector(`:not(${FORMATTING})`);
+  if (tag) throw new Error(`the page's HTML has <${tag.localName}> in it. Write < as &lt;`);
+  for (const lineBreak of code.querySelectorAll("br")) lineBreak.replaceWith("\n");
+  // Rich-text editors indent with no-break spaces, which javac rejects.
+  return (code.textContent ?? "").replace(/^[ \t\u00a0]+/gm, (indent) => indent.replaceAll("\u00a0", " "));
+}
+
 /** Remove the indentation that all lines have from the page's HTML.
  * @param {string} text */
 function dedent(text) {
@@ -52,7 +72,7 @@ class JavaPlayground extends HTMLElement {
     /** @type {HTMLElement[]} */
     const blocks = [...this.querySelectorAll("pre"), ...this.querySelectorAll("textarea")];
     const files = (blocks.length ? blocks : [this]).map((block) => {
-      const text = dedent(block.textContent ?? "");
+      const text = dedent(readBlock(block));
       const name = block.dataset.file ?? fileNameFor(text);
       return { name, text: name.endsWith(".java") ? text : `${text}\n` };
     });

@@ -31,7 +31,9 @@ async function open(chosen) {
     const next = fresh
       ? { files, java: project.java }
       : { ...project, files: [...kept, ...files], active: files[0].name };
-    const note = skipped ? ` Skipped ${count(skipped, "hidden or generated file")}.` : "";
+    const note = skipped.length
+      ? ` Skipped ${count(skipped.length, "hidden or generated file")} (${skipped[0]}${skipped.length > 1 ? ", …" : ""}).`
+      : "";
     if (fresh || kept.length < project.files.length) {
       const replaced = playground.modified ? ` Your ${fresh ? "project" : "version"} was replaced.` : "";
       playground.replace(parseProject(next), `Opened ${count(files.length, "file")}.${note}${replaced}`);

@@ -8,6 +8,7 @@ import { splitter } from "./splitter.js";
 import { Workspace } from "./workspace.js";
 
 const SAVE_DELAY_MS = 300;
+const NOT_STORED = "The browser can't store this project: it will be lost when you close the page.";
 
 export class Playground {
   notice = new Notice();
@@ -15,6 +16,7 @@ export class Playground {
   #saved;
   #originals;
   #saveTimer = 0;
+  #stored = true;
   #runButton = button({ id: "run", class: "primary" }, () =>
     this.runner.running ? this.runner.stop() : this.#run(),
   );
@@ -80,9 +82,14 @@ export class Playground {
 
   /** Whether the project has work of the user. */
   get modified() {
+    return this.#hasWork(this.project);
+  }
+
+  /** @param {Project} project */
+  #hasWork(project) {
     return (
-      !this.#originals.has(contentOf(this.project)) &&
-      this.project.files.some((file) => file.base64 ?? file.text.trim())
+      !this.#originals.has(contentOf(project)) &&
+      project.files.some((file) => file.base64 ?? file.text.trim())
     );
   }
 
@@ -94,13 +101,19 @@ export class Playground {
    * @type {(project: Project, text?: string) => void} */
   replace(project, text = "") {
     const keep = this.modified && contentOf(project) !== contentOf(this.project);
-    if (keep) this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project]);
+    this.#keepOtherTab();
+    const kept = !keep || this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project]);
     this.#load(structuredClone(project));
-    if (keep)
-      this.notice.show(text || "Your project was replaced.", {
-        action: ["Restore it", () => this.restore()],
-      });
-    else if (text) this.notice.show(text);
+    const message = [
+      text || (keep && "Your project was replaced."),
+      !kept && "You can restore it only until you leave the page.",
+      !this.#stored && NOT_STORED,
+    ].filter(Boolean);
+    if (!message.length) return;
+    this.notice.show(message.join(" "), {
+      error: !kept || !this.#stored,
+      action: keep ? ["Restore it", () => this.restore()] : undefined,
+    });
   }
 
   /** Each call brings back an older project; the current one becomes the oldest. */
@@ -108,7 +121,9 @@ export class Playground {
     const replaced = this.#saved.replaced(this.project);
     const last = replaced.pop();
     if (!last) return;
-    this.#saved.setReplaced(this.modified ? [this.project, ...replaced] : replaced);
+    const other = this.#saved.findConflict()?.other;
+    const displaced = other ? [other, this.project] : [this.project];
+    this.#saved.setReplaced([...displaced.filter((project) => this.#hasWork(project)), ...replaced]);
     this.#load(last);
   }
 
@@ -118,7 +133,8 @@ export class Playground {
     this.runner.reset();
     this.workspace.load(project);
     this.#showInputs();
-    this.#save();
+    this.#stored = true;
+    this.#store();
   }
 
   #listen() {
@@ -148,13 +164,27 @@ export class Playground {
     else this.#run();
   }
 
+  /** Browser tabs share one stored project. Another tab's work becomes a replaced project, in exchange for
+   * this tab's previous version, which that tab has kept likewise. */
+  #keepOtherTab() {
+    const { other, own } = this.#saved.findConflict() ?? {};
+    if (!other || !this.#hasWork(other)) return;
+    const outdated = own && contentOf(own);
+    const rest = this.#saved.replaced(other).filter((project) => contentOf(project) !== outdated);
+    this.#saved.setReplaced([...rest, other]);
+  }
+
   #save() {
+    this.#keepOtherTab();
+    this.#store();
+  }
+
+  #store() {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = 0;
-    if (this.#saved.save(this.project)) return;
-    this.notice.show("The browser can't store this project: it will be lost when you close the page.", {
-      error: true,
-    });
+    const stored = this.#saved.save(this.project);
+    if (this.#stored && !stored) this.notice.show(NOT_STORED, { error: true });
+    this.#stored = stored;
   }
 
   #run() {

@@ -51,9 +51,24 @@ function drawTrace(trace, workspace) {
   });
 }
 
+/** Return the compared values, and the message without them. JUnit 4 has most values only in its message.
+ * @param {UnitTestResult} test */
+function findComparison({ expected, actual, message }) {
+  const [head, tail, ...more] = message.split(/> but was: ?</);
+  const [note, value, ...others] = head.split(/expected: ?</);
+  if (value === undefined || !tail?.endsWith(">") || more.length || others.length)
+    return { expected, actual, message };
+  return {
+    expected: expected ?? value,
+    actual: actual ?? tail.slice(0, -1),
+    message: note.replace(/==> $/, "").trim(),
+  };
+}
+
 /** @type {(test: UnitTestResult, workspace: Workspace) => HTMLElement} */
 function drawTest(test, workspace) {
-  const { expected, actual, message, verdict } = test;
+  const { verdict } = test;
+  const { expected, actual, message } = findComparison(test);
   const outcome = outcomeOf(test);
   const place = findTest(workspace.project.files, test);
   const head = el(
@@ -75,8 +90,7 @@ function drawTest(test, workspace) {
       : "",
   );
   const item = el("li", { class: outcome }, head);
-  if (message && message !== `expected: <${expected}> but was: <${actual}>`)
-    item.append(el("p", {}, message));
+  if (message) item.append(el("p", {}, message));
   if (expected !== null && actual !== null) {
     item.append(
       el(

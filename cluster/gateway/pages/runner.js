@@ -19,8 +19,24 @@ const VERDICTS = {
   signalled: ["Killed by a signal", "warn"],
 };
 
+const BUILD_FILE = /(?:^|\/)(?:pom\.xml|build\.gradle(?:\.kts)?)$/;
+
+/** Explain the failures of projects that work on a desktop.
+ * @type {(result: ProgramResult, files: ProjectFile[]) => string} */
+function explainFailure({ compilation, runs }, files) {
+  if (runs.at(0)?.stderr.includes("java.awt.HeadlessException"))
+    return "Windows and dialogs can't be shown here. Use the console, or write an image file.";
+  const build = files.find(({ name }) => BUILD_FILE.test(name));
+  return build && compilation?.diagnostics.some(({ code }) => code === "compiler.err.doesnt.exist")
+    ? `The dependencies in ${build.name} are not downloaded. Add a missing library's jar with Project, Open files.`
+    : "";
+}
+
 /** @param {string} text */
 const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** @param {Diagnostic} diagnostic */
+const isError = ({ severity }) => severity === "error";
 
 /** Dispatches `state` when a run starts or ends. */
 export class Runner extends EventTarget {
@@ -151,7 +167,7 @@ export class Runner extends EventTarget {
     else if (connection.stopped) this.#setStatus("Stopped", "warn");
     else this.#showLostConnection();
     this.#console.draw();
-    if (end?.type === "result" && end.result.verdict === "compile_error")
+    if (end?.type === "result" && end.result.compilation?.diagnostics.some(isError))
       this.#console.element.scrollTop = -1e9;
     this.#saveButton.hidden = this.#console.empty;
     this.element.classList.toggle("silent", this.#console.empty);
@@ -276,7 +292,7 @@ export class Runner extends EventTarget {
     const { verdict, compilation, unit_tests: tests = [] } = result;
     const run = result.runs.at(0);
     const diagnostics = compilation?.diagnostics ?? [];
-    const broken = diagnostics.some(({ severity }) => severity === "error");
+    const broken = diagnostics.some(isError);
     const [text, kind] = VERDICTS[verdict] ?? [capitalize(verdict.replaceAll("_", " ")), "warn"];
     const passed = tests.filter((test) => outcomeOf(test) === "passed").length;
     this.#setStatus(tests.length ? `${passed} of ${count(tests.length, "test")} passed` : text, kind);
@@ -300,7 +316,7 @@ export class Runner extends EventTarget {
       this.#inputUnavailable && verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
     this.#message.textContent = [
       evident ? "" : capitalize(result.message),
-      result.hint,
+      result.hint || explainFailure(result, this.#workspace.project.files),
       noInput && "Typing into a running program is not available here. Use “Arguments and input”.",
     ]
       .filter(Boolean)

@@ -20,6 +20,9 @@ export class SavedProjects {
   /** The replaced projects while they do not fit into the storage.
    * @type {Project[] | null} */
   #unsaved = null;
+  /** The project that this browser tab loaded or stored last.
+   * @type {string | null} */
+  #own = null;
 
   /** @param {string} key empty on the gateway's own page, which also reads the keys of release 0.2.1 */
   constructor(key) {
@@ -30,19 +33,29 @@ export class SavedProjects {
   /** A reload gives each tab its own project; a new tab gets the one that was changed last. */
   load() {
     for (const key of this.#ownPage ? [this.#key, "program"] : [this.#key]) {
-      const project = decode(read("sessionStorage", key) ?? read("localStorage", key), parseProject);
+      this.#own = read("sessionStorage", key) ?? read("localStorage", key);
+      const project = decode(this.#own, parseProject);
       if (project) return project;
     }
     return null;
   }
 
-  /** Return whether the project will survive a reload.
+  /** Return the project of another browser tab that `save` would overwrite, and this tab's last one. */
+  findConflict() {
+    const stored = read("localStorage", this.#key);
+    const other = stored === this.#own ? null : decode(stored, parseProject);
+    return other && { other, own: decode(this.#own, parseProject) };
+  }
+
+  /** Return whether the project will outlast the browser tab.
    * @param {Project} project */
   save(project) {
     const text = JSON.stringify(project);
     const inSession = write("sessionStorage", this.#key, text);
     if (!inSession) write("sessionStorage", this.#key, null); // it would hide the newer one
-    return write("localStorage", this.#key, text) || inSession;
+    const stored = write("localStorage", this.#key, text);
+    this.#own = read("localStorage", this.#key);
+    return stored;
   }
 
   /** List the replaced projects that differ from this one, oldest first.
@@ -57,9 +70,17 @@ export class SavedProjects {
     return all.filter((project) => contentOf(project) !== content);
   }
 
-  /** @param {Project[]} projects */
+  /** Store the projects, without the largest if they do not fit; return whether the last one is stored.
+   * @param {Project[]} projects */
   setReplaced(projects) {
     const kept = structuredClone(projects.slice(-REPLACED_MAX));
-    this.#unsaved = write("localStorage", `${this.#key}:replaced`, JSON.stringify(kept)) ? null : kept;
+    const texts = kept.map((project) => JSON.stringify(project));
+    const last = texts.at(-1);
+    while (!write("localStorage", `${this.#key}:replaced`, `[${texts.join()}]`) && texts.length) {
+      const sizes = texts.map(({ length }) => length);
+      texts.splice(sizes.indexOf(Math.max(...sizes)), 1);
+    }
+    this.#unsaved = texts.length < kept.length ? kept : null;
+    return texts.at(-1) === last;
   }
 }

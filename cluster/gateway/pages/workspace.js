@@ -37,6 +37,9 @@ export class Workspace extends EventTarget {
   #checked = -1;
   /** @type {Map<ProjectFile, Diagnostic[]>} */
   #diagnostics = new Map();
+  /** Deleted files with their positions, the latest last.
+   * @type {{file: ProjectFile, index: number}[]} */
+  #deleted = [];
   #tabs = el("div", { id: "tabs", role: "tablist", "aria-label": "Files" });
   #host = el("div", { id: "editor" });
   #binary = el("div", { id: "binary", hidden: true });
@@ -90,6 +93,7 @@ export class Workspace extends EventTarget {
   /** @param {Project} project */
   load(project) {
     this.project = project;
+    this.#deleted = [];
     this.#showProject();
     this.changed();
   }
@@ -193,13 +197,32 @@ export class Workspace extends EventTarget {
     this.#show(files[Math.max(0, index - 1)]);
     this.focus();
     this.changed();
-    const undo = () => {
-      if (files !== this.project.files || checkName(file.name, files)) return;
-      files.splice(index, 0, file);
-      this.#show(file);
-      this.changed();
-    };
-    this.#notice.show(`${file.name} was deleted.`, { action: ["Undo", undo] });
+    this.#deleted.push({ file, index });
+    this.#offerUndo();
+  }
+
+  #offerUndo() {
+    const last = this.#deleted.at(-1);
+    if (last)
+      this.#notice.show(`${last.file.name} was deleted.`, { action: ["Undo", () => this.#undelete()] });
+  }
+
+  #undelete() {
+    const last = this.#deleted.at(-1);
+    if (!last) return;
+    const { file, index } = last;
+    if (this.project.files.some(({ name }) => name === file.name)) {
+      this.#notice.show(`There is another ${file.name} now. Rename it first.`, {
+        error: true,
+        action: ["Undo", () => this.#undelete()],
+      });
+      return;
+    }
+    this.#deleted.pop();
+    this.project.files.splice(index, 0, file);
+    this.#show(file);
+    this.changed();
+    this.#offerUndo();
   }
 
   #showProject() {
@@ -229,13 +252,22 @@ export class Workspace extends EventTarget {
     this.dispatchEvent(new Event("select"));
   }
 
+  /** Return a file's name, with its folder if another file has that name too.
+   * @param {ProjectFile} file */
+  #labelOf(file) {
+    const name = baseName(file.name);
+    const path = `/${name}`;
+    const shared = this.project.files.some(
+      (other) => other !== file && (other.name === name || other.name.endsWith(path)),
+    );
+    return shared ? file.name : name;
+  }
+
   #drawTabs() {
     const { files } = this.project;
     const focused = this.#tabs.matches(":focus-within");
-    const names = files.map((file) => baseName(file.name));
-    const tabs = files.map((file, index) => {
+    const tabs = files.map((file) => {
       const selected = file === this.#file;
-      const unique = names.indexOf(names[index]) === names.lastIndexOf(names[index]);
       const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
       const badge = errors
         ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
@@ -246,7 +278,7 @@ export class Workspace extends EventTarget {
         "aria-selected": String(selected),
         tabindex: selected ? 0 : -1,
       };
-      return button(attributes, () => this.#show(file), unique ? names[index] : file.name, ...badge);
+      return button(attributes, () => this.#show(file), this.#labelOf(file), ...badge);
     });
     this.#tabs.replaceChildren(...tabs);
     if (focused) tabs[files.indexOf(this.#file)].focus();
@@ -301,8 +333,9 @@ export class Workspace extends EventTarget {
     const text = message
       .split(/\s*\n\s*/)
       .filter((part) => !part.startsWith("location:"))
-      .join(" · ");
-    const place = el("span", { class: "place" }, `${baseName(file.name)}:${line}`);
+      .join(" · ")
+      .replace("symbol · symbol:", "symbol:");
+    const place = el("span", { class: "place" }, `${this.#labelOf(file)}:${line}`);
     const link = button({ class: "plain" }, () => this.goTo(file, line, column), place, " ", text);
     return el("li", { class: severity === "error" ? "error" : "warning" }, link, ...fixes);
   }
