@@ -167,7 +167,18 @@ def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
 
 def test_v3_an_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
     gateway = Gateway(features=set(FEATURES) - {INTERACTIVE})
-    steps = (*gateway.first, *gateway.type(b"x"), *gateway.requests.tick(2.0), *gateway.requests.tick(10.0))
+    assert not frames(gateway.first, Submit)
+    assert "does not support interactive: update" in answers(gateway.first)[0].result.message
+    gateway.requests.validate()
+
+
+def test_v3_a_running_dialogue_waits_for_a_newer_leader_before_it_fails():
+    gateway = Gateway()
+    gateway.report(waiting=True)
+    steps = gateway.requests.welcomed(CHANNEL + 1, LEADER, EPOCH, 0.0, frozenset(FEATURES) - {INTERACTIVE})
+    steps = (*steps, *gateway.type(b"x"), *gateway.requests.tick(2.0))
+    assert not answers(steps)
+    steps = (*steps, *gateway.requests.tick(10.0))
     assert not frames(steps, Submit) + frames(steps, Feed)
     assert "does not support interactive: update" in answers(steps)[0].result.message
 

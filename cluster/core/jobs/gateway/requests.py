@@ -473,6 +473,9 @@ class Requests:
     def _open_dialogue(
         self, event: RequestArrived, program: Program, key: CacheKey | None, now: float
     ) -> Effects:
+        if self._channel is not None and INTERACTIVE not in self._leader_features:
+            # Terminals and the page ask for every program, and then fall back: waiting would delay each run.
+            return self._refuse(event, refusals.older_leader((INTERACTIVE,)))
         if refusal := self._dialogues.check_capacity(event):
             return self._refuse(event, refusal)
         self._dialogues.open(event, now)
