@@ -165,7 +165,8 @@ class DialogueProtocol:
         message = decode_json(data, kind)
         if isinstance(message, api.Error):
             problem = message.problem
-            if problem.verdict == "no_worker" and "interactive" in problem.detail:
+            # Callers respond to NotInteractive with an ordinary run, which would repeat a started program.
+            if not self.started and problem.verdict == "no_worker" and "interactive" in problem.detail:
                 raise NotInteractive(problem.detail)
             raise status_error(problem.status, problem.detail, message.retry_after_s or 1.0, problem.result)
         self.started = True

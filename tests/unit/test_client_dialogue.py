@@ -1,11 +1,17 @@
 """The clients of interactive programs against servers that refuse the WebSocket."""
 
 import contextlib
+import json
 import sys
 
 import pytest
+from wsproto import ConnectionType, WSConnection
+from wsproto.events import AcceptConnection, TextMessage
 
-from cluster.client import Client, Rejected
+from cluster.client import Client, NotInteractive, Rejected
+from cluster.client.calls import Calls
+from cluster.client.dialogue_protocol import DialogueProtocol
+from cluster.errors import Unavailable
 from tests.support.listeners import listening
 from tests.support.terminal import Terminal
 from tests.unit.test_client_transport import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
@@ -42,3 +48,19 @@ def test_connect_retries_a_busy_gateway_and_reports_a_wrong_token(serve):
     with pytest.raises(Rejected, match="unknown token"):
         Client(url, token="t", retry=AT_ONCE).connect("a")
     assert [headers["Authorization"] for _, headers in requests] == ["Bearer t"] * 3
+
+
+@pytest.mark.parametrize("started", [False, True])
+def test_an_old_leader_causes_no_fallback_once_the_program_has_started(started):
+    client = DialogueProtocol("http://gateway", Calls("").connect_encoded(b"{}", fresh=False))
+    server = WSConnection(ConnectionType.SERVER)
+    server.receive_data(client.open())
+    client.receive(server.send(AcceptConnection()))
+    detail = "the leader's release does not support interactive"
+    problem = {"type": "about:blank", "title": "", "status": 503, "detail": detail, "verdict": "no_worker"}
+    waiting = [{"type": "waiting", "job": "a", "input_bytes": 0}] if started else []
+    for message in (*waiting, {"type": "error", "problem": problem}):
+        client.receive(server.send(TextMessage(json.dumps(message))))
+    assert isinstance(client.error, Unavailable)
+    assert detail in str(client.error)
+    assert isinstance(client.error, NotInteractive) != started
