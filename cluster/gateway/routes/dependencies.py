@@ -54,13 +54,21 @@ class RouteDependencies(GatewayDependencies):
 
     async def run(self, program: Program, options: SubmitOptions) -> JobResponse:
         """Run a program and record its response; if the client disconnects, the program is cancelled."""
-        return await self.measure(lambda: self.jobs.requests.submit(program, options))
+        interactive = options.dialogue is not None
+        return await self.measure(
+            lambda: self.jobs.requests.submit(program, options), interactive=interactive
+        )
 
-    async def measure(self, start: Callable[[], Awaitable[JobResponse]]) -> JobResponse:
-        """Await a response, and record it with its latency."""
+    async def measure(
+        self, start: Callable[[], Awaitable[JobResponse]], *, interactive: bool = False
+    ) -> JobResponse:
+        """Await a response, and record it with its latency, which excludes waiting for input."""
         began = self.node.clock.seconds()
         response = await start()
-        self.record_response(response, self.node.clock.seconds() - began)
+        latency_s = self.node.clock.seconds() - began
+        if interactive and isinstance(response.result, Outcome):
+            latency_s = min(latency_s, _sum_phases(response.result))
+        self.record_response(response, latency_s)
         return response
 
     def record_response(self, response: JobResponse, latency_s: float) -> None:
@@ -91,3 +99,9 @@ class RouteDependencies(GatewayDependencies):
     def sender(self, request: Request) -> Caller:
         """`sender_of` for an optional API: the request counts towards the rate before it is parsed."""
         return sender_of(request, self.access, self.authorization)
+
+
+def _sum_phases(outcome: Outcome) -> float:
+    """Return the seconds of queueing, compiling and running; a run's wall time pauses while it waits."""
+    compile_s = outcome.compilation.seconds if outcome.compilation is not None else 0.0
+    return outcome.queue_s + compile_s + sum(run.wall_s for run in outcome.runs)

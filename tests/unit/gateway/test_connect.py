@@ -105,6 +105,14 @@ def problem_of(client):
     return last["problem"]
 
 
+def test_waiting_for_input_is_not_latency(world):
+    world.running()
+    world.clock.advance(15)
+    runs = (Run(Verdict.OK, wall_s=0.25),)
+    world.answer(Outcome(Verdict.OK, "", Compilation(seconds=0.5), runs, queue_s=1.0))
+    assert [seconds for _, _, seconds in world.observer.answers] == [1.75]
+
+
 def test_a_dialogue_passes_events_and_input_in_order(world):
     client = world.running()
     world.show(Output(Stream.STDOUT, 0, "Größe? ".encode()), Output(Stream.STDERR, 0, b"\x80"), Waiting(0))
