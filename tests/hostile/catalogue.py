@@ -23,7 +23,7 @@ from tests.support.java_driver import main_class
 OK, FAILED, TIME, MEMORY = Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT
 OUTPUT, SIGNALLED = Verdict.OUTPUT_LIMIT, Verdict.SIGNALLED
 
-ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 16, "N": 7, "C": 14, "J": 14, "W": 8}
+ROWS_OF = {"T": 14, "M": 18, "P": 14, "O": 13, "F": 16, "N": 7, "C": 14, "J": 14, "W": 9}
 """How many rows the catalogue has in each part."""
 
 UNSAFE = (
@@ -786,6 +786,7 @@ ELSEWHERE = {
     "W6": "hostile/test_waiting.py::test_a_program_without_input_ends_when_idle",
     "W7": "hostile/test_waiting.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
     "W8": "hostile/test_waiting.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
+    "W9": "hostile/test_waiting.py::test_reading_whenever_it_gets_a_slot_gains_no_cpu_time",
 }
 """The test that covers a row, below `tests/`."""
 

@@ -10,6 +10,7 @@ import time
 import psutil
 import pytest
 
+from cluster.java.vm.one_shot import WATCH_S
 from cluster.limits import MIB
 from cluster.wire.dialogues import Action, DialogueState, SlotUse
 from cluster.wire.jobs import Input, Stream, Verdict
@@ -168,6 +169,22 @@ def test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot(talks):
     assert jvm.status() == psutil.STATUS_STOPPED
     talks.java.send(op="resume", id=job)
     assert talks.result(job).detail == "cpu"
+
+
+def test_reading_whenever_it_gets_a_slot_gains_no_cpu_time(talks):
+    talks.grants_slots = False
+    job = talks.start("new Thread(() -> { while (true) { } }).start(); while (System.in.read() >= 0) { }")
+    held_s = []
+    for offset in range(3):
+        talks.until(lambda: talks.states[job].slot is SlotUse.WANTED)
+        talks.feed(job, offset, b"x")
+        began = time.monotonic()
+        talks.java.send(op="resume", id=job)
+        talks.until(lambda: talks.states[job].slot is SlotUse.RELEASED)
+        held_s.append(time.monotonic() - began)
+    talks.java.send(op="cancel", id=job)
+    talks.result(job)
+    assert min(held_s) >= WATCH_S
 
 
 def test_pretending_to_wait_gains_no_memory(talks):

@@ -21,7 +21,7 @@ from cluster.java.dialogues.probes import Footprint, is_reading, measure_footpri
 from cluster.java.dialogues.reports import DialogueReports
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.live_output import Tell
-from cluster.java.vm.one_shot import OneShot
+from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.verdict import Cause
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.dialogues import Action, DialogueState, SlotUse
@@ -72,6 +72,8 @@ class DialogueRun:
         self._fed_since_sample = False
         self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
         self._idle_timer: IDelayedCall | None = None
+        self._hold_timer: IDelayedCall | None = None
+        self._park_due = False
         self._restart = False
         self._ending: Run | None = None
         self.reports = DialogueReports(clock, job.id, tell, lambda: self._state)
@@ -91,6 +93,7 @@ class DialogueRun:
         finally:
             self._monitor.remove(self)
             self._cancel_idle_timer()
+            self._cancel_hold()
             self._one_shot = None
             if self._state.slot is not SlotUse.HELD:
                 self._on_parked(False)
@@ -113,6 +116,7 @@ class DialogueRun:
         self._reported_read = -1
         self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
         self._cancel_idle_timer()
+        self._cancel_hold()
         self.reports.reset()
         self.reports.report()
 
@@ -136,12 +140,17 @@ class DialogueRun:
         self.reports.report()
 
     def resume(self) -> None:
-        """Continue the program, which has a slot again."""
+        """Continue the program, which has a slot again.
+
+        It keeps the slot for `WATCH_S`, about as long as it may have computed without one. Otherwise a
+        program that reads whenever it gets a slot would compute almost entirely outside the slots.
+        """
         if self._one_shot is None or self._state.slot is not SlotUse.WANTED:
             return
         self._one_shot.jvm.send_signal(SIGCONT)
         self.footprint = None
         self._on_parked(False)
+        self._hold_timer = self._clock.callLater(WATCH_S, self._end_hold)
         self._update(slot=SlotUse.HELD)
         self.reports.report()
 
@@ -155,7 +164,7 @@ class DialogueRun:
         if frame.end:
             one_shot.end_input()
         self.active_at = self._clock.seconds()
-        self._fed_since_sample = True
+        self._fed_since_sample, self._park_due = True, False
         self._cancel_idle_timer()
         self._update(received=stop, ended=frame.end, waiting=False)
 
@@ -177,11 +186,22 @@ class DialogueRun:
         one_shot.jvm.drain(STDOUT)  # the prompt was written before the read
         one_shot.jvm.drain(STDERR)
         self._idle_timer = self._clock.callLater(self._monitor.settings.idle_s, self._end_idle)
+        self._park_due = self._hold_timer is not None
         self._update(waiting=True)
-        if self._state.slot is SlotUse.HELD:
+        if self._state.slot is SlotUse.HELD and not self._park_due:
             self._park(one_shot)
         else:
             self.reports.report()
+
+    def _end_hold(self) -> None:
+        due, self._park_due, self._hold_timer = self._park_due, False, None
+        if due and self._one_shot is not None and self._one_shot.running:
+            self._park(self._one_shot)
+
+    def _cancel_hold(self) -> None:
+        if self._hold_timer is not None:
+            self._hold_timer.cancel()
+        self._hold_timer, self._park_due = None, False
 
     def _park(self, one_shot: OneShot) -> None:
         self._cpu_parked = one_shot.jvm.cpu_s()
@@ -201,7 +221,7 @@ class DialogueRun:
         state = self._state
         if state.slot is not SlotUse.HELD:
             self._watch_parked(one_shot, cpu_s, quiet=quiet)
-        elif quiet and state.waiting:
+        elif quiet and state.waiting and self._hold_timer is None:
             self._park(one_shot)
         if quiet and not (fed or state.waiting or state.ended) and _is_blocked(one_shot):
             self._begin_waiting(one_shot)
@@ -228,10 +248,11 @@ class DialogueRun:
                 self._monitor.enforce()
 
     def _update(self, **changes: object) -> None:
-        """Change the state. The wall clock runs unless the program waits without a slot, or for a slot."""
+        """Change the state. The wall clock runs unless the program is or will be parked, or wants a slot."""
         state = self._state = msgspec.structs.replace(self._state, **changes)
         if self._one_shot is not None:
-            paused = state.slot is SlotUse.WANTED or (state.waiting and state.slot is SlotUse.RELEASED)
+            idle = state.waiting and (state.slot is SlotUse.RELEASED or self._park_due)
+            paused = idle or state.slot is SlotUse.WANTED
             self._one_shot.pause_wall_clock(paused=paused)
             self._one_shot.pause_watchdog(paused=state.slot is not SlotUse.HELD)
 
