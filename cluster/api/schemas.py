@@ -516,7 +516,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         queue_s: time from the gateway's request until the worker started.
         java: version of the JDK, such as `21.0.5`; null if unknown.
         compilation: null if the program was not compiled.
-        hint: the release and the remedy; present if a compile error shows that a newer Java is needed.
+        hint: cause and remedy; present if the program needs a newer Java, or fails on `System.console()`.
         runs: one result for each input.
         points, points_max: points of all tests, and the points that are possible; present if tests have
             points. `points` is null if a checker failed.

@@ -52,6 +52,9 @@ OUTPUT_HEADING = b"Standard output:\n"
 
 CANCELLED_RETRY_S = 1.0
 
+_NULL_CONSOLE = 'java.lang.NullPointerException: Cannot invoke "java.io.Console.'
+_CONSOLE_HINT = "`System.console()` is null here, as in most IDEs: read with `new Scanner(System.in)`."
+
 View = Callable[[], ClusterView] | None
 """Returns the cluster's state, for the remedy in a hint; None for responses without compiler output."""
 
@@ -226,6 +229,11 @@ def hint_of(response: JobResponse, view: View) -> str:
     return format_hint(feature, jdk, map(feature_release, view().jdks()) if view else ()) if feature else ""
 
 
+def _explain_failure(outcome: Outcome) -> str:
+    """Return the hint for a program that fails here but works in a terminal, or an empty string."""
+    return _CONSOLE_HINT if outcome.message.startswith(_NULL_CONSOLE) else ""
+
+
 def result_of(response: JobResponse, view: View = None, *, runs: bool = True) -> ProgramResult | Problem:
     """Return the program's result; or, if it was the cluster that failed, the problem.
 
@@ -262,7 +270,7 @@ def _program_result(response: JobResponse, result: Outcome, view: View, *, runs:
             main_class=compilation.main_class,
             entry=compilation.entry,
         ),
-        hint=hint_of(response, view) or UNSET,
+        hint=hint_of(response, view) or _explain_failure(result) or UNSET,
         points=points,
         points_max=points_max,
         left_out=result.left_out or UNSET,

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.gateway.cluster_view import NodeView, describe_missing_default
 from cluster.ids import Role, State, Status
-from cluster.wire.jobs import Compilation, Outcome, Verdict
+from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
 from cluster.wire.runtimes import Offer
 from tests.unit.gateway.fakes import a_view
 
@@ -30,6 +30,18 @@ def test_the_hint_is_apart_from_javacs_text(gateway, jdks, remedy, key):
     sent = gateway.run(b"void main() {}\n")
     gateway.answer(FAILED)
     assert gateway.result(sent)[1].decode().endswith(f"{TEXT}Hint: {result['hint']}\n")
+
+
+@pytest.mark.parametrize(
+    ("method", "hinted"), [("java.io.Console.readLine()", True), ("Console.read()", False)]
+)
+def test_a_null_console_has_a_hint(gateway, method, hinted):
+    message = f'java.lang.NullPointerException: Cannot invoke "{method}" because "<local1>" is null'
+    sent = gateway.send(
+        "POST", "/v1/run", data=b'{"source":"a"}', headers={"Content-Type": "application/json"}
+    )
+    gateway.answer(Outcome(Verdict.RUNTIME_ERROR, message, runs=(Run(Verdict.RUNTIME_ERROR),)))
+    assert ("Scanner" in json.loads(gateway.result(sent)[1]).get("hint", "")) == hinted
 
 
 def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
