@@ -39,8 +39,6 @@ def main() -> None:
         live_cluster(Path(place) / "c", peers=PEERS) as cluster,
     ):
         url = f"http://127.0.0.1:{cluster.http_port}/"
-        say("load")
-        load(cluster)
         resize(chrome, *WIDE)
         page = Playground.visit(chrome, url)
         page.example("Classes and a failing test")
@@ -55,6 +53,9 @@ def main() -> None:
         page.wait_for("#verdict", "Waiting for input")
         picture(chrome, "dark", WIDE, "page-dark")
         picture(chrome, "light", NARROW, "page-narrow")
+        page.run("Stop")
+        say("load")  # last, since the dashboard shows the latest rate and latency
+        load(cluster)
         resize(chrome, *DASHBOARD)
         dashboard = Dashboard.visit(chrome, url)
         assert cluster.command("kill", "leader").code == 0
