@@ -20,6 +20,7 @@ def tab_to(page: Playground, name: str, *held: str) -> None:
     pytest.fail(f"Tab does not reach {name}")
 
 
+@pytest.mark.exhaustive
 def test_a_project_is_chosen_edited_and_tested_with_the_keyboard_only(page: Playground):
     tab_to(page, "Examples")
     page.press(Keys.ENTER, Keys.DOWN, Keys.DOWN, Keys.DOWN, Keys.ENTER)

@@ -81,6 +81,7 @@ def test_a_guessing_game_is_won_although_the_leader_is_killed(page: Playground, 
     assert page.console().count("I am thinking") == 1 + len(page.all("#console .note"))
 
 
+@pytest.mark.exhaustive
 @nginx.needed
 def test_a_proxy_must_forward_websockets_or_the_page_says_what_to_do(browser, url, tmp_path):
     with course_site(tmp_path, url) as site:

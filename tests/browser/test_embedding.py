@@ -71,6 +71,7 @@ def test_only_listed_sites_can_frame_the_playground(browser, sites, url):
     browser.get_log("browser")
 
 
+@pytest.mark.exhaustive
 @nginx.needed
 def test_both_views_work_under_a_path_prefix(browser, url, tmp_path):
     prefix = "java/"
