@@ -21,6 +21,10 @@ class _Prefix:
         self.length += len(data)
         self.checksum = crc32(data, self.checksum)
 
+    def matches(self, other: _Prefix) -> bool:
+        """Compare by value; in the compiled simulator, `==` on this class compares identity."""
+        return self.length == other.length and self.checksum == other.checksum
+
 
 class Transcript:
     """The output shown to a client, and how far the current run has reproduced it.
@@ -44,7 +48,7 @@ class Transcript:
     @property
     def reproduced(self) -> bool:
         """Whether the current run has written all that was shown."""
-        return self._seen == self._shown
+        return all(seen.matches(self._shown[stream]) for stream, seen in self._seen.items())
 
     def seen(self, stream: Stream) -> int:
         """Return how many bytes of the current run's stream have arrived."""
@@ -61,7 +65,7 @@ class Transcript:
         data = data[seen.length - offset :]
         repeated = shown.length - seen.length
         seen.extend(data[:repeated])
-        self.differs = self.differs or (seen.length == shown.length and seen != shown)
+        self.differs = self.differs or (seen.length == shown.length and not seen.matches(shown))
         fresh = data[repeated:]
         if self.differs or not fresh:
             return None
