@@ -357,7 +357,7 @@ def test_missing_ansible_is_reported_before_any_download(mirror, vagrant):
 
 
 WRONG_FORMAT = "Wrong image format specified for box"
-"""What vagrant-libvirt says about the boxes below: it has got one, and stops before it creates a machine."""
+"""The message of vagrant-libvirt for the boxes below: it has one, and stops before it creates a machine."""
 UNBOOTABLE = {"provider": "libvirt", "format": "none"}
 
 

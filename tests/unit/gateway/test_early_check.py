@@ -42,6 +42,11 @@ ENTRANCES = [
     ("POST", "/submissions/batch/", 401, 429, "application/json"),
 ]
 
+QUERIES = [
+    ("POST", path, 401, 429, "application/problem+json") for path in ("/v1/diagnostics", "/v1/completions")
+]
+"""Entrances with a rate limit of their own."""
+
 SHORT = {"/api/v2/packages", "/api/v2/piston/packages", "/authenticate", "/authorize"}
 """Paths that take no programs: of a body there no more than `IGNORED_BODY_BYTES` are read."""
 
@@ -81,7 +86,7 @@ def begin(site: BoundedSite, method: str, path: str, token: str) -> tuple[int, d
     return int(first.split()[1]), dict(line.split(": ", 1) for line in lines), body
 
 
-@pytest.mark.parametrize(("method", "path", "stranger", "limited", "kind"), ENTRANCES)
+@pytest.mark.parametrize(("method", "path", "stranger", "limited", "kind"), ENTRANCES + QUERIES)
 @pytest.mark.parametrize(
     "token", ["", "Authorization: \xd7\r\n", "Authorization: Bearer wrong\r\n", "X-API-KEY: wrong\r\n"]
 )
@@ -149,7 +154,7 @@ def test_every_endpoint_that_takes_a_body_is_looked_at(gateway: Gateway) -> None
         if method in {"POST", "PUT"}
     }
     short = SHORT | {f"{path}/" for path in SHORT}
-    assert takers == {path for _method, path, *_rest in ENTRANCES} | short
+    assert takers == {path for _method, path, *_rest in ENTRANCES + QUERIES} | short
     assert not any(gateway.resource.site.takes_bodies(path.encode()) for path in short)
 
 

@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from cluster.api.assist import BODY_BYTES_MAX, COMPLETIONS, DIAGNOSTICS
 from cluster.api.schemas import ARGS_MAX, BATCH_MAX, TESTS_MAX
 from cluster.gateway.parsing import json_body
 from cluster.gateway.parsing.json_body import (
@@ -37,6 +38,9 @@ HOSTILE = {
 def test_every_route_refuses_deep_and_huge_json(gateway, route):  # noqa: F811
     for name, make in HOSTILE.items():
         status, body = call(gateway, "ann", *route, make())
+        if route[1] in {DIAGNOSTICS, COMPLETIONS} and "long" in name:  # their limit of bytes comes first
+            assert (status, f"at most {BODY_BYTES_MAX}".encode() in body) == (413, True), name
+            continue
         assert status in {400, 422}, name
         assert (b"nested more than" if "deep" in name else b"values: send fewer") in body
 

@@ -1,4 +1,4 @@
-"""What must hold before grades are exported: equal tests, no points for the teacher's code, a sound setup."""
+"""The invariants of an export: equal tests, no points for the teacher's code, a sound setup."""
 
 import json
 
