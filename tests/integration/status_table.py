@@ -10,6 +10,8 @@ import attrs
 from cluster.config.tokens import new_token
 
 ANN, BOB, EVE = new_token(), new_token(), new_token()
+OLDEST = new_token()
+"""The token of a tenant that has too many newer ones for this one to have a callback key."""
 JAVA = ("-H", "Content-Type: text/x-java-source")
 JSON = ("-H", "Content-Type: application/json")
 AS_ANN = ("-H", f"Authorization: Bearer {ANN}")
@@ -23,8 +25,12 @@ PREFLIGHT = (
     "-H",
     "Access-Control-Request-Method: POST",
 )
+UPGRADE = ("-H", "Upgrade: websocket", "-H", "Connection: Upgrade")
+HANDSHAKE = (*UPGRADE, "-H", "Sec-WebSocket-Version: 13", "-H", f"Sec-WebSocket-Key: {'A' * 22}==")
 HELLO = 'public class A { public String run() { return "hi"; } }'
 PROGRAM = json.dumps({"source": HELLO})
+PROJECT = {"files": {"A.java": "class A { int f(String s) { s.isE } }"}}
+CURSOR = PROJECT | {"file": "A.java", "line": 1, "column": 34}
 NOBODY = "0" * 32
 FILE = f"/v1/files/{sha256(b'x').hexdigest()}"
 ARGUMENT_MAX = 30_000
@@ -109,7 +115,31 @@ TABLE = [
     Row(FILE, AS_ANN, 200, ("application/octet-stream",), "x"),
     Row(FILE, AS_BOB, 404, (PROBLEM,)),
     Row(FILE, (), 401, (PROBLEM,)),
-    Row(FILE, (*AS_ANN, "-X", "DELETE"), 405, (PROBLEM, "Allow")),
+    Row(FILE, (*AS_ANN, "-X", "PATCH"), 405, (PROBLEM, "Allow")),
+    Row("/v1/files", AS_ANN, 200, (), '"files":1'),
+    Row("/v1/files", (), 401, (PROBLEM,)),
+    Row(FILE, ("-X", "DELETE"), 401, (PROBLEM,)),
+    Row(FILE, (*AS_BOB, "-X", "DELETE"), 404, (PROBLEM,)),
+    Row(FILE, (*AS_ANN, "-X", "DELETE"), 200, (), '"bytes":1'),
+    Row("/v1/files", ("-X", "DELETE"), 401, (PROBLEM,)),
+    Row("/v1/files", (*AS_ANN, "-X", "DELETE"), 200),
+    # Callback keys
+    Row("/v1/callback-key", AS_ANN, 200, (), '"key":"whsec_'),
+    Row("/v1/callback-key", (), 401, (PROBLEM,)),
+    Row("/v1/callback-key", ("-H", f"Authorization: Bearer {OLDEST}"), 404, (PROBLEM,), "newest"),
+    # Editors
+    Row("/v1/diagnostics", put(json.dumps(PROJECT)), 200, (), '"severity":"error"'),
+    Row("/v1/completions", put(json.dumps(CURSOR)), 200, (), '"name":"isEmpty"'),
+    *(
+        Row(path, arguments, status, (PROBLEM,))
+        for path in ("/v1/diagnostics", "/v1/completions")
+        for arguments, status in ((put("{"), 400), (put("{}"), 422), ((*JSON, *data("{}")), 401))
+    ),
+    # WebSocket handshakes
+    Row("/v1/connect", HANDSHAKE, 101, ("Sec-WebSocket-Accept",)),
+    Row("/v1/connect", (*HANDSHAKE, "-H", "Authorization: Bearer jc_no"), 401, (PROBLEM,)),
+    Row("/v1/connect", UPGRADE, 400, (PROBLEM,), "handshake"),
+    Row("/v1/connect", AS_ANN, 426, (PROBLEM, "Upgrade: websocket")),
     # Jobs
     Row("/v1/jobs", put(PROGRAM), 202, ("Location: /v1/jobs/",), '"status":"'),
     Row("/v1/jobs", put("{"), 400, (PROBLEM,)),
@@ -177,6 +207,9 @@ TABLE = [
     Row("/", (), 200, ("text/plain",), "/v1/run"),
     Row("/", ("-H", "Accept: text/html"), 200, ("text/html", "Content-Security-Policy"), "<!doctype html>"),
     Row("/pages/page.js", (), 200, ("text/javascript",)),
+    Row("/pages/page.js", ("-H", "If-None-Match: *"), 304, ("ETag",)),
+    Row("/dashboard", (), 200, ("text/html", "Content-Security-Policy"), "<!doctype html>"),
+    Row("/dashboard", data("x"), 405, (PROBLEM,)),
     Row("/pages/page.html", (), 404, (PROBLEM,)),
     Row("/pages/..%2f..%2fnode_process.py", (), 404, (PROBLEM,)),
     Row("/nothing", (), 404, (PROBLEM,)),
@@ -220,6 +253,8 @@ PISTON = [
     Row("/api/v2/packages", (*JSON, *data('{"language": "java", "version": "*"}')), 200, WORDS, '"language":"java"'),
     Row("/api/v2/packages", (*JSON, *data('{"language": "c", "version": "*"}')), 404, WORDS, '"message"'),
     Row("/api/v2/packages", (*JSON, *data("what")), 400, WORDS, '"message"'),
+    Row("/api/v2/connect", (*HANDSHAKE, *AS_ANN), 101, ("Sec-WebSocket-Accept",)),
+    Row("/api/v2/connect", AS_ANN, 426, ("Upgrade: websocket",)),
     Row("/api/v2/execute", put(EXECUTE), 200, WORDS, '"code":0'),
     Row("/api/v2/execute", put("what"), 400, WORDS, '"message"'),
     Row("/api/v2/execute", put(json.dumps({"language": "c", "version": "*", "files": [{"content": "x"}]})), 400, WORDS),

@@ -7,6 +7,7 @@ unit tests of the gateway.
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import re
@@ -25,6 +26,7 @@ import yaml
 
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.gateway.callbacks.signatures import KEYS_MAX
 from tests.integration.live import Live, eventually, live_cluster
 from tests.integration.status_table import (
     ANN,
@@ -36,7 +38,9 @@ from tests.integration.status_table import (
     EVE,
     HELLO,
     JSON,
+    OLDEST,
     PROGRAM,
+    PROJECT,
     SUBMISSION,
     TABLE,
     data,
@@ -59,10 +63,15 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
         Token(name="ann", sha256=digest_of(ANN), rate=1000, burst=1000),
         Token(name="bob", sha256=digest_of(BOB), rate=1000, burst=1000),
         Token(name="eve", sha256=digest_of(EVE), rate=0.001, burst=1),
+        *(Token(name="old", sha256=digest_of(each)) for each in (OLDEST, *map(str, range(KEYS_MAX)))),
     )
+    (directory / "callback.key").touch(0o600)
+    (directory / "callback.key").write_text(new_token())
     file.write_text(tokens.render(rows))
     settings: dict[str, Any] = {
         "gateway__tokens_file": file,
+        "gateway__compat__callback_allow": "[grader.example]",
+        "gateway__compat__callback_key_file": directory / "callback.key",
         "gateway__compat__interfaces": "[jobe, piston, judge0, sandboxfusion]",
     }
     with live_cluster(directory / "c", peers=1, **settings) as live:
@@ -85,6 +94,8 @@ def curl(cluster: Live, path: str, *arguments: str) -> Said:
     sent = body.encode() if len(body) > ARGUMENT_MAX else b""
     arguments = tuple("@-" if sent and argument is body else argument for argument in arguments)
     command = ["curl", "-sS", "-i", "--path-as-is", "--max-time", "60", *arguments, url]
+    if "Upgrade: websocket" in arguments:
+        return shake_hands(command)
     done = subprocess.run(command, capture_output=True, timeout=90, input=sent, check=False)
     assert done.returncode == 0, done.stderr
     text = done.stdout.decode(errors="replace").replace("\r\n", "\n")
@@ -92,6 +103,17 @@ def curl(cluster: Live, path: str, *arguments: str) -> Said:
         text = text.partition("\n\n")[2]
     head, _, body = text.partition("\n\n")
     return Said(int(head.split()[1]), head, body)
+
+
+def shake_hands(command: list[str]) -> Said:
+    """Return the response to a WebSocket handshake, without waiting for the end of an accepted one."""
+    with subprocess.Popen(["stdbuf", "-o0", *command], stdout=subprocess.PIPE) as process:
+        first = process.stdout.readline().decode()
+        head = b"".join(itertools.takewhile(bytes.strip, process.stdout)).decode()
+        status = int(first.split()[1])
+        body = b"" if status == 101 else process.stdout.read()
+        process.kill()
+    return Said(status, head, body.decode())
 
 
 def a_job(cluster: Live, token: tuple[str, ...]) -> str:
@@ -106,6 +128,10 @@ def test_every_endpoint_right_and_wrong(cluster: Live) -> None:
     job, bobs = a_job(cluster, AS_ANN), a_job(cluster, AS_BOB)
     said = curl(cluster, "/submissions?wait=true", *JSON, *AS_ANN, *data(SUBMISSION))
     token = json.loads(said.body)["token"]
+    query = (*JSON, *AS_ANN, *data(json.dumps(PROJECT)))
+    eventually(
+        lambda: curl(cluster, "/v1/diagnostics", *query).status == 200, "the editors' compiler has started"
+    )
     wrong = []
     for row in (*TABLE, *DROP_INS):
         path = row.path.replace("{job}", job).replace("{bobs}", bobs).replace("{token}", token)

@@ -302,7 +302,7 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
                         for status, text in (
                             _WORDS | {400: "The program failed, or the request contains no source."}
                         ).items()
-                        if status not in {404, 409, 415, 422}
+                        if status not in {404, 409, 415, 422, 426}
                     },
                 },
                 (),
