@@ -113,6 +113,9 @@ nav:
       - Drills: drills/README.md
       - The Java engine: benchmarks/java.md
       - JDKs and libraries: benchmarks/jdks.md
+      - Jars in requests: benchmarks/jars.md
+      - Interactive programs: benchmarks/dialogues.md
+      - Diagnostics and completion: benchmarks/assist.md
       - CPU-bound programs: benchmarks/compute.md
       - Unit tests: benchmarks/unit-tests.md
       - Reinforcement learning: benchmarks/calls.md
