@@ -10,12 +10,11 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from tests.support.maven import offline_maven
-from tests.support.releases import source_of
+from tests.support.releases import SECOND, source_of
 from tests.unit.grading.test_assignment import made
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
-RELEASE_0_2_1 = "d8ed58d0"
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""
 CLASS = {
@@ -77,7 +76,7 @@ def test_a_results_folder_of_release_0_2_1_opens_and_is_regraded(arguments, tmp_
     made(tmp_path / "task", **{"NamesTest.java": test, "assignment.yml": "title: Names\nout_of: 10\n"})
     old = subprocess.run(
         [sys.executable, "-m", "cluster.cli", *arguments],
-        env={**os.environ, "PYTHONPATH": str(source_of(RELEASE_0_2_1))},
+        env={**os.environ, "PYTHONPATH": str(source_of(SECOND))},
         capture_output=True,
         text=True,
         timeout=120,

@@ -1,9 +1,10 @@
-"""One node of the first release among two of this one, as in the middle of an update (V1-V4)."""
+"""One node of an earlier release among two of this one, as in the middle of an update (V1-V4)."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -15,8 +16,9 @@ import yaml
 from cluster.client import Client, Retry
 from cluster.errors import ClusterError
 from tests.integration.live import HELLO, Answer, Live, eventually
+from tests.support.jars import make_jar
 from tests.support.prepared import java_settings
-from tests.support.releases import source_of
+from tests.support.releases import FIRST, SECOND, source_of
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
@@ -27,21 +29,24 @@ ROUNDS = 8
 CHECKED = """public class Checked {{ public static void main(String[] a) {{
     assert a.length > 0 : "checked {}"; System.out.print("not checked");
 }} }}"""
+RESOURCE = """public class Resource { public static void main(String[] a) throws Exception {
+    Resource.class.getResourceAsStream("/label.txt").transferTo(System.out); System.out.flush();
+} }"""
 
 
-def go_back(cluster: Live) -> None:
+def go_back(cluster: Live, release: str) -> None:
     """Write the old node's configuration as a rollback does, with a prepared JDK of its own release."""
     file = cluster.directory / f"node-{OLD}" / "node.yml"
     document = yaml.safe_load(file.read_text())
-    document["java"] = {"cache_directory": str(source_of().parent / "java")}
+    document["java"] = {"cache_directory": str(source_of(release).parent / "java")}
     document.pop("limits_max", None)  # `up` writes it on large hosts, and the first release does not know it
     file.write_text(yaml.safe_dump(document))
 
 
-def start_old(cluster: Live) -> None:
+def start_old(cluster: Live, release: str) -> None:
     """Start the old node by the command of its own release, on the files that this release has left."""
     command = [sys.executable, "-m", "cluster.cli", "start", "--directory", str(cluster.directory), str(OLD)]
-    source = source_of()
+    source = source_of(release)
     environment = {**os.environ, "PYTHONPATH": str(source)}
     done = subprocess.run(
         command, cwd=source, env=environment, capture_output=True, text=True, timeout=120, check=False
@@ -49,17 +54,22 @@ def start_old(cluster: Live) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
+@pytest.fixture(scope="module", params=[FIRST, SECOND])
+def release(request):
+    return request.param
+
+
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Live]:
-    source_of()
+def cluster(tmp_path_factory: pytest.TempPathFactory, release: str) -> Iterator[Live]:
+    source_of(release)
     settings = {f"java.{name}": value for name, value in java_settings().items()}
     live = Live(tmp_path_factory.mktemp("mixed") / "c", 3, {**settings, "work.queue_timeout_s": 2})
     try:
         live.up()
         assert live.command("kill", str(OLD), "--signal", "TERM").code == 0
         eventually(lambda: "DOWN" in live.status()[OLD]["state"], "it has ended")
-        go_back(live)
-        start_old(live)
+        go_back(live, release)
+        start_old(live, release)
         eventually(lambda: live.alive() == {1, 2, OLD}, "the old node is alive again")
         yield live
     finally:
@@ -88,21 +98,30 @@ def talk(cluster: Live) -> str:
         return str(error)
 
 
-def another_leads(cluster: Live) -> None:
+def read_from_jar(cluster, label):
+    """Return a resource of a new jar, or the refusal; 0.2.1 would take the jar for a data file."""
+    client = Client(f"http://127.0.0.1:{cluster.http_port}", retry=Retry(tries=1))
+    try:
+        return client.run(RESOURCE, jars={"label.jar": make_jar({"label.txt": label})}).runs[0].stdout
+    except ClusterError as error:
+        return str(error)
+
+
+def another_leads(cluster: Live, release: str) -> None:
     """Stop the leader, and start it again once another node leads."""
     leader, epoch = cluster.led()
     assert cluster.command("kill", str(leader), "--signal", "TERM").code == 0
     eventually(lambda: cluster.leader() not in {None, leader}, "another leads")
     eventually(lambda: "DOWN" in cluster.status()[leader]["state"], "it has ended")
     if leader == OLD:
-        start_old(cluster)
+        start_old(cluster, release)
     else:
         assert cluster.command("start", str(leader)).code == 0
     eventually(lambda: cluster.alive() == {1, 2, OLD}, "it is back")
     assert cluster.info()["epoch"] > epoch
 
 
-def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live) -> None:
+def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: str) -> None:
     led = set()
     for number in range(ROUNDS):
         leader, _ = cluster.led()
@@ -111,24 +130,30 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live) -> None:
             label = f"{number} {program}"
             assert cluster.run(HELLO.format(label)).text == f"Hello world! {label}"
             answer = checked(cluster, label)
-            if leader == OLD:
+            if (leader, release) == (OLD, FIRST):
                 assert answer.status == 503
                 assert "the leader's release does not support assertions" in answer.text
+            else:
+                assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
+            if leader == OLD:
                 assert "the leader's release does not support interactive" in talk(cluster)
+                assert re.search(
+                    "the leader's release does not support .*jars", read_from_jar(cluster, label)
+                )
                 break
-            assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
             assert talk(cluster) == "65"
+            assert read_from_jar(cluster, label) == label
         led.add(leader == OLD)
         if led == {True, False}:
             return
-        another_leads(cluster)
+        another_leads(cluster, release)
     pytest.fail(f"only {'the old node' if True in led else 'new nodes'} led, {ROUNDS} times")
 
 
-def test_each_runs_its_own_release(cluster: Live) -> None:
+def test_each_runs_its_own_release(cluster: Live, release: str) -> None:
     """Otherwise the test above would have tested this release alone."""
     lines = {
-        node: Path(f"/proc/{row['pid']}/environ").read_bytes().count(str(source_of()).encode())
+        node: Path(f"/proc/{row['pid']}/environ").read_bytes().count(str(source_of(release)).encode())
         for node, row in cluster.status().items()
     }
     assert {node for node, count in lines.items() if count} == {OLD}

@@ -11,6 +11,8 @@ import pytest
 ROOT = Path(__file__).parents[2]
 FIRST = "20cbbc4"
 """The commit that was released as 0.1.0."""
+SECOND = "d8ed58d0"
+"""The commit that was released as 0.2.1."""
 
 
 def source_of(commit: str = FIRST) -> Path:
