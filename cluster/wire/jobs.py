@@ -294,7 +294,7 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
         needs: features that its leader and its worker must have (`cluster.wire.features`).
         interactive: its client sends standard input while it runs (D1).
         tenant: of an interactive job, for the worker's limits on waiting programs (D7).
-        worker: the worker that has the first parts of its input, and is to get the job (W3); -1: any.
+        worker: the preferred worker (W3), which has asked for the job's uploads; -1: any.
     """
 
     id: str

@@ -52,6 +52,7 @@ def hello(
     running: Iterable[AttemptKey] = (),
     kept: Iterable[AttemptKey] = (),
     draining: bool = False,
+    features: tuple[str, ...] = (),
 ) -> Hello:
     return Hello(
         1,
@@ -67,6 +68,7 @@ def hello(
         tuple(running),
         tuple(kept),
         draining,
+        features=features,
     )
 
 

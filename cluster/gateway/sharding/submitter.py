@@ -148,7 +148,7 @@ class _Shard:
         retry: the next attempt of a shard that was refused.
         dropped: its response is no longer needed.
         held: bytes of uploads that it carries.
-        worker: the worker that its large input is being sent to; -1: none.
+        worker: the worker that last reported missing uploads; -1: none.
     """
 
     tests: range
@@ -249,12 +249,13 @@ class _Submission:
     def _add_contents(self, shard: _Shard, outcome: Outcome) -> None:
         """Send a shard again, with the uploads that its worker does not have.
 
-        Another worker may get it, which has others of them: then it is sent with all. A large input goes to
-        one worker instead, part by part, so that neither this gateway nor the leader ever holds all of it.
+        That worker is preferred: round-robin would always pick the next one, and this one would never cache
+        them. If it is busy, another may get the shard and lack other uploads: then it is sent with all. A
+        large input is sent part by part, so that neither this gateway nor the leader ever holds all of it.
         """
-        missing = outcome.missing
+        shard.worker, missing = outcome.worker, outcome.missing
         if has_large_input(shard.program):
-            shard.worker, missing = outcome.worker, next_batch(shard.program, missing)
+            missing = next_batch(shard.program, missing)
         elif shard.resends:
             missing = tuple({one.sha256: None for one in shard.program.uploads})
         size = sum({one.sha256: one.size for one in shard.program.uploads if one.sha256 in missing}.values())

@@ -102,7 +102,9 @@ def with_uploads(
     if not program.uploads:
         outcome = yield perform(work)
         return outcome
-    sent: dict[str, bytes] = yield work.in_thread(_keep, store, program.contents)
+    sent: dict[str, bytes] = {}
+    if program.contents:
+        sent = yield work.in_thread(_keep, store, program.contents)
     needed = {part.sha256 for part in program.uploads} - sent.keys()
     missing = yield work.in_thread(store.hold, needed)
     if missing:

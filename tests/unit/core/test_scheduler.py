@@ -16,6 +16,7 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId, Role
 from cluster.limits import ATTEMPTS_MAX
 from cluster.wire.codec import decode_frame, encode_frame
+from cluster.wire.features import LARGE_INPUTS
 from cluster.wire.jobs import Reason
 from cluster.wire.messages import (
     Assign,
@@ -256,18 +257,26 @@ def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> 
     scheduler.validate()
 
 
-def test_w3_a_job_waits_for_its_preferred_worker_until_that_one_is_gone():
+def submit_to_11(scheduler, name, needs=()):
+    frame = submit(name)
+    job = replace(frame.job, worker=11, needs=needs)
+    return assigned(scheduler.receive(GATEWAY_CHANNEL, replace(frame, job=job), 1.0))
+
+
+def test_w3_a_job_goes_to_its_preferred_worker_unless_that_one_is_busy():
     scheduler = leading(10, 11)
+    channels = [channel for name in ("first", "second") for channel, _name in submit_to_11(scheduler, name)]
+    assert [channel // 10 for channel in channels] == [11, 10]
+    scheduler.validate()
 
-    def submit_to_11(name):
-        frame = submit(name)
-        return assigned(
-            scheduler.receive(GATEWAY_CHANNEL, replace(frame, job=replace(frame.job, worker=11)), 1.0)
-        )
 
-    ((channel, _name),) = submit_to_11("first")
+def test_w3_a_large_input_waits_for_its_preferred_worker_until_that_one_is_gone():
+    scheduler = leading()
+    for worker in (10, 11):
+        welcome_worker(scheduler, worker, features=(LARGE_INPUTS,))
+    ((channel, _name),) = submit_to_11(scheduler, "first", (LARGE_INPUTS,))
     assert channel // 10 == 11
-    assert (submit_to_11("second"), submit_to_11("third")) == ([], [])
+    assert [submit_to_11(scheduler, name, (LARGE_INPUTS,)) for name in ("second", "third")] == [[], []]
     done = Finished(AttemptKey("first", 1, 1), outcome())
     assert assigned(scheduler.receive(channel, done, 1.0)) == [(channel, "second")]
     ((other, _name),) = assigned(scheduler.channel_closed(channel, "reset", 1.0))

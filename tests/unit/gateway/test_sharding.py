@@ -377,8 +377,9 @@ def test_a_worker_gets_the_uploads_that_it_lacks(slots: int) -> None:
     answer = scene.submit(with_uploads())
     first, *others = scene.shards
     missing = ("0" * 64, "f" * 64)
-    scene.answer(first, Outcome(Verdict.INTERNAL_ERROR, "uploads are missing", missing=missing))
+    scene.answer(first, Outcome(Verdict.INTERNAL_ERROR, "uploads are missing", worker=7, missing=missing))
     again = scene.shards[-1]
+    assert (first.worker, again.worker) == (-1, 7), "round-robin would never let this worker cache them"
     assert again.program == msgspec.structs.replace(first.program, contents=(b"zero", b"data"))
     assert again.job_id not in {first.job_id, *(other.job_id for other in others)}
     for shard in (*others, again):

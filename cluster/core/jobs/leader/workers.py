@@ -15,7 +15,7 @@ from cluster.core.jobs.leader.pools import Pool
 from cluster.core.shared.flow_control import SendWindow
 from cluster.core.shared.timers import Timers
 from cluster.ids import NodeId, Role
-from cluster.wire.features import RUNTIMES
+from cluster.wire.features import LARGE_INPUTS, RUNTIMES
 from cluster.wire.jobs import Features
 from cluster.wire.messages import AttemptKey, Hello, Ping, Slots
 from cluster.wire.runtimes import NO_OFFER, Offer, capabilities, is_of_host
@@ -338,12 +338,16 @@ class Workers:
     def next_ready(self, job: str, needs: Features = (), preferred: NodeId | None = None) -> Worker | None:
         """The next worker in circular id order that can take this job; the pointer moves on to it (W3).
 
-        One that still has an earlier, cancelled run of the same job is skipped until that has stopped. A job
-        waits for its `preferred` worker while that one is merely busy.
+        One that still has an earlier, cancelled run of the same job is skipped until that has stopped. The
+        `preferred` worker comes first. Only a job with a large input waits while that one is merely busy,
+        because it has the earlier parts.
         """
         worker = None if preferred is None else self._workers.get(preferred)
         if worker is not None and self._is_available(worker, needs):
-            return worker if worker.ready() and job not in worker.attempts else None
+            if worker.ready() and job not in worker.attempts:
+                return worker
+            if LARGE_INPUTS in needs:
+                return None
         found = [
             next(
                 (node for node in pool.after(self._pointer) if job not in self._workers[node].attempts), None
