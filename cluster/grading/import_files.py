@@ -168,6 +168,11 @@ class ImportFiles:
             possible = next(
                 (row[column] for row in listed.rows if _POINTS_POSSIBLE in map(str.strip, row)), ""
             )
+            if not possible:
+                self.warnings.append(
+                    f"the gradebook has no `{_POINTS_POSSIBLE}` for `{self._title}`: check that its maximum "
+                    f"grade in Canvas is {number(self._maximum)}"
+                )
             self._compare_maximum(_parse_number(possible), "Canvas")
         yield [
             *(listed.header[at] for at in identity),

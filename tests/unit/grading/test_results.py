@@ -150,6 +150,15 @@ def test_other_points_in_canvas_are_reported(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.parametrize(("old", "new"), [("Points Possible", "Points"), (",10,(", ",,(")])
+def test_an_unknown_maximum_in_canvas_is_reported(tmp_path, old, new):
+    listed = read_class_list(GRADEBOOK.replace(old, new).encode(), "canvas.csv")
+    assert write_results(tmp_path, "Bank", [grade(Student("Ann Lee"))], listed, Dialect()) == [
+        "the gradebook has no `Points Possible` for `Bank`: check that its maximum grade in Canvas is 10"
+    ]
+    assert [row[-1] for row in rows(tmp_path / "canvas.csv")] == ["Bank (77)", "7.5"]
+
+
 def test_without_a_platform_both_tables_are_written(tmp_path: Path) -> None:
     write_results(tmp_path, "Bank", [grade(Student("ann"))], None, Dialect())
     assert rows(tmp_path / "canvas.csv")[0] == ["Student", "ID", "SIS Login ID", "Section", "Bank"]
