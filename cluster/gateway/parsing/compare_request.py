@@ -20,7 +20,9 @@ def parse_comparison(requested: CompareAsked | UnsetType) -> Judging:
         HttpProblem: 422 for a contradiction, an unknown standard or an unknown flag.
     """
     if isinstance(requested, UnsetType):
-        return Judging(())
+        # Not `Judging(())`: msgspec omits a float only if it is the default object itself. The digests of
+        # stored jobs include both tolerances, and a retry must have the same digest.
+        requested = CompareAsked()
     if requested.flags and requested.standard != ICPC:
         raise invalid("$.compare.flags", f'flags need `"standard": "{ICPC}"`')
     if not isinstance(requested.standard, UnsetType):

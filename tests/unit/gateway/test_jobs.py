@@ -14,6 +14,7 @@ import pytest
 from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.task import Clock
 
+from cluster.api.schemas import RunRequest
 from cluster.config import GatewaySettings
 from cluster.core.effects import Answer
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
@@ -25,6 +26,7 @@ from cluster.gateway.jobs.storage.records import JobRecord
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.stored_job import StoredJob, digest_of
+from cluster.gateway.parsing.run_request import program_of
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options, Outcome, Piece, Program, Reason, Refusal, Run, Source, Stream, Verdict
 from cluster.wire.messages import AttemptKey, Progressed
@@ -342,3 +344,21 @@ def test_a_program_has_the_same_digest_in_every_release() -> None:
     same = Program((Source("A.java", "class A {}"),), limits=limits)
     assert digest_of(same) == "ac265e231f08a34d52f7b7ffc355ef278ac9d43431363b9ebbeddc49ac328565"
     assert digest_of(msgspec.structs.replace(same, options=Options(assertions=True))) != digest_of(same)
+
+
+TESTS = [{"stdin": "2", "expected": "4"}]
+
+
+@pytest.mark.parametrize(
+    ("fields", "digest"),
+    [
+        ({"tests": TESTS}, "87aecf980f52bbc7"),
+        ({"tests": TESTS, "compare": {"mode": "tokens"}}, "5ca5b61b8b90c27b"),
+        ({"tests": TESTS, "checker": {"source": "class C {}"}}, "9b0653867bfa1923"),
+        ({"unit_tests": True}, "3e599611b5f3237a"),
+    ],
+)
+def test_a_request_with_tests_has_the_same_digest_in_every_release(fields, digest) -> None:
+    """Its retry after an update would otherwise get 409. The values are 0.2.1's."""
+    request = msgspec.convert({"source": "class A {}", **fields}, RunRequest)
+    assert digest_of(program_of(request, Limits(), Limits(), MIB)).startswith(digest)
