@@ -269,14 +269,15 @@ def _read_with_needed(sources: list[Path], given: Sequence[Path]) -> tuple[dict[
     by_file = dict(zip(sources, texts.values(), strict=True))
     named = {file: text for file, text in by_file.items() if file in given}
     needed = find_sources(named, by_file)
+    start = choose_start(named, needed, by_file)
     if not needed:
-        return texts, {}
+        return texts, start
     if len(sources) == 1:  # a single file may have any name
         file, text = by_file.popitem()
         by_file[file.with_name(f"{read_declarations(text).public or file.stem}{SOURCE_ENDING}")] = text
     by_file |= needed
     names = common_names([Path(os.path.abspath(file)) for file in by_file])
-    return dict(zip(names, by_file.values(), strict=True)), choose_start(named, needed)
+    return dict(zip(names, by_file.values(), strict=True)), start
 
 
 def _run_interactively(

@@ -62,13 +62,18 @@ def find_sources(named: Mapping[Path, str], others: Mapping[Path, str]) -> dict[
     return found
 
 
-def choose_start(named: Mapping[Path, str], found: Mapping[Path, str]) -> dict[str, object]:
-    """Return the request fields that keep the entry point of a found file from being started."""
-    if not any(map(_has_entry_point, found.values())):
-        return {}
+def choose_start(
+    named: Mapping[Path, str], found: Mapping[Path, str], others: Mapping[Path, str]
+) -> dict[str, object]:
+    """Return the request fields that keep the entry point of a found file from being started.
+
+    Named unit tests also take precedence over an entry point in `others`, the remaining sources.
+    """
     starts = [file for file, text in named.items() if _has_entry_point(text)]
     if not starts and any(read_declarations(text).imports_junit for text in named.values()):
-        return {"unit_tests": True}
+        return {"unit_tests": True} if any(map(_has_entry_point, {**found, **others}.values())) else {}
+    if not any(map(_has_entry_point, found.values())):
+        return {}
     file = next((file for file in starts if file.stem == "Main"), next(iter(starts or named)))
     declarations = read_declarations(named[file])
     if has_top_level_main(named[file]):
