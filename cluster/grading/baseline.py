@@ -88,7 +88,7 @@ def check_libraries(missing: dict[str, set[str]], survey: Survey, environment: E
             f"the assignment needs the package {', '.join(unknown)}, which no library and no submission "
             "has: put the library's jar into the folder `lib`, or list it under `dependencies` in "
             "assignment.yml. If students write this package, add your solution in the folder `solution`",
-            *filter(None, [environment.unresolved]),
+            *filter(None, [environment.unresolved or environment.resolution_error]),
         )
 
 

@@ -29,12 +29,15 @@ class Environment:
         identity: everything on the cluster's side that can change a result; part of each cache key.
         files_max: files that the gateway accepts in one program.
         unresolved: why declared libraries are missing; empty if the cluster has them all.
+        resolution_error: why dependencies were not resolved, even if the cluster's libraries replace them.
+            These may lack a module, such as `mockito-junit-jupiter`.
     """
 
     java: JavaSettings
     identity: object
     files_max: int
     unresolved: str = ""
+    resolution_error: str = ""
 
 
 def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:
@@ -50,7 +53,8 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
         (each.name, each.packages, each.digests, versions.issubset(each.java)) for each in runtimes.libraries
     )
     identity = (__version__, sorted(versions), libraries, msgspec.to_builtins(runtimes.limits))
-    jars, warnings, unresolved = dict(assignment.jars), list(assignment.warnings), ""
+    jars, warnings = dict(assignment.jars), list(assignment.warnings)
+    unresolved = resolution_error = ""
     for origin, declared in _read_declarations(assignment):
         try:
             if isinstance(declared, DependencyError):
@@ -61,11 +65,12 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
             missing = [each for each in wanted if not _is_built_in(each, runtimes)]
             if any(origin == "assignment.yml" or each.scope == "runtime" for each in missing):
                 raise ConfigError(f"{origin}: {error}") from error
+            resolution_error = f"{origin}: {error}"
             if missing or not wanted:
-                unresolved = f"{origin}: {error}"
+                unresolved = resolution_error
             warnings.append(f"{origin}: the cluster's own libraries are used instead: {error}")
     resolved = attrs.evolve(assignment, jars=jars, warnings=tuple(warnings))
-    return resolved, Environment(java, identity, runtimes.request.files, unresolved)
+    return resolved, Environment(java, identity, runtimes.request.files, unresolved, resolution_error)
 
 
 def _choose_java(assignment: Assignment, runtimes: Runtimes) -> JavaSettings:

@@ -144,6 +144,16 @@ def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grad
     assert grade(assignment, ann=HALF, bo=f"import org.absent.A; {HALF}") == {"ann": (1, 2), "bo": (None, 2)}
 
 
+def test_a_module_that_a_cluster_library_lacks_reports_mavens_error(grade, gateway, monkeypatch, tmp_path):
+    monkeypatch.setenv("JAVACLUSTER_MAVEN", str(tmp_path / "no-maven"))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    gateway.libraries.append({"name": "absent", "packages": ["org.absent"], "java": ["17"]})
+    build = 'dependencies {\n testImplementation "org.absent:absent-addon:1"\n}'
+    tests = f"import org.absent.Check; {TESTS}"
+    with pytest.raises(ConfigError, match=r"needs the package org.absent(.|\n)*Maven is needed"):
+        grade({"build.gradle": build, "src/test/java/Checks.java": tests}, ann=HALF)
+
+
 @pytest.mark.parametrize(
     ("change", "message"),
     [
