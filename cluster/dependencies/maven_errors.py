@@ -37,7 +37,7 @@ def explain_failure(output: str, repositories: tuple[str, ...] = ()) -> str:
             detail = errors.partition("-> [Help")[0] or " ".join(lines[-5:]) or "no output"
             return f"Maven failed: {detail.strip()[:_DETAIL_MAX]}. Check that `mvn --version` works"
         subject = ", ".join(missing)
-        remedy = "check the coordinate, or supply the jar itself"
+        remedy = "check the coordinate, or replace the dependency with its jar"
         if _UNREACHABLE.search(errors):
             remedy = "check the network, and the mirrors and proxies in ~/.m2/settings.xml"
     if "offline mode" in errors:

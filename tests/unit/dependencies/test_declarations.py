@@ -183,7 +183,7 @@ def test_a_projects_own_jars_need_no_maven_and_stay_inside_it(tmp_path):
             "[ERROR] Failed to execute goal on project dependencies: Could not resolve dependencies for "
             "project javacluster:dependencies:pom:0\n[ERROR] dependency: a:b:jar:1 (compile)\n"
             "[ERROR] \tCould not find artifact a:b:jar:1 in central",
-            "cannot get a:b:1: check the coordinate",
+            "cannot get a:b:1: check the coordinate, or replace the dependency with its jar",
         ),
         (
             "[ERROR] Could not transfer artifact a:b:pom:1 from/to central: Unknown host",
