@@ -6,6 +6,7 @@ import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePath
 
+from cluster.api.jars import JAR_ENDING
 from cluster.api.schemas import FILES_MAX, SOURCE_ENDING
 from cluster.errors import JobError
 from cluster.limits import MIB
@@ -52,6 +53,10 @@ def sources_of(files: Sequence[Path], given: Sequence[Path]) -> list[Path]:
     found = [file for file in files if file.suffix == SOURCE_ENDING]
     if not found and (len(given) > 1 or given[0].is_dir()):
         raise JobError(f"none of these files is a Java source: its name must end in {SOURCE_ENDING}")
+    if not found and given[0].suffix == JAR_ENDING:
+        raise JobError(
+            f"{given[0]}: a jar can't run alone: name it together with a Java source that calls its `main`"
+        )
     return found or list(files)
 
 

@@ -18,7 +18,7 @@ from click.testing import CliRunner
 
 from cluster.cli import LAZY_COMMANDS, PLATFORMS, main
 from cluster.cli.interrupt import awaited, interruptible
-from cluster.cli.sources import common_names, read_sources
+from cluster.cli.sources import common_names, read_sources, sources_of
 from cluster.cli.systems import make_printable
 from cluster.cli.tail import OVERLAP, followed
 from cluster.client import token_of_environment
@@ -222,3 +222,9 @@ def test_a_gateway_behind_tls_is_asked_once_its_certificate_is_trusted(
     moved = CliRunner().invoke(main, ["logs", "--gateway", proxy])
     assert moved.exit_code == 70
     assert "redirects to https://java.example.org" in moved.stderr
+
+
+def test_a_jar_alone_is_refused_with_a_remedy(tmp_path):
+    jar = tmp_path / "app.jar"
+    with pytest.raises(JobError, match="a jar can't run alone: name it together with a Java source"):
+        sources_of([jar], [jar])
