@@ -383,16 +383,17 @@ def test_a_conversation_begins_anew_if_one_side_was_killed_by_somebody_else(talk
 def test_a_job_that_is_cancelled_while_its_uploads_are_read_runs_nothing(work: Judged) -> None:
     data = b"3"
     upload = Upload("stdin", hashlib.sha256(data).hexdigest())
-    for steps in range(1, 4):
+    # The thread calls are `keep` and `hold` if the bytes come with the job, and otherwise `hold` and `read`.
+    for contents, steps in (((data,), 0), ((data,), 1), ((), 0), ((), 1)):
         waiting = work.delay_threads()
         work.outcomes.clear()
-        work.run(uploads=(upload,), contents=(data,) if steps == 1 else ())
-        for _ in range(steps - 1):
+        work.run(uploads=(upload,), contents=contents)
+        for _ in range(steps):
             waiting.pop()()
         work.java.cancel("0" * 32)
         while waiting:
             waiting.pop()()
-        assert work.outcome.verdict is Verdict.CANCELLED, steps
+        assert work.outcome.verdict is Verdict.CANCELLED, (contents, steps)
     assert work.scene.pool.snapshot().warm_starts == 0
 
 
