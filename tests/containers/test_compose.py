@@ -17,6 +17,7 @@ import pytest
 from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.local.processes import wait_until
+from tests.support import default_libraries
 
 IMAGE = "localhost/javacluster"
 PROFILE = Path("containers/seccomp.json").absolute()
@@ -91,6 +92,11 @@ def test_programs_run_in_a_whole_sandbox() -> None:
         assert wait_until(
             lambda peer=peer: "sandbox: bubblewrap+seccomp" in podman("logs", container(peer)), 5
         )
+
+
+@pytest.mark.usefixtures("cluster")
+def test_the_default_libraries_work():
+    assert client.run(GATEWAY, default_libraries.SOURCE.encode()).text == default_libraries.VALUE
 
 
 def test_the_image_has_the_libraries_of_the_web_page() -> None:

@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from tests.hosts.fleet import Fleet, ansible, eventually
+from tests.support import default_libraries
 
 PROGRAMS = 12
 """How many programs of each kind are sent."""
@@ -58,6 +59,14 @@ def javas(fleet: Fleet) -> dict[str, int]:
     """Return the feature release of each host's JDK."""
     hosts = [*fleet.peers, *fleet.group("workers")]
     return {host: int(fleet.run(host, "javac -version").split()[1].split(".")[0]) for host in hosts}
+
+
+def test_the_default_libraries_work_on_each_debian_release(fleet):
+    """Each release has its own JDK, and its own version of Mockito."""
+    fleet.healthy()
+    for version in set(javas(fleet).values()):
+        result = fleet.run_program({"source": default_libraries.SOURCE, "java": {"version": version}})
+        assert [run["value"] for run in result["runs"]] == [default_libraries.VALUE], result
 
 
 def test_each_program_runs_on_the_java_that_it_asks_for_while_a_worker_dies(fleet: Fleet) -> None:
