@@ -18,7 +18,7 @@ JAR_UNPACKED_MAX = 256 * MIB
 """Uncompressed bytes of one jar."""
 
 ZIP_ERRORS = (zipfile.BadZipFile, NotImplementedError, ValueError, EOFError, OverflowError)
-"""Exceptions that `zipfile` raises for a damaged archive."""
+"""Exceptions that `zipfile` raises for a damaged archive, or for a zip feature that it does not support."""
 
 _METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _ENCRYPTED = 1

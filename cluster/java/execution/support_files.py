@@ -7,10 +7,9 @@ import zipfile
 
 import msgspec
 
+from cluster.api.jars import JAR_ENDING, ZIP_ERRORS
 from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
-
-_JAR = ".jar"
 
 
 def compiler_options(program: Program) -> Options:
@@ -23,7 +22,7 @@ def compiler_options(program: Program) -> Options:
 def jars_of(program: Program) -> tuple[str, ...]:
     """Return the paths of the jars on a program's class path; relative ones are in its working directory."""
     binaries = program.support.binaries if program.support is not None else ()
-    names = (file.name for file in binaries if file.name.endswith(_JAR))
+    names = (file.name for file in binaries if file.name.endswith(JAR_ENDING))
     return (*names, *(jar.path for jar in jar_files(program.support)))
 
 
@@ -40,7 +39,9 @@ def provides(support: Support, class_name: str) -> bool:
     path = class_name.replace(".", "/")
     if any(source.name == f"{path}.java" for source in support.sources):
         return True
-    return any(_contains(file.data, f"{path}.class") for file in support.binaries if file.name.endswith(_JAR))
+    return any(
+        _contains(file.data, f"{path}.class") for file in support.binaries if file.name.endswith(JAR_ENDING)
+    )
 
 
 def _contains(jar: bytes, name: str) -> bool:
@@ -49,7 +50,7 @@ def _contains(jar: bytes, name: str) -> bool:
     try:
         with zipfile.ZipFile(io.BytesIO(jar)) as archive:
             return name in archive.namelist()
-    except (zipfile.BadZipFile, NotImplementedError, ValueError):
+    except ZIP_ERRORS:
         return True  # the JVM decides, and no other class starts in its place
 
 
