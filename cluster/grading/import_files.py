@@ -168,12 +168,12 @@ class ImportFiles:
             possible = next(
                 (row[column] for row in listed.rows if _POINTS_POSSIBLE in map(str.strip, row)), ""
             )
-            if not possible:
+            if math.isinf(maximum := _parse_number(possible)):
                 self.warnings.append(
                     f"the gradebook has no `{_POINTS_POSSIBLE}` for `{self._title}`: check that its maximum "
                     f"grade in Canvas is {number(self._maximum)}"
                 )
-            self._compare_maximum(_parse_number(possible), "Canvas")
+            self._compare_maximum(maximum, "Canvas")
         yield [
             *(listed.header[at] for at in identity),
             self._title if column is None else listed.header[column],

@@ -159,6 +159,12 @@ def test_an_unknown_maximum_in_canvas_is_reported(tmp_path, old, new):
     assert [row[-1] for row in rows(tmp_path / "canvas.csv")] == ["Bank (77)", "7.5"]
 
 
+def test_a_maximum_in_canvas_that_is_not_a_number_is_reported(tmp_path):
+    listed = read_class_list(GRADEBOOK.replace(",10,(", ",ten,(").encode(), "canvas.csv")
+    (warning,) = write_results(tmp_path, "Bank", [grade(Student("Ann Lee"))], listed, Dialect())
+    assert "check that its maximum grade in Canvas is 10" in warning
+
+
 def test_without_a_platform_both_tables_are_written(tmp_path: Path) -> None:
     write_results(tmp_path, "Bank", [grade(Student("ann"))], None, Dialect())
     assert rows(tmp_path / "canvas.csv")[0] == ["Student", "ID", "SIS Login ID", "Section", "Bank"]
