@@ -1,4 +1,4 @@
-# The image of one node; compose.yml starts a gateway and three peers from it. docs/containers.md explains both.
+# The image of one node; compose.yml starts a gateway and three peers from it. docs/operate/containers.md explains both.
 ARG BASE=docker.io/library/debian:12-slim
 FROM ${BASE}
 

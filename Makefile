@@ -41,7 +41,7 @@ ansible: $(VENV)/.ansible ## install Ansible into .venv, for `vagrant up` and fo
 
 .PHONY: bench
 bench: $(VENV)/.runtime system ## measure plain java, our engine, a cluster, and a leader killed 20 times
-	@$(BIN)/javacluster bench --output docs/benchmarks
+	@$(BIN)/javacluster bench --output docs/internals/benchmarks
 
 .PHONY: soak
 soak: $(VENV)/.runtime system ## 10,000 mixed jobs, a tenth of them hostile, on one node: does anything grow?

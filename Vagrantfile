@@ -2,7 +2,7 @@
 
 # `vagrant up` makes the machines of inventory/vagrant/hosts.yml and has Ansible bring up the cluster on them.
 # PEERS=5 vagrant up makes more of them; what was asked for is remembered until `vagrant destroy` or another number.
-# docs/vagrant.md describes the providers and where their boxes come from.
+# docs/operate/vagrant.md describes the providers and where their boxes come from.
 
 OLDEST_VAGRANT = "2.3.4"
 if Gem::Version.new(Vagrant::VERSION) < Gem::Version.new(OLDEST_VAGRANT)
@@ -23,7 +23,7 @@ WANTED = LISTED["hosts"].select do |_, machine|
   { "gateway" => true, "peer" => machine["number"] - 10 <= PEERS, "worker" => machine["number"] - 20 <= WORKERS }[machine["kind"]]
 end
 CPUS = 1
-# A node with one slot needs 1.6 GiB, and its service gets nine tenths of the machine's memory (docs/sizing.md).
+# A node with one slot needs 1.6 GiB, and its service gets nine tenths of the machine's memory (docs/operate/sizing.md).
 MEMORY_MIB = { "gateway" => 1024, "peer" => 2048, "worker" => 2048 }.freeze
 # UEFI, by which Debian's arm64 image boots: where Debian and Fedora have it.
 ARM_FIRMWARE = %w[/usr/share/AAVMF/AAVMF_CODE.fd /usr/share/edk2/aarch64/QEMU_EFI-pflash.raw].find { |path| File.exist?(path) }

@@ -1,5 +1,5 @@
 ---
-# A gateway and three peers in containers: `docker compose up`. docs/containers.md explains it.
+# A gateway and three peers in containers: `docker compose up`. docs/operate/containers.md explains it.
 name: javacluster
 
 x-node: &node

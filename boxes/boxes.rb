@@ -3,7 +3,7 @@
 require "digest"
 require "fileutils"
 
-# Chooses each machine's box, and builds it on first use. No box comes from a registry: see docs/vagrant.md.
+# Chooses each machine's box, and builds it on first use. No box comes from a registry: see docs/operate/vagrant.md.
 module Boxes
   # Its message is one line with the remedy.
   class Error < StandardError; end

@@ -1,5 +1,5 @@
 ---
-# The node.yml of all nodes of compose.yml; docs/configuration.md has every setting.
+# The node.yml of all nodes of compose.yml; docs/reference/configuration.md has every setting.
 cluster: containers
 node: 0  # the setup service writes the number of each node here
 members:

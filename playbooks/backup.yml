@@ -1,5 +1,5 @@
 ---
-# Fetches a copy of each gateway's SQLite job store while the gateways serve (docs/how-to/backup.md).
+# Fetches a copy of each gateway's SQLite job store while the gateways serve (docs/operate/backup.md).
 - name: Back up the job stores
   hosts: gateways:!retired
   gather_facts: false

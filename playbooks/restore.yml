@@ -1,5 +1,5 @@
 ---
-# Replaces each gateway's SQLite job store by the copy that backup.yml fetched (docs/how-to/backup.md).
+# Replaces each gateway's SQLite job store by the copy that backup.yml fetched (docs/operate/backup.md).
 - name: Restore the job stores
   hosts: gateways:!retired
   gather_facts: false

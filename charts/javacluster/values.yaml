@@ -1,5 +1,5 @@
 ---
-# docs/kubernetes.md explains the chart.
+# docs/operate/kubernetes.md explains the chart.
 
 image:
   repository: ""  # required: where you pushed the image of Containerfile
@@ -9,7 +9,7 @@ image:
 
 clusterDomain: cluster.local
 
-# Sections of node.yml (docs/configuration.md) for all nodes. The `settings` of a role override them.
+# Sections of node.yml (docs/reference/configuration.md) for all nodes. The `settings` of a role override them.
 settings:
   java: {default: 17}  # the image's JDK
   work: {slots: 2, drain_s: 20}  # each slot needs about 1 GiB of `resources`

@@ -78,7 +78,7 @@ def _find_store(config: Path | None, directory: Path, instead: str) -> Path:
     if settings.me.role is not Role.GATEWAY:
         raise ConfigError(f"{config}: node {settings.node} is no gateway, so it stores no jobs")
     if settings.gateway.jobs_store_file:
-        raise ConfigError(f"{config}: the jobs are in PostgreSQL: use {instead} (docs/how-to/backup.md)")
+        raise ConfigError(f"{config}: the jobs are in PostgreSQL: use {instead} (docs/operate/backup.md)")
     if not os.access(settings.state_directory, os.R_OK | os.X_OK):
         raise EnvironmentFault(
             f"{settings.state_directory}: missing or not readable: run this as root or the gateway's user, "

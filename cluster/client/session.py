@@ -198,7 +198,7 @@ class Client:
         """Grade submissions; yield each result as soon as it is known.
 
         Args:
-            assignment: a folder with tests (docs/how-to/course.md).
+            assignment: a folder with tests (docs/teach/course.md).
             submissions: files, folders, zip files, or the export of a learning platform.
             kept: results of earlier gradings, which are not computed again.
 

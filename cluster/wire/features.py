@@ -2,7 +2,7 @@
 
 A node lists its features in HELLO, a leader its own in WELCOME. A job that uses something added after release
 0.1.0 names the features that it needs. It is given only to a leader and to a worker that have them
-(docs/protocol.md, "Old and new nodes").
+(docs/internals/protocol.md, "Old and new nodes").
 """
 
 from __future__ import annotations

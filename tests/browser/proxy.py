@@ -12,7 +12,7 @@ from pathlib import Path
 from tests.integration.live import eventually, free_base_port
 from tests.support import nginx
 
-MANUAL = Path(__file__).parents[2] / "docs/how-to/embed.md"
+MANUAL = Path(__file__).parents[2] / "docs/teach/embed.md"
 
 
 @contextlib.contextmanager

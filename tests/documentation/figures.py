@@ -12,7 +12,7 @@ from pathlib import Path
 BEGIN = "<!-- figures: written by `python -m tests.documentation` -->"
 END = "<!-- end of figures -->"
 
-COMPARISON = "explanation/comparison.md"
+COMPARISON = "reference/comparison.md"
 WAYS = ("javac, java", "cluster, HTTP")
 """Columns of the engine's page: what other systems do for each submission, and what javacluster does."""
 _UNITS = {"Median": "ms at p50", "Programs a second": "a second"}
@@ -32,7 +32,7 @@ def with_figures(docs: Path) -> str:
 
 def figures(docs: Path) -> Iterator[tuple[str, str]]:
     """Yield what was measured, and the figure, of the first program on the engine's page."""
-    page = (docs / "benchmarks" / "java.md").read_text(encoding="utf-8")
+    page = (docs / "internals/benchmarks/java.md").read_text(encoding="utf-8")
     for title, unit, rest in re.findall(
         r"^## (One after another|\d+ clients)\n\n(Median|Programs a second)(.*?)(?=^## |\Z)",
         page,

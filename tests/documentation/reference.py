@@ -27,8 +27,8 @@ _GENERATED = (
 )
 
 _HTTP = """This page lists all requests, answers and fields of the HTTP interface. It is made from
-`/openapi.json`. [HTTP interface](../http.md) explains them with examples. The drop-in interfaces have
-[a page of their own](../drop-in.md).
+`/openapi.json`. [HTTP interface](http/index.md) explains them with examples. The drop-in interfaces have
+[a page of their own](../use/drop-in/index.md).
 """
 
 _COMMANDS = """`javacluster COMMAND --help` prints the same.
@@ -49,8 +49,8 @@ _COMMANDS = """`javacluster COMMAND --help` prints the same.
 
 _METRICS = """`GET /metrics` returns these metrics in the format of Prometheus. Gateways have metrics of
 clients, peers and workers have metrics of programs, and all nodes have metrics of the cluster.
-[Alerts](../alerts.md) has alert rules and a dashboard. A number such as (L1) names a rule of
-[the protocol](../protocol.md).
+[Alerts](../operate/alerts.md) has alert rules and a dashboard. A number such as (L1) names a rule of
+[the protocol](../internals/protocol.md).
 """
 
 

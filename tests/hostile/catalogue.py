@@ -377,7 +377,7 @@ PROCESS_ROWS = (
     _row(
         "P7d",
         "Runtime.getRuntime().halt(137);",
-        SIGNALLED,  # docs/differences.md: of all that ends a program, `halt` alone can look like a signal
+        SIGNALLED,  # docs/reference/differences.md: of all that ends a program, `halt` alone can look like a signal
         check=lambda run: run.signal == signal.SIGKILL,
     ),
     _row("P7e", "System.exit(137);", FAILED, check=lambda run: run.exit_code == 137),

@@ -1,4 +1,4 @@
-"""Operations of docs/maintenance.md, under load where that page promises that no request is lost."""
+"""Operations of docs/operate/maintenance.md, under load where that page promises that no request is lost."""
 
 from __future__ import annotations
 
@@ -252,7 +252,9 @@ def test_prometheus_watches_and_its_rules_see_a_stopped_node(fleet: Fleet) -> No
     eventually(lambda: up() == len(fleet.all), "every node is scraped")
     eventually(lambda: not alerts(), "no alert")
     loaded = {rule["name"] for group in ask("rules")["groups"] for rule in group["rules"]}
-    runbook = set(re.findall(r"^\| (Javacluster\w+) \|", (ROOT / "docs/alerts.md").read_text(), re.MULTILINE))
+    runbook = set(
+        re.findall(r"^\| (Javacluster\w+) \|", (ROOT / "docs/operate/alerts.md").read_text(), re.MULTILINE)
+    )
     assert loaded == runbook
     fleet.run(victim, "systemctl stop javacluster")
     expected = {"JavaclusterNodeFailed"} | ({"JavaclusterQuorumAtRisk"} if len(fleet.peers) == 3 else set())

@@ -1,4 +1,4 @@
-"""Backup of a running gateway and restore, as docs/how-to/backup.md describes them for both databases."""
+"""Backup of a running gateway and restore, as docs/operate/backup.md describes them for both databases."""
 
 import hashlib
 import os
@@ -14,7 +14,7 @@ from tests.support import postgres
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
-PAGE = Path(__file__).parents[2] / "docs/how-to/backup.md"
+PAGE = Path(__file__).parents[2] / "docs/operate/backup.md"
 ECHO = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.in.transferTo(System.out); } }"""
 DATA = b"an uploaded input\n"

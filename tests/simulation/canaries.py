@@ -156,6 +156,6 @@ def as_text(found: list[Found]) -> str:
         f"within {seeds[len(seeds) // 2]} simulated clusters, and the last one after {seeds[-1]}.",
         "[`canaries.json`](canaries.json) has the number for each error.",
         "",
-        "Command: `python -m tests.simulation canaries --table docs/benchmarks/canaries.md`",
+        "Command: `python -m tests.simulation canaries --table docs/internals/benchmarks/canaries.md`",
     ]
     return "\n".join(lines) + "\n"

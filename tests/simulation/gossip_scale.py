@@ -296,8 +296,8 @@ def as_hours(nodes: int, parts: list[Endured]) -> str:
     lines = [
         "# Gossip for an hour",
         "",
-        f"A simulated cluster of {nodes} nodes with the delays of `docs/benchmarks/gossip.md`. Every 30 s a",
-        f"node is killed; it comes back after {DETECT_S:.0f} s.",
+        f"A simulated cluster of {nodes} nodes with the delays of `docs/internals/benchmarks/gossip.md`.",
+        f"Every 30 s a node is killed; it comes back after {DETECT_S:.0f} s.",
         f"Command: `python -m tests.simulation.gossip_scale --endure {asked} --processes 2`",
         "",
         "*One knows* and *all know*: rounds until one node, and all nodes, see the killed node as FAILED",
@@ -403,7 +403,7 @@ def _loss_and_minutes(text: str) -> tuple[float, float]:
 def main() -> int:
     """Measure; write `gossip.md` and `gossip.svg` after each row, so that a long run shows its progress."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--into", type=Path, help="default: docs/benchmarks, with --endure build")
+    parser.add_argument("--into", type=Path, help="default: docs/internals/benchmarks, with --endure build")
     parser.add_argument("--most", type=int, default=max(SIZES), help="the largest size")
     parser.add_argument("--whole", type=int, default=max(SIZES), help="joins and heals up to this size")
     parser.add_argument(
@@ -416,7 +416,7 @@ def main() -> int:
     parser.add_argument("--processes", type=int, default=1)
     given = parser.parse_args()
     if given.into is None:
-        given.into = Path("build" if given.endure else "docs/benchmarks")
+        given.into = Path("build" if given.endure else "docs/internals/benchmarks")
         given.into.mkdir(parents=True, exist_ok=True)
     if not given.into.is_dir():
         parser.error(f"--into: {given.into} is no directory")

@@ -378,8 +378,8 @@ def test_a_mutation_that_no_longer_fits_the_cores_has_found_nothing(monkeypatch:
 
 
 def test_the_page_of_mutations_has_all_of_them_each_found() -> None:
-    """After adding a mutation, run `canaries --table docs/benchmarks/canaries.md`."""
-    kept = msgspec.json.decode((ROOT / "docs" / "benchmarks" / "canaries.json").read_bytes())
+    """After adding a mutation, run `canaries --table docs/internals/benchmarks/canaries.md`."""
+    kept = msgspec.json.decode((ROOT / "docs/internals/benchmarks/canaries.json").read_bytes())
     found = {name for name, result in kept.items() if result["seeds"]}
     assert found == set(CANARIES)
 

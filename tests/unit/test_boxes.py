@@ -300,7 +300,9 @@ def test_an_old_vagrant_is_refused():
 
 
 def test_the_machines_have_the_memory_that_sizing_asks_for():
-    needed_gib = float(re.search(r"^\| 1 \| ([\d.]+) GiB", (ROOT / "docs/sizing.md").read_text(), re.M)[1])
+    needed_gib = float(
+        re.search(r"^\| 1 \| ([\d.]+) GiB", (ROOT / "docs/operate/sizing.md").read_text(), re.M)[1]
+    )
     given_mib = dict(re.findall(r'"(peer|worker)" => (\d+)', (ROOT / "Vagrantfile").read_text()))
     assert min(int(given_mib["peer"]), int(given_mib["worker"])) * 0.9 >= needed_gib * 1024
 

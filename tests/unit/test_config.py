@@ -252,7 +252,7 @@ def test_a_file_that_is_not_there_is_named(tmp_path: Path) -> None:
 
 
 def test_every_setting_is_documented_with_its_default() -> None:
-    text = (Path(__file__).parents[2] / "docs/configuration.md").read_text(encoding="utf-8")
+    text = (Path(__file__).parents[2] / "docs/reference/configuration.md").read_text(encoding="utf-8")
     rows = dict(re.findall(r"^\| `([a-z_.]+)` \| (\S+)", text, re.MULTILINE))
     for key, default in _settings(NodeConfig):
         if isinstance(default, bool):

@@ -58,7 +58,7 @@ def test_no_link_is_dead(page: Path) -> None:
 
 
 def _rules() -> set[str]:
-    page = (DOCS / "protocol.md").read_text(encoding="utf-8")
+    page = (DOCS / "internals/protocol.md").read_text(encoding="utf-8")
     return set(re.findall(r"^- \*\*([A-Z]\d+)\*\*", page, re.MULTILINE))
 
 
@@ -143,7 +143,7 @@ def test_the_engines_figures_are_taken_once_they_are_there(tmp_path: Path) -> No
         f"# E\n\n## One after another\n\nMedian in ms.\n\n{alone}\n"
         f"## 8 clients\n\nPrograms a second.\n\n{many}\n## Memory\n\n- x\n"
     )
-    (docs / "benchmarks" / "java.md").write_text(page, encoding="utf-8")
+    (docs / "internals/benchmarks/java.md").write_text(page, encoding="utf-8")
     (first, second, *_others) = figures(docs)
     assert first[0] == "hello, one after another"
     assert first[1] == "24.5 ms at p50; plain `javac`, then `java`: 800.0 ms at p50"

@@ -1,6 +1,6 @@
 """Description of the drop-in interfaces in `/openapi.json`: their paths, and the tokens that they need.
 
-Their requests and responses are defined by the systems whose clients they serve; docs/drop-in has
+Their requests and responses are defined by the systems whose clients they serve; docs/use/drop-in has
 a page for each.
 """
 
@@ -27,7 +27,7 @@ SCHEMES = {
 }
 
 _VARIABLE = re.compile(r"<(\w+)>")
-_PAGES = {"mcp": "docs/how-to/assistants.md"}
+_PAGES = {"mcp": "docs/use/assistants.md"}
 """Pages about interfaces that replace no other system."""
 
 _BODIES = frozenset({"POST", "PUT"})
@@ -38,7 +38,7 @@ def compat_paths(interfaces: Mapping[str, Interface]) -> dict[str, Any]:
     paths: dict[str, Any] = {}
     used = Counter[str]()
     for name, interface in interfaces.items():
-        page = _PAGES.get(name, f"docs/drop-in/{name}.md")
+        page = _PAGES.get(name, f"docs/use/drop-in/{name}.md")
         for path, method, endpoint in interface.endpoints():
             if path.endswith("/"):
                 continue

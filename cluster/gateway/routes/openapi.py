@@ -250,7 +250,7 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
             "get": _operation(
                 "connect",
                 "Open a WebSocket to a program that gets its input while it runs.",
-                {"101": {"description": "The WebSocket is open. docs/http/interactive.md has its messages."}},
+                {"101": {"description": "The WebSocket is open: see docs/reference/http/interactive.md."}},
                 (400, 401, 426, 429),
                 guarded=True,
             )

@@ -154,7 +154,7 @@ def format_page(report: Report) -> str:
         "Different programs wait in a `Scanner`, on a cluster of one gateway and three peers on one host. "
         f"Memory is the proportional set size of all its processes. Hello world is a new program, each of "
         f"{during.hello.count} times.",
-        "Command: `javacluster bench --part dialogues --output docs/benchmarks`",
+        "Command: `javacluster bench --part dialogues --output docs/internals/benchmarks`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows, text_columns=0),
         f"A waiting program takes {(during.memory_mib - before.memory_mib) / during.waiting:.1f} MiB. Beside "

@@ -192,7 +192,7 @@ def format_page(report: Report) -> str:
         f"Each submission has a class with {TESTS} tests of JUnit 5. The *commands* are `javac` and JUnit's "
         "console launcher. The *engine* is a worker without a cluster. Both work on one submission per CPU "
         "core. *With pauses*, the engine gets one at a time, and its next JVM has time to warm up.",
-        "Command: `javacluster bench --part tests --output docs/benchmarks`",
+        "Command: `javacluster bench --part tests --output docs/internals/benchmarks`",
         markdown.machine_line(report.machine, report.load),
         markdown.table(header, rows, text_columns=2),
     )

@@ -1,1 +1,1 @@
-"""The drill: runs its own cluster under load and faults, and accounts for every request (docs/drills)."""
+"""Runs a cluster under load and faults, and accounts for every request (docs/internals/drills)."""

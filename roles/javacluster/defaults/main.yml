@@ -5,23 +5,23 @@
 
 # The cluster's name; every node's is the same.
 javacluster_name: javacluster
-# Anything else that node.yml may say (docs/configuration.md), by section.
+# Anything else that node.yml may say (docs/reference/configuration.md), by section.
 javacluster_settings: {}
 # The same for the nodes of one role, merged over them.
 javacluster_role_settings: {}
-# On the controller: the tokens that a gateway asks for (docs/how-to/tokens.md). Empty: it asks for none, and
+# On the controller: the tokens that a gateway asks for (docs/operate/tokens.md). Empty: it asks for none, and
 # its node.yml must say so (gateway.allow_anonymous).
 javacluster_tokens_file: ""
 # The token that verify.yml and drill.yml send their program with. Where a gateway asks for one and there is
 # none here, they send no program.
 javacluster_token: ""
 # Secrets from the vault, which only gateways get. Each is written to a file that node.yml names. Empty: none.
-# The libpq connection string of the job database (docs/how-to/several-gateways.md).
+# The libpq connection string of the job database (docs/operate/several-gateways.md).
 javacluster_jobs_database: ""
-# The key that signs callbacks (docs/http/call-backs.md), 16 characters or more.
+# The key that signs callbacks (docs/reference/http/call-backs.md), 16 characters or more.
 javacluster_callback_key: ""
 # On the controller: PEM files with a gateway's HTTPS certificate chain and its key, which ansible-vault may
-# have encrypted (docs/how-to/tls.md). Empty: no TLS.
+# have encrypted (docs/operate/tls.md). Empty: no TLS.
 javacluster_tls_certificate_file: ""
 javacluster_tls_key_file: ""
 # On the controller: the absolute path of the directory that backup.yml writes and restore.yml reads.
@@ -44,7 +44,7 @@ javacluster_state_directory: /var/lib/javacluster
 javacluster_log_directory: /var/log/javacluster
 
 # What the service and everything that it starts may use together. A program that runs needs
-# limits.memory_bytes and 128 MiB more, and limits.processes tasks: docs/sizing.md has a table.
+# limits.memory_bytes and 128 MiB more, and limits.processes tasks: docs/operate/sizing.md has a table.
 javacluster_memory_max: 90%
 javacluster_tasks_max: 32768
 javacluster_files_max: 16384

@@ -39,7 +39,7 @@ argument_specs:
         default: javacluster
       javacluster_settings:
         type: dict
-        description: Anything else that node.yml may say (docs/configuration.md), by section.
+        description: Anything else that node.yml may say (docs/reference/configuration.md), by section.
         default: {}
       javacluster_role_settings:
         type: dict
@@ -47,7 +47,7 @@ argument_specs:
         default: {}
       javacluster_tokens_file:
         type: str
-        description: File with a gateway's tokens (docs/how-to/tokens.md) on the controller. Empty means none.
+        description: File with a gateway's tokens (docs/operate/tokens.md) on the controller. Empty means none.
         default: ""
       javacluster_token:
         type: str

@@ -1,5 +1,5 @@
 ---
-# What an operator must look at. docs/alerts.md says what to do about each alert.
+# What an operator must look at. docs/operate/alerts.md says what to do about each alert.
 groups:
   - name: javacluster
     rules:

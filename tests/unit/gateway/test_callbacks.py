@@ -341,7 +341,7 @@ def test_a_key_that_is_none_is_reported_at_the_start(
 
 @pytest.mark.parametrize(("mode", "good"), [(0o600, True), (0o640, True), (0o644, False), (0o602, False)])
 def test_a_key_that_others_can_read_is_refused(tmp_path: Path, mode: int, good: bool) -> None:
-    """The same holds for every secret file of a node (docs/security.md)."""
+    """The same holds for every secret file of a node (docs/operate/security.md)."""
     path = tmp_path / "callback.key"
     path.write_bytes(b"0123456789abcdef")
     path.chmod(mode)

@@ -1,4 +1,4 @@
-"""Jobe's interface: every field of its requests, every outcome, its error messages (docs/drop-in)."""
+"""Jobe's interface: every field of its requests, every outcome, its error messages (docs/use/drop-in)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Judge0's interface: every call, attribute and status, and its error messages (docs/drop-in)."""
+"""Judge0's interface: every call, attribute and status, and its error messages (docs/use/drop-in)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Piston's interface: every field of its requests, every status, its error messages (docs/drop-in)."""
+"""Piston's interface: every field of its requests, every status, its error messages (docs/use/drop-in)."""
 
 from __future__ import annotations
 

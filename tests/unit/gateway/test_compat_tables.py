@@ -1,4 +1,4 @@
-"""The tables of docs/drop-in/ against the code: every call, field, outcome and status, and none besides."""
+"""The tables of docs/use/drop-in/ against the code: exactly its calls, fields, outcomes and statuses."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from tests.unit.gateway.fakes import Gateway, a_view
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 METHODS = {"GET", "POST", "PUT", "DELETE"}
-PAGES = {page.stem: page.read_text(encoding="utf-8") for page in (DOCS / "drop-in").glob("*.md")}
+PAGES = {page.stem: page.read_text(encoding="utf-8") for page in (DOCS / "use/drop-in").glob("*.md")}
 _NAMES = re.compile(r"`([^`]+)`")
 
 
@@ -123,7 +123,7 @@ OUR_OWN = {path for path, _method, _endpoint in Gateway().resource.site.endpoint
 
 
 def test_each_interface_has_its_page() -> None:
-    assert set(PAGES) == set(INTERFACES)
+    assert set(PAGES) - {"index"} == set(INTERFACES)
 
 
 # --- Jobe --------------------------------------------------------------------------------------------

@@ -125,7 +125,7 @@ def test_timing_is_reported_by_phase_in_milliseconds(gateway: Gateway) -> None:
 
 
 def test_a_response_from_the_cache_says_so_and_its_age(gateway: Gateway) -> None:
-    """Rule C3 of docs/protocol.md."""
+    """Rule C3 of docs/internals/protocol.md."""
     sent = gateway.run()
     gateway.answer(returned(b"x"), cached=True, age_s=12.9)
     response, _ = gateway.result(sent)
@@ -252,7 +252,7 @@ def test_a_path_with_that_prefix_is_another_path(gateway: Gateway, path: str) ->
 def test_a_client_may_decline_the_cache(
     gateway: Gateway, cache_control: str | None, use_cache: bool, keep: bool
 ) -> None:
-    """Rule C3 of docs/protocol.md."""
+    """Rule C3 of docs/internals/protocol.md."""
     headers = {} if cache_control is None else {"Cache_Control": cache_control}
     gateway.run(b"class A {}", **headers)
     assert (gateway.arrived().use_cache, gateway.arrived().keep) == (use_cache, keep)
@@ -274,7 +274,7 @@ def test_a_client_that_disconnects_abandons_its_own_request_only(gateway: Gatewa
 
 
 def test_a_response_that_comes_too_late_is_counted_and_dropped(gateway: Gateway) -> None:
-    """Rule W8 of docs/protocol.md."""
+    """Rule W8 of docs/internals/protocol.md."""
     leaving = gateway.run()
     arrived = gateway.arrived()
     leaving.cancel()

@@ -119,7 +119,7 @@ def test_response_carries_the_jobs_own_id(scene: Scene) -> None:
 
 
 def test_cancelling_one_waiter_affects_no_other(scene: Scene) -> None:
-    """Rules C4 and W9 of docs/protocol.md."""
+    """Rules C4 and W9 of docs/internals/protocol.md."""
     job = scene.send()
     gone, patient = job.wait(), job.wait()
     gone.cancel()
@@ -133,7 +133,7 @@ def test_cancelling_one_waiter_affects_no_other(scene: Scene) -> None:
 
 @pytest.mark.parametrize("key", ["", "k"])
 def test_deleting_abandons_the_request_and_notifies_the_waiters(scene: Scene, key: str) -> None:
-    """Rule W9 of docs/protocol.md."""
+    """Rule W9 of docs/internals/protocol.md."""
     job = scene.send(key=key)
     waiter = job.wait()
     result(scene.jobs.delete(job))
@@ -265,7 +265,7 @@ def wrote(job: StoredJob, data: bytes) -> None:
 
 
 def test_live_output_counts_towards_the_quota_until_the_end(scene: Scene) -> None:
-    """Rule W13 of docs/protocol.md."""
+    """Rule W13 of docs/internals/protocol.md."""
     jobs = [scene.send(), scene.send()]
     for job in jobs:
         wrote(job, b"live")

@@ -73,8 +73,8 @@ def test_names_and_variables_are_complete(interfaces: tuple[Name, ...]) -> None:
 
 
 def test_every_endpoint_is_explained() -> None:
-    """Every endpoint is also in docs/http.md, written as requests are written there."""
-    text = (DOCS / "http.md").read_text(encoding="utf-8")
+    """Every endpoint is also in docs/reference/http/index.md, written as requests are written there."""
+    text = (DOCS / "reference/http/index.md").read_text(encoding="utf-8")
     for _method, path in operations(described(a_gateway())):
         written = path.replace("{job}", "ID").replace("{name}", "").replace("{sha256}", "SHA256")
         assert f"`{written}`" in text or f" {written}`" in text, path

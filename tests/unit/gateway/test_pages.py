@@ -78,7 +78,7 @@ def test_without_a_leader_the_nodes_are_still_there(gateway: Gateway) -> None:
 
 
 def test_a_leader_without_its_lease_claims_nothing() -> None:
-    """Rule L3 of docs/protocol.md."""
+    """Rule L3 of docs/internals/protocol.md."""
     view = a_view(me=3, state=State.LEADING, leader=3, may_act=False)
     info = json.loads(cluster_info.as_json(view))
     assert (info["leader"], info["state"]) == (None, None)

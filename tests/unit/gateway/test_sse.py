@@ -367,7 +367,7 @@ def test_a_run_may_be_reported_as_it_happens(gateway: Gateway, connect: Connect)
 
 
 def test_a_run_that_nobody_follows_any_longer_is_cancelled(gateway: Gateway, connect: Connect) -> None:
-    """Rule W9 of docs/protocol.md."""
+    """Rule W9 of docs/internals/protocol.md."""
     reader = connect()
     post(reader, "/v1/run", b'{"source": "class A {}"}', STREAM)
     reader.gone()

@@ -157,13 +157,13 @@ def test_a_tenant_is_reported_to_the_core(gateway: Gateway) -> None:
 
 
 def test_a_client_may_decline_the_cache(gateway: Gateway) -> None:
-    """Rule C3 of docs/protocol.md."""
+    """Rule C3 of docs/internals/protocol.md."""
     post(gateway, "/v1/run", Cache_Control="no-store")
     assert (gateway.arrived().use_cache, gateway.arrived().keep) == (False, False)
 
 
 def test_a_disconnect_cancels_a_run(gateway: Gateway, logged_failures: LoggedFailures) -> None:
-    """Rule W9 of docs/protocol.md."""
+    """Rule W9 of docs/internals/protocol.md."""
     sent = post(gateway, "/v1/run")
     sent.cancel()
     gateway.client.flush()
@@ -248,7 +248,7 @@ def test_a_long_poll_ends_with_its_time(gateway: Gateway) -> None:
 
 
 def test_a_deleted_job_is_cancelled_and_forgotten(gateway: Gateway) -> None:
-    """Rule W9 of docs/protocol.md."""
+    """Rule W9 of docs/internals/protocol.md."""
     post(gateway, "/v1/jobs")
     poll = gateway.send("GET", f"/v1/jobs/{JOB}?wait=10")
     told = document(gateway, "DELETE", f"/v1/jobs/{JOB}")
@@ -259,7 +259,7 @@ def test_a_deleted_job_is_cancelled_and_forgotten(gateway: Gateway) -> None:
 
 
 def test_a_keyed_run_refused_at_once_is_503_and_forgotten(gateway: Gateway) -> None:
-    """Rule W4 of docs/protocol.md."""
+    """Rule W4 of docs/internals/protocol.md."""
     feed = gateway.events.append
 
     def refuse(event: Any) -> None:
@@ -428,7 +428,7 @@ def test_each_endpoint_right_and_wrong(
     status: int,
     kind: str | None,
 ) -> None:
-    """The table of status codes of docs/http/errors.md."""
+    """The table of status codes of docs/reference/http/errors.md."""
     response, text = gateway.fetch(method, path, data=body, headers=headers)
     assert response.code == status
     assert header(response, "Content-Type") == kind

@@ -1,4 +1,4 @@
-"""This release and the first one read each other's messages ("Old and new nodes" in docs/protocol.md)."""
+"""This release and the first one read each other ("Old and new nodes" in docs/internals/protocol.md)."""
 
 from __future__ import annotations
 

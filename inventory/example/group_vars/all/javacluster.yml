@@ -12,7 +12,7 @@ javacluster_member:
 javacluster_members: >-
   {{ groups['cluster'] | difference(groups['retired'] | default([]))
      | map('extract', hostvars, 'javacluster_member') }}
-# Anything else that node.yml may say (docs/configuration.md), for example:
+# Anything else that node.yml may say (docs/reference/configuration.md), for example:
 javacluster_settings:
   java: {default: 17}  # runs programs that ask for no version: the JDK of Debian 12 and Ubuntu 22.04
   limits: {wall_s: 10, memory_bytes: 268435456}
