@@ -20,8 +20,8 @@ from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.server.site import make_site
 from tests.fuzz.bodies import BYTES_MAX, JOBE, JUDGE0, PISTON, SOURCE, V1
 from tests.fuzz.target import Target, require
-from tests.unit.gateway.connections import Connection
-from tests.unit.gateway.fakes import Gateway, returned
+from tests.support.fake_gateway import Gateway, returned
+from tests.support.http_connection import Connection
 
 
 @implementer(ILogObserver)

@@ -45,7 +45,7 @@ from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Job, Options, Outcome, Program, Source, Verdict, deterministic
 from tests.conftest import LoggedFailures
-from tests.unit.java.test_pool import Scene
+from tests.unit.java.vm.test_pool import Scene
 
 
 class Host(Clock):

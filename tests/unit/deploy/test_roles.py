@@ -1,0 +1,132 @@
+"""The Ansible roles declare exactly the variables that they have."""
+
+from __future__ import annotations
+
+import inspect
+import json
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import msgspec
+import pytest
+import yaml
+
+from cluster.config import NodeConfig
+from tests.support.releases import source_of
+
+ROLES = sorted((Path(__file__).resolve().parents[3] / "roles").iterdir())
+
+
+def read(path: Path) -> dict[str, Any]:
+    decoded: dict[str, Any] = yaml.safe_load(path.read_text())
+    return decoded
+
+
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_argument_specs_and_defaults_name_the_same_variables(role: Path) -> None:
+    options = read(role / "meta" / "argument_specs.yml")["argument_specs"]["main"]["options"]
+    specified = {
+        name: option.get("default") for name, option in options.items() if not option.get("required")
+    }
+    assert specified == read(role / "defaults" / "main.yml")
+
+
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_every_variable_is_prefixed_by_its_role(role: Path) -> None:
+    assert [
+        name for name in read(role / "defaults" / "main.yml") if not name.startswith(f"{role.name}_")
+    ] == []
+
+
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_no_role_names_an_inventory_group(role: Path) -> None:
+    files = [file for file in role.rglob("*") if file.suffix in {".yml", ".j2"}]
+    assert [file for file in files if "groups[" in file.read_text()] == []
+
+
+def flat(tasks: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
+    """Yield every task; one in a block inherits the block's `check_mode`."""
+    for task in tasks:
+        inside = [one for part in ("block", "rescue", "always") for one in task.get(part, ())]
+        yield from flat([{"check_mode": task.get("check_mode"), **one} for one in inside])
+        if not inside:
+            yield task
+
+
+@pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+def test_a_rehearsal_reads_nothing_that_no_command_has_said(role: Path) -> None:
+    """Under `--check` a command is skipped, so there is no output of it that a task could compare."""
+    for file in (role / "tasks").glob("*.yml"):
+        tasks = list(flat(yaml.safe_load(file.read_text())))
+        for task in tasks:
+            said = task.get("register")
+            if (
+                "ansible.builtin.command" not in task
+                or said is None
+                or f"{said}.stdout" not in file.read_text()
+            ):
+                continue
+            told = "ansible_check_mode" in str(task.get("when")) or task.get("check_mode") is False
+            assert told, f"{file.name}: {task['name']}"
+
+
+FITTED = ROLES[0].parent / "javacluster" / "files" / "fitted_settings.py"
+
+
+HEAD = "from __future__ import annotations\nimport msgspec\n"
+PRINTS = "from cluster.config import NodeConfig\nprint(*settings_of(NodeConfig))"
+
+
+def newer() -> list[str]:
+    listed: list[str] = read(ROLES[0].parent / "javacluster" / "vars" / "main.yml")[
+        "__javacluster_newer_settings"
+    ]
+    return listed
+
+
+def settings_of(kind: type[Any], path: str = "") -> Iterator[str]:
+    """Every setting of `node.yml` by its path."""
+    for field in msgspec.structs.fields(kind):
+        if isinstance(field.type, type) and issubclass(field.type, msgspec.Struct):
+            yield from settings_of(field.type, f"{path}{field.encode_name}.")
+        else:
+            yield f"{path}{field.encode_name}"
+
+
+def fitted(document: dict[str, Any], source: Path) -> dict[str, Any]:
+    """Return the configuration that a release with this source gets, and what was left out of it."""
+    done = subprocess.run(
+        [sys.executable, str(FITTED)],
+        input=json.dumps({"document": document, "newer": newer()}),
+        env={"PYTHONPATH": str(source)},
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    told: dict[str, Any] = json.loads(done.stdout)
+    return told
+
+
+def test_every_setting_since_the_first_release_is_listed_as_newer() -> None:
+    """Else a downgrade would fail: the earlier release refuses a configuration with an unknown setting."""
+    words = subprocess.run(
+        [sys.executable, "-c", f"{HEAD}{inspect.getsource(settings_of)}\n{PRINTS}"],
+        cwd=source_of(),
+        capture_output=True,
+        text=True,
+        check=True,
+    )
+    assert sorted(set(settings_of(NodeConfig)) - set(words.stdout.split())) == sorted(newer())
+
+
+def test_an_earlier_release_gets_what_it_knows_and_mistakes_stay() -> None:
+    document = {"node": 1, "java": {"compiler_warmup_rounds": 3, "home": "/j"}, "work": {"slotz": 1}}
+    old = fitted(document, source_of())
+    assert old["left_out"] == ["java.compiler_warmup_rounds"]
+    assert old["document"] == {"node": 1, "java": {"home": "/j"}, "work": {"slotz": 1}}
+    for mistake in (None, 5, "text"):
+        assert fitted({"java": mistake}, source_of()) == {"document": {"java": mistake}, "left_out": []}
+    assert fitted(document, FITTED.parents[3]) == {"document": document, "left_out": []}

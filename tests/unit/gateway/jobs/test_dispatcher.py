@@ -1,0 +1,188 @@
+"""Which jobs go to the core, how many, and what becomes of those that are refused (W4)."""
+
+from __future__ import annotations
+
+from unittest.mock import patch
+
+import pytest
+
+from twisted.internet.defer import Deferred, fail
+
+from cluster.core.events import RequestArrived
+from cluster.errors import StorageError
+from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
+from cluster.gateway.jobs.jobs import JobRequest
+from cluster.gateway.jobs.storage.retries import RETRY_S
+from cluster.gateway.jobs.stored_job import StoredJob
+from cluster.limits import Limits
+from cluster.wire.jobs import (
+    Input,
+    Options,
+    Outcome,
+    Program,
+    Reason,
+    Refusal,
+    Source,
+    UnitTests,
+    Upload,
+    Verdict,
+)
+from tests.unit.gateway.jobs.test_jobs import Scene, result
+
+
+def send(scene: Scene, java: int = 0) -> StoredJob:
+    program = Program((Source("", "class A {}"),), options=Options(java=java))
+    return result(scene.jobs.send(JobRequest(program)))
+
+
+def sent(scene: Scene) -> list[str]:
+    """The jobs that the core was given so far, in order."""
+    return [event.job_id for event in scene.events if isinstance(event, RequestArrived)]
+
+
+def refused(reason: Reason, retry_after_s: float = 2.0) -> Refusal:
+    return Refusal(reason, "no", retry_after_s)
+
+
+def test_the_core_has_two_jobs_for_each_slot() -> None:
+    scene = Scene(slots=2)
+    jobs = [send(scene) for _ in range(10)]
+    assert sent(scene) == [job.id for job in jobs[:4]]
+    scene.end(jobs[2])
+    assert sent(scene) == [job.id for job in jobs[:5]]
+
+
+def test_job_reclaimed_after_a_lost_lease_is_not_sent_twice() -> None:
+    scene = Scene()
+    job = send(scene)
+    scene.store.database.engine.execute("DELETE FROM sent")
+    scene.jobs.wake()
+    assert sent(scene) == [job.id]
+    scene.end(job)
+    assert (scene.jobs.totals().ended, len(scene.jobs._dispatcher)) == (1, 0)
+
+
+def test_new_workers_get_jobs_while_all_others_are_busy() -> None:
+    scene = Scene(slots=1)
+    for _ in range(10):
+        send(scene)
+    scene.slots = 3
+    scene.clock.advance(GROWTH_S)
+    assert len(sent(scene)) == 6
+
+
+def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:
+    scene = Scene()
+    limits = Limits(compile_s=10, wall_s=100)
+    program = Program((Source("", "class A {}"),), inputs=(Input(),) * 9, limits=limits)
+    job = result(scene.jobs.send(JobRequest(program)))
+    arrived = scene.arrived(job.id)
+    assert (arrived.tenant, arrived.queue_s, arrived.run_s) == (TENANT, QUEUE_S, 940)
+
+
+@pytest.mark.parametrize(
+    "method", ["@Test void sum%d() {}", "@Test public void testSum%d() {}", "void test%d() {}"]
+)
+def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
+    """A student's endless loop that all tests call costs points, and no retry."""
+    scene = Scene()
+    source = Source("ATest.java", f"class ATest {{ {' '.join(method % number for number in range(12))} }}")
+    program = Program((Source("", "class A {}"),), unit_tests=UnitTests((source,)))
+    job = result(scene.jobs.send(JobRequest(program)))
+    assert scene.arrived(job.id).run_s == 10 + 12 * 10 + SPARE_S
+
+
+@pytest.mark.parametrize(
+    "reason", [Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING]
+)
+def test_cluster_wide_refusal_pauses_all_jobs(reason: Reason) -> None:
+    scene = Scene(slots=1)
+    jobs = [send(scene) for _ in range(4)]
+    scene.end(jobs[0], refused(reason))
+    scene.clock.advance(1.9)
+    assert len(sent(scene)) == 2
+    scene.clock.advance(0.1)
+    assert len(sent(scene)) == 3
+    for _ in range(4):
+        scene.end(scene.jobs._active[sent(scene)[-1]])
+    assert sorted(sent(scene)) == sorted([*(job.id for job in jobs), jobs[0].id])
+
+
+def test_unaccepted_kind_backs_off_and_blocks_no_other() -> None:
+    """Of that kind one is retried at a time, with exponential backoff."""
+    scene = Scene(slots=1)
+    strange = [send(scene, java=99) for _ in range(6)]
+    usual = [send(scene) for _ in range(3)]
+    assert sent(scene) == [job.id for job in (*strange[:2], *usual[:2])]
+    for job in strange[:2]:
+        scene.end(job, refused(Reason.NO_WORKER))
+    for job in usual:
+        scene.end(job)
+    before = len(sent(scene))
+    times = []
+    for _ in range(200):
+        scene.clock.advance(1)
+        if len(sent(scene)) > before:
+            times.append(scene.clock.seconds() - 1000)
+            before = len(sent(scene))
+            scene.end(scene.jobs._active[sent(scene)[-1]], refused(Reason.NO_WORKER))
+    assert times == [4, 12, 28, 60, 120, 180]
+    scene.clock.advance(60)
+    scene.end(scene.jobs._active[sent(scene)[-1]])
+    assert len(sent(scene)) == before + 3, "a worker takes them: the others follow"
+
+
+def test_a_job_that_no_worker_could_ever_take_ends_with_the_reason() -> None:
+    scene = Scene()
+    job = send(scene, java=99)
+    scene.clock.advance(1001)
+    scene.end(job, refused(Reason.NO_WORKER))
+    assert job.response is not None
+    assert job.response.result == Outcome(Verdict.EXPIRED, "no")
+
+
+def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
+    """Its own limits end it before: workers or leaders were lost."""
+    scene = Scene()
+    job = send(scene)
+    for _ in range(3):
+        assert job.response is None
+        scene.end(job, Outcome(Verdict.EXPIRED))
+    assert job.response is not None
+    assert len(sent(scene)) == 3
+
+
+@pytest.mark.parametrize("uploaded", [True, False])
+def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> None:
+    scene, name = Scene(), "a" * 64
+    if uploaded:
+        scene.store.do(lambda database: database.put_file("", name, b"data", 0))
+    program = Program((Source("", "class A {}"),), uploads=(Upload("stdin", name, size=4),))
+    job = result(scene.jobs.send(JobRequest(program)))
+    with patch.object(scene.store, "do", lambda _work: fail(StorageError("unreachable"))):
+        scene.end(job, Outcome(Verdict.INTERNAL_ERROR, missing=(name,)))
+        scene.clock.advance(RETRY_S)
+    assert job.response is None
+    scene.clock.advance(RETRY_S)
+    if uploaded:
+        assert scene.events[-1].program.contents == (b"data",)
+    else:
+        assert "send it again" in job.response.result.message
+
+
+def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:
+    scene = Scene()
+    job = send(scene)
+    do = scene.store.do
+    scene.store.do = lambda _work: fail(StorageError("the disk is full"))  # type: ignore[method-assign]
+    waiter: Deferred[None] = job.wait()
+    scene.end(job)
+    assert waiter.called
+    scene.store.do = do  # type: ignore[method-assign]
+    found = scene.store.database.find(job.id, 0)
+    assert found is not None
+    assert found.result is None
+    scene.clock.advance(RETRY_S)
+    found = scene.store.database.find(job.id, 0)
+    assert found is not None
+    assert found.result is not None

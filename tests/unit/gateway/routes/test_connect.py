@@ -1,0 +1,399 @@
+"""The WebSockets `/v1/connect` and Piston's `/connect`, from the client's bytes to the core's interface."""
+
+import hashlib
+
+import attrs
+import pytest
+from wsproto import events
+
+from cluster.api.interactive import INPUT_BYTES_MAX
+from cluster.config import CompatSettings, GatewaySettings
+from cluster.config.tokens import Token, digest_of
+from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
+from cluster.core.events import RequestAbandoned
+from cluster.gateway.routes.socket_session import START_S
+from cluster.gateway.server.connection import LINGER_S
+from cluster.gateway.server.websocket import BACKLOG_BYTES, OVERHEAD_BYTES, PING_S
+from cluster.wire.jobs import Compilation, Outcome, Reason, Refusal, Run, Stream, Verdict
+from tests.support.fake_gateway import JOB, Gateway, a_view
+from tests.support.http_connection import STALLING, Connection
+from tests.support.web_socket import WebSocketClient, site_of
+
+SOURCE = "class Main { public static void main(String[] a) {} }"
+REQUEST = {"source": SOURCE}
+INIT = {"type": "init", "language": "java", "version": "*", "files": [{"content": SOURCE}], "stdin": "x"}
+ANN, BOB = (Token(name=name, sha256=digest_of(name), rate=1.0, burst=2) for name in ("ann", "bob"))
+CLIENTS = []
+
+
+@pytest.fixture(autouse=True)
+def _disconnect():
+    """End each endpoint: the garbage collector would do that during a later test."""
+    yield
+    while CLIENTS:
+        if (connection := CLIENTS.pop().connection).protocol._lost is False:
+            connection.gone()
+
+
+class World(Gateway):
+    """A gateway whose core is played by the test."""
+
+    def __init__(self, **settings):
+        compat = CompatSettings(interfaces=("piston",))
+        super().__init__(GatewaySettings(compat=compat, request_bytes=1_000_000, **settings))
+        self.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in self.view.nodes))
+        self.site = site_of(self)
+        self.typed = []
+        self.options = None
+        submit = self.requests.submit
+
+        def record(program, options):
+            self.options = options
+            return submit(program, options)
+
+        self.requests.submit = record
+
+    def connect(self, path="/v1/connect", **headers):
+        CLIENTS.append(WebSocketClient(self, self.site, path, **headers))
+        return CLIENTS[-1]
+
+    def start(self, **fields):
+        client = self.connect()
+        client.send(type="start", **{"request": REQUEST} | fields)
+        return client
+
+    def running(self, **fields):
+        client = self.start(**fields)
+        self.show(Compiled(Compilation()))
+        assert [message["type"] for message in client.take()] == ["queued", "compiled"]
+        return client
+
+    def piston(self):
+        client = self.connect("/api/v2/connect")
+        client.send(**INIT)
+        self.show(Compiled(Compilation()))
+        assert client.take() == [
+            {"type": "runtime", "language": "java", "version": "17.0.15"},
+            {"type": "stage", "stage": "run"},
+        ]
+        return client
+
+    def show(self, *shown):
+        self.options.dialogue.show(shown, lambda data, end: self.typed.append((data, end)))
+
+    def require_tokens(self):
+        self.access.needed = True
+        self.access.replace([ANN, BOB])
+
+    def is_cancelled(self):
+        self.clock.advance(0)
+        return isinstance(self.events[-1], RequestAbandoned)
+
+
+@pytest.fixture
+def world():
+    return World()
+
+
+def ended(stdout=b"", verdict=Verdict.OK, exit_code=0):
+    return Outcome(verdict=verdict, runs=(Run(verdict, stdout=stdout, exit_code=exit_code),))
+
+
+def problem_of(client):
+    last = client.take()[-1]
+    assert (last["type"], client.code) == ("error", 4000 + last["problem"]["status"])
+    return last["problem"]
+
+
+def test_waiting_for_input_is_not_latency(world):
+    world.running()
+    world.clock.advance(15)
+    runs = (Run(Verdict.OK, wall_s=0.25),)
+    world.answer(Outcome(Verdict.OK, "", Compilation(seconds=0.5), runs, queue_s=1.0))
+    assert [seconds for _, _, seconds in world.observer.answers] == [1.75]
+
+
+def test_a_dialogue_passes_events_and_input_in_order(world):
+    client = world.running()
+    world.show(Output(Stream.STDOUT, 0, "Größe? ".encode()), Output(Stream.STDERR, 0, b"\x80"), Waiting(0))
+    assert client.take() == [
+        {"type": "output", "job": JOB, "run": 0, "stream": "stdout", "offset": 0, "text": "Größe? "},
+        {"type": "output", "job": JOB, "run": 0, "stream": "stderr", "offset": 0, "base64": "gA=="},
+        {"type": "waiting", "job": JOB, "input_bytes": 0},
+    ]
+    client.send(type="input", text="ä\n")
+    client.send(type="input", base64="/w==")
+    client.send(type="end_input")
+    assert world.typed == [("ä\n".encode(), False), (b"\xff", False), (b"", True)]
+    world.show(Restarted("lost"))
+    world.answer(ended(b"done"))
+    restarted, last = client.take()
+    assert restarted == {"type": "restarted", "job": JOB, "reason": "lost"}
+    assert (last["type"], last["result"]["runs"][0]["stdout"], client.code) == ("result", "done", 1000)
+    client.send_event(events.CloseConnection(1000))
+    assert client.transport.disconnecting
+
+
+def test_input_may_follow_the_request_at_once_and_in_any_pieces(world):
+    client = world.connect()
+    start = f'{{"type": "start", "request": {{"source": "{SOURCE}"}}, "fresh": true}}'
+    pieces = [
+        events.TextMessage(start[:9], message_finished=False),
+        events.Ping(),
+        events.TextMessage(start[9:]),
+    ]
+    pieces += [events.BytesMessage(b'{"type": "input", "text": "%d"}' % number) for number in range(3)]
+    for byte in b"".join(map(client.frames.send, pieces)):
+        client.send_bytes(bytes([byte]))
+    world.show(Compiled(Compilation()))
+    assert (world.typed, world.options.read_cache) == ([(b"012", False)], False)
+
+
+@pytest.mark.parametrize("how", ["cancel", "close frame", "half-close", "reset"])
+def test_a_client_that_leaves_cancels_its_program_and_releases_everything(world, how):
+    timers = len(world.clock.getDelayedCalls())
+    client = world.running()
+    if how == "cancel":
+        client.send(type="cancel")
+        assert (problem_of(client)["verdict"], world.is_cancelled()) == ("cancelled", True)
+        world.clock.advance(LINGER_S)
+    elif how == "close frame":
+        client.send_event(events.CloseConnection(1001))
+    elif how == "half-close":
+        client.connection.close_sending()
+    else:
+        client.send_event(events.TextMessage("x" * 50_000, message_finished=False))
+        assert world.site.body_bytes == 50_000
+    assert client.transport.disconnecting == (how != "reset")
+    client.connection.gone()
+    assert world.is_cancelled()
+    assert (world.site.connections, world.site.body_bytes, client.transport.value()) == (0, 0, b"")
+    assert len(world.clock.getDelayedCalls()) == timers
+
+
+@pytest.mark.parametrize(
+    ("message", "status", "words"),
+    [
+        ("{", 400, "not JSON"),
+        ("[]", 422, "object"),
+        ("{}", 422, '"start", "input"'),
+        ('{"type": "input", "text": "x"}', 422, "first message"),
+        ('{"type": "start", "request": {"sorce": "x"}}', 422, "source"),
+        ('{"type": "start", "request": {"source": "x", "tests": [{}, {}]}}', 422, "POST /v1/run"),
+        ('{"type": "start", "request": {"source": "x"}, "token": "a\\nb"}', 422, "no token"),
+        ("x" * 1_000_001, 413, "larger than 1000000"),
+    ],
+    ids=range(8),
+)
+def test_a_wrong_first_message_is_explained(world, message, status, words):
+    client = world.connect()
+    client.send_event(events.TextMessage(message))
+    problem = problem_of(client)
+    assert (problem["status"], words in problem["detail"], world.events) == (status, True, [])
+    assert world.site.body_bytes == 0
+
+
+@pytest.mark.parametrize(
+    ("messages", "status"),
+    [
+        ([{"type": "input"}], 422),
+        ([{"type": "input", "base64": "?"}], 422),
+        ([{"type": "start", "request": REQUEST}], 422),
+        ([{"type": "end_input"}, {"type": "input", "text": "x"}], 422),
+        ([{"type": "input", "text": "x" * (INPUT_BYTES_MAX + 1)}], 413),
+        ([{"type": "input", "text": "x" * INPUT_BYTES_MAX}] * 17, 422),
+    ],
+)
+def test_refused_input_ends_the_program(world, messages, status):
+    client = world.running()
+    for message in messages:
+        client.send(**message)
+    assert (problem_of(client)["status"], world.is_cancelled()) == (status, True)
+
+
+def test_a_refusal_of_the_cluster_says_when_to_retry(world):
+    client = world.start()
+    world.answer(Refusal(reason=Reason.OVERLOADED, message="full", retry_after_s=3))
+    last = client.take()[-1]
+    assert (last["problem"]["verdict"], last["retry_after_s"], client.code) == ("overloaded", 3, 4503)
+
+
+def test_unit_tests_run_without_a_dialogue(world):
+    world.start(request=REQUEST | {"unit_tests": True})
+    assert world.options.dialogue is None
+
+
+def test_a_token_is_needed_in_the_handshake_or_in_the_first_message(world):
+    world.require_tokens()
+    assert world.connect(Authorization="Bearer eve").status == 401
+    assert [problem_of(world.start(**token))["status"] for token in ({}, {"token": "eve"})] == [401, 401]
+    assert not world.events
+    world.connect(Authorization="Bearer bob").send(type="start", request=REQUEST)
+    world.start(token="ann")
+    assert [event.tenant for event in world.events] == ["bob", "ann"]
+
+
+def test_each_start_counts_once_towards_the_rate(world):
+    world.require_tokens()
+    world.running(token="ann")
+    world.connect(Authorization="Bearer ann").send(type="start", request=REQUEST)
+    (refusal,) = world.start(token="ann").take()
+    assert (refusal["problem"]["status"], refusal["retry_after_s"], len(world.events)) == (429, 1, 2)
+    assert world.connect(Authorization="Bearer ann").status == 429
+
+
+def test_uploads_are_those_of_the_token_in_the_message(world):
+    world.require_tokens()
+    sha256 = hashlib.sha256(b"x").hexdigest()
+    world.fetch("PUT", f"/v1/files/{sha256}", data=b"x", headers={"Authorization": "Bearer ann"})
+    request = REQUEST | {"files": {"a.txt": {"sha256": sha256}}}
+    assert "not uploaded" in problem_of(world.start(request=request, token="bob"))["detail"]
+    assert [message["type"] for message in world.start(request=request, token="ann").take()] == ["queued"]
+
+
+def test_revoking_a_token_ends_only_its_programs(world):
+    world.require_tokens()
+    bob, ann = world.running(token="bob"), world.running(token="ann")
+    world.access.replace([BOB])
+    assert (problem_of(ann)["status"], world.is_cancelled(), ann.transport.aborting) == (401, True, False)
+    assert (bob.take(), bob.code, world.events[2:]) == ([], None, [RequestAbandoned(2)])
+
+
+def test_strangers_take_no_memory_from_requests_and_no_connection_from_programs():
+    world = World(connections_max=4)
+    world.require_tokens()
+    ann = world.running(token="ann")
+    strangers = [world.connect() for _ in range(4)]
+    strangers[-1].send_event(events.TextMessage("x" * 900_000, message_finished=False))
+    assert (world.site.body_bytes, strangers[0].transport.aborting, ann.transport.aborting) == (
+        0,
+        True,
+        False,
+    )
+    assert problem_of(world.start(token="ann"))["status"] == 503
+    world.clock.advance(START_S)
+    assert problem_of(strangers[-1])["status"] == 408
+
+
+@pytest.mark.parametrize("path", ["/v1/connect", "/api/v2/connect"])
+def test_only_permitted_pages_connect(path):
+    world = World(cors_origins=("https://blog.example",))
+    origins = ("http://localhost", "https://blog.example", "https://evil.example", "null")
+    assert [world.connect(path, Origin=origin).status for origin in origins] == [101, 101, 403, 403]
+
+
+@pytest.mark.parametrize(
+    ("headers", "status"), [(b"", b"426"), (b"Upgrade: websocket\r\nConnection: upgrade\r\n", b"400")]
+)
+def test_a_request_that_is_no_handshake_is_refused(world, headers, status):
+    response = Connection(world.site).send(b"GET /v1/connect HTTP/1.1\r\nHost: localhost\r\n%b\r\n" % headers)
+    assert response.split()[1] == status
+
+
+def test_nothing_is_written_while_the_client_does_not_read(world):
+    client = world.running()
+    client.connection.protocol.pauseProducing()
+    world.show(Output(Stream.STDOUT, 0, b"a"))
+    world.answer(ended("ä".encode() * 200_000))
+    world.clock.advance(PING_S)
+    assert client.transport.value() == b""
+    client.connection.protocol.resumeProducing()
+    output, last = client.take()
+    assert (output["text"], last["result"]["runs"][0]["stdout"]) == ("a", "ä" * 200_000)
+
+
+def test_a_client_that_does_not_read_can_cancel_and_is_disconnected(world):
+    client = world.running()
+    client.connection.protocol.pauseProducing()
+    world.show(Output(Stream.STDOUT, 0, b"a"))
+    client.send(type="cancel")
+    assert world.is_cancelled()
+    world.clock.pump(STALLING)
+    assert client.transport.aborting
+
+
+def test_unread_output_is_bounded(monkeypatch):
+    monkeypatch.setattr("cluster.gateway.routes.socket_session.RESPONSE_BYTES_MAX", 1_000_000)
+    world = World()
+    client = world.running()
+    client.connection.protocol.pauseProducing()
+    world.show(Output(Stream.STDOUT, 0, b"a" * 600_000))
+    assert world.is_cancelled()
+    client.connection.protocol.resumeProducing()
+    assert "unread output" in problem_of(client)["detail"]
+
+
+def test_reading_pauses_while_frames_wait_and_a_flood_of_them_closes(world):
+    client = world.running()
+    ping = client.frames.send(events.Ping(b"x" * 100))
+    client.connection.send(ping * (2 * max(OVERHEAD_BYTES, BACKLOG_BYTES) // len(ping)))
+    assert client.transport.producerState == "paused"
+    client.take()
+    assert (client.code, client.transport.disconnecting) == (1008, True)
+
+
+def test_a_silent_connection_gets_pings_and_outlives_the_idle_timeout(world):
+    client = world.running()
+    world.clock.pump([PING_S] * 20)
+    assert (client.take(), client.pings, client.transport.disconnecting) == ([], 20, False)
+
+
+def test_at_shutdown_a_program_may_end_and_the_others_are_closed(world):
+    unstarted, client = world.connect(), world.running()
+    world.site.table.leave()
+    client.send(type="input", text="x")
+    world.answer(ended())
+    world.site.table.flush()
+    assert (world.typed, client.take()[-1]["type"], client.code) == ([(b"x", False)], "result", 1000)
+    assert (unstarted.take(), unstarted.code) == ([], 1001)
+    assert client.transport.disconnecting and unstarted.transport.disconnecting
+
+
+def test_piston_has_a_dialogue_in_its_own_messages(world):
+    client = world.piston()
+    assert world.arrived().program.inputs[0].stdin == b""
+    world.show(Output(Stream.STDOUT, 0, "ä? ".encode()), Waiting(0))
+    client.send(type="data", stream="stdin", data="1\n")
+    client.send(type="signal", signal="SIGWINCH")
+    client.send(type="unknown")
+    world.answer(ended("ä? ".encode(), Verdict.RUNTIME_ERROR, 3))
+    assert client.take() == [
+        {"type": "data", "stream": "stdout", "data": "ä? "},
+        {"type": "exit", "stage": "run", "code": 3, "signal": None},
+    ]
+    assert (world.typed, client.code) == ([(b"1\n", False)], 4999)
+
+
+def test_piston_gets_compile_errors_on_stderr(world):
+    client = world.piston()
+    world.answer(Outcome(verdict=Verdict.COMPILE_ERROR, compilation=Compilation(text="error: no")))
+    data, last = client.take()
+    assert (data["stream"], data["data"], last["code"]) == ("stderr", "error: no", 1)
+
+
+@pytest.mark.parametrize(
+    ("message", "code"),
+    [
+        (INIT, 4000),
+        ({"type": "data", "stream": "stdin", "data": 1}, 4002),
+        ({"type": "data", "stream": "stdout", "data": ""}, 4004),
+        ({"type": "signal", "signal": ["SIGNONE"]}, 4005),
+        ({"type": "signal", "signal": "SIGINT"}, 4999),
+    ],
+)
+def test_piston_has_its_close_codes(world, message, code):
+    client = world.piston()
+    client.send(**message)
+    assert (client.code, world.is_cancelled()) == (code, True)
+
+
+def test_piston_needs_a_valid_init_and_reports_a_restart(world):
+    early, wrong, silent = (world.connect("/api/v2/connect") for _ in range(3))
+    early.send(type="data", stream="stdin", data="")
+    wrong.send(**INIT | {"language": "cobol"})
+    assert wrong.take() == [{"type": "error", "message": "cobol-* runtime is unknown"}]
+    world.clock.advance(START_S)
+    assert (silent.take(), silent.code, wrong.code, early.code) == ([], 4001, 4002, 4003)
+    client = world.piston()
+    world.show(Restarted("lost"))
+    assert (client.take(), world.is_cancelled()) == ([{"type": "error", "message": "lost"}], True)

@@ -1,0 +1,491 @@
+"""One run: its deadlines, its streams, and its result, which comes only after the process has ended."""
+
+from __future__ import annotations
+
+import struct
+
+import pytest
+
+from twisted.internet.task import Clock
+
+from cluster.errors import RemoteProtocolError
+from cluster.java.compile.entry_point import Entry
+from cluster.java.jdk.cds_archive import STEPS
+from cluster.java.sandbox.cgroups import CgroupUsage
+from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
+from cluster.java.vm.flags import budget, data_limit, resident_limit
+from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, OneShot, Task
+from cluster.java.vm.process import Collector, Usage
+from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, WARM_TESTS_ORDER
+from cluster.limits import MIB, Limits
+from cluster.wire.jobs import Input, Run, Verdict
+from tests.support.fake_jvm import FakeJvm
+
+READY = b"R\x00\x00\x00\x00"
+
+
+class Scene:
+    """A clock, a fake JVM, and one run."""
+
+    def __init__(self, remaining_s: float = 60.0, **limits: float) -> None:
+        self.clock = Clock()
+        self.jvm = FakeJvm()
+        self.one = OneShot(self.clock, self.jvm)
+        self.limits = Limits(**{"wall_s": 2.0, "cpu_s": 1.0, "output_bytes": 8, **limits})
+        self.results: list[Run] = []
+        task = Task(Entry("A", "run"), {"A": b"class"}, Input(("x",), b"in"), self.limits)
+        self.one.run(task, remaining_s).addCallback(self.results.append)
+
+    def ready(self) -> None:
+        self.jvm.say(CHANNEL, READY)
+
+    def record(self, kind: bytes, payload: bytes = b"") -> None:
+        at = 1 + NONCE_BYTES * (kind == b"E")
+        nonce = self.jvm.written[CONTROL][at : at + NONCE_BYTES]
+        self.jvm.say(CHANNEL, kind + struct.pack(">I", NONCE_BYTES + len(payload)) + nonce + payload)
+
+    @property
+    def result(self) -> Run:
+        (run,) = self.results
+        assert self.clock.getDelayedCalls() == []
+        return run
+
+
+class Following:
+    """Takes events until one says `stop`."""
+
+    def __init__(self) -> None:
+        self.told: list[tuple[bytes, bytes]] = []
+
+    def heard(self, event: bytes, stdout: bytes, cpu_s: float) -> bool:
+        if event == b"malformed":
+            raise RemoteProtocolError("malformed")
+        self.told.append((event, stdout))
+        return event != b"stop"
+
+
+class Tests(Scene):
+    """A run of unit tests, with 2 s of wall time and 1 s of processor time for each."""
+
+    __test__ = False
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.listener = Following()
+        task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
+        self.clock, self.jvm, self.results = Clock(), FakeJvm(), []
+        self.one = OneShot(self.clock, self.jvm)
+        self.one.run(task, 60.0).addCallback(self.results.append)
+        self.ready()
+
+    def event(self, event: bytes) -> None:
+        nonce = self.jvm.written[CONTROL][len(b"open") + 1 :][:NONCE_BYTES]
+        self.jvm.say(CHANNEL, b"T" + struct.pack(">I", NONCE_BYTES + len(event)) + nonce + event)
+
+
+def test_the_limits_count_for_each_unit_test() -> None:
+    scene = Tests()
+    assert scene.jvm.written[CONTROL].startswith(b"opent"), (
+        "the libraries are opened before the program is there"
+    )
+    for number in range(1, 4):
+        scene.clock.advance(1.5)
+        scene.jvm.used = Usage(cpu_s=0.9 * number)
+        scene.jvm.say(CHANNEL, b"O\0\0\0\x06output")
+        scene.event(b"next")
+    assert scene.jvm.kills == 0
+    assert scene.listener.told == [(b"next", b"output")] * 3
+    assert scene.jvm.bound is None, "the kernel can't count anew"
+    scene.clock.advance(2.0)
+    assert scene.jvm.kills == 1
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail, scene.result.wall_s) == (
+        Verdict.TIME_LIMIT,
+        "wall",
+        2.0,
+    )
+
+
+def test_junit_has_time_to_list_the_tests_whatever_their_limits() -> None:
+    scene = Tests()
+    scene.jvm.used = Usage(cpu_s=5.0)
+    scene.clock.advance(LISTING_S - 0.1)
+    assert scene.jvm.kills == 0
+    scene.clock.advance(0.2)
+    scene.jvm.end()
+    assert scene.result.message == "ran longer than 10 s"
+
+
+def test_a_jvm_of_unit_tests_is_left_when_they_say_so() -> None:
+    scene = Tests()
+    scene.event(b"stop")
+    scene.event(b"more")
+    assert (scene.jvm.kills, len(scene.listener.told)) == (1, 1)
+    scene.jvm.end()
+    assert scene.result.signal == 9
+    assert not scene.one.killed_externally
+
+
+def test_an_event_that_no_driver_sends_ends_the_jvm() -> None:
+    scene = Tests()
+    scene.event(b"malformed")
+    scene.jvm.end()
+    assert scene.result.message == "the program wrote to a file descriptor that it did not open"
+
+
+def test_unit_tests_are_warmed_up_first() -> None:
+    jvm = FakeJvm()
+    one = OneShot(Clock(), jvm, b"open")
+    jvm.say(CHANNEL, READY)
+    for _ in range(STEPS + 1):
+        assert not one.fully_warm
+        one.warm()
+        jvm.say(CHANNEL, b"W\0\0\0\0")
+    assert one.fully_warm
+    assert jvm.written[CONTROL] == b"open" + WARM_TESTS_ORDER + STEPS * WARM_ORDER
+    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Following())
+    one.run(task, 60.0)
+    assert jvm.written[CONTROL].count(b"open") == 1
+
+
+def test_a_program_is_handed_over_when_the_jvm_waits_for_it() -> None:
+    scene = Scene()
+    assert scene.jvm.written == {}
+    scene.jvm.used = Usage(cpu_s=0.25)
+    scene.ready()
+    assert scene.jvm.written[STDIN] == b"in"
+    assert b"class" in scene.jvm.written[CONTROL]
+    assert sorted(scene.jvm.closed) == [STDIN, CONTROL]
+    assert scene.jvm.bound == 0.25 + 1.0, "what its start took is not the program's"
+    assert scene.jvm.looks == 1
+
+
+def test_the_answer_waits_for_the_end_of_the_process() -> None:
+    """The program's value alone does not free the slot."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.say(STDOUT, b"text")
+    scene.record(b"V", b"value")
+    assert scene.results == []
+    scene.jvm.end(0)
+    assert (scene.result.verdict, scene.result.value, scene.result.stdout) == (Verdict.OK, b"value", b"text")
+
+
+@pytest.mark.parametrize(
+    ("remaining_s", "expected"), [(60.0, (Verdict.TIME_LIMIT, "wall")), (1.0, (Verdict.EXPIRED, ""))]
+)
+def test_the_nearer_of_wall_limit_and_deadline_ends_it(
+    remaining_s: float, expected: tuple[Verdict, str]
+) -> None:
+    scene = Scene(remaining_s)
+    scene.ready()
+    scene.clock.pump([0.05] * 60)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == expected
+
+
+def test_processor_time_before_the_program_is_not_its_own() -> None:
+    scene = Scene()
+    scene.jvm.used = Usage(cpu_s=5.0)
+    scene.ready()
+    scene.jvm.used = Usage(cpu_s=5.9)
+    scene.clock.advance(0.1)
+    assert scene.jvm.kills == 0
+    scene.jvm.used = Usage(cpu_s=6.1)
+    scene.clock.advance(0.1)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+    assert scene.result.cpu_s == 1.1, "in microseconds"
+
+
+def test_a_job_s_deadline_does_not_wait_for_a_jvm_that_starts() -> None:
+    """The deadline counts from the call of `run`, not from the start of the program (W4)."""
+    scene = Scene(1.0)
+    scene.clock.advance(0.9)
+    scene.ready()
+    scene.clock.advance(0.15)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert scene.result.verdict is Verdict.EXPIRED
+
+
+def test_a_program_that_ended_past_its_processor_time_before_anybody_looked_is_late() -> None:
+    """The result tells how much processor time was used, and must not call that within the limit."""
+    scene = Scene(cpu_s=0.01)
+    scene.ready()
+    scene.jvm.used = Usage(cpu_s=0.03)
+    scene.record(b"D")
+    scene.jvm.end(0)
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+    assert scene.result.exit_code == 0
+
+
+def test_memory_that_the_kernel_keeps_for_files_counts() -> None:
+    """An empty file takes a thousand bytes of kernel memory, which no process and no size limit counts."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used, scene.jvm.files = Usage(resident=100 * MIB), 100 * MIB
+    scene.clock.advance(0.1)
+    assert scene.jvm.kills == 0
+    scene.jvm.files = 300 * MIB
+    scene.clock.advance(0.1)
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+
+
+def test_resident_memory_over_the_limit_ends_it() -> None:
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used = Usage(resident=400 * MIB, peak=400 * MIB)
+    scene.clock.advance(0.1)
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+    assert scene.result.peak_memory_bytes == 400 * MIB
+
+
+@pytest.mark.parametrize(("descriptor", "name"), [(STDOUT, "stdout"), (STDERR, "stderr")])
+def test_output_over_the_limit_is_cut_and_ends_it(descriptor: int, name: str) -> None:
+    scene = Scene()
+    scene.ready()
+    scene.jvm.say(descriptor, b"12345678")
+    assert scene.jvm.kills == 0
+    scene.jvm.say(descriptor, b"9")
+    assert scene.jvm.kills
+    scene.jvm.say(descriptor, b"more")
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.OUTPUT_LIMIT, name)
+    assert getattr(scene.result, name) == b"12345678"
+    assert getattr(scene.result, f"{name}_truncated")
+
+
+def test_the_first_cause_is_the_one_that_counts() -> None:
+    scene = Scene()
+    scene.ready()
+    scene.one.cancel()
+    scene.jvm.say(STDOUT, b"123456789")
+    scene.jvm.end()
+    assert scene.result.verdict is Verdict.CANCELLED
+
+
+def test_cancelling_before_the_hand_over_is_cancelled_too() -> None:
+    scene = Scene()
+    scene.one.cancel()
+    scene.ready()
+    assert CONTROL not in scene.jvm.written
+    scene.jvm.end()
+    assert scene.result.verdict is Verdict.CANCELLED
+
+
+def test_a_jvm_that_does_not_start_is_our_failure_and_says_why() -> None:
+    scene = Scene()
+    scene.jvm.say(STDERR, b"no such thing")
+    scene.clock.advance(START_S)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert scene.result.verdict is Verdict.INTERNAL_ERROR
+    assert "no such thing" in scene.result.message
+    assert not scene.one.handed
+
+
+def test_a_jvm_that_never_waits_for_its_program_says_how_long_it_was_waited_for() -> None:
+    scene = Scene()
+    scene.clock.advance(START_S)
+    scene.jvm.end()
+    assert "did not answer for 60 s" in scene.result.message
+
+
+@pytest.mark.parametrize(
+    ("code", "said", "number"),
+    [(137, "it was killed", 9), (159, "it printed nothing and ended with exit code 159", None)],
+)
+def test_a_jvm_that_dies_without_a_word_is_told_by_how_it_ended(
+    code: int, said: str, number: int | None
+) -> None:
+    scene = Scene()
+    scene.jvm.end(code)
+    assert (scene.result.message, scene.result.signal) == (
+        f"the JVM did not start: {said}",
+        number,
+    )
+
+
+def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -> None:
+    waiting = OneShot(Clock(), jvm := FakeJvm())
+    jvm.say(CHANNEL, READY)
+    waiting.warm()
+    waiting.run(Task(Entry("A", "run"), {}, Input(), Limits()), 60.0)
+    before = waiting.handed, jvm.written[CONTROL]
+    jvm.say(CHANNEL, b"W" + bytes(4))
+    assert (before, waiting.handed, waiting.warmed) == ((False, WARM_ORDER), True, 1)
+
+
+def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
+    """The program may get another JVM: it has not run, and does not count as killed externally."""
+    scene = Scene()
+    scene.jvm.killed = True
+    scene.ready()
+    assert scene.jvm.written == {}
+    scene.jvm.end(137)
+    assert scene.result.verdict is Verdict.INTERNAL_ERROR
+    assert (scene.one.handed, scene.one.killed_externally) == (False, False)
+
+
+def test_a_flood_on_the_launchers_channel_ends_the_run_at_once() -> None:
+    """A program that found the nonce costs its node two checks of its usage, not one for each record."""
+    scene = Scene()
+    scene.ready()
+    looks = scene.jvm.looks
+    for _ in range(100):
+        scene.record(b"E")
+    assert scene.jvm.kills
+    assert scene.jvm.looks - looks <= 3
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.signal) == (Verdict.RUNTIME_ERROR, 9)
+    assert "file descriptor" in scene.result.message
+
+
+def test_a_control_group_knows_the_use_to_the_end() -> None:
+    """The cgroup also counts what was used after the last check; usage before the program is subtracted."""
+    scene = Scene()
+    scene.jvm.used, scene.jvm.cgroup_cpu_used = Usage(cpu_s=5.0, peak=MIB), 4.0
+    scene.ready()
+    scene.jvm.used = None  # the process is gone before the next check
+    scene.jvm.cgroup_usage = CgroupUsage(cpu_s=4.75, peak=77 * MIB)
+    scene.jvm.end(0)
+    assert scene.result.cpu_s == pytest.approx(0.75)
+    assert scene.result.peak_memory_bytes == 77 * MIB
+
+
+def test_what_the_kernel_killed_for_its_memory_ran_out_of_it() -> None:
+    """The evidence is the kernel's own count of such kills."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.cgroup_usage = CgroupUsage(out_of_memory=1)
+    scene.jvm.end(137)
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+
+
+def test_threads_that_outlive_a_main_that_died_of_memory_have_a_moment() -> None:
+    """The threads could run for ever, and the verdict would name what ended them, not the lack of memory."""
+    scene = Scene(wall_s=60.0)
+    scene.ready()
+    scene.record(b"X", b"hjava.lang.OutOfMemoryError")
+    assert scene.jvm.kills == 0, "what it prints of its death may still arrive"
+    scene.clock.advance(DYING_S)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "heap")
+
+
+def test_a_program_near_its_processor_time_is_looked_at_again_when_that_may_be_used_up() -> None:
+    """Otherwise a program could exceed its limit by as much as the time between two checks."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used = Usage(cpu_s=0.97)
+    scene.clock.advance(WATCH_S)
+    scene.jvm.used = Usage(cpu_s=1.01)
+    scene.clock.advance(WATCH_S / 2)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+
+
+def test_a_program_near_its_memory_is_looked_at_again_before_it_can_fill_much_more() -> None:
+    """Otherwise it could take hundreds of megabytes from the host between two checks."""
+    scene = Scene()
+    scene.ready()
+    most = resident_limit(scene.limits)
+    scene.jvm.used = Usage(resident=most - 8 * MIB)
+    scene.clock.advance(WATCH_S)
+    assert scene.jvm.kills == 0
+    scene.jvm.used = Usage(resident=most + 8 * MIB)
+    scene.clock.advance(WATCH_S / 10)
+    assert scene.jvm.kills
+    scene.jvm.end()
+    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+
+
+def test_a_value_as_long_as_any_output_may_be_is_believed() -> None:
+    """The maximum length of an exception's message does not apply to values."""
+    scene = Scene(output_bytes=MIB)
+    scene.ready()
+    scene.record(b"V", b"v" * MIB)
+    scene.jvm.end(0)
+    assert (scene.result.verdict, len(scene.result.value or b"")) == (Verdict.OK, MIB)
+
+
+def test_processor_time_that_was_seen_is_not_taken_back() -> None:
+    """The kernel's coarse counter, which is read where the fine one is unavailable, may lag behind."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used = Usage(cpu_s=0.5)
+    scene.clock.advance(WATCH_S)
+    scene.jvm.used = Usage(cpu_s=0.49)
+    scene.clock.advance(WATCH_S)
+    scene.jvm.end(0)
+    assert scene.result.cpu_s == 0.5
+
+
+@pytest.mark.parametrize(("share", "verdict"), [(0.95, Verdict.MEMORY_LIMIT), (0.85, Verdict.RUNTIME_ERROR)])
+def test_a_jvm_that_gave_up_with_its_memory_full_ran_out_of_it(share: float, verdict: Verdict) -> None:
+    """Without a control group, the last check of the memory is the evidence."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used = Usage(data=int(share * data_limit(scene.limits)))
+    scene.clock.advance(WATCH_S)
+    scene.jvm.end(1)
+    assert scene.result.verdict is verdict
+
+
+@pytest.mark.parametrize(("used", "externally"), [(0.95, False), (0.85, True)])
+def test_a_kill_near_the_processor_time_is_the_kernels_and_an_earlier_one_is_not(
+    used: float, externally: bool
+) -> None:
+    """RLIMIT_CPU kills a program that the watchdog did not end in time."""
+    scene = Scene()
+    scene.ready()
+    scene.jvm.used = Usage(cpu_s=used)
+    scene.clock.advance(WATCH_S)
+    scene.jvm.end(137)
+    expected = (Verdict.SIGNALLED, "") if externally else (Verdict.TIME_LIMIT, "cpu")
+    assert (scene.result.verdict, scene.result.detail, scene.one.killed_externally) == (*expected, externally)
+
+
+@pytest.mark.parametrize(
+    ("heap", "collector", "by_cpu", "by_wall"),
+    [
+        (1.1, Collector(0.9, working=True), "heap", "heap"),
+        (1.1, Collector(0.9, working=False), "heap", "wall"),  # the program waits, with its memory full
+        (1.1, Collector(0.4, working=True), "cpu", "wall"),
+        (0.6, Collector(0.9, working=True), "cpu", "wall"),
+    ],
+)
+def test_time_that_went_into_collecting_a_full_heap_is_the_memory_limit(
+    heap: float, collector: Collector, by_cpu: str, by_wall: str
+) -> None:
+    for cpu_s, wanted in ((1.01, by_cpu), (0.99, by_wall)):
+        scene = Scene()
+        scene.ready()
+        resident = int(heap * budget(scene.limits.memory_bytes).heap)
+        scene.jvm.used, scene.jvm.collects = Usage(cpu_s=cpu_s, resident=resident), collector
+        scene.clock.advance(WATCH_S)
+        scene.clock.advance(scene.limits.wall_s)
+        scene.jvm.end()
+        assert scene.result.detail == wanted
+
+
+def test_what_the_collector_did_before_the_program_is_not_the_programs() -> None:
+    clock, jvm = Clock(), FakeJvm()
+    one = OneShot(clock, jvm)
+    jvm.collects = Collector(0.9, working=True)
+    jvm.say(CHANNEL, READY)
+    results: list[Run] = []
+    limits = Limits(wall_s=2.0, cpu_s=1.0)
+    one.run(Task(Entry("A", "run"), {"A": b"class"}, Input(), limits), 60.0).addCallback(results.append)
+    jvm.used = Usage(cpu_s=1.01, resident=2 * budget(limits.memory_bytes).heap)
+    jvm.collects = Collector(1.0, working=True)
+    clock.advance(WATCH_S)
+    jvm.end()
+    assert results[0].detail == "cpu"
