@@ -80,7 +80,7 @@ def _packed(data: bytes) -> bytes:
 
 
 def an_answer(classes: dict[str, bytes], diagnostics: int = 0) -> bytes:
-    """Encode an answer as `harness/Compiler.java` does."""
+    """Encode an answer as `harness/compiler/Compiler.java` does."""
     one = (
         _packed(b"A.java") + struct.pack(">II", 3, 7) + _packed(b"error") + _packed(b"code") + _packed(b"no")
     )
@@ -148,7 +148,7 @@ def _read(stream: bytes, before: int, step: int) -> tuple[list[Record], bool]:
 
 
 def a_record(kind: str, payload: bytes = b"", nonce: bytes = b"") -> bytes:
-    """Encode a record as `harness/Launcher.java` does."""
+    """Encode a record as `harness/launcher/Launcher.java` does."""
     return kind.encode() + _packed(nonce + payload)
 
 

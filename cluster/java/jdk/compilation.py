@@ -28,7 +28,7 @@ QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 """Flags for a JVM that does not run for long."""
 
 _SOURCES = {
-    HARNESS: ("*.java", "assist/*.java"),
+    HARNESS: ("compiler/*.java", "launcher/*.java", "shared/*.java", "assist/*.java"),
     INSIDE: ("inside/ClassPath.java", "inside/Host.java"),
     IMAGE: ("modules/Image.java",),
     LINKED: ("inside/Concat.java", "inside/Instances.java", "inside/StringConcatFactory.java"),
@@ -82,7 +82,7 @@ def sources() -> dict[str, bytes]:
     harness = resources.files("cluster.java").joinpath("harness")
     found = {
         f"{folder}{entry.name}": entry.read_bytes()
-        for folder in ("", "assist/", "inside/", "modules/")
+        for folder in ("compiler/", "launcher/", "shared/", "assist/", "inside/", "modules/")
         for entry in harness.joinpath(folder).iterdir()
         if entry.name.endswith(".java")
     }

@@ -1,4 +1,4 @@
-"""The harness: two small Java programs, compiler and launcher, compiled by the host's JDK at first start."""
+"""Builds the harness with the host's JDK."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Chooses which of a program's files count beside those of its unit tests: the tests' own come first.
 
-What depends on how javac resolves names is decided there (`harness/Precedence.java`).
+What depends on how javac resolves names is decided there (`harness/compiler/Precedence.java`).
 """
 
 from __future__ import annotations

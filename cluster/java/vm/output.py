@@ -1,8 +1,8 @@
 """Separates the two output streams of a program, which share a pipe to keep their order.
 
-Two pipes do not show which was written first. So the launcher (`harness/Streams.java`) writes `System.err` to
-the pipe of stdout, in frames of marker, data and marker. A frame is one atomic write, and the marker is
-random. A program that digs it up can only move its own output between its own streams.
+Two pipes do not show which was written first. So the launcher (`harness/launcher/Streams.java`) writes
+`System.err` to the pipe of stdout, in frames of marker, data and marker. A frame is one atomic write, and the
+marker is random. A program that digs it up can only move its own output between its own streams.
 """
 
 from __future__ import annotations

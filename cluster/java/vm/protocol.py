@@ -1,8 +1,8 @@
 """Binary protocol between the node and its two Java programs, the compiler and the launcher.
 
 Numbers are big-endian; a text is UTF-8 with four bytes of length before it. The other ends are
-`harness/Compiler.java` and `harness/Launcher.java`. Data from there is limited and checked here, because the
-launcher shares its JVM with the program that it runs.
+`harness/compiler/Compiler.java` and `harness/launcher/Launcher.java`. Data from there is limited and checked
+here, because the launcher shares its JVM with the program that it runs.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 
 /** Detects calls of stubs, which replace code that does not compile, even if their error was caught. */
 final class StubCalls {
-    /** Defined in {@code harness/StubError.java}; a program without stubs does not have the class. */
+    /** Defined in {@code harness/compiler/StubError.java}; a program without stubs does not have the class. */
     static final String ERROR = "javacluster.stubs.CompileError";
 
     private CountDownLatch counter;
