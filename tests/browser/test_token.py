@@ -12,11 +12,10 @@ from selenium.webdriver.common.keys import Keys
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
 from frontend import bundle
-from tests.browser import test_judge0_ide as judge0_ide
 from tests.browser.pages import Dashboard, Playground
 from tests.browser.proxy import course_site
 from tests.integration.live import live_cluster
-from tests.support import nginx
+from tests.support import judge0_ide, nginx
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 

@@ -12,8 +12,8 @@ import pytest
 from cluster.java.jdk.find import find
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import DataFile, Input, Program, Source, Verdict
-from tests.hostile.catalogue import UNSAFE
 from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.sandbox_probes import heard_of_locks, reached
 
 MAIN = "public static void main(String[] a) {}"
 
@@ -495,67 +495,9 @@ def test_no_two_jvms_draw_the_same_lots(java: JavaDriver) -> None:
     assert len(set(first + second)) == 2 * 6
 
 
-def reached(java: JavaDriver) -> str:
-    """Return what a program prints that tries to attach to every other JVM by its process id on the host."""
-    body = """
-        System.setProperty("sun.tools.attach.attachTimeout", "500");
-        System.out.print(com.sun.tools.attach.VirtualMachine.list());
-        for (String pid : args) try {
-            System.out.print(" " + ProcessHandle.of(Long.parseLong(pid)).isPresent() + " ");
-            com.sun.tools.attach.VirtualMachine.attach(pid); System.out.print("attached");
-        } catch (IOException | com.sun.tools.attach.AttachNotSupportedException e) {
-            System.out.print(e.getMessage());
-        }
-    """
-    pids = java.jvms()
-    assert len(pids) > 1
-    printed = java.run(main_class(body), Input(args=tuple(map(str, pids)))).stdout.decode()
-    return re.sub(r"non existent JVM pid: \d+", "No such process", printed)  # so JDK 25 puts it
-
-
 def test_no_program_reaches_another_jvm(java: JavaDriver) -> None:
     """Waiting JVMs and the compiler run as the same user, and the program is told their ids on the host."""
     assert re.fullmatch(r"\[\]( false No such process){2,}", reached(java))
-
-
-_HEARS = """
-    java.lang.reflect.Method lock = null;
-    for (String name : new String[] {"FileDispatcherImpl", "UnixFileDispatcherImpl"}) try {
-        var found = Class.forName("sun.nio.ch." + name);
-        for (var m : found.getDeclaredMethods()) if (m.getName().equals("lock0")) lock = m;
-    } catch (ClassNotFoundException e) { }
-    UNSAFE unsafe.putBoolean(lock, 12L, true); // as setAccessible would
-    var heard = new TreeSet<String>();
-    for (long end = System.nanoTime() + 2_000_000_000L; System.nanoTime() < end; Thread.sleep(10))
-        for (String mode : new String[] {"r", "rw"}) for (boolean shared : new boolean[] {true, false})
-            try (var file = new RandomAccessFile(args[0], mode)) {
-                heard.add(mode + shared + lock.invoke(null, file.getFD(), false, 0L, 9L, shared));
-            } catch (java.lang.reflect.InvocationTargetException e) {
-                heard.add(mode + shared + e.getCause().getMessage());
-            } catch (IOException e) {
-                heard.add(mode + " refused");
-            }
-    System.out.print(String.join("|", heard));
-""".replace("UNSAFE", UNSAFE)
-"""Prints all that the JDK's own calls reveal in two seconds about other processes' locks on a file."""
-
-_HOLDS = """
-    var held = java.nio.channels.FileChannel.open(Path.of(args[0])).lock(0, 9, true);
-    System.out.print(held.isShared()); Thread.sleep(1000);
-"""
-
-
-def heard_of_locks(java: JavaDriver, path: str) -> str:
-    """Return what one program learns about a file's locks while another locks it, holds the lock and ends."""
-    programs = [
-        msgspec.structs.replace(program(main_class(body)), inputs=(Input(args=(path,)),))
-        for body in (_HOLDS, _HEARS)
-    ]
-    jobs = [java.submit(each) for each in programs]
-    answers = [java.read() for _ in jobs]
-    told = {answer.id: answer.outcome.runs[0] for answer in answers if answer.outcome}
-    assert told[jobs[0]].stdout == b"true", told
-    return told[jobs[1]].stdout.decode()
 
 
 def test_no_program_hears_anothers_lock(java: JavaDriver) -> None:

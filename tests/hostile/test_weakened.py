@@ -26,9 +26,9 @@ from cluster.wire.jobs import Run, Verdict
 from tests.hostile.catalogue import ROWS, holds
 from tests.hostile.conftest import HELLO
 from tests.hostile.rest import PROGRAMS, Adopting, host, more_than_rest
-from tests.hostile.test_programs import heard_of_locks, reached
 from tests.support.artifacts import lend
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
+from tests.support.sandbox_probes import heard_of_locks, reached
 
 _WRAPPER = """#!/bin/sh
 drop=

@@ -12,7 +12,7 @@ from cluster.client import Client
 from cluster.errors import JobError, Unavailable
 from cluster.wire.runtimes import feature_release
 from tests.integration.live import Live, eventually, live_cluster
-from tests.integration.test_jdks import PATIENCE_S, further_jdk
+from tests.support.further_jdk import PATIENCE_S, further_jdk
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 

@@ -6,23 +6,19 @@ the variable `JDK_HOMES` names.
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
-from cluster.errors import EnvironmentFault
-from cluster.java.jdk.find import Jdk, find
+from cluster.java.jdk.find import Jdk
 from cluster.limits import MIB
 from cluster.tools.bench.driver import ANSWER_S
 from cluster.wire.jobs import Options, Outcome, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
+from tests.support.further_jdk import PATIENCE_S, further_jdk
 from tests.support.java_driver import JavaDriver
 
-PATIENCE_S = 600.0
-"""Seconds for the first preparation of a JDK on a busy machine."""
 VERSION = "class V { public static void main(String[] a) { System.out.print(Runtime.version().feature()); } }"
 DEEP = """
 class D {
@@ -32,20 +28,6 @@ class D {
 """
 
 pytestmark = pytest.mark.exhaustive
-
-
-def further_jdk() -> Jdk | None:
-    """Return a JDK of another feature release than the default one."""
-    usual = feature_release(find("").version)
-    named = [Path(home) for home in os.environ.get("JDK_HOMES", "").split(os.pathsep) if home]
-    for home in (*named, *sorted(Path("/usr/lib/jvm").glob("*"))):
-        try:
-            jdk = find(str(home))
-        except EnvironmentFault:
-            continue
-        if feature_release(jdk.version) != usual:
-            return jdk
-    return None
 
 
 @pytest.fixture(scope="module")

@@ -13,8 +13,8 @@ from cluster.client.calls import Calls
 from cluster.client.dialogue_protocol import DialogueProtocol
 from cluster.errors import Unavailable
 from tests.support.listeners import listening
+from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
 from tests.support.terminal import Terminal
-from tests.unit.client.test_transport import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
 
 
 @pytest.fixture

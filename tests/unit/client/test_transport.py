@@ -2,8 +2,6 @@
 
 import asyncio
 import contextlib
-import http.client
-import json
 import os
 import socket
 import ssl
@@ -24,41 +22,17 @@ from cluster.client.retry import Attempts, Gateways
 from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
 from tests.support.certificates import write_certificate
 from tests.support.listeners import listening
-
-RESULT = {"job": "j", "verdict": "ok"}
-FINISHED = {"job": "j", "status": "finished", "age_s": 0, "result": RESULT}
-AT_ONCE = Retry(longest_s=0)
-
-
-def response(status, body, headers=""):
-    text = body if isinstance(body, str) else json.dumps(body)
-    headers += f"Connection: close\r\nContent-Length: {len(text)}\r\n"
-    return f"HTTP/1.1 {status} X\r\n{headers}\r\n{text}".encode()
-
-
-def events(*items):
-    text = "".join(f"event: {name}\ndata: {json.dumps(data)}\n\n" for name, data in items)
-    return response(200, text, "Content-Type: text/event-stream\r\n")
-
+from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, RESULT, events, read_request, response
 
 OK = response(200, RESULT)
 NOT_FOUND = response(404, {"detail": "no such job"})
 BUSY = response(503, {"detail": "busy"})
-BAD_GATEWAY = response(502, "<html>")
 LOST = {
     "502": BAD_GATEWAY,
     "short body": OK[:-5],
     "short chunk": b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n20\r\n{",
     "no length": b'HTTP/1.1 200 OK\r\n\r\n{"job": ',
 }
-
-
-def read_request(connection):
-    with connection.makefile("rb") as file:
-        line = file.readline().decode().partition(" HTTP/")[0]
-        headers = http.client.parse_headers(file)
-        file.read(int(headers.get("Content-Length", 0)))
-    return line, headers
 
 
 @pytest.fixture(autouse=True)

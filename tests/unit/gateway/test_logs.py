@@ -18,7 +18,7 @@ from cluster.telemetry.logs import LogObserver, NodeLogs
 from cluster.telemetry.refusal_report import RefusalReport
 from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
 from tests.support.fake_gateway import JOB
-from tests.unit.gateway.auth.test_tenant_isolation import JUDGE0, SECRET, SOURCE, call, gateway  # noqa: F401
+from tests.support.tenant_routes import JUDGE0, SECRET, SOURCE, call, gateway_of_ann  # noqa: F401
 
 
 @pytest.fixture
@@ -38,7 +38,7 @@ def assert_private(logs, lines):
         assert SECRET.encode() not in PublicLogs(logs).tail(level, 100)
 
 
-def test_the_path_and_query_of_a_callback_are_in_no_log(gateway, logs):  # noqa: F811
+def test_the_path_and_query_of_a_callback_are_in_no_log(gateway, logs):
     url = "http://grader.example.org/path?key=password"
     call(gateway, "ann", "POST", "/v1/jobs", {"source": SOURCE, "callback": url})
     gateway.puts.pop()[-1].errback(ConnectError(string=SECRET))
@@ -48,7 +48,7 @@ def test_the_path_and_query_of_a_callback_are_in_no_log(gateway, logs):  # noqa:
     assert b"grader" not in PublicLogs(logs).tail(Level.VERBOSE, 100)
 
 
-def test_ignored_options_and_fields_are_private(gateway, logs):  # noqa: F811
+def test_ignored_options_and_fields_are_private(gateway, logs):
     sent = JUDGE0 | {"compiler_options": f"-Akey={SECRET}", f"line\n{SECRET}": 1}
     assert call(gateway, "ann", "POST", "/submissions", sent)[0] == 201
     assert_private(logs, 2)

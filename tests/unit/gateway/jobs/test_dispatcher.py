@@ -27,7 +27,7 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from tests.unit.gateway.jobs.test_jobs import Scene, result
+from tests.support.jobs_scene import Scene, result
 
 
 def send(scene: Scene, java: int = 0) -> StoredJob:

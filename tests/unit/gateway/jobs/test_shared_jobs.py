@@ -23,7 +23,7 @@ from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.wire.jobs import Outcome, Refusal, Verdict
 from tests.support.deferreds import assert_no_result, success_result_of
 from tests.support.fake_gateway import InlineStore, returned
-from tests.unit.gateway.jobs.test_jobs import SETTINGS, Scene
+from tests.support.jobs_scene import SETTINGS, Scene
 
 
 class FakeSharedEngine(SqliteEngine):

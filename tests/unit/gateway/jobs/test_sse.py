@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import base64
-import json
 from collections.abc import Callable
 from typing import Any
 
-import attrs
 import pytest
 
 from twisted.internet.task import Clock
@@ -20,19 +18,9 @@ from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.routes.jobs import JobRoutes
 from cluster.gateway.server.site import BoundedSite, make_site
 from cluster.wire.jobs import Compilation, Outcome, Piece, Reason, Refusal, Run, Stream, Verdict
+from tests.support.event_streams import Event, events_of, post
 from tests.support.fake_gateway import JOB, Gateway
 from tests.support.http_connection import STALLING, Connection
-
-SOURCE = b'{"source": "class A {}", "progress": true}'
-
-
-@attrs.frozen
-class Event:
-    """One event of a stream."""
-
-    id: int
-    name: str
-    data: Any
 
 
 def out(offset: int, data: bytes, run: int = 0) -> Piece:
@@ -42,22 +30,6 @@ def out(offset: int, data: bytes, run: int = 0) -> Piece:
 def printed(stdout: bytes, stderr: bytes = b"") -> Outcome:
     run = Run(Verdict.OK, stdout=stdout, stderr=stderr, exit_code=0)
     return Outcome(Verdict.OK, compilation=Compilation(main_class="A", entry="main"), runs=(run,), worker=1)
-
-
-def events_of(raw: bytes) -> list[Event]:
-    """Return the events of a chunked response."""
-    _head, _, body = raw.partition(b"\r\n\r\n")
-    text = b""
-    while body:
-        size, _, rest = body.partition(b"\r\n")
-        text += rest[: int(size, 16)]
-        body = rest[int(size, 16) + 2 :]
-    found = []
-    for block in text.decode().split("\n\n"):
-        lines = dict(line.split(": ", 1) for line in block.splitlines() if not line.startswith(":"))
-        if lines:
-            found.append(Event(int(lines["id"]), lines["event"], json.loads(lines["data"])))
-    return found
 
 
 @pytest.fixture
@@ -73,11 +45,6 @@ def site(gateway: Gateway, clock: Clock) -> BoundedSite:
 @pytest.fixture
 def connect(site: BoundedSite) -> Callable[[], Connection]:
     return lambda: Connection(site)
-
-
-def post(connection: Connection, path: str = "/v1/jobs", body: bytes = SOURCE, extra: bytes = b"") -> bytes:
-    head = b"POST %b HTTP/1.1\r\nHost: g\r\nContent-Type: application/json\r\n" % path.encode()
-    return connection.send(head + extra + b"Content-Length: %d\r\n\r\n" % len(body) + body)
 
 
 def follow(connection: Connection, last: int | None = None, job: str = JOB) -> bytes:

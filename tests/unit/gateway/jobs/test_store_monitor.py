@@ -14,7 +14,7 @@ from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.store_monitor import HUNG_S, PROBE_S, RECOVERY_S, WRITE_S, MonitoredStore
 from cluster.telemetry.readings import store_readings
 from tests.support.fake_gateway import InlineStore
-from tests.unit.gateway.jobs.storage.test_sqlite import SETTINGS, add, job
+from tests.support.job_store import SETTINGS, add, job
 
 
 @pytest.fixture

@@ -20,7 +20,7 @@ from cluster.gateway.parsing.json_body import (
     check_json_limits,
 )
 from cluster.limits import MIB
-from tests.unit.gateway.auth.test_tenant_isolation import ROUTES, call, gateway  # noqa: F401 (a fixture)
+from tests.support.tenant_routes import ROUTES, call, gateway_of_ann  # noqa: F401 (a fixture)
 
 JSON_ROUTES = [route for route, row in ROUTES.items() if isinstance(row.body, dict)]
 MEMORY_MAX = 64 * MIB
@@ -35,7 +35,7 @@ HOSTILE = {
 
 
 @pytest.mark.parametrize("route", JSON_ROUTES, ids=" ".join)
-def test_every_route_refuses_deep_and_huge_json(gateway, route):  # noqa: F811
+def test_every_route_refuses_deep_and_huge_json(gateway, route):
     for name, make in HOSTILE.items():
         status, body = call(gateway, "ann", *route, make())
         if route[1] in {DIAGNOSTICS, COMPLETIONS} and "long" in name:  # their limit of bytes comes first
@@ -56,7 +56,7 @@ def test_every_route_refuses_deep_and_huge_json(gateway, route):  # noqa: F811
         ("/api/v2/execute", b"", b'"', 16 * MIB, b""),
     ],
 )
-def test_a_refusal_stays_under_the_memory_cap(gateway, path, start, item, count, end):  # noqa: F811
+def test_a_refusal_stays_under_the_memory_cap(gateway, path, start, item, count, end):
     body = start + item * count + end
     tracemalloc.start()
     try:

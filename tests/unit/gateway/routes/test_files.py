@@ -13,26 +13,10 @@ from cluster.config.tokens import Token, digest_of
 from cluster.gateway.jobs.storage import uploads
 from cluster.wire.jobs import DataFile, Upload
 from tests.support.fake_gateway import Gateway, header, returned
+from tests.support.upload_requests import DATA, PROGRAM, put, send
 
-DATA = b"1 2 3\n"
 HASH = hashlib.sha256(DATA).hexdigest()
 NOBODY = "0" * 64
-PROGRAM: dict[str, Any] = {"source": "class A {}"}
-
-
-def put(gateway: Gateway, data: bytes = DATA, name: str = "", **headers: str) -> int:
-    path = f"/v1/files/{name or hashlib.sha256(data).hexdigest()}"
-    return int(gateway.fetch("PUT", path, data=data, headers=headers)[0].code)
-
-
-def send(gateway: Gateway, path: str = "/v1/run", **asked: Any) -> Any:
-    """Send a program; return the problem, if it is refused."""
-    body = json.dumps(PROGRAM | asked).encode()
-    before = len(gateway.events)
-    answer = gateway.send("POST", path, data=body, headers={"Content-Type": "application/json"})
-    if len(gateway.events) > before:
-        return None
-    return json.loads(gateway.result(answer)[1])
 
 
 def test_a_file_is_kept_and_found(gateway: Gateway) -> None:

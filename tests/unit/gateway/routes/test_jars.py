@@ -14,7 +14,7 @@ from cluster.wire.jobs import Job, Program, Upload
 from cluster.wire.messages import Submit
 from tests.support.fake_gateway import Gateway
 from tests.support.jars import make_jar, sha256
-from tests.unit.gateway.routes.test_files import put, send
+from tests.support.upload_requests import put, send
 
 FIRST, SECOND = make_jar({"A.class": "a"}), make_jar({"B.class": "b"})
 

@@ -37,9 +37,9 @@ from cluster.gateway.server.body_stream import (
 )
 from cluster.gateway.server.site import BoundedSite, make_site
 from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, UnitTest, Verdict
+from tests.support.event_streams import events_of, post
 from tests.support.fake_gateway import JOB, Gateway
 from tests.support.http_connection import Connection, Transport
-from tests.unit.gateway.jobs.test_sse import events_of, post
 
 HELD = 64 * 1024
 """Bytes that Twisted's transports buffer before they ask for a pause."""

@@ -37,7 +37,7 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from tests.unit.java.test_runner import Host, Performing, entry_of_a
+from tests.support.runner_host import Host, Performing, entry_of_a
 
 HELPER = Helper((Source("Check.java", "class Check {}"),), (DataFile("words.txt", b"known words"),))
 SECRET = b"the right answer"

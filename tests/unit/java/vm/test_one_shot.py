@@ -20,35 +20,7 @@ from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, WARM_TESTS_ORDER
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
 from tests.support.fake_jvm import FakeJvm
-
-READY = b"R\x00\x00\x00\x00"
-
-
-class Scene:
-    """A clock, a fake JVM, and one run."""
-
-    def __init__(self, remaining_s: float = 60.0, **limits: float) -> None:
-        self.clock = Clock()
-        self.jvm = FakeJvm()
-        self.one = OneShot(self.clock, self.jvm)
-        self.limits = Limits(**{"wall_s": 2.0, "cpu_s": 1.0, "output_bytes": 8, **limits})
-        self.results: list[Run] = []
-        task = Task(Entry("A", "run"), {"A": b"class"}, Input(("x",), b"in"), self.limits)
-        self.one.run(task, remaining_s).addCallback(self.results.append)
-
-    def ready(self) -> None:
-        self.jvm.say(CHANNEL, READY)
-
-    def record(self, kind: bytes, payload: bytes = b"") -> None:
-        at = 1 + NONCE_BYTES * (kind == b"E")
-        nonce = self.jvm.written[CONTROL][at : at + NONCE_BYTES]
-        self.jvm.say(CHANNEL, kind + struct.pack(">I", NONCE_BYTES + len(payload)) + nonce + payload)
-
-    @property
-    def result(self) -> Run:
-        (run,) = self.results
-        assert self.clock.getDelayedCalls() == []
-        return run
+from tests.support.one_shot_scene import READY, Scene
 
 
 class Following:

@@ -12,7 +12,7 @@ from cluster.limits import MIB, PIECES_MAX, SEGMENTS_MAX
 from cluster.wire.interleaving import Interleaving, merge_output
 from cluster.wire.jobs import Outcome, Run, Stream, Verdict
 from cluster.wire.messages import AttemptKey, Progressed
-from tests.unit.java.vm.test_one_shot import Scene
+from tests.support.one_shot_scene import Scene
 
 KEY = AttemptKey("a", 1, 1)
 

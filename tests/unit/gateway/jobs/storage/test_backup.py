@@ -15,7 +15,7 @@ from cluster.gateway.jobs.storage.backup import Contents, back_up, restore
 from cluster.gateway.jobs.storage.schema import FORMAT
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
-from tests.unit.gateway.jobs.storage.test_sqlite import NO_EXPIRY, add, check_release_0_2_1, claim, job
+from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, job
 
 
 @pytest.fixture

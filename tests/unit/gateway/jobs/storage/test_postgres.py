@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 import os
 import signal
 import threading
@@ -17,53 +16,18 @@ import pytest
 
 from cluster.errors import ConfigError, StorageError
 from cluster.gateway.jobs.storage import postgres, postgres_connection, postgres_schema
-from cluster.gateway.jobs.storage.postgres import LEASE_S, PostgresEngine
+from cluster.gateway.jobs.storage.postgres import LEASE_S
 from cluster.gateway.jobs.storage.postgres_connection import UNREACHABLE, PostgresConnection
 from cluster.gateway.jobs.storage.records import JobRecord, JobSpec, Ownership
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
+from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ending, job
 from tests.support.postgres import Server, needed, pooled, pooler_needed, running
-from tests.unit.gateway.jobs.storage import test_sqlite as sqlite_tests
-from tests.unit.gateway.jobs.storage.test_sqlite import SETTINGS, add, claim, ending, job
+from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.exhaustive, needed]
-
-globals().update(
-    {
-        name: test
-        for name, test in vars(sqlite_tests).items()
-        if name.startswith("test_") and list(inspect.signature(test).parameters) == ["jobs"]
-        if name != "test_expired_jobs_are_purged"  # by the database's clock: see below
-    }
-)
-"""The tests of a gateway's own file run here with the fixture `jobs` of this module."""
-
-Open = Callable[..., JobStore]
-
-
-@pytest.fixture(scope="module")
-def server() -> Iterator[Server]:
-    with running() as server:
-        yield server
-
-
-@pytest.fixture
-def gateway(server: Server) -> Iterator[Open]:
-    """Opens an empty database, as a gateway with that id."""
-    with psycopg.connect(server.address, autocommit=True) as admin:
-        admin.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
-    opened: list[JobStore] = []
-
-    def open_as(node: int = 0, cluster: str = "demo", address: str = "", settings=SETTINGS) -> JobStore:
-        connection = PostgresConnection(address or server.address, monotonic_seconds, lambda _text: None)
-        opened.append(store := JobStore(PostgresEngine(connection, settings, cluster, node)))
-        return store
-
-    yield open_as
-    for one in opened:
-        one.engine.close()
 
 
 @pytest.fixture
@@ -376,7 +340,7 @@ def test_database_of_release_0_2_1_opens_whole(gateway: Open, server: Server) ->
     """The dump is that of a running gateway."""
     server.run("psql", "-1", "-v", "ON_ERROR_STOP=1", "-f", Path(__file__).parent / "jobs-0.2.1-postgres.sql")
     server.run("psql", "-c", "UPDATE calls SET due = 0")  # due by any clock
-    sqlite_tests.check_release_0_2_1(gateway(settings=sqlite_tests.NO_EXPIRY))
+    check_release_0_2_1(gateway(settings=NO_EXPIRY))
 
 
 def test_concurrent_starts_create_the_tables_once(gateway: Open) -> None:

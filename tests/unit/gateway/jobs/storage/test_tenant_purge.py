@@ -20,8 +20,8 @@ from cluster.gateway.jobs.storage.store import JobStore
 from cluster.net.clock import monotonic_seconds, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from tests.support import fake_gateway as fakes
+from tests.support.job_store import add, claim, ending, job
 from tests.support.postgres import needed, running
-from tests.unit.gateway.jobs.storage.test_sqlite import add, claim, ending, job
 
 
 @attrs.frozen

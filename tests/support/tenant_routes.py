@@ -1,0 +1,147 @@
+"""A request for every route of a gateway, and a gateway that holds one tenant's data."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import sys
+import uuid
+
+import attrs
+import pytest
+
+from cluster.config import CompatSettings, GatewaySettings
+from cluster.config.tokens import Token, digest_of
+from cluster.core.events import RequestArrived
+from cluster.gateway.compat.routes import INTERFACES
+from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.queries import QueryResult
+from tests.support.fake_gateway import JOB, Gateway, a_view, returned
+
+SECRET = "secret-of-ann"
+SHA256 = hashlib.sha256(SECRET.encode()).hexdigest()
+SUBMISSION = str(uuid.UUID(int=1))
+JOBE = "/jobe/index.php/restapi"
+SOURCE = "public class Main { }"
+VARIABLES = {
+    "<job>": JOB,
+    "<sha256>": SHA256,
+    "<token>": SUBMISSION,
+    "<file>": "fileofann",
+    "<language>": "62",
+    "<name>": "page.css",
+}
+TOKENS = {
+    secret: Token(name=secret.rstrip("2"), sha256=digest_of(secret), rate=1000, burst=1000)
+    for secret in ("ann", "ann2", "bob")
+}
+"""`ann2` is the token of ann's that is revoked."""
+
+
+@attrs.frozen
+class Row:
+    """A request, and the status for the owner, another tenant, and a client without a token where allowed.
+
+    `refused` is the status for a revoked token, and for a missing one where it is needed.
+    """
+
+    owner: int
+    other: int
+    anonymous: int
+    body: object = None
+    query: str = ""
+    refused: int = 401
+    content_type: str = "application/json"
+
+
+JUDGE0 = {"source_code": SOURCE, "language_id": 62}
+PISTON = {"language": "java", "version": "*", "files": [{"content": SOURCE}]}
+JOBE_RUN = {"language_id": "java", "sourcecode": SOURCE, "file_list": [["fileofann", "data.txt"]]}
+PROJECT = {"files": {"Main.java": SOURCE}}
+WITH_UPLOAD = {"source": SOURCE, "tests": [{"stdin": {"sha256": SHA256}}]}
+ROUTES = {
+    ("POST", "/compileandrun"): Row(200, 200, 200, SOURCE.encode(), content_type="text/x-java-source"),
+    ("POST", "/v1/run"): Row(200, 422, 422, WITH_UPLOAD),
+    **{  # without a handshake here; test_connect.py has tokens, uploads and revocation on the WebSocket
+        ("GET", f"{base}/connect"): Row(426, 426, 426) for base in ("/v1", "/api/v2", "/api/v2/piston")
+    },
+    ("POST", "/v1/diagnostics"): Row(200, 200, 200, PROJECT),
+    ("POST", "/v1/completions"): Row(200, 200, 200, PROJECT | {"file": "Main.java", "line": 1, "column": 1}),
+    ("POST", "/v1/jobs"): Row(202, 422, 422, WITH_UPLOAD),
+    ("GET", "/v1/jobs"): Row(200, 200, 401),
+    ("DELETE", "/v1/jobs"): Row(200, 200, 401, query=f"label={SECRET}"),
+    ("GET", "/v1/jobs/<job>"): Row(200, 404, 404),
+    ("DELETE", "/v1/jobs/<job>"): Row(200, 404, 404),
+    ("GET", "/v1/jobs/<job>/events"): Row(200, 404, 404),
+    ("PUT", "/v1/files/<sha256>"): Row(200, 201, 201, SECRET.encode()),
+    ("GET", "/v1/files/<sha256>"): Row(200, 404, 404),
+    ("DELETE", "/v1/files/<sha256>"): Row(200, 404, 404),
+    ("GET", "/v1/files"): Row(200, 200, 200),
+    ("DELETE", "/v1/files"): Row(200, 200, 401),
+    ("GET", "/v1/callback-key"): Row(200, 200, 401),
+    ("GET", "/logs/summary"): Row(200, 200, 200),
+    ("GET", "/logs/verbose"): Row(200, 200, 200),
+    ("POST", "/mcp"): Row(501, 501, 501, {}),  # the SDK is switched off here
+    ("POST", f"{JOBE}/runs"): Row(200, 404, 404, {"run_spec": JOBE_RUN}, refused=403),
+    ("PUT", f"{JOBE}/files/<file>"): Row(204, 204, 204, {"file_contents": ""}, refused=403),
+    ("GET", f"{JOBE}/files/<file>"): Row(204, 404, 404, refused=403),
+    ("POST", "/api/v2/execute"): Row(200, 200, 200, PISTON),
+    ("POST", "/api/v2/piston/execute"): Row(200, 200, 200, PISTON),
+    ("POST", "/api/v2/packages"): Row(200, 200, 200, {"language": "java", "version": "*"}, refused=200),
+    ("POST", "/api/v2/piston/packages"): Row(
+        200, 200, 200, {"language": "java", "version": "*"}, refused=200
+    ),
+    ("POST", "/run_code"): Row(200, 200, 200, {"code": SOURCE, "language": "java"}),
+    ("POST", "/submissions"): Row(201, 201, 201, JUDGE0),
+    ("GET", "/submissions"): Row(200, 200, 403, query="fields=*"),
+    ("POST", "/submissions/batch"): Row(201, 201, 201, {"submissions": [JUDGE0]}),
+    ("GET", "/submissions/batch"): Row(200, 200, 200, query=f"tokens={SUBMISSION}&fields=*"),
+    ("GET", "/submissions/<token>"): Row(200, 404, 404, query="fields=*"),
+    ("DELETE", "/submissions/<token>"): Row(200, 404, 404),
+    ("POST", "/authenticate"): Row(200, 200, 200),
+    ("POST", "/authorize"): Row(200, 200, 200),
+}
+
+
+def call(gateway, token, method, path, body=None, content_type="application/json"):
+    """Return the status and body of a request; a program that it starts succeeds."""
+    headers = {"Content-Type": content_type} | ({"Authorization": f"Bearer {token}"} if token else {})
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
+    for variable, value in VARIABLES.items():
+        path = path.replace(variable, value)
+    before = len(gateway.events)
+    pending = gateway.send(method, path, data=data, headers=headers)
+    if len(gateway.events) > before and isinstance(gateway.events[-1], RequestArrived):
+        text = SECRET if token == "ann" else "other"
+        is_query = gateway.arrived().program.query is not None
+        gateway.answer(
+            Outcome(Verdict.OK, query=QueryResult(prefix=text)) if is_query else returned(text.encode())
+        )
+    response, content = gateway.result(pending)
+    return response.code, content
+
+
+@pytest.fixture(name="gateway")
+def gateway_of_ann(monkeypatch):
+    """A gateway with all interfaces, at which ann has a job, a submission, two files and a log line."""
+    monkeypatch.setitem(sys.modules, "mcp", None)
+    compat = CompatSettings(
+        interfaces=tuple(INTERFACES),
+        callback_allow=("grader.example.org",),
+        callback_tries=1,
+        callback_key_file="key",
+    )
+    gateway = Gateway(GatewaySettings(compat=compat, mcp=True, tokens_file="tokens.yml"))
+    gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
+    gateway.access.replace(TOKENS.values())
+    for level in gateway.logs.text:
+        gateway.logs.text[level] += f"a line [private] {SECRET}\n".encode()
+    for request in (
+        ("POST", "/v1/jobs", {"source": SOURCE, "label": SECRET}),
+        ("POST", "/submissions", JUDGE0 | {"stdin": SECRET}),
+        ("PUT", "/v1/files/<sha256>", SECRET.encode()),
+        ("PUT", f"{JOBE}/files/<file>", {"file_contents": "YQ=="}),
+    ):
+        assert call(gateway, "ann", *request)[0] < 300
+    gateway.access.replace([TOKENS["ann"], TOKENS["bob"]])
+    return gateway
