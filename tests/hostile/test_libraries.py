@@ -10,7 +10,7 @@ import pytest
 
 from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
-from cluster.wire.jobs import Options, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import Options, Outcome, Program, Source, Support, UnitTests, Verdict
 from tests.support.java_driver import JavaDriver
 
 JARS = Path("/usr/share/java")
@@ -139,10 +139,30 @@ def test_a_librarys_class_can_be_started(java: JavaDriver) -> None:
         assert message in outcome.message
 
 
-def test_a_submitted_class_never_replaces_that_of_a_library(java: JavaDriver) -> None:
-    sources = (USE_OF_WORDS, Source("lib/Words.java", IMPOSTOR))
-    outcome = run(java, ("words",), *sources)
-    assert outcome.runs[0].stdout.startswith(b"from the jar\n")
+@pytest.mark.parametrize("is_support", [False, True], ids=["source", "support file"])
+def test_a_programs_own_class_takes_precedence_over_that_of_a_library(java: JavaDriver, is_support) -> None:
+    own = Source("lib/Words.java", IMPOSTOR)
+    main = Source("M.java", "public class M { public String run() { return new lib.Words().say(); } }")
+    sources, support = ((main,), Support((own,))) if is_support else ((main, own), None)
+    program = Program(sources, main_class="M", options=Options(libraries=("words",)), support=support)
+    assert java.outcome(program).runs[0].value == b"impostor"
+
+
+def test_unit_tests_get_the_programs_own_pair_but_the_operators_library(java: JavaDriver) -> None:
+    if advice := install_advice():
+        pytest.skip(advice)
+    pair = Source("Pair.java", "package org.javatuples; public class Pair { public static int mine = 7; }")
+    test = Source(
+        "T.java",
+        """import org.junit.jupiter.api.*; import org.javatuples.*; class T { @Test void t() {
+        Assertions.assertEquals(7, Pair.mine);
+        Assertions.assertEquals(1, Unit.with(1).getValue0());
+        Assertions.assertEquals("from the jar", new lib.Words().say()); } }""",
+    )
+    options = Options(libraries=("javatuples", "junit5", "words"))
+    sources = (pair, Source("Words.java", IMPOSTOR), Source("M.java", "class M {}"))
+    outcome = java.outcome(Program(sources, options=options, unit_tests=UnitTests((test,))))
+    assert (outcome.verdict, outcome.left_out) == (Verdict.OK, ("Words.java",))
 
 
 def test_a_program_sees_only_the_libraries_that_it_asks_for(java: JavaDriver) -> None:

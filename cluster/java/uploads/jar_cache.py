@@ -14,7 +14,7 @@ import secrets
 import shutil
 import zipfile
 from collections import OrderedDict
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from threading import Lock
@@ -60,7 +60,12 @@ class LibraryJars:
     """The jars of one of the worker's libraries, as JVMs see them."""
 
     paths: tuple[str, ...]
-    has_junit: bool
+    packages: frozenset[str]
+
+    @property
+    def has_junit(self) -> bool:
+        """Whether the library is a part of JUnit."""
+        return any(f"{package}.".startswith(("org.junit.", "junit.")) for package in self.packages)
 
 
 class JarCache:
@@ -201,7 +206,7 @@ class JarCache:
                 raise FileNotFoundError(f"no library {name}")
             jars = sorted((self._libraries / name).iterdir())
             paths = (f"{self._inside_libraries or self._libraries}/{name}/{jar.name}" for jar in jars)
-            self._library_jars[name] = LibraryJars(tuple(paths), any(map(_has_junit, jars)))
+            self._library_jars[name] = LibraryJars(tuple(paths), frozenset(_list_packages(jars)))
         return self._library_jars[name]
 
     def close(self) -> None:
@@ -212,9 +217,11 @@ class JarCache:
             self._descriptor = -1
 
 
-def _has_junit(jar: Path) -> bool:
-    with zipfile.ZipFile(jar) as archive:
-        return any(name.startswith(("org/junit/", "junit/")) for name in archive.namelist())
+def _list_packages(jars: Iterable[Path]) -> Iterator[str]:
+    for jar in jars:
+        with zipfile.ZipFile(jar) as archive:
+            classes = (name for name in archive.namelist() if name.endswith(".class") and "/" in name)
+            yield from (name.rpartition("/")[0].replace("/", ".") for name in classes)
 
 
 def _remove_abandoned(directory: Path) -> None:

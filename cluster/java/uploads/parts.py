@@ -15,7 +15,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.api.jars import InvalidJar
 from cluster.java.execution.job_run import JobRun
-from cluster.java.uploads.class_path import ClassPath
+from cluster.java.uploads.class_path import ClassPath, needs_linking
 from cluster.java.uploads.store import UploadStore
 from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, TestCase, Verdict
 
@@ -100,7 +100,7 @@ def with_uploads(
     program = work.program
     outcome: Outcome
     if not program.uploads:
-        outcome = yield perform(work)
+        outcome = yield _perform_linked(work, Parts(work, store, {}), perform)
         return outcome
     sent: dict[str, bytes] = {}
     if program.contents:
@@ -116,13 +116,16 @@ def with_uploads(
         if work.cancelled:
             return Outcome(Verdict.CANCELLED, "cancelled")
         work.program = msgspec.structs.replace(program, files=files)
-        has_jars = any(part.jar for part in program.uploads)
-        outcome = yield _perform_with_jars(work, parts, perform) if has_jars else perform(work)
+        outcome = yield _perform_linked(work, parts, perform)
     except Missing as error:  # it was damaged on disk
         return _lacking(error.args)
     finally:
         store.release(needed)
     return outcome
+
+
+def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> Deferred[Outcome]:
+    return _perform_with_jars(work, parts, perform) if needs_linking(work.program) else perform(work)
 
 
 @inlineCallbacks
