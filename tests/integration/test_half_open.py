@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from cluster.java.sandbox.syscalls import pidfd_open
 from tests.integration.live import Live, eventually, live_cluster
 
 pytestmark = [
@@ -43,7 +44,7 @@ def _forget_one(pid: int) -> None:
         for state, port, name in every
         if (state, port in ports) == (ESTABLISHED, True) and name in own
     ]
-    process = os.pidfd_open(pid)
+    process = pidfd_open(pid)
     copy = ctypes.CDLL(None, use_errno=True).syscall(SYS_PIDFD_GETFD, process, came[0], 0)
     os.close(process)
     assert copy >= 0, os.strerror(ctypes.get_errno())

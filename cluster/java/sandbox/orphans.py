@@ -16,6 +16,8 @@ import signal
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
+from cluster.java.sandbox.syscalls import pidfd_open, pidfd_send_signal
+
 _NAME = b"bwrap\n"
 """Name of the child in `/proc` until it executes its command, which is after its process id was reported."""
 
@@ -54,10 +56,10 @@ def _end(process: Path, unwanted: Callable[[Path], bool]) -> bool:
     with contextlib.suppress(OSError):
         if not _is_in_setup(process):
             return False
-        pidfd = os.pidfd_open(int(process.name))
+        pidfd = pidfd_open(int(process.name))
         try:
             if _is_in_setup(process) and unwanted(process):
-                signal.pidfd_send_signal(pidfd, signal.SIGKILL)
+                pidfd_send_signal(pidfd, signal.SIGKILL)
                 return True
         finally:
             os.close(pidfd)

@@ -60,6 +60,7 @@ from cluster.java.sandbox.rlimits import (
     may_bound_others,
     may_renice_others,
 )
+from cluster.java.sandbox.syscalls import memfd_create
 from cluster.java.vm.flags import KernelLimits
 
 STDIN, STDOUT, STDERR, CONTROL, CHANNEL, INFO = range(6)
@@ -446,7 +447,7 @@ def _terminal_signals_blocked() -> Iterator[None]:
 
 
 def _memory_file(data: bytes) -> int:
-    descriptor = os.memfd_create("sandbox")
+    descriptor = memfd_create("sandbox")
     os.write(descriptor, data)
     os.lseek(descriptor, 0, os.SEEK_SET)
     return descriptor

@@ -29,6 +29,7 @@ from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.sandbox.orphans import end_holders
 from cluster.java.sandbox.rlimits import bound, lower
 from cluster.java.sandbox.sandbox import INFO
+from cluster.java.sandbox.syscalls import pidfd_open, pidfd_send_signal
 from cluster.java.vm.flags import JVM_THREADS
 
 FILE_BYTES = 1536
@@ -230,7 +231,7 @@ class Jvm(ProcessProtocol):
     def _set_pid(self, pid: int) -> None:
         self.pid = pid
         try:
-            self._pidfd = os.pidfd_open(pid)
+            self._pidfd = pidfd_open(pid)
         except OSError:
             self._pidfd = -1
         if self._doomed:
@@ -327,7 +328,7 @@ class Jvm(ProcessProtocol):
         """Send a signal to the JVM, if it is there."""
         with contextlib.suppress(ProcessLookupError):
             if self._pidfd >= 0:
-                signal.pidfd_send_signal(self._pidfd, number)
+                pidfd_send_signal(self._pidfd, number)
             elif self.pid and self.alive:
                 os.kill(self.pid, number)
 
@@ -358,7 +359,7 @@ class Jvm(ProcessProtocol):
             return
         try:
             if self._pidfd >= 0:
-                signal.pidfd_send_signal(self._pidfd, signal.SIGKILL)
+                pidfd_send_signal(self._pidfd, signal.SIGKILL)
             elif self.pid and self.confined:  # there was no free descriptor for a pidfd
                 os.kill(self.pid, signal.SIGKILL)
             elif not self.confined:

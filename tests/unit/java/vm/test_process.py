@@ -245,7 +245,7 @@ def test_a_jvm_of_which_no_descriptor_could_be_had_is_killed_too(monkeypatch: py
     def none_left(_pid: int) -> int:
         raise OSError(24, "Too many open files")
 
-    monkeypatch.setattr(os, "pidfd_open", none_left)
+    monkeypatch.setattr(os, "pidfd_open", none_left, raising=False)
     jvm = Jvm(confined=True)
     jvm.transport = pipes = _Pipes()
     with subprocess.Popen(["sleep", "60"]) as child:
