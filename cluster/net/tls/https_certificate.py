@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any, cast
 
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
-from OpenSSL import SSL, crypto
+from OpenSSL import SSL
 
 from twisted.internet.ssl import CertificateOptions, TLSVersion
 
@@ -93,9 +94,10 @@ def _load(certificate_file: Path, key_file: Path) -> tuple[CertificateOptions, x
         )
     try:
         options = CertificateOptions(
-            privateKey=crypto.PKey.from_cryptography_key(key),
-            certificate=crypto.X509.from_cryptography(leaf),
-            extraCertChain=[crypto.X509.from_cryptography(each) for each in intermediates],
+            # Twisted only hands these to pyOpenSSL, which has deprecated the types that Twisted declares.
+            privateKey=cast(Any, key),
+            certificate=cast(Any, leaf),
+            extraCertChain=cast(Any, intermediates),
             raiseMinimumTo=TLSVersion.TLSv1_2,
             acceptableProtocols=[b"http/1.1"],  # without any, Twisted fails every client that uses ALPN
         )

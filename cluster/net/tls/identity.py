@@ -6,7 +6,7 @@ A certificate names a node by a URI, `javacluster://CLUSTER/ROLE/ID`; host names
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
 import attrs
@@ -106,8 +106,9 @@ def contexts(files: TlsFiles) -> CertificateOptions:
     from twisted.internet import ssl
 
     return ssl.CertificateOptions(
-        privateKey=crypto.PKey.from_cryptography_key(key),
-        certificate=crypto.X509.from_cryptography(certificate),
+        # Twisted only hands these to pyOpenSSL, which has deprecated the types that Twisted declares.
+        privateKey=cast(Any, key),
+        certificate=cast(Any, certificate),
         trustRoot=ssl.trustRootFromCertificates([ssl.Certificate(crypto.X509.from_cryptography(authority))]),
         raiseMinimumTo=ssl.TLSVersion.TLSv1_3,
     )
