@@ -15,6 +15,7 @@ import gc
 import importlib
 import importlib.util
 import os
+import sys
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -103,9 +104,9 @@ class Commands(click.Group):
         for title, names in HELP_SECTIONS.items():
             commands = filter(None, (self.get_command(ctx, name) for name in names))
             with formatter.section(title):
-                limit = formatter.width - 6 - width  # as click's own list
+                # Without a limit, a summary is wrapped in a narrow terminal instead of cut off.
                 formatter.write_dl(
-                    [(f"{each.name:{width}}", each.get_short_help_str(limit)) for each in commands]
+                    [(f"{each.name:{width}}", each.get_short_help_str(sys.maxsize)) for each in commands]
                 )
 
     def main(self, *args: Any, **kwargs: Any) -> Any:

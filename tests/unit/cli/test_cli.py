@@ -680,6 +680,15 @@ def test_every_command_has_one_line_of_help() -> None:
         assert _ran(name, "--help").exit_code == 0
 
 
+@pytest.mark.parametrize("width", [50, 80])
+def test_help_shows_every_summary_in_full(width: int) -> None:
+    context = click.Context(main, terminal_width=width)
+    shown = "".join(main.get_help(context).split())
+    assert "..." not in shown.partition("Options:")[2]
+    for name in main.list_commands(context):
+        assert name + "".join(main.get_command(context, name).get_short_help_str(200).split()) in shown
+
+
 def test_every_command_of_a_module_is_offered() -> None:
     for module, names in LAZY_COMMANDS.items():
         assert {command.name for command in importlib.import_module(module).COMMANDS} == set(names)
