@@ -32,8 +32,12 @@ def test_a_step_within_a_step_is_reported_and_the_outer_one_again_afterwards() -
 
 
 def test_work_that_nobody_follows_reports_nothing_and_goes_on() -> None:
+    """The receiver of earlier work must not stay behind."""
+    reports: list[tuple[str, str]] = []
+    reporting(lambda *report: reports.append(report), "earlier", lambda: None)
     with step("unseen"):
         next_part()
+    assert reports == [("earlier", "")]
 
 
 def test_a_node_says_that_it_waits_for_another_one_and_then_what_it_makes(tmp_path: Path) -> None:
