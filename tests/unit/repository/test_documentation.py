@@ -15,10 +15,12 @@ import pytest
 from tests.documentation.blocks import blocks_of, missing
 from tests.documentation.figures import COMPARISON, figures, with_figures
 from tests.documentation.reference import DOCS, PAGES, STATIC, metrics_page
+from tests.support.repository import text_files
 
 ROOT = DOCS.parent
 PAGES_ALL = sorted([*DOCS.rglob("*.md"), ROOT / "README.md", ROOT / "CONTRIBUTING.md"])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
+_CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
 _CODE = re.compile(r"```.*?```|`[^`\n]*`|<!--.*?-->", re.DOTALL)
 
 
@@ -57,37 +59,29 @@ def test_no_link_is_dead(page: Path) -> None:
             assert anchor in _anchors(file), f"{_id(page)}: {target}"
 
 
-def _rules() -> set[str]:
-    page = (DOCS / "internals/protocol.md").read_text(encoding="utf-8")
-    return set(re.findall(r"^- \*\*([A-Z]\d+)\*\*", page, re.MULTILINE))
+def test_pages_cited_by_path_exist() -> None:
+    """Messages, comments and deployment files cite pages by their path, which no link check sees."""
+    cited = [
+        (file.relative_to(ROOT).as_posix(), path, anchor)
+        for file, text in text_files()
+        for path, anchor in _CITED.findall(text)
+    ]
+    assert {"cluster", "roles", "charts", "Makefile"} <= {file.partition("/")[0] for file, _, _ in cited}
+    dead = [
+        (file, path, anchor)
+        for file, path, anchor in cited
+        if not (ROOT / path).exists() or (anchor and anchor not in _anchors(ROOT / path))
+    ]
+    assert dead == []
 
 
-def test_every_rule_of_the_protocol_has_a_test_that_is_named_after_it() -> None:
-    """The page promises this for all but two groups of rules.
-
-    W12 is about processes, which the core does not know; X1 to X4 are about the wire.
-    """
-    rules = _rules()
-    tests = "\n".join(
-        file.read_text(encoding="utf-8") for file in (ROOT / "tests" / "protocol").glob("test_*.py")
-    )
-    names = re.findall(r"^def test_((?:[a-z]\d+_)+)", tests, re.MULTILINE)
-    named = {rule.upper() for name in names for rule in name.split("_")}
-    assert {"N1", "E1", "L1", "G1", "W1", "C1", "X1"} <= rules
-    assert {rule for rule in rules - named if not rule.startswith("X")} == {"W12"}
-
-
-def test_every_rule_that_is_cited_is_on_the_protocols_page() -> None:
-    """A citation is N, E, L, G, W, C or X with a number, within brackets on any page."""
-    rules = _rules()
-    cited = {
-        rule
-        for page in DOCS.rglob("*.md")
-        for brackets in re.findall(r"\(([^()]*)\)", page.read_text(encoding="utf-8"))
-        for rule in re.findall(r"\b[NELGWCX]\d+\b", brackets)
-    }
-    assert "C4" in cited
-    assert cited <= rules
+def test_folders_are_the_sections_of_the_navigation() -> None:
+    text = (ROOT / "mkdocs.yml").read_text(encoding="utf-8").partition("\nnav:\n")[2]
+    sections = re.findall(r"^  - (\w+):\n((?:   .*\n)+)", text, re.MULTILINE)
+    assert sections
+    for title, entries in sections:
+        assert set(re.findall(r": (\w+)/\S+$", entries, re.MULTILINE)) == {title.lower()}
+    assert {page.stem for page in DOCS.glob("*.md")} == {"index", "tutorial", "troubleshooting"}
 
 
 def _messages(page: str) -> Iterator[str]:

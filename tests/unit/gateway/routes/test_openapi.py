@@ -11,6 +11,7 @@ import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
+from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.logs import LINES_MAX
 from tests.documentation.reference import DOCS
 from tests.support.fake_gateway import Gateway, a_view
@@ -78,6 +79,13 @@ def test_every_endpoint_is_explained() -> None:
     for _method, path in operations(described(a_gateway())):
         written = path.replace("{job}", "ID").replace("{name}", "").replace("{sha256}", "SHA256")
         assert f"`{written}`" in text or f" {written}`" in text, path
+
+
+def test_cited_pages_exist() -> None:
+    """The paths of the drop-in interfaces' pages are computed, so no search of the source finds them."""
+    cited = set(re.findall(r"docs/([\w/-]+\.md)", json.dumps(described(a_gateway(*INTERFACES)))))
+    assert {f"use/drop-in/{name}.md" for name in INTERFACES} <= cited
+    assert [page for page in cited if not (DOCS / page).is_file()] == []
 
 
 def test_a_token_is_described_where_one_is_needed_and_nowhere_else() -> None:
