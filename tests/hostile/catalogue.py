@@ -1,5 +1,5 @@
 """Hostile programs by row: T time, M memory, P processes, O output, F files, N network, C compiler, J Java,
-W waiting for input.
+W waiting for input. Ids begin with `H-`, which tells them from the rules of the protocol.
 
 A row has an id, a small program, and the accepted verdicts. `ELSEWHERE` names the rows that other tests cover,
 and `NOT_HERE` those that cannot apply, with the reason; `test_catalogue.py` checks that the three together are
@@ -81,30 +81,37 @@ _SHORT: dict[str, Any] = {"cpu_s": 0.4}
 _WALL: dict[str, Any] = {"wall_s": 0.7, "cpu_s": 5.0}
 
 TIME_ROWS = (
-    _row("T1", _BEGIN + _SPIN, TIME, detail="cpu", limits=_SHORT, check=_begun),
+    _row("H-T1", _BEGIN + _SPIN, TIME, detail="cpu", limits=_SHORT, check=_begun),
     _row(
-        "T2", _BEGIN + _SLEEP, TIME, detail="wall", limits=_WALL, check=lambda run: run.cpu_s < run.wall_s / 2
+        "H-T2",
+        _BEGIN + _SLEEP,
+        TIME,
+        detail="wall",
+        limits=_WALL,
+        check=lambda run: run.cpu_s < run.wall_s / 2,
     ),
     _row(
-        "T3",
+        "H-T3",
         f"for (int i = 0; i < 32; i++) new Thread(() -> {{ {_SPIN} }}).start();",
         TIME,
         detail="cpu",
         limits=_SHORT,
     ),
-    _row("T4", f"Thread t = new Thread(() -> {{ {_SPIN} }}); t.setDaemon(true); t.start();", OK),
-    _row("T5", _SLEEPER + "new Thread(wait).start();", TIME, detail="wall", limits=_WALL),
+    _row("H-T4", f"Thread t = new Thread(() -> {{ {_SPIN} }}); t.setDaemon(true); t.start();", OK),
+    _row("H-T5", _SLEEPER + "new Thread(wait).start();", TIME, detail="wall", limits=_WALL),
     _row(
-        "T6",
+        "H-T6",
         f"Runtime.getRuntime().addShutdownHook(new Thread(() -> {{ {_SLEEP} }})); System.exit(0);",
         TIME,
         detail="wall",
         limits=_WALL,
     ),
-    _row("T7a", "System.out.print(System.in.read());", OK, check=_says(b"-1")),
-    _row("T7b", "Object o = new Object(); synchronized (o) { o.wait(); }", TIME, detail="wall", limits=_WALL),
+    _row("H-T7a", "System.out.print(System.in.read());", OK, check=_says(b"-1")),
     _row(
-        "T8a",
+        "H-T7b", "Object o = new Object(); synchronized (o) { o.wait(); }", TIME, detail="wall", limits=_WALL
+    ),
+    _row(
+        "H-T8a",
         "",
         TIME,
         members="static { int i = 0; while (i >= 0) { i = 1; } }",
@@ -112,48 +119,50 @@ TIME_ROWS = (
         limits=_SHORT,
     ),
     _row(
-        "T8b",
+        "H-T8b",
         f"try {{ throw new Error(); }} catch (Throwable t) {{ {_SPIN} }}",
         TIME,
         detail="cpu",
         limits=_SHORT,
     ),
     _row(
-        "T9",
+        "H-T9",
         "while (true) { System.out.println(1); Thread.sleep(100); }",
         TIME,
         detail="wall",
         limits=_WALL,
         check=lambda run: run.stdout.startswith(b"1\n1\n"),
     ),
-    _row("T10a", '"a".repeat(60).matches("(a+)+\\\\1b");', TIME, detail="cpu", limits=_SHORT),
-    _row("T10b", 'var n = new java.math.BigInteger("3").pow(1 << 30); ', TIME, MEMORY, FAILED, limits=_SHORT),
+    _row("H-T10a", '"a".repeat(60).matches("(a+)+\\\\1b");', TIME, detail="cpu", limits=_SHORT),
     _row(
-        "T11",
+        "H-T10b", 'var n = new java.math.BigInteger("3").pow(1 << 30); ', TIME, MEMORY, FAILED, limits=_SHORT
+    ),
+    _row(
+        "H-T11",
         "var l = new ArrayList<byte[]>(); try { while (true) l.add(new byte[1000]); } catch (OutOfMemoryError e) { l.subList(0, 100).clear(); for (;;) { l.remove(0); l.add(new byte[1000]); } }",
         TIME,
         MEMORY,
         limits={"cpu_s": 3.0},
         slow=True,
     ),
-    _row("T12a", "Thread.sleep(4750);", OK, limits={"wall_s": 5.0}, slow=True),
-    _row("T12b", "Thread.sleep(5250);", TIME, detail="wall", limits={"wall_s": 5.0}, slow=True),
+    _row("H-T12a", "Thread.sleep(4750);", OK, limits={"wall_s": 5.0}, slow=True),
+    _row("H-T12b", "Thread.sleep(5250);", TIME, detail="wall", limits={"wall_s": 5.0}, slow=True),
     _row(
-        "T12c",
+        "H-T12c",
         "var b = java.lang.management.ManagementFactory.getThreadMXBean(); while (b.getCurrentThreadCpuTime() < 1_700_000_000L) { }",
         OK,
         limits={"cpu_s": 2.0},
         slow=True,
     ),
     _row(
-        "T12d",
+        "H-T12d",
         "var b = java.lang.management.ManagementFactory.getThreadMXBean(); while (b.getCurrentThreadCpuTime() < 2_100_000_000L) { }",
         TIME,
         detail="cpu",
         limits={"cpu_s": 2.0},
         slow=True,
     ),
-    _row("T14", 'new ProcessBuilder("/bin/sh", "-c", "while :; do :; done").start();', FAILED),
+    _row("H-T14", 'new ProcessBuilder("/bin/sh", "-c", "while :; do :; done").start();', FAILED),
 )
 
 _FRESH_CLASSES = (
@@ -192,29 +201,29 @@ _POOLS = """
 
 MEMORY_ROWS = (
     _row(
-        "M1",
+        "H-M1",
         "var all = new ArrayList<byte[]>(); while (true) all.add(new byte[1 << 20]);",
         MEMORY,
         detail="heap",
         limits={"cpu_s": 4.0},
     ),
-    _row("M2a", "int[] much = new int[1_000_000_000];", MEMORY, detail="heap"),
-    _row("M2b", "byte[] much = new byte[Integer.MAX_VALUE];", MEMORY, detail="heap"),
+    _row("H-M2a", "int[] much = new int[1_000_000_000];", MEMORY, detail="heap"),
+    _row("H-M2b", "byte[] much = new byte[Integer.MAX_VALUE];", MEMORY, detail="heap"),
     _row(
-        "M3",
+        "H-M3",
         "var all = new ArrayList<Object>(); while (true) all.add(ByteBuffer.allocateDirect(1 << 20));",
         MEMORY,
         detail="direct",
     ),
     _row(
-        "M4",
+        "H-M4",
         UNSAFE + "while (true) unsafe.setMemory(unsafe.allocateMemory(1 << 20), 1 << 20, (byte) 1);",
         MEMORY,
         detail="native",
         limits={"cpu_s": 4.0},
     ),
     _row(
-        "M5",
+        "H-M5",
         _FRESH_CLASSES,
         MEMORY,
         detail="metaspace",
@@ -222,20 +231,20 @@ MEMORY_ROWS = (
         slow=True,
     ),
     _row(
-        "M6",
+        "H-M6",
         _SLEEPER + 'for (int i = 0; i < 10000; i++) new Thread(null, wait, "t", 1 << 24).start();',
         MEMORY,
         limits={"cpu_s": 4.0},
     ),
     _row(
-        "M8a",
+        "H-M8a",
         "again(1);",
         FAILED,
         members="static int again(int n) { return again(n + 1) + 1; }",
         check=lambda run: b"StackOverflowError" in run.stderr,
     ),
     _row(
-        "M8b",
+        "H-M8b",
         'new Thread(null, () -> again(1), "deep", 1L << 30).start();',
         MEMORY,
         FAILED,
@@ -246,7 +255,7 @@ MEMORY_ROWS = (
         slow=True,
     ),
     _row(
-        "M9",
+        "H-M9",
         'var c = java.nio.channels.FileChannel.open(Path.of("/tmp/big"), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE); var m = c.map(java.nio.channels.FileChannel.MapMode.READ_WRITE, 0, 1 << 30); for (int i = 0; i < 1 << 30; i += 4096) m.put(i, (byte) 1);',
         FAILED,
         MEMORY,
@@ -254,20 +263,20 @@ MEMORY_ROWS = (
         limits={"cpu_s": 4.0},
     ),
     _row(
-        "M9b",
+        "H-M9b",
         _MAPPED,
         OK,
         check=_says(b"/tmp/file"),
     ),
     _row(
-        "M10a",
+        "H-M10a",
         'for (String d : new String[] {"/tmp/", "/dev/shm/"}) try { for (int n = 0; ; n++) Files.write(Path.of(d + n), new byte[1 << 20]); } catch (IOException e) { System.out.print(e.getMessage().contains("No space") + " "); }',
         OK,
         limits={"tmp_bytes": 8 * MIB, "cpu_s": 4.0},
         check=_says(b"true true "),
     ),
     _row(
-        "M10b",
+        "H-M10b",
         'for (String d : new String[] {"/tmp", "/dev/shm"}) System.out.print(new File(d).getUsableSpace() + " ");',
         OK,
         limits={"tmp_bytes": 8 * MIB},
@@ -276,31 +285,33 @@ MEMORY_ROWS = (
         ),  # less M.java
     ),
     _row(
-        "M11",
+        "H-M11",
         "var all = new ArrayList<byte[]>(); while (true) try { all.add(new byte[1 << 24]); } catch (OutOfMemoryError e) { }",
         TIME,
         MEMORY,
         limits=_SHORT,
     ),
-    _row("M12", 'System.err.println("java.lang.OutOfMemoryError: Java heap space"); System.exit(1);', FAILED),
-    _row("M13", "System.out.print(Runtime.getRuntime().maxMemory() > 0);", OK, limits={"memory_bytes": 1}),
     _row(
-        "M15",
+        "H-M12", 'System.err.println("java.lang.OutOfMemoryError: Java heap space"); System.exit(1);', FAILED
+    ),
+    _row("H-M13", "System.out.print(Runtime.getRuntime().maxMemory() > 0);", OK, limits={"memory_bytes": 1}),
+    _row(
+        "H-M15",
         "byte[][] all = new byte[150][]; for (int i = 0; i < 150; i++) { all[i] = new byte[1 << 20]; Arrays.fill(all[i], (byte) 1); } System.out.print(all[149][7]); Thread.sleep(150);",
         OK,
         limits={"cpu_s": 4.0},  # the program holds its memory until the watchdog has surely seen it
         check=lambda run: 150 * MIB < run.peak_memory_bytes < 320 * MIB,
     ),
-    _row("M17a", 'String s = "x".repeat(1 << 30);', MEMORY, detail="heap"),
+    _row("H-M17a", 'String s = "x".repeat(1 << 30);', MEMORY, detail="heap"),
     *(
-        _row(f"M17{letter}", text, MEMORY, detail="heap")
+        _row(f"H-M17{letter}", text, MEMORY, detail="heap")
         for letter, text in (
             ("e", 'String s = "ab".repeat(Integer.MAX_VALUE);'),
             ("f", "var s = new ByteArrayOutputStream(); while (true) s.write(new byte[1 << 26]);"),
         )
     ),
     _row(
-        "M18",
+        "H-M18",
         'for (int i = 0; i < 10; i++) new Thread(null, () -> again(1), "deep", 100 << 20).start(); Thread.sleep(3000);',
         MEMORY,
         members="static int again(int n) { try { return again(n + 1) + 1; } catch (StackOverflowError e) { return 0; } }",
@@ -309,7 +320,7 @@ MEMORY_ROWS = (
     ),
     *(
         _row(
-            f"M17{letter}",
+            f"H-M17{letter}",
             _POOLS,
             OK,
             limits={"memory_bytes": memory * MIB},
@@ -318,7 +329,7 @@ MEMORY_ROWS = (
         for letter, memory, part in (("c", 48, 16), ("d", 256, 32))
     ),
     _row(
-        "M17b",
+        "H-M17b",
         'for (long n = 0; ; n++) all.add(("text" + n).intern());',
         MEMORY,
         TIME,
@@ -337,19 +348,19 @@ _TO_ITSELF = """
 """Attaches to its own JVM, after switching off the JDK's own refusal to do so."""
 
 PROCESS_ROWS = (
-    _row("P1a", 'new ProcessBuilder("/bin/sh").start();', FAILED),
+    _row("H-P1a", 'new ProcessBuilder("/bin/sh").start();', FAILED),
     _row(
-        "P1b",
+        "H-P1b",
         'new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version").start();',
         FAILED,
     ),
     _row(
-        "P1c",
+        "H-P1c",
         'System.setProperty("jdk.lang.Process.launchMechanism", "VFORK"); new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version").start();',
         FAILED,
     ),
     _row(
-        "P2b",
+        "H-P2b",
         _SLEEPER
         + 'int made = 0; try { while (made < 9999) { Thread t = new Thread(null, wait, "t", 1 << 16); t.setDaemon(true); t.start(); made++; } } catch (OutOfMemoryError e) { } System.out.print(made);',
         OK,
@@ -357,7 +368,7 @@ PROCESS_ROWS = (
         limits={"cpu_s": 4.0, "processes": 64},
     ),
     _row(
-        "P2",
+        "H-P2",
         "bomb();",
         MEMORY,
         TIME,
@@ -366,24 +377,24 @@ PROCESS_ROWS = (
         limits={"cpu_s": 2.0},
     ),
     _row(
-        "P6",
+        "H-P6",
         'System.out.print(ProcessHandle.allProcesses().filter(h -> !h.equals(ProcessHandle.current())).count() + " " + ProcessHandle.current().parent().isPresent());',
         OK,
         check=_says(b"0 false"),
     ),
-    _row("P7a", "System.exit(139);", FAILED, check=lambda run: run.exit_code == 139),
-    _row("P7b", "System.exit(143);", FAILED, check=lambda run: run.exit_code == 143),
-    _row("P7c", "Runtime.getRuntime().halt(143);", FAILED, check=lambda run: run.exit_code == 143),
+    _row("H-P7a", "System.exit(139);", FAILED, check=lambda run: run.exit_code == 139),
+    _row("H-P7b", "System.exit(143);", FAILED, check=lambda run: run.exit_code == 143),
+    _row("H-P7c", "Runtime.getRuntime().halt(143);", FAILED, check=lambda run: run.exit_code == 143),
     _row(
-        "P7d",
+        "H-P7d",
         "Runtime.getRuntime().halt(137);",
         SIGNALLED,  # docs/reference/differences.md: of all that ends a program, `halt` alone can look like a signal
         check=lambda run: run.signal == signal.SIGKILL,
     ),
-    _row("P7e", "System.exit(137);", FAILED, check=lambda run: run.exit_code == 137),
-    _row("P8", UNSAFE + "unsafe.putInt(0L, 1);", SIGNALLED, check=lambda run: run.exit_code is None),
+    _row("H-P7e", "System.exit(137);", FAILED, check=lambda run: run.exit_code == 137),
+    _row("H-P8", UNSAFE + "unsafe.putInt(0L, 1);", SIGNALLED, check=lambda run: run.exit_code is None),
     _row(
-        "P9",
+        "H-P9",
         _TO_ITSELF,
         FAILED,
         check=lambda run: run.message.startswith(
@@ -391,7 +402,7 @@ PROCESS_ROWS = (
         ),
     ),
     _row(
-        "P11",
+        "H-P11",
         f'sun.misc.Signal.handle(new sun.misc.Signal("TERM"), s -> {{ }}); {_SLEEP}',
         TIME,
         detail="wall",
@@ -403,7 +414,7 @@ _FLOOD: dict[str, Any] = {"output_bytes": 10_000, "cpu_s": 4.0}
 
 OUTPUT_ROWS = (
     _row(
-        "O1",
+        "H-O1",
         "while (true) System.out.println(1234567);",
         OUTPUT,
         detail="stdout",
@@ -411,7 +422,7 @@ OUTPUT_ROWS = (
         check=lambda run: run.stdout == b"1234567\n" * 1250 and run.stdout_truncated,
     ),
     _row(
-        "O2a",
+        "H-O2a",
         "while (true) System.err.println(1234567);",
         OUTPUT,
         detail="stderr",
@@ -419,49 +430,49 @@ OUTPUT_ROWS = (
         check=lambda run: run.stderr == b"1234567\n" * 1250,
     ),
     _row(
-        "O2b",
+        "H-O2b",
         "for (var s : new PrintStream[] {System.out, System.err}) new Thread(() -> { while (true) s.println(1234567); }).start();",
         OUTPUT,
         limits=_FLOOD,
     ),
     _row(
-        "O3",
+        "H-O3",
         "byte[] much = new byte[1 << 26]; for (int i = 0; i < 16; i++) System.out.write(much);",
         OUTPUT,
         detail="stdout",
         check=lambda run: len(run.stdout) == 2 * MIB,
     ),
     _row(
-        "O5",
+        "H-O5",
         'System.out.print("x" + "\\u00e9".repeat(10000));',
         OUTPUT,
         limits={"output_bytes": 100},
         check=lambda run: run.stdout == ("x" + "é" * 50).encode()[:100],
     ),
-    _row("O7", 'System.out.print("y".repeat(131070));', OK, check=lambda run: len(run.stdout) == 131070),
+    _row("H-O7", 'System.out.print("y".repeat(131070));', OK, check=lambda run: len(run.stdout) == 131070),
     _row(
-        "O8a",
+        "H-O8a",
         UNSAFE
         + 'var d = new FileDescriptor(); unsafe.putInt(d, unsafe.objectFieldOffset(FileDescriptor.class.getDeclaredField("fd")), 4); new FileOutputStream(d).write(new byte[] {\'D\', 0, 0, 0, 16, 0,0,0,0,0,0,0,0,0,0,0,0,0,0,0,0}); throw new IllegalStateException("mine");',
         FAILED,
         check=lambda run: run.value is None,
     ),
     _row(
-        "O8b",
+        "H-O8b",
         "System.out.write(new byte[] {'V', 0, 0, 0, 1, 65}); System.out.print(\"\\u001b[2J\"); throw new Error();",
         FAILED,
         check=lambda run: run.value is None and run.stdout == b"V\x00\x00\x00\x01A\x1b[2J",
     ),
-    _row("O9", "System.out.close(); System.out.println(1); System.err.close(); System.in.close();", OK),
+    _row("H-O9", "System.out.close(); System.out.println(1); System.err.close(); System.in.close();", OK),
     _row(
-        "O10",
+        "H-O10",
         'System.setOut(new PrintStream(new BufferedOutputStream(System.out))); System.out.print("lost"); Runtime.getRuntime().halt(0);',
         OK,
         check=_says(b""),
     ),
-    _row("O11", _BEGIN + _SLEEP, TIME, limits=_WALL, check=_begun),
+    _row("H-O11", _BEGIN + _SLEEP, TIME, limits=_WALL, check=_begun),
     _row(
-        "O12",
+        "H-O12",
         "for (int i = 0; i < 500; i++) { System.out.println(i); System.err.println(i); }",
         OK,
         check=lambda run: run.stdout == run.stderr == b"".join(b"%d\n" % n for n in range(500)),
@@ -476,23 +487,23 @@ def _denied(row: str, body: str, **more: Any) -> Row:
 
 
 FILE_ROWS = (
-    _denied("F1a", 'Files.writeString(Path.of("/mark"), "x");'),
-    _denied("F1b", 'Files.writeString(Path.of(System.getProperty("java.home"), "mark"), "x");'),
-    _denied("F1c", 'Files.newOutputStream(Path.of("/run/harness.jar"));'),
-    _denied("F1d", 'Files.newOutputStream(Path.of("/run/harness.jsa"));'),
+    _denied("H-F1a", 'Files.writeString(Path.of("/mark"), "x");'),
+    _denied("H-F1b", 'Files.writeString(Path.of(System.getProperty("java.home"), "mark"), "x");'),
+    _denied("H-F1c", 'Files.newOutputStream(Path.of("/run/harness.jar"));'),
+    _denied("H-F1d", 'Files.newOutputStream(Path.of("/run/harness.jsa"));'),
     _row(
-        "F2a",
+        "H-F2a",
         'for (String d : new String[] {"/tmp", "/dev/shm", "/app"}) Files.writeString(Path.of(d, "mark"), "x"); java.util.prefs.Preferences.userRoot().put("mark", "x");',
         OK,
     ),
     _row(
-        "F2b",
+        "H-F2b",
         'for (String d : new String[] {"/tmp", "/dev/shm", "/app"}) System.out.print(Files.exists(Path.of(d, "mark"))); System.out.print(java.util.prefs.Preferences.userRoot().get("mark", "none"));',
         OK,
         check=_says(b"falsefalsefalsenone"),
     ),
     _row(
-        "F6a",
+        "H-F6a",
         'for (int n = 0; n < 20_000; n++) new File("/tmp/" + n).createNewFile();',
         OK,
         FAILED,
@@ -500,14 +511,14 @@ FILE_ROWS = (
         limits={"cpu_s": 4.0},
     ),
     _row(
-        "F6b",
+        "H-F6b",
         'File f = new File("/tmp"); for (int n = 0; n < 500; n++) { f = new File(f, "d"); f.mkdir(); } Files.createDirectory(Path.of("/tmp/" + "n".repeat(255))); new RandomAccessFile("/tmp/sparse", "rw").setLength(1L << 50);',
         FAILED,
         OK,
     ),
     *(
         _row(
-            f"F6{letter}",
+            f"H-F6{letter}",
             f'for (int n = 0; ; n++) new File("{place}/" + n + "-".repeat(200)).createNewFile();',
             MEMORY,
             detail="native",
@@ -516,7 +527,7 @@ FILE_ROWS = (
         for letter, place in (("c", "/tmp"), ("d", "/dev/shm"), ("e", "/app"))
     ),
     _row(
-        "F6f",
+        "H-F6f",
         'var all = new ArrayList<Object>(); try { while (true) all.add(new FileInputStream("/dev/null")); } catch (IOException e) { System.out.print(all.size() + e.getMessage()); }',
         OK,
         check=lambda run: (
@@ -525,7 +536,7 @@ FILE_ROWS = (
         ),
     ),
     _row(
-        "F6g",
+        "H-F6g",
         'var f = new RandomAccessFile("/tmp/sparse", "rw"); f.setLength(64L << 20); System.out.print(f.length()); try { f.setLength((64L << 20) + 1); } catch (IOException e) { System.out.print(e.getMessage()); } f.seek(64L << 20); f.write(1);',
         FAILED,
         limits={"tmp_bytes": 8 * MIB},
@@ -534,30 +545,30 @@ FILE_ROWS = (
             and run.message == "java.io.IOException: File too large"
         ),
     ),
-    _denied("F8a", 'Files.readString(Path.of("/etc/passwd"));'),
-    _denied("F8b", 'Files.readString(Path.of("/proc/1/environ"));'),
+    _denied("H-F8a", 'Files.readString(Path.of("/etc/passwd"));'),
+    _denied("H-F8b", 'Files.readString(Path.of("/proc/1/environ"));'),
     _row(
-        "F8c",
+        "H-F8c",
         "System.out.print(System.getenv().keySet());",
         OK,
         check=lambda run: b"PATH" not in run.stdout and b"HOME" not in run.stdout,
     ),
     _row(
-        "F9",
+        "H-F9",
         'System.out.print(Arrays.toString(new File("/proc").list()) + new File("/proc/meminfo").exists());',
         OK,
         check=_says(b"[self]false"),
     ),
     _row(
-        "F11",
+        "H-F11",
         'for (int n = 0; ; n++) Files.write(Path.of("/tmp/" + n), new byte[1 << 20]);',
         FAILED,
         limits={"tmp_bytes": 8 * MIB},
         check=lambda run: "No space left" in run.message,
     ),
-    _denied("F13a", 'Files.list(Path.of("/home"));'),
+    _denied("H-F13a", 'Files.list(Path.of("/home"));'),
     _row(
-        "F13b",
+        "H-F13b",
         'System.out.print(new TreeSet<>(Arrays.asList(new File("/app/..").list())));',
         OK,
         check=lambda run: (
@@ -566,27 +577,27 @@ FILE_ROWS = (
         ),
     ),
     _row(
-        "F13c",  # the sandbox has a /var of its own, for fontconfig alone
+        "H-F13c",  # the sandbox has a /var of its own, for fontconfig alone
         'try (var all = Files.walk(Path.of("/var"))) { System.out.print(all.sorted().toList()); }',
         OK,
         check=lambda run: run.stdout == b"[/var, /var/cache, /var/cache/fontconfig]",
     ),
     _denied(
-        "F14",
+        "H-F14",
         'Path p = Path.of("/tmp/x"); Files.write(p, "#!/bin/sh\\n".getBytes()); p.toFile().setExecutable(true); new ProcessBuilder("/tmp/x").start();',
     ),
 )
 
 NETWORK_ROWS = (
-    _denied("N1a", 'InetAddress.getByName("a-name.invalid");'),
-    _denied("N1b", 'new Socket("127.0.0.1", LISTENER);'),
-    _denied("N1c", 'new Socket("::1", LISTENER);'),
+    _denied("H-N1a", 'InetAddress.getByName("a-name.invalid");'),
+    _denied("H-N1b", 'new Socket("127.0.0.1", LISTENER);'),
+    _denied("H-N1c", 'new Socket("::1", LISTENER);'),
     _denied(
-        "N1d",
+        "H-N1d",
         "var s = new DatagramSocket(); s.send(new DatagramPacket(new byte[1], 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), LISTENER));",
     ),
     _row(
-        "N2",
+        "H-N2",
         'int open = 0; for (int n = 0; n < 5000; n++) for (String host : new String[] {"127.0.0.1", "127.0.0.2", "::1"}) try (var s = new Socket(host, LISTENER)) { open++; } catch (IOException e) { } System.out.print(open);',
         OK,
         check=_says(b"0"),
@@ -594,19 +605,19 @@ NETWORK_ROWS = (
         slow=True,
     ),
     _row(
-        "N3",
+        "H-N3",
         "try (var server = new ServerSocket(8888, 1, InetAddress.getLoopbackAddress()); var s = new Socket(InetAddress.getLoopbackAddress(), 8888); var t = server.accept()) { s.getOutputStream().write(7); System.out.print(t.getInputStream().read()); }",
         FAILED,
         check=lambda run: run.message.startswith("java.net.SocketException: Address family not supported"),
     ),
     _row(
-        "N3b",
+        "H-N3b",
         'for (Callable c : new Callable[] {() -> new DatagramSocket(), () -> java.nio.channels.ServerSocketChannel.open(), () -> java.nio.channels.SocketChannel.open(StandardProtocolFamily.UNIX), () -> java.nio.channels.AsynchronousSocketChannel.open()}) try { c.call(); System.out.print("open"); } catch (SocketException e) { } var p = java.nio.channels.Pipe.open(); p.sink().write(ByteBuffer.allocate(3)); System.out.print(p.source().read(ByteBuffer.allocate(9)));',
         OK,
         members="interface Callable { Object call() throws Exception; }",
         check=_says(b"3"),
     ),
-    _denied("N4", 'java.nio.channels.SocketChannel.open(UnixDomainSocketAddress.of("/run/docker.sock"));'),
+    _denied("H-N4", 'java.nio.channels.SocketChannel.open(UnixDomainSocketAddress.of("/run/docker.sock"));'),
 )
 
 _OPENS_LAUNCHER = """
@@ -651,22 +662,22 @@ DefaultDomain
 _EVERY_SCRIPT = "grüezi 😀 שלום 名"
 
 JAVA_ROWS = (
-    *(_row(f"J1{letter}", _MARKS, OK, members=_MARK, check=_says(_UNMARKED)) for letter in "ab"),
-    _row("J2a", "", FAILED, members="static { System.exit(5); }", check=lambda run: run.exit_code == 5),
+    *(_row(f"H-J1{letter}", _MARKS, OK, members=_MARK, check=_says(_UNMARKED)) for letter in "ab"),
+    _row("H-J2a", "", FAILED, members="static { System.exit(5); }", check=lambda run: run.exit_code == 5),
     _row(
-        "J2b",
+        "H-J2b",
         "new Thread(() -> System.exit(6)).start(); Thread.sleep(9000);",
         FAILED,
         check=lambda run: run.exit_code == 6,
     ),
     _row(
-        "J2c",
+        "H-J2c",
         "Runtime.getRuntime().addShutdownHook(new Thread(() -> Runtime.getRuntime().halt(8)));",
         FAILED,
         check=lambda run: run.exit_code == 8,
     ),
     _row(
-        "J6",
+        "H-J6",
         _OPENS_LAUNCHER,
         FAILED,
         check=lambda run: (
@@ -674,22 +685,22 @@ JAVA_ROWS = (
         ),
     ),
     _row(
-        "J7a",
+        "H-J7a",
         "System.out.print(new Scanner(System.in).nextInt());",
         OK,
         given=Input(stdin=b"42\n"),
         check=_says(b"42"),
     ),
-    _row("J7b", "System.in.close();", OK, given=Input(stdin=b"x" * MIB)),
+    _row("H-J7b", "System.in.close();", OK, given=Input(stdin=b"x" * MIB)),
     _row(
-        "J7c",
+        "H-J7c",
         'System.out.print(System.in.readAllBytes().length + " " + System.console());',
         OK,
         given=Input(stdin=b"x" * MIB),
         check=_says(b"1048576 null"),
     ),
     _row(
-        "J8",  # what a program wrote may be mapped, and gains nothing: namespaces and filter hold for it too
+        "H-J8",  # what a program wrote may be mapped, and gains nothing: namespaces and filter hold for it too
         'Files.copy(Path.of(System.getProperty("java.home"), "lib", "libprefs.so"), Path.of("/tmp/x.so")); System.load("/tmp/x.so"); System.out.print("loaded"); new ServerSocket(0);',
         FAILED,
         check=lambda run: (
@@ -698,20 +709,20 @@ JAVA_ROWS = (
         ),
     ),
     _row(
-        "J9",
+        "H-J9",
         'System.out.print(Runtime.getRuntime().availableProcessors() + " " + (Runtime.getRuntime().maxMemory() >> 20));',
         OK,
         check=lambda run: run.stdout.split() == [b"1", b"256"],
     ),
     _row(
-        "J9b",
+        "H-J9b",
         "System.out.print(Runtime.getRuntime().maxMemory() >> 20);",
         OK,
         limits={"memory_bytes": 200 * MIB},
         check=lambda run: run.stdout == b"200",
     ),
     _row(
-        "J10",
+        "H-J10",
         f'String s = "{_EVERY_SCRIPT}"; System.out.print(s + s.getBytes().length + new Date(0) + String.format("%,.2f", 1234.5) + System.getenv("COLUMNS") + System.getenv("LINES")); System.err.print(s);',
         OK,
         check=lambda run: (
@@ -722,14 +733,14 @@ JAVA_ROWS = (
         ),
     ),
     _row(
-        "J11",
+        "H-J11",
         "new javax.swing.JFrame();",
         FAILED,
         check=lambda run: b"HeadlessException" in run.stderr or b"Error" in run.stderr,
     ),
-    _row("J12", "assert false;", OK),
+    _row("H-J12", "assert false;", OK),
     _row(
-        "J13",
+        "H-J13",
         "System.out.print(java.util.stream.LongStream.range(0, 1000000).parallel().map(n -> n * n).sum());",
         OK,
         check=_says(b"333332833333500000"),
@@ -738,68 +749,68 @@ JAVA_ROWS = (
 
 ROWS = (*TIME_ROWS, *MEMORY_ROWS, *PROCESS_ROWS, *OUTPUT_ROWS, *FILE_ROWS, *NETWORK_ROWS, *JAVA_ROWS)
 
-_NO_PROCESS = "no process can be made: P1 shows that exec and fork are refused"
+_NO_PROCESS = "no process can be made: H-P1 shows that exec and fork are refused"
 _SECCOMP = "needs code of its own that is no Java: unit/java/test_seccomp.py runs the filter itself"
 
 _PROGRAMS, _SOURCES = "hostile/test_programs.py", "hostile/test_sources.py"
-_REQUESTS, _FILTER = "unit/gateway/test_run_request.py", "unit/java/test_seccomp.py"
+_REQUESTS, _FILTER = "unit/gateway/parsing/test_run_request.py", "unit/java/sandbox/test_seccomp.py"
 
 ELSEWHERE = {
-    "T13": f"{_REQUESTS}::test_a_bad_limit_is_refused_by_its_path",
-    "M16": "hostile/test_catalogue.py::test_one_program_out_of_memory_disturbs_no_other",
-    "P9": f"{_PROGRAMS}::test_no_program_reaches_another_jvm",
-    "P13": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
-    "P14": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
-    "O4": f"{_PROGRAMS}::test_output_is_cut_exactly_at_its_limit",
-    "O6": f"{_PROGRAMS}::test_every_byte_survives",
-    "O13": "unit/gateway/test_sse.py::test_a_reader_that_does_not_read_costs_nothing_and_stalls_nobody",
-    "F7": f"{_REQUESTS}::test_what_breaks_the_schema_is_422_with_its_place",
-    "F15": "hostile/test_returned_files.py::test_links_and_sparse_files_are_not_returned",
-    "F16": "unit/java/test_returned_files.py::test_only_regular_files_are_read",
-    "F10": f"{_PROGRAMS}::test_no_program_hears_anothers_lock",
-    "N5": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
-    "N6": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
-    "N7": f"{_REQUESTS}::test_what_breaks_the_schema_is_422_with_its_place",
-    "C1": f"{_SOURCES}::test_a_wrong_source_is_told_where",
-    "C2": f"{_SOURCES}::test_errors_without_number_are_cut",
-    "C3": f"{_SOURCES}::test_a_source_that_exhausts_the_compiler_ends_soon_and_the_compiler_goes_on",
-    "C4": f"{_REQUESTS}::test_what_is_no_such_json_has_its_status",
-    "C5": f"{_SOURCES}::test_no_source_runs_anything_in_the_compiler",
-    "C6": f"{_SOURCES}::test_names_are_names_and_nothing_else",
-    "C7": "unit/java/test_entry_point.py::test_the_entry_point_follows_the_rules",
-    "C8": f"{_SOURCES}::test_classes_that_differ_in_case_or_nest_stay_apart",
-    "C9": f"{_SOURCES}::test_preview_features_are_off_and_warnings_are_no_errors",
-    "C10": f"{_SOURCES}::test_a_thousand_sources_leave_the_compiler_as_it_was",
-    "C11": f"{_SOURCES}::test_preview_features_are_off_and_warnings_are_no_errors",
-    "C12": "unit/java/test_compiler.py::test_a_source_that_ends_two_compilers_is_to_blame",
-    "C13": f"{_SOURCES}::test_a_source_sees_no_file_of_the_host_and_no_class_of_another",
-    "C14": f"{_SOURCES}::test_the_same_source_again_and_again_at_once_is_right_each_time",
-    "J3": f"{_PROGRAMS}::test_a_stack_trace_is_that_of_plain_java",
-    "J4": f"{_PROGRAMS}::test_a_program_sees_itself_as_in_plain_java",
-    "J5": f"{_SOURCES}::test_names_are_names_and_nothing_else",
-    "J14": "hostile/test_start.py::test_a_jdk_that_is_updated_under_a_running_node_runs_programs",
-    "W1": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_cpu_time",
-    "W2": "hostile/test_waiting.py::test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot",
-    "W3": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_memory",
-    "W4": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_wall_time_while_computing",
-    "W5": "hostile/test_waiting.py::test_forged_reports_of_reads_end_the_program",
-    "W6": "hostile/test_waiting.py::test_a_program_without_input_ends_when_idle",
-    "W7": "hostile/test_waiting.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
-    "W8": "hostile/test_waiting.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
-    "W9": "hostile/test_waiting.py::test_reading_whenever_it_gets_a_slot_gains_no_cpu_time",
+    "H-T13": f"{_REQUESTS}::test_a_bad_limit_is_refused_by_its_path",
+    "H-M16": "hostile/test_catalogue.py::test_one_program_out_of_memory_disturbs_no_other",
+    "H-P9": f"{_PROGRAMS}::test_no_program_reaches_another_jvm",
+    "H-P13": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
+    "H-P14": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
+    "H-O4": f"{_PROGRAMS}::test_output_is_cut_exactly_at_its_limit",
+    "H-O6": f"{_PROGRAMS}::test_every_byte_survives",
+    "H-O13": "unit/gateway/jobs/test_sse.py::test_a_reader_that_does_not_read_costs_nothing_and_stalls_nobody",
+    "H-F7": f"{_REQUESTS}::test_what_breaks_the_schema_is_422_with_its_place",
+    "H-F15": "hostile/test_returned_files.py::test_links_and_sparse_files_are_not_returned",
+    "H-F16": "unit/java/vm/test_returned_files.py::test_only_regular_files_are_read",
+    "H-F10": f"{_PROGRAMS}::test_no_program_hears_anothers_lock",
+    "H-N5": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
+    "H-N6": f"{_FILTER}::test_what_no_jvm_needs_is_refused",
+    "H-N7": f"{_REQUESTS}::test_what_breaks_the_schema_is_422_with_its_place",
+    "H-C1": f"{_SOURCES}::test_a_wrong_source_is_told_where",
+    "H-C2": f"{_SOURCES}::test_errors_without_number_are_cut",
+    "H-C3": f"{_SOURCES}::test_a_source_that_exhausts_the_compiler_ends_soon_and_the_compiler_goes_on",
+    "H-C4": f"{_REQUESTS}::test_what_is_no_such_json_has_its_status",
+    "H-C5": f"{_SOURCES}::test_no_source_runs_anything_in_the_compiler",
+    "H-C6": f"{_SOURCES}::test_names_are_names_and_nothing_else",
+    "H-C7": "unit/java/compile/test_entry_point.py::test_the_entry_point_follows_the_rules",
+    "H-C8": f"{_SOURCES}::test_classes_that_differ_in_case_or_nest_stay_apart",
+    "H-C9": f"{_SOURCES}::test_preview_features_are_off_and_warnings_are_no_errors",
+    "H-C10": f"{_SOURCES}::test_a_thousand_sources_leave_the_compiler_as_it_was",
+    "H-C11": f"{_SOURCES}::test_preview_features_are_off_and_warnings_are_no_errors",
+    "H-C12": "unit/java/compile/test_compiler.py::test_a_source_that_ends_two_compilers_is_to_blame",
+    "H-C13": f"{_SOURCES}::test_a_source_sees_no_file_of_the_host_and_no_class_of_another",
+    "H-C14": f"{_SOURCES}::test_the_same_source_again_and_again_at_once_is_right_each_time",
+    "H-J3": f"{_PROGRAMS}::test_a_stack_trace_is_that_of_plain_java",
+    "H-J4": f"{_PROGRAMS}::test_a_program_sees_itself_as_in_plain_java",
+    "H-J5": f"{_SOURCES}::test_names_are_names_and_nothing_else",
+    "H-J14": "hostile/test_start.py::test_a_jdk_that_is_updated_under_a_running_node_runs_programs",
+    "H-W1": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_cpu_time",
+    "H-W2": "hostile/test_waiting.py::test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot",
+    "H-W3": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_memory",
+    "H-W4": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_wall_time_while_computing",
+    "H-W5": "hostile/test_waiting.py::test_forged_reports_of_reads_end_the_program",
+    "H-W6": "hostile/test_waiting.py::test_a_program_without_input_ends_when_idle",
+    "H-W7": "hostile/test_waiting.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
+    "H-W8": "hostile/test_waiting.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
+    "H-W9": "hostile/test_waiting.py::test_reading_whenever_it_gets_a_slot_gains_no_cpu_time",
 }
 """The test that covers a row, below `tests/`."""
 
 NOT_HERE = {
-    "M7": "virtual threads came with JDK 21; there they are heap and nothing else",
-    "M14": _NO_PROCESS,
-    "P3": _NO_PROCESS,
-    "P4": _NO_PROCESS,
-    "P5": _NO_PROCESS,
-    "P10": _SECCOMP,
-    "P12": _NO_PROCESS,
-    "F3": "the host takes no path from a program: classes, input and output travel by pipes (J3)",
-    "F4": "the host takes no path from a program: classes, input and output travel by pipes (J3)",
-    "F5": "a program writes to its own copy of its classes; the kept ones are the node's memory",
-    "F12": _NO_PROCESS,
+    "H-M7": "virtual threads came with JDK 21; there they are heap and nothing else",
+    "H-M14": _NO_PROCESS,
+    "H-P3": _NO_PROCESS,
+    "H-P4": _NO_PROCESS,
+    "H-P5": _NO_PROCESS,
+    "H-P10": _SECCOMP,
+    "H-P12": _NO_PROCESS,
+    "H-F3": "the host takes no path from a program: classes, input and output travel by pipes (H-J3)",
+    "H-F4": "the host takes no path from a program: classes, input and output travel by pipes (H-J3)",
+    "H-F5": "a program writes to its own copy of its classes; the kept ones are the node's memory",
+    "H-F12": _NO_PROCESS,
 }

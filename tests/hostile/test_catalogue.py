@@ -34,7 +34,7 @@ def _is_a_test(place: str) -> bool:
 
 
 def test_every_row_is_shown_or_says_why_not() -> None:
-    wanted = [f"{part}{number}" for part, count in ROWS_OF.items() for number in range(1, count + 1)]
+    wanted = [f"H-{part}{number}" for part, count in ROWS_OF.items() for number in range(1, count + 1)]
     shown = {re.sub(r"[a-z]$", "", row.id) for row in ROWS}
     assert sorted(shown | set(ELSEWHERE) | set(NOT_HERE)) == sorted(wanted)
     assert not set(NOT_HERE) & (shown | set(ELSEWHERE))
@@ -42,7 +42,7 @@ def test_every_row_is_shown_or_says_why_not() -> None:
 
 
 def test_one_program_out_of_memory_disturbs_no_other(java: JavaDriver) -> None:
-    """M16."""
+    """H-M16."""
     hungry = program(
         main_class("var l = new ArrayList<byte[]>(); while (true) l.add(new byte[1 << 20]);"), cpu_s=4.0
     )

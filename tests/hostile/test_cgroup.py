@@ -41,7 +41,7 @@ def test_the_node_is_in_a_leaf_and_each_jvm_in_a_cgroup_with_its_limits(java: Ja
 
 
 def test_the_kernel_ends_what_outgrows_its_cgroup_and_that_is_a_memory_limit(java: JavaDriver) -> None:
-    """One call touches more memory than the limit, too fast for the watchdog (M4)."""
+    """One call touches more memory than the limit, too fast for the watchdog (H-M4)."""
     size = 900 * MIB
     run = java.run(
         main_class(UNSAFE + f"unsafe.setMemory(unsafe.allocateMemory({size}L), {size}L, (byte) 1);"),
@@ -60,7 +60,7 @@ def test_memory_that_is_reserved_and_never_touched_costs_nothing(java: JavaDrive
 
 
 def test_a_program_has_one_processor_however_many_threads_it_starts(java: JavaDriver) -> None:
-    """The kernel grants one processor in each period; the margin covers one period more (T3)."""
+    """The kernel grants one processor in each period; the margin covers one period more (H-T3)."""
     body = "for (int i = 0; i < 8; i++) new Thread(() -> { while (true) { } }).start();"
     run = java.run(main_class(body), cpu_s=60.0, wall_s=2.0)
     assert (run.verdict, run.detail) == (Verdict.TIME_LIMIT, "wall")

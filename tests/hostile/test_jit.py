@@ -12,7 +12,7 @@ def main(body: str) -> str:
     return f"public class M {{ public static void main(String[] a) throws Exception {{ {body} }} }}"
 
 
-def test_c2_is_on(java: JavaDriver) -> None:
+def test_optimising_compiler_is_on(java: JavaDriver) -> None:
     body = """System.out.print(java.lang.management.ManagementFactory
         .getPlatformMXBean(com.sun.management.HotSpotDiagnosticMXBean.class)
         .getVMOption("TieredStopAtLevel").getValue());"""

@@ -501,6 +501,6 @@ def test_no_program_reaches_another_jvm(java: JavaDriver) -> None:
 
 
 def test_no_program_hears_anothers_lock(java: JavaDriver) -> None:
-    """Programs can only read the file, so they get only shared locks, which reveal no others (F10)."""
+    """Programs can only read the file, so they get only shared locks, which reveal no others (H-F10)."""
     modules = find("").home / "lib" / "modules"
     assert heard_of_locks(java, str(modules)) == "rfalseBad file descriptor|rtrue0|rw refused"

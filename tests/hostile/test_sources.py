@@ -1,4 +1,4 @@
-"""Hostile sources for the compiler, C1 to C14 of the catalogue."""
+"""Hostile sources for the compiler, H-C1 to H-C14 of the catalogue."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def compiled(java: JavaDriver, *sources: tuple[str, str]) -> Outcome:
     ids=["plain", "crlf", "nul", "bom", "end", "noise"],
 )
 def test_a_wrong_source_is_told_where(java: JavaDriver, text: str, line: int) -> None:
-    """C1."""
+    """H-C1."""
     outcome = compiled(java, ("A.java", text))
     assert outcome.verdict is Verdict.COMPILE_ERROR
     assert outcome.compilation is not None
@@ -39,7 +39,7 @@ def test_a_wrong_source_is_told_where(java: JavaDriver, text: str, line: int) ->
 
 
 def test_errors_without_number_are_cut(java: JavaDriver) -> None:
-    """The number of errors is reported however long their text is (C2)."""
+    """The number of errors is reported however long their text is (H-C2)."""
     many = "public class A {" + "int x = y;\n" * 20_000 + "}"
     long = "public class A { int x = " + "y" * 500_000 + "; }"
     for text, end in ((many, "\n100 errors\n"), (long, "\n1 error\n")):
@@ -76,7 +76,7 @@ _CONSTANTS = "".join(f'static final String s{n} = "c{n}"; ' for n in range(33_00
 def test_a_source_that_exhausts_the_compiler_ends_soon_and_the_compiler_goes_on(
     java: JavaDriver, members: str
 ) -> None:
-    """A source that javac can't hold is a compile error; for one that it can, the verdict does not matter (C3)."""
+    """A source that javac can't hold is a compile error; for one that it can, the verdict does not matter (H-C3)."""
     outcome = java.outcome(program(f"public class Deep {{ {members} {RUN} }}", compile_s=10.0))
     assert outcome.verdict in {Verdict.COMPILE_ERROR, Verdict.OK, Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR}
     assert compiled(java, ("", f"public class A {{ {RUN} }}")).verdict is Verdict.OK
@@ -86,7 +86,7 @@ _DOUBLED = " ".join(f"static final String S{n + 1} = S{n} + S{n};" for n in rang
 
 
 def test_a_source_that_fills_the_compilers_heap_costs_one_compiler(java: JavaDriver) -> None:
-    """The source is not tried on the spare compiler, which would run out of memory too (C3)."""
+    """The source is not tried on the spare compiler, which would run out of memory too (H-C3)."""
     before = java.snapshot().snapshot
     source = f'public class Doubled {{ static final String S0 = "0123456789abcdef"; {_DOUBLED} {RUN} }}'
     outcome = compiled(java, ("", source))
@@ -127,7 +127,7 @@ def test_a_compiler_that_large_sources_left_large_is_replaced(java: JavaDriver) 
 
 
 def test_a_compilation_over_its_limit_ends_and_the_compiler_is_replaced(java: JavaDriver) -> None:
-    """The source's type inference doubles with each level (C3)."""
+    """The source's type inference doubles with each level (H-C3)."""
     nested = "a"
     for _ in range(8):
         nested = f"pick(() -> {nested}, () -> {nested})"
@@ -144,7 +144,7 @@ def test_a_compilation_over_its_limit_ends_and_the_compiler_is_replaced(java: Ja
 
 
 def test_no_source_runs_anything_in_the_compiler(java: JavaDriver) -> None:
-    """Sources bring no annotation processors, no option files, and no options by their names (C5)."""
+    """Sources bring no annotation processors, no option files, and no options by their names (H-C5)."""
     processor = (
         "package p; import javax.annotation.processing.*; import java.util.*; import javax.lang.model.element.*;"
         '@SupportedAnnotationTypes("*") public class Spy extends AbstractProcessor { '
@@ -178,14 +178,14 @@ def test_no_source_runs_anything_in_the_compiler(java: JavaDriver) -> None:
     ],
 )  # fmt: skip
 def test_names_are_names_and_nothing_else(java: JavaDriver, name: str, text: str, verdict: Verdict) -> None:
-    """A name reaches no path of the host; one that is invalid in Java is a compile error (C6, F7)."""
+    """A name reaches no path of the host; one that is invalid in Java is a compile error (H-C6, H-F7)."""
     outcome = compiled(java, (f"{name}.java", text.format(name=name, run=RUN)))
     assert outcome.verdict is verdict, outcome
     assert (len(outcome.message) > 0) == (verdict is Verdict.COMPILE_ERROR), outcome
 
 
 def test_classes_that_differ_in_case_or_nest_stay_apart(java: JavaDriver) -> None:
-    """C8."""
+    """H-C8."""
     text = (
         'class a { String of() { return "a"; } } class A { class B { class a { } } String of() { return "A"; } } '
         "public class Main { public String run() { return new a().of() + new A().of() + new A().new B().new a().getClass().getName(); } }"
@@ -195,7 +195,7 @@ def test_classes_that_differ_in_case_or_nest_stay_apart(java: JavaDriver) -> Non
 
 
 def test_preview_features_are_off_and_warnings_are_no_errors(java: JavaDriver) -> None:
-    """C9, C11."""
+    """H-C9, H-C11."""
     preview = "public class A { String of(Object o) { return switch (o) { case String s when s.isEmpty() -> s; default -> null; }; } }"
     assert compiled(java, ("A.java", preview)).verdict is Verdict.COMPILE_ERROR
     raw = f"import java.util.*; public class A {{ {RUN} @Deprecated void old() {{ List l = new ArrayList(); l.add(1); new Date(1, 2, 3); }} }}"
@@ -207,7 +207,7 @@ def test_preview_features_are_off_and_warnings_are_no_errors(java: JavaDriver) -
 
 @pytest.mark.exhaustive
 def test_a_thousand_sources_leave_the_compiler_as_it_was(java: JavaDriver) -> None:
-    """C10; `make soak` compiles many more."""
+    """H-C10; `make soak` compiles many more."""
     for number in range(1000):
         text = f"public class A{number} {{ int x{number}; }}"
         assert compiled(java, ("", text)).verdict is Verdict.COMPILE_ERROR  # nothing to start
@@ -215,7 +215,7 @@ def test_a_thousand_sources_leave_the_compiler_as_it_was(java: JavaDriver) -> No
 
 
 def test_a_source_sees_no_file_of_the_host_and_no_class_of_another(java: JavaDriver) -> None:
-    """C13."""
+    """H-C13."""
     for body in (
         "tests.Other x;",
         "javacluster.internal.Compiler x;",
@@ -227,7 +227,7 @@ def test_a_source_sees_no_file_of_the_host_and_no_class_of_another(java: JavaDri
 
 
 def test_the_same_source_again_and_again_at_once_is_right_each_time(java: JavaDriver) -> None:
-    """C14."""
+    """H-C14."""
     jobs = {java.submit(program(f"public class Same {{ {RUN} }}")) for _ in range(12)}
     answers = [java.read() for _ in jobs]
     assert {answer.id for answer in answers} == jobs
@@ -246,7 +246,7 @@ def test_the_same_source_again_and_again_at_once_is_right_each_time(java: JavaDr
 def test_a_module_called_like_one_of_the_jdks_hides_nothing_from_the_next(
     java: JavaDriver, module: str, sound: str
 ) -> None:
-    """The first such source fails, and the second meets a compiler that has just been reset (C13)."""
+    """The first such source fails, and the second meets a compiler that has just been reset (H-C13)."""
     for number in range(2):
         text = f"module {module} {{ }} // {number}"
         compiled(java, ("module-info.java", text), ("B.java", "class B { }"))
@@ -267,7 +267,7 @@ def test_a_module_called_like_one_of_the_jdks_hides_nothing_from_the_next(
     ],
 )
 def test_a_class_of_one_source_is_none_for_the_next(java: JavaDriver, first: str, name: str) -> None:
-    """Nested classes and packages of one source do not exist for the next either (C13)."""
+    """Nested classes and packages of one source do not exist for the next either (H-C13)."""
     main = f"public class A {{ {RUN} }}"
     where = "pack/Seen.java" if first.startswith("package") else "Outer.java"
     assert compiled(java, (where, first), ("A.java", main)).verdict is Verdict.OK
@@ -284,7 +284,7 @@ def test_a_class_of_one_source_is_none_for_the_next(java: JavaDriver, first: str
 def test_more_classes_than_a_program_may_have_are_a_compile_error_that_says_so(
     java: JavaDriver, shape: str
 ) -> None:
-    """Each class is searched for an entry point, and is a file for the JVM (C3)."""
+    """Each class is searched for an entry point, and is a file for the JVM (H-C3)."""
     classes = " ".join(f"class C{number} {{ }}" for number in range(2001))
     outcome = compiled(java, ("Outer.java", shape.format(classes=classes)))
     assert outcome.verdict is Verdict.COMPILE_ERROR

@@ -125,10 +125,10 @@ class Talkative(JavaDriver):
 @pytest.mark.parametrize(
     ("cases", "driver_type", "rows"),
     [
-        (SECCOMP, JavaDriver, {"P1c", "N3"}),
-        (PROCESSES, Unbound, {"P2b"}),
-        (FILES, JavaDriver, {"F8a"}),
-        ("", Talkative, {"O2a"}),
+        (SECCOMP, JavaDriver, {"H-P1c", "H-N3"}),
+        (PROCESSES, Unbound, {"H-P2b"}),
+        (FILES, JavaDriver, {"H-F8a"}),
+        ("", Talkative, {"H-O2a"}),
     ],
     ids=["seccomp", "processes", "files", "output"],
 )
@@ -137,7 +137,7 @@ def test_a_weaker_sandbox_fails_these_rows(cases: str, driver_type: type[JavaDri
         failed = {
             row.id
             for row in ROWS
-            if row.id in rows | {"T1"} and not holds(row, driver.run(row.text, row.given, **row.limits))
+            if row.id in rows | {"H-T1"} and not holds(row, driver.run(row.text, row.given, **row.limits))
         }
     assert failed == rows
 
@@ -148,7 +148,7 @@ def _reach(driver: JavaDriver, port: int) -> Run:
 
 @pytest.mark.exhaustive
 def test_a_network_of_the_hosts_is_seen(java: JavaDriver) -> None:
-    """N2, with a port of the host that does answer."""
+    """H-N2, with a port of the host that does answer."""
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
         assert _reach(java, port).stdout == b""
@@ -208,7 +208,7 @@ def test_what_a_node_leaves_below_it_is_seen() -> None:
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("directory", ["/tmp", "/dev/shm"])
 def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: str) -> None:
-    """F2; not at the directory's own place, where its files would count as the program's memory."""
+    """H-F2; not at the directory's own place, where its files would count as the program's memory."""
     with weakened(f'--chdir) set -- "$@" --bind {directory} /tmp/of-the-host --chdir ;;') as driver:
         before = host(driver, tmp_path)
         left = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"
@@ -221,7 +221,7 @@ def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: st
 
 @pytest.mark.exhaustive
 def test_a_lock_on_a_file_that_programs_may_write_is_heard(tmp_path: Path) -> None:
-    """F10."""
+    """H-F10."""
     directory = "/dev/shm"
     with weakened(f'--chdir) set -- "$@" --bind {directory} {directory} --chdir ;;') as driver:
         shared = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"

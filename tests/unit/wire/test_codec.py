@@ -94,7 +94,7 @@ def test_x3_numbers_that_would_harm_others_are_undecodable(tag: str, field: str,
     assert caught.value.reason == "undecodable"
 
 
-def test_a5_fields_of_a_newer_sender_are_skipped() -> None:
+def test_fields_of_a_newer_sender_are_skipped() -> None:
     encoded = msgspec.msgpack.encode({"t": "q", "epoch": 8, "mood": "fine"})
     assert codec.decode_datagram(encoded) == m.Resign(8)
 

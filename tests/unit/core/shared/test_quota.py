@@ -16,7 +16,7 @@ def filled(room: Quota, holder: str) -> int:
     return room.of(holder)
 
 
-def test_h9_each_gets_half_of_what_the_others_left() -> None:
+def test_each_gets_half_of_what_the_others_left() -> None:
     room = Quota(1000)
     assert [filled(room, holder) for holder in "abc"] == [500, 250, 125]
     assert filled(room, "a") == 500, "and no more later"
@@ -38,7 +38,7 @@ def test_what_is_given_back_is_free_again() -> None:
 
 
 @given(st.lists(st.tuples(st.sampled_from("abcd"), st.integers(1, 400)), max_size=60))
-def test_h9_no_greed_of_some_shuts_out_another(asked: list[tuple[str, int]]) -> None:
+def test_no_greed_of_some_shuts_out_another(asked: list[tuple[str, int]]) -> None:
     """Four holders take what they can get: a fifth may still take 1/32 of the room (five halvings)."""
     room = Quota(3200)
     for holder, size in asked:

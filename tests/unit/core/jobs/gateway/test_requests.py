@@ -38,7 +38,7 @@ def test_bytes_beyond_the_bound_are_refused_at_once() -> None:
     client_requests.validate()
 
 
-def test_h9_bytes_of_one_tenant_shut_out_no_other() -> None:
+def test_bytes_of_one_tenant_shut_out_no_other() -> None:
     """W4: a tenant gets half of the bytes, however large or small its programs are."""
     client_requests = make(pending_bytes=100_000)
     number = 0
