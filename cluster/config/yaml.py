@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from itertools import chain
 from typing import Any
 
 import yaml
@@ -12,9 +13,44 @@ from cluster.errors import ConfigError
 DEPTH_MAX = 50
 """Levels of nested brackets that are allowed; PyYAML takes seconds for thousands of them."""
 
+ALIASED_VALUES_MAX = 200_000
+"""Keys and values that all aliases of a document stand for, those in merge keys included."""
+
+ALIASED_CHARACTERS_MAX = 32_000_000
+"""Characters of these keys and values."""
+
 
 class _Loader(yaml.SafeLoader):
-    """Loads plain values only, and refuses text that can't be encoded again."""
+    """Loads plain values only, bounds aliases, and refuses text that can't be encoded again."""
+
+    def __init__(self, text: str) -> None:
+        super().__init__(text)
+        self._sizes: dict[yaml.Node, tuple[int, int]] = {}
+        self._aliased_values = self._aliased_characters = 0
+
+    def compose_node(self, parent: Any, index: Any) -> Any:
+        """Return the next node, and count what it expands to: each line of aliases can double a document."""
+        event = self.peek_event()  # type: ignore[no-untyped-call]
+        node: Any = super().compose_node(parent, index)
+        if isinstance(event, yaml.AliasEvent):
+            line = event.start_mark.line + 1  # type: ignore[union-attr]
+            if node not in self._sizes:
+                raise ConfigError(f"the alias in line {line} is part of its own value")
+            values, characters = self._sizes[node]
+            self._aliased_values += values
+            self._aliased_characters += characters
+            if self._aliased_values > ALIASED_VALUES_MAX or self._aliased_characters > ALIASED_CHARACTERS_MAX:
+                raise ConfigError(
+                    f"the aliases up to line {line} expand to more than {ALIASED_VALUES_MAX} values or "
+                    f"{ALIASED_CHARACTERS_MAX} characters: use fewer aliases inside anchored values"
+                )
+        elif isinstance(node, yaml.ScalarNode):
+            self._sizes[node] = 1, len(node.value)
+        else:
+            children = chain.from_iterable(node.value) if isinstance(node, yaml.MappingNode) else node.value
+            sizes = [self._sizes[child] for child in children]
+            self._sizes[node] = 1 + sum(size[0] for size in sizes), sum(size[1] for size in sizes)
+        return node
 
     def fetch_flow_collection_start(self, TokenClass: Any) -> None:
         """Refuse an opening bracket that is nested too deeply."""
@@ -29,15 +65,23 @@ class _Loader(yaml.SafeLoader):
         return text
 
 
-def read_yaml(text: str) -> Any:
+def read_yaml(text: str, *, verbatim: bool = False) -> Any:
     """Return the values that a text describes; None for an empty text.
 
+    With `verbatim`, each scalar is the text that was written, such as `1.10` or `yes`.
+
     Raises:
-        ConfigError: the text is not YAML, is nested deeper than anybody would write, or has an impossible
+        ConfigError: the text is not YAML, exceeds the limits of nesting or aliases, or has an impossible
             value, such as the date 2001-99-99.
     """
     try:
-        return yaml.load(text, Loader=_Loader)  # noqa: S506  (it is a SafeLoader)
+        loader = _Loader(text)
+        if (node := loader.get_single_node()) is None:
+            return None
+        values = loader.construct_document(node)  # it also resolves the merge keys in `node`
+        return yaml.constructor.BaseConstructor().construct_document(node) if verbatim else values
+    except ConfigError:
+        raise
     except yaml.YAMLError as error:
         raise ConfigError(f"not YAML: {one_line(error)}") from error
     except RecursionError as error:
@@ -54,7 +98,7 @@ def lines_of(text: str) -> dict[str, int]:
     while todo:
         place, node = todo.pop()
         if id(node) in seen:
-            continue  # an alias of a value that has its places already, or that contains itself
+            continue  # an alias of a value that has its places already
         seen.add(id(node))
         if isinstance(node, yaml.MappingNode):
             for key, value in node.value:

@@ -6,7 +6,6 @@ import re
 from typing import Annotated, Any, Literal
 
 import msgspec
-import yaml
 from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.schemas import LibraryName, Lint
@@ -189,7 +188,7 @@ def _convert(raw: Any, text: str) -> Settings:
     try:
         return msgspec.convert(raw, Settings)
     except msgspec.ValidationError:
-        written = yaml.load(text, Loader=yaml.BaseLoader)  # noqa: S506  (it makes texts alone)
+        written = read_yaml(text, verbatim=True)
         for read, section in ((raw, written), (raw.get("java"), written.get("java"))):
             if isinstance(read, dict) and isinstance(section, dict):
                 section |= {key: value for key, value in read.items() if isinstance(value, bool)}

@@ -187,12 +187,11 @@ def test_a_file_of_the_first_release_opens_with_unknown_limits() -> None:
     assert ignored_limits(yaml.safe_dump(_document(limits={"wall_s": 7}))) == []
 
 
-def test_a_list_that_contains_itself_is_a_mistake_like_others(tmp_path: Path) -> None:
+def test_recursive_alias_is_refused(tmp_path: Path) -> None:
     file = tmp_path / "node.yml"
     file.write_text("members: &a [*a, *a]\ncluster: &b {c: *b}\n")
-    with pytest.raises(ConfigError) as caught:
+    with pytest.raises(ConfigError, match="the alias in line 1 is part of its own value"):
         load(file)
-    assert caught.value.problems[-1].startswith("$.tls: is required")
 
 
 def test_a_peer_needs_a_port_for_work_and_every_port_its_own() -> None:
