@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import io
-import zipfile
-
+from cluster.archives import ArchiveError, Member, TooManyMembers, list_zip
 from cluster.limits import MIB
 
 JAR_ENDING = ".jar"
@@ -17,39 +15,28 @@ JARS_ENTRIES_MAX = 150_000
 JAR_UNPACKED_MAX = 256 * MIB
 """Uncompressed bytes of one jar."""
 
-ZIP_ERRORS = (zipfile.BadZipFile, NotImplementedError, ValueError, EOFError, OverflowError)
-"""Exceptions that `zipfile` raises for a damaged archive, or for a zip feature that it does not support."""
-
-_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
-_ENCRYPTED = 1
-_ENTRY_SIGNATURE = b"PK\x01\x02"
-
 
 class InvalidJar(Exception):
     """A jar can't be used; the message has the cause and the remedy."""
 
 
-def open_jar(data: bytes) -> zipfile.ZipFile:
-    """Check the directory of a jar, and return the archive. Nothing is decompressed.
+def list_jar(data: bytes) -> list[Member]:
+    """Check the directory of a jar, and return its entries. Nothing is decompressed.
 
     Raises:
         InvalidJar: it is not a jar, or exceeds a limit.
     """
-    # `zipfile` has no limit of its own. Nested jars have these signatures too, hence the higher limit.
-    if data.count(_ENTRY_SIGNATURE) > JARS_ENTRIES_MAX:
-        raise InvalidJar(f"more than {JAR_ENTRIES_MAX} entries: send the parts as separate jars")
     try:
-        archive = zipfile.ZipFile(io.BytesIO(data))
-    except ZIP_ERRORS as error:
+        entries = list_zip(data, JAR_ENTRIES_MAX)
+    except TooManyMembers as error:
+        raise InvalidJar(f"more than {JAR_ENTRIES_MAX} entries: send the parts as separate jars") from error
+    except ArchiveError as error:
         raise InvalidJar(_describe_damage(data)) from error
-    entries = archive.infolist()
-    if len(entries) > JAR_ENTRIES_MAX:
-        raise InvalidJar(f"more than {JAR_ENTRIES_MAX} entries: send the parts as separate jars")
-    if any(entry.compress_type not in _METHODS or entry.flag_bits & _ENCRYPTED for entry in entries):
+    if not all(entry.is_basic for entry in entries):
         raise InvalidJar("encrypted, or compressed with a method that Java lacks: create it with `jar`")
-    if (size := sum(entry.file_size for entry in entries)) > JAR_UNPACKED_MAX:
+    if (size := sum(entry.size for entry in entries)) > JAR_UNPACKED_MAX:
         raise InvalidJar(f"{size} bytes when unpacked: at most {JAR_UNPACKED_MAX} are allowed")
-    return archive
+    return entries
 
 
 def _describe_damage(data: bytes) -> str:

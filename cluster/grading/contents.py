@@ -8,7 +8,6 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from itertools import islice
 from typing import NamedTuple
 
 import attrs
@@ -18,9 +17,11 @@ from cluster.grading.java_text import DESCRIPTORS, expected_path, is_source
 from cluster.grading.online_text import NAMES, text_in
 from cluster.grading.trees import (
     BUILD_FOLDERS,
+    ENTRIES_MAX,
     Entry,
     Tree,
     Unreadable,
+    has_prefix,
     inside,
     is_archive,
     is_other_archive,
@@ -35,6 +36,9 @@ SOURCE_MAX = 2 * MIB
 
 TOTAL_MAX = 8 * MIB
 """Bytes of all files of a submission."""
+
+COPIES_MAX = 32 * MIB
+"""Bytes of all sources, with their identical copies."""
 
 ARCHIVES_MAX = 20
 """Zip files in a submission, also inside each other."""
@@ -57,6 +61,7 @@ _PROJECT = ("src/main/java/", "src/", "")
 _RESOURCES = "src/main/resources/"
 _TEST_ROOT = "src/test/"
 _LEGACY_ENCODING = " is not UTF-8, and was read as Windows-1252"
+_TOO_LARGE = f"the sources have more than {TOTAL_MAX // MIB} MiB"
 _VALID_PATH = re.compile(DATA_NAME)
 _STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|old)[^/]*/", re.IGNORECASE)
 
@@ -105,18 +110,19 @@ def contents_of(
     found = [file for file in files if _is_source(file.name)]
     if len(found) > FILES_MAX:
         raise Unreadable(f"there are {len(found)} sources: at most {FILES_MAX} are allowed")
-    read = [_read(file, notes) for file in found] or [*_read_online_text(files, notes)]
+    read = _read_sources(found, notes) or [*_read_online_text(files, notes)]
     if not read:
         return Contents({}, {}, tuple(notes), _explain_no_source(files, notes))
     sources = _select_versions(read, tested, notes)
     left = TOTAL_MAX - sum(len(source.text) for source in sources)
     if left < 0:
-        raise Unreadable(f"the sources have more than {TOTAL_MAX // MIB} MiB")
+        raise Unreadable(_TOO_LARGE)
     texts = {expected_path(source.declarations, source.file.name): source.text for source in sources}
-    roots = sorted({root for source in sources for root in _roots(source.root)}, key=len, reverse=True)
-    whole = "\n".join(texts.values())
-    others = [file for file in files if _is_data(file.name, whole)]
-    places = {file.name: _data_paths(file.name, roots, whole) for file in others}
+    roots = {root for source in sources for root in _roots(source.root)}
+    quoted = set("\n".join(texts.values()).split('"')[:-1])
+    endings = sorted(text[::-1] for text in quoted)
+    others = [file for file in files if _is_data(file.name, endings)]
+    places = {file.name: _data_paths(file.name, roots, quoted) for file in others}
     others = [file for file in others if not _is_copy(file, places[file.name], supplied or {})]
     data = _data(others, places, FILES_MAX - len(texts), left, notes)
     return Contents(texts, data, _merge_notes(notes))
@@ -150,10 +156,12 @@ def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:
 
 def _unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
     """Yield all files, including those in a bounded number of nested zip files."""
-    opened = size = 0
+    opened = size = count = 0
     todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
     while todo:
         file = todo.pop()
+        if file.member.is_cut:  # what it is can't be told from its name
+            file.read()
         if is_archive(file.name):
             opened += 1
             if opened > ARCHIVES_MAX:
@@ -161,7 +169,11 @@ def _unpack(tree: Iterable[Entry], notes: list[str]) -> Iterable[Entry]:
             size += file.size
             if size > ARCHIVES_BYTES_MAX:
                 raise Unreadable(f"{file.name}: the zip files have more than {ARCHIVES_BYTES_MAX // MIB} MiB")
-            todo += reversed(inside(file))
+            members = inside(file)
+            count += len(members)
+            if count > ENTRIES_MAX:
+                raise Unreadable(f"{file.name}: the zip files have more than {ENTRIES_MAX} files")
+            todo += reversed(members)
         elif is_other_archive(file.name):
             notes.append(f"{file.name} is no zip file, and was not unpacked")
         else:
@@ -177,30 +189,47 @@ def is_valid_path(name: str) -> bool:
     return len(name) <= FILE_NAME_CHARACTERS_MAX and _VALID_PATH.fullmatch(name) is not None
 
 
-def _is_data(name: str, sources: str) -> bool:
+def _is_data(name: str, endings: Sequence[str]) -> bool:
+    """Whether a program may read a file. `endings` are the sources' texts before quotes, reversed."""
     lower = name.lower()
     is_document = lower.endswith(_DOCUMENTS) and _RESOURCES not in name
     return not (
         is_source(name)
-        or (is_document and f'{name.rpartition("/")[2]}"' not in sources)
+        or (is_document and not has_prefix(endings, name.rpartition("/")[2][::-1]))
         or BUILD_FOLDERS.intersection(lower.split("/"))
         or _TEST_ROOT in f"/{name}"
     )
 
 
-def _read(file: Entry, notes: list[str]) -> _Source:
-    text = source_text(file.name, file.read(SOURCE_MAX), notes)
-    declarations = read_declarations(text)
-    folder = file.name.rpartition("/")[0]
-    folder += "/" if folder else ""
-    return _Source(file, text, declarations, folder.removesuffix(declarations.folder))
+def _read_texts(files: Tree, notes: list[str]) -> list[str]:
+    """Decode sources, and refuse too large ones before any is parsed. Identical copies count once."""
+    if sum(file.size for file in files if file.size <= SOURCE_MAX) > COPIES_MAX:
+        raise Unreadable(_TOO_LARGE)
+    distinct: dict[str, str] = {}
+    texts, size = [], 0
+    for file in files:
+        text = source_text(file.name, file.read(SOURCE_MAX), notes)
+        size += 0 if text in distinct else len(text)
+        if size > TOTAL_MAX:
+            raise Unreadable(_TOO_LARGE)
+        texts.append(distinct.setdefault(text, text))
+    return texts
 
 
-def _read_online_text(files: Iterable[Entry], notes: list[str]) -> Iterable[_Source]:
+def _read_sources(files: Tree, notes: list[str]) -> list[_Source]:
+    texts = _read_texts(files, notes)
+    declared = {text: read_declarations(text) for text in set(texts)}
+    folders = ("".join(file.name.rpartition("/")[:2]) for file in files)
+    return [
+        _Source(file, text, declared[text], folder.removesuffix(declared[text].folder))
+        for file, text, folder in zip(files, texts, folders, strict=True)
+    ]
+
+
+def _read_online_text(files: Tree, notes: list[str]) -> Iterable[_Source]:
     """Yield a source that was typed into the text field of a platform, instead of being uploaded."""
-    typed = (file for file in files if file.name.rpartition("/")[2] in NAMES)
-    for file in islice(typed, FILES_MAX):
-        text = text_in(source_text(file.name, file.read(SOURCE_MAX), notes))
+    typed = [file for file in files if file.name.rpartition("/")[2] in NAMES][:FILES_MAX]
+    for file, text in zip(typed, map(text_in, _read_texts(typed, notes)), strict=True):
         declarations = read_declarations(text)
         if declarations.types:
             notes.append("the source was typed into the platform's text field")
@@ -312,13 +341,14 @@ def _roots(source_root: str) -> list[str]:
     raise AssertionError("the last one ends every name")
 
 
-def _data_paths(file: str, roots: Sequence[str], sources: str) -> list[str]:
+def _data_paths(file: str, roots: Collection[str], quoted: Collection[str]) -> list[str]:
     """Return where a data file is to lie: below its project, and where else sources name it.
 
     A program in `src` that is started in the project's folder reads `src/accounts.csv`.
     """
-    usual, *others = [file[len(root) :] for root in roots if file.startswith(root)] or [file]
-    named = (place for place in dict.fromkeys(others) if place != usual and f'"{place}"' in sources)
+    starts = [0, *(slash.end() for slash in re.finditer("/", file))]
+    usual, *others = [file[start:] for start in reversed(starts) if file[:start] in roots] or [file]
+    named = (place for place in others if place in quoted)
     return [usual, *named]
 
 

@@ -37,6 +37,8 @@ _BLACKBOARD = re.compile(
     r"(?P<sheet>.+)_(?P<login>[^_]+)_attempt_(?P<time>\d{4}(?:-\d\d){5})(?:_(?P<file>.+)|\.txt)"
 )
 _BLACKBOARD_NAME = re.compile(rb"\s*Name:\s*(.+?)\s*\(")
+_RECORD_MAX = 1024
+"""Bytes of Blackboard's record of an attempt in which the name is looked for."""
 
 
 @attrs.frozen
@@ -151,7 +153,7 @@ def _read_blackboard(tree: Tree) -> list[Submission]:
         files = attempts[match["login"]][match["time"]]
         if match["file"]:
             files.append(file.named("/".join([match["file"], *parts[parts.index(match[0]) + 1 :]])))
-        elif person := _BLACKBOARD_NAME.match(file.read()):
+        elif person := _BLACKBOARD_NAME.match(file.peek(_RECORD_MAX)):
             names[match["login"]] = composed(person[1].decode(errors="replace"))
     found = []
     for login, times in attempts.items():

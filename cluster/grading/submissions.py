@@ -11,6 +11,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import datetime
+from itertools import accumulate
 from pathlib import Path
 
 import attrs
@@ -37,8 +38,11 @@ from cluster.limits import MIB
 
 __all__ = ["Student", "Submission", "find_submissions", "submissions_in"]
 
-_PEEK_MAX = MIB
-"""Bytes of a source in which its declarations are looked for."""
+_PEEK_MAX = 4 * MIB
+"""Bytes of the loose sources, from the smallest, whose declarations show whether one student wrote them."""
+
+_HEADER_MAX = 32 * 1024
+"""Bytes of a source in which its package is looked for."""
 
 _ILIAS = re.compile(r"(?P<last>[^_]+)_(?P<first>[^_]+)_(?P<login>.+)_(?P<number>\d+)")
 
@@ -85,8 +89,16 @@ def find_submissions(
     for path in paths:
         name = composed(Path(os.path.abspath(path)).name)
         if path.is_dir() or is_archive(path.name):
-            tree = whole_tree_of(path, apart)
-            submissions, prefix = _split(tree, name if path.is_dir() else name[: -len(ARCHIVE)], prefixes)
+            label = name if path.is_dir() else name[: -len(ARCHIVE)]
+            try:
+                tree = whole_tree_of(path, apart)
+            except Unreadable as error:
+                if len(paths) == 1 or not path.is_file() or _is_collection(label):
+                    raise
+                warnings.append(str(error))  # it may have been an export
+                found.append((_single(label, [entry_of(path)]), False))
+                continue
+            submissions, prefix = _split(tree, label, prefixes)
             is_repeat = bool(_LATE.search(name)) or prefix in prefixes
             prefixes += [prefix] if prefix else []
             warnings += _report_unassigned(path, tree, submissions)
@@ -191,21 +203,26 @@ def _may_be_student(name: str, files: Sequence[Entry]) -> bool:
 def _is_single_submission(top: Mapping[str, Sequence[Entry]]) -> bool:
     """Whether the top-level files and folders belong to one student."""
     sources = [files[0] for name, files in top.items() if is_source(name)]
-    types = [_peek(source).names() for source in sources]
+    sources.sort(key=lambda source: source.size)
+    totals = accumulate(source.size for source in sources)
+    declared = {
+        s.name: _peek(s, s.size) for s, total in zip(sources, totals, strict=True) if total <= _PEEK_MAX
+    }
+    types = [each.names() for each in declared.values()]
     if len(set().union(*types)) < sum(map(len, types)):  # nobody writes the same class twice
         return False
     if any(name in _PROJECT or name.startswith(_BUILDS) for name in map(str.lower, top)):
         return True
     folders = [(name, files) for name, files in top.items() if _is_folder(name, files)]
     if sources:
-        return not _has_student_folders(sources, folders, sum(map(is_archive, top)))
+        return not _has_student_folders(declared, folders, sum(map(is_archive, top)))
     if folders:
         return all(_is_package(name, files) for name, files in folders)
     return not any(is_archive(name) or is_other_archive(name) for name in top)
 
 
 def _has_student_folders(
-    sources: Sequence[Entry], folders: Iterable[tuple[str, Sequence[Entry]]], archives: int
+    sources: Mapping[str, Declarations], folders: Iterable[tuple[str, Sequence[Entry]]], archives: int
 ) -> bool:
     """Whether the folders beside loose sources are those of other students, not parts or older versions."""
     counts: Counter[str] = Counter()
@@ -215,22 +232,19 @@ def _has_student_folders(
             counts.update({file.name.rpartition("/")[2] for file in files if is_source(file.name)})
     if archives > 1 or any(count > 1 for count in counts.values()):
         return True
-    public = ((source.name, _peek(source).public) for source in sources)
+    public = ((file, declarations.public) for file, declarations in sources.items())
     return any(f"{name}.java" in counts and not file.startswith(name) for file, name in public)
 
 
 def _is_package(name: str, files: Sequence[Entry]) -> bool:
     """Whether a folder is a Java package, according to a source in it."""
     source = next((file for file in files if is_source(file.name)), None)
-    return source is not None and source.name.rpartition("/")[0] + "/" == _peek(source).folder
+    return source is not None and source.name.rpartition("/")[0] + "/" == _peek(source, _HEADER_MAX).folder
 
 
-def _peek(source: Entry) -> Declarations:
-    """Read the declarations of a source; those of one that can't be read are empty."""
-    try:
-        return read_declarations(source.read(_PEEK_MAX).decode("latin-1"))
-    except Unreadable:
-        return read_declarations("")
+def _peek(source: Entry, count: int) -> Declarations:
+    """Read the declarations in the first bytes of a source; those of one that can't be read are empty."""
+    return read_declarations(source.peek(count).decode("latin-1"))
 
 
 def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:

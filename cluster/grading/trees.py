@@ -5,19 +5,16 @@ Nothing is extracted to disk. Files are read lazily, up to a size limit.
 
 from __future__ import annotations
 
-import io
 import os
 import unicodedata
-import zipfile
-import zlib
+from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from datetime import datetime
 from fnmatch import fnmatchcase
-from pathlib import Path, PurePosixPath
-from struct import unpack_from
+from pathlib import Path
 
 import attrs
 
+from cluster.archives import ArchiveError, Member, limit_path, list_zip
 from cluster.errors import JobError
 from cluster.limits import MIB
 
@@ -44,22 +41,8 @@ BUILD_FOLDERS = frozenset({"target", "build", "bin", "out", "dist"})
 _GENERATED_SUFFIXES = (".class", ".ctxt", ".iml", "~")
 """Suffixes of files that compilers and IDEs generate."""
 
-_ZIP_ERRORS = (
-    zipfile.BadZipFile,
-    zlib.error,
-    EOFError,
-    NotImplementedError,
-    RuntimeError,
-    OSError,
-    ValueError,
-)
-"""Exceptions for a zip file that is corrupt, encrypted, or uses an unsupported compression."""
-
-_UTF_8 = 0x800
-"""The flag of a member whose name is in UTF-8."""
-
-_UNICODE_PATH = 0x7075
-"""The extra field with a member's name in UTF-8, beside the name in an old encoding."""
+_SHOWN_MAX = 200
+"""Characters of a path that a message shows."""
 
 
 class Unreadable(JobError):
@@ -72,14 +55,20 @@ class Entry:
 
     Attributes:
         name: its place in its tree, with slashes, in Unicode's composed form.
-        size: bytes, as its folder or archive tells.
-        modified: seconds since 1970, by the clock of the machine that wrote it.
     """
 
     name: str
-    size: int
-    modified: float
-    _read: Callable[[int], bytes]
+    member: Member
+
+    @property
+    def size(self) -> int:
+        """Its bytes."""
+        return self.member.size
+
+    @property
+    def modified(self) -> float:
+        """Seconds since 1970, by the clock of the machine that wrote it."""
+        return self.member.modified
 
     def read(self, most: int = FILE_MAX) -> bytes:
         """Return the contents.
@@ -87,18 +76,25 @@ class Entry:
         Raises:
             Unreadable: there are more than `most` bytes, or the file can't be read.
         """
+        name = self.name if len(self.name) <= _SHOWN_MAX else f"{self.name[:_SHOWN_MAX]}..."
+        if self.size > most:
+            raise Unreadable(f"{name}: larger than {most / MIB:.3g} MiB")
         try:
-            data = self._read(most + 1) if self.size <= most else None
-        except _ZIP_ERRORS as error:
-            raise Unreadable(f"{self.name}: can't be read: {_reason(error)}") from error
-        if data is None or len(data) > most:
-            raise Unreadable(f"{self.name}: larger than {most / MIB:.3g} MiB")
-        return data
+            return self.member.read(most)
+        except ArchiveError as error:
+            raise Unreadable(f"{name}: can't be read: {error}") from error
+
+    def peek(self, count: int) -> bytes:
+        """Return the first bytes; none if the file can't be read."""
+        try:
+            return next(self.member.stream(count), b"")
+        except ArchiveError:
+            return b""
 
     @property
     def identity(self) -> object:
         """Equal for the same file under any name."""
-        return self._read
+        return self.member
 
     def named(self, name: str) -> Entry:
         """Return the same file with another name."""
@@ -124,12 +120,68 @@ def tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) ->
 
 def whole_tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) -> Tree:
     """Like `tree_of`, with generated files and empty folders, whose names end in a slash."""
-    if path.is_dir():
-        return list(_walk(path.resolve(), {each.resolve() for each in apart}, links=links))
+    if not path.is_dir():
+        return _list_archive(path, str(path))
+    excluded = {each.resolve() for each in apart}
+
+    def locate(found: Path) -> Path | None:
+        is_excluded = found in excluded or not _is_visible(found.name)
+        return (
+            None
+            if is_excluded or (os.path.islink(found) and not (links and os.path.isfile(found)))
+            else found
+        )
+
     try:
-        return _members(zipfile.ZipFile(path), str(path))
-    except _ZIP_ERRORS as error:
-        raise Unreadable(f"{path}: this zip file can't be read: {_reason(error)}") from error
+        return [Entry(composed(member.name), member) for member in list_folder(path, locate)]
+    except ArchiveError as error:
+        raise Unreadable(f"{path}: {error}") from error
+
+
+def list_folder(top: Path, locate: Callable[[Path], Path | Member | None]) -> Iterator[Member]:
+    """Yield the files and the empty folders below a folder, within the limits of an archive.
+
+    Args:
+        locate: the caller's rules for hidden files and symbolic links. It returns the path that stands for
+            one that was found, a member to take its place, or None to skip it.
+
+    Raises:
+        ArchiveError: there are too many files.
+    """
+    files = folders = 0
+    todo: list[tuple[str, Path, frozenset[Path]]] = [("", top.resolve(), frozenset())]
+    while todo:
+        prefix, folder, followed = todo.pop()
+        try:
+            paths = [folder / name for name in sorted(os.listdir(folder))]
+        except OSError as error:
+            if not prefix:
+                raise ArchiveError(error.strerror) from error
+            yield Member(prefix[:-1], is_cut=True, fault=error.strerror or "")
+            continue
+        members, inner = [], []
+        for path in paths:
+            if path in followed or (target := locate(path)) is None:  # a cycle ends at its link
+                continue
+            name, fault = limit_path(prefix + path.name)
+            if fault:
+                members.append(Member(name, is_cut=True, fault=fault))
+            elif isinstance(target, Member):
+                members.append(attrs.evolve(target, name=name))
+            elif os.path.isdir(target):
+                inner.append((f"{name}/", target, followed if target == path else followed | {path}))
+            elif os.path.isfile(target):
+                members.append(_describe_file(target, name))
+        files, folders = files + len(members), folders + len(inner)
+        if max(files, folders) > ENTRIES_MAX:
+            raise ArchiveError(f"it has more than {ENTRIES_MAX} files or folders")
+        yield from members if members or inner or not prefix else [Member(prefix)]
+        todo += reversed(inner)
+
+
+def _describe_file(path: Path, name: str) -> Member:
+    status = path.stat()
+    return Member(name, status.st_size, lambda: path.open("rb"), status.st_mtime)
 
 
 def entry_of(path: Path, name: str = "") -> Entry:
@@ -139,12 +191,9 @@ def entry_of(path: Path, name: str = "") -> Entry:
         Unreadable: there is none.
     """
     try:
-        status = path.stat()
+        return Entry(composed(name or path.name), _describe_file(path, path.name))
     except OSError as error:
         raise Unreadable(f"{path}: {error.strerror}") from error
-    return Entry(
-        composed(name or path.name), status.st_size, status.st_mtime, lambda most: _read_prefix(path, most)
-    )
 
 
 def inside(archive: Entry) -> Tree:
@@ -157,11 +206,7 @@ def inside(archive: Entry) -> Tree:
     """
     if not archive.size:
         raise Unreadable(f"{archive.name} is empty: the upload may have failed")
-    data = archive.read(INNER_MAX)
-    try:
-        members = _members(zipfile.ZipFile(io.BytesIO(data)), archive.name)
-    except _ZIP_ERRORS as error:
-        raise Unreadable(f"{archive.name}: this zip file can't be read: {_reason(error)}") from error
+    members = _list_archive(archive.read(INNER_MAX), archive.name)
     folder = archive.name[: -len(ARCHIVE)]
     return [
         member.named(f"{folder}/{member.name}") for member in without_generated(members) or files_of(members)
@@ -212,98 +257,26 @@ def _is_visible(name: str) -> bool:
     return not any(part.startswith((".", "~$")) or part in _METADATA for part in name.lower().split("/"))
 
 
-def _walk(top: Path, apart: Collection[Path], *, links: bool) -> Iterator[Entry]:
-    count = 0
-    for place, folders, files in os.walk(top):
-        inner = sorted(name for name in folders if _is_visible(name))
-        folders[:] = [name for name in inner if Path(place, name) not in apart]
-        shown = [Path(place, name) for name in sorted(files) if _is_visible(name)]
-        found = [path for path in shown if path.is_file() and (links or not path.is_symlink())]
-        found = [path for path in found if path not in apart]
-        count += len(found)
-        if count > ENTRIES_MAX:
-            raise Unreadable(f"{top}: has more than {ENTRIES_MAX} files")
-        for path in found:
-            yield entry_of(path, path.relative_to(top).as_posix())
-        if not found and not inner and Path(place) != top:
-            yield _empty(Path(place).relative_to(top).as_posix())
+def _list_archive(source: bytes | Path, label: str) -> Tree:
+    """List the visible files of a zip file, and its empty folders."""
+    try:
+        members = list_zip(source, ENTRIES_MAX)
+    except ArchiveError as error:
+        raise Unreadable(f"{label}: this zip file can't be read: {error}") from error
+    entries = (Entry(_sanitize(composed(member.name)), member) for member in members)
+    visible = [entry for entry in entries if entry.name and _is_visible(entry.name)]
+    files = [entry for entry in visible if not entry.member.is_folder]
+    names = sorted(file.name for file in files)
+    folders = (f"{entry.name}/" for entry in visible if entry.member.is_folder)
+    return [*files, *(Entry(name, Member(name)) for name in folders if not has_prefix(names, name))]
 
 
-def _empty(folder: str) -> Entry:
-    return Entry(composed(f"{folder}/"), 0, 0.0, lambda _most: b"")
-
-
-def _read_prefix(path: Path, most: int) -> bytes:
-    with path.open("rb") as opened:
-        return opened.read(most)
-
-
-def _members(archive: zipfile.ZipFile, name: str) -> Tree:
-    members = archive.infolist()
-    if len(members) > ENTRIES_MAX:
-        raise Unreadable(f"{name}: has more than {ENTRIES_MAX} files")
-    found = []
-    folders = []
-    for member in members:
-        name = _decode_name(member)
-        place = _sanitize(name)
-        if not place or not _is_visible(place):
-            continue
-        if name.endswith(("/", "\\")):
-            folders.append(place)
-        else:
-            found.append(Entry(place, member.file_size, _time_of(member), _reader(archive, member)))
-    filled = {str(parent) for file in found for parent in PurePosixPath(file.name).parents}
-    return [*found, *(_empty(folder) for folder in folders if folder not in filled)]
-
-
-def _reader(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> Callable[[int], bytes]:
-    def read(most: int) -> bytes:
-        with archive.open(member) as opened:
-            return opened.read(most)
-
-    return read
+def has_prefix(texts: Sequence[str], prefix: str) -> bool:
+    """Whether one of these sorted texts begins with a prefix."""
+    at = bisect_left(texts, prefix)
+    return at < len(texts) and texts[at].startswith(prefix)
 
 
 def _sanitize(name: str) -> str:
     """Return a member's path, without components that could leave the archive."""
     return "/".join(part for part in name.replace("\\", "/").split("/") if part not in {"", ".", ".."})
-
-
-def _decode_name(member: zipfile.ZipInfo) -> str:
-    """Decode a member's name.
-
-    macOS writes UTF-8 without saying so, and older programs on Windows the encoding of its console.
-    """
-    if member.flag_bits & _UTF_8:
-        return composed(member.orig_filename)
-    raw = member.orig_filename.encode("cp437")  # the encoding in which Python read it
-    for data, encoding in ((_unicode_path(member.extra), "utf-8"), (raw, "utf-8"), (raw, "cp850")):
-        if data:
-            try:
-                return composed(data.decode(encoding))
-            except UnicodeDecodeError:
-                continue
-    return member.orig_filename
-
-
-def _unicode_path(extra: bytes) -> bytes:
-    while len(extra) >= 4:
-        kind, size = unpack_from("<HH", extra)
-        if kind == _UNICODE_PATH and size > 5:
-            return extra[9 : 4 + size]
-        extra = extra[4 + size :]
-    return b""
-
-
-def _time_of(member: zipfile.ZipInfo) -> float:
-    try:
-        return datetime(*member.date_time).timestamp()
-    except (ValueError, OverflowError, OSError):
-        return 0.0
-
-
-def _reason(error: Exception) -> str:
-    if isinstance(error, RuntimeError) and "password" in str(error):
-        return "it has a password"
-    return str(error) or type(error).__name__

@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import zipfile
 
-from cluster.api.jars import InvalidJar, open_jar
+from cluster.api.jars import InvalidJar, list_jar
 from cluster.java.uploads.jar_contents import prepare_jar
 from tests.fuzz.target import Target
 
@@ -17,7 +17,7 @@ def prepare(data: bytes) -> None:
             prepared, _ = prepare_jar(data, for_tests=for_tests)
         except InvalidJar:
             continue
-        open_jar(prepared)
+        list_jar(prepared)
 
 
 def _pack(method: int, *names: str) -> bytes:

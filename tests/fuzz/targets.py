@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tests.fuzz import (
+    archives,
     bodies,
     connect,
     dependencies,
@@ -18,7 +19,21 @@ from tests.fuzz import (
 )
 from tests.fuzz.target import Target
 
-_MODULES = (wire, mind, bodies, json_limits, http, connect, files, java, jars, source, dependencies, packages)
+_MODULES = (
+    wire,
+    mind,
+    bodies,
+    json_limits,
+    http,
+    connect,
+    files,
+    java,
+    archives,
+    jars,
+    source,
+    dependencies,
+    packages,
+)
 
 TARGETS: dict[str, Target] = {target.name: target for module in _MODULES for target in module.TARGETS}
 

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import io
 import re
-import zipfile
 from collections.abc import Iterable
 
 import msgspec
 
 from cluster.api.schemas import FILE_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX
+from cluster.archives import ArchiveError, list_zip
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.limits import FRAME_MAX, MIB, Limits
@@ -20,8 +19,6 @@ PROGRAM_MAX = FRAME_MAX - 8 * MIB
 
 _SOURCE = re.compile(FILE_NAME)
 _BINARIES = (".class", ".jar")
-_LISTED = b"PK\x01\x02"
-"""Signature with which each entry of a ZIP archive's central directory begins."""
 _LISTED_MAX = 10 * FILES_MAX
 """Maximum entries of an archive, folders included: a list of a hundred thousand takes seconds to read."""
 
@@ -99,61 +96,20 @@ def as_text(name: str, data: bytes) -> str:
 
 
 def unpack(archive: bytes, most_bytes: int) -> list[tuple[str, bytes]]:
-    """Return the files of a ZIP archive, without folders; their bytes are counted while they are inflated.
+    """Return the files of a ZIP archive, without folders.
 
     Raises:
-        Unusable: no archive, encrypted, or more than `most_bytes` or the number of files that is allowed.
+        InvalidFiles: no archive, encrypted, or more than `most_bytes` or the number of files that is allowed.
     """
     try:
-        listing = _Listing(archive)
-        with zipfile.ZipFile(listing) as opened:
-            listing.whole = True
-            return _inflated(opened, most_bytes)
-    except InvalidFiles:
-        raise
-    except Exception as error:  # zipfile lets any exception through that a broken archive causes
-        raise InvalidFiles(f"the archive can't be read: {error}") from error
-
-
-class _Listing(io.BytesIO):
-    """A ZIP archive's bytes, which can't be read if its central directory has too many entries.
-
-    The number of entries that the archive's end record states is no bound, as zipfile goes by the directory's
-    size. So the entries are counted in the bytes that zipfile reads as the directory, before it parses them;
-    the bytes of stored files, which may be archives themselves, are not counted.
-
-    Attributes:
-        whole: the directory has been read.
-    """
-
-    whole = False
-    _entries = 0
-
-    def read(self, size: int | None = -1, /) -> bytes:
-        """Read bytes and count the entries in them; reads without a size only search for the directory."""
-        data = super().read(size)
-        if not self.whole and size is not None and size >= 0:
-            self._entries += data.count(_LISTED)
-            if self._entries > _LISTED_MAX:
-                raise InvalidFiles(f"the archive lists more than {_LISTED_MAX} files and folders")
-        return data
-
-
-def _inflated(opened: zipfile.ZipFile, most_bytes: int) -> list[tuple[str, bytes]]:
-    found: list[tuple[str, bytes]] = []
-    left = most_bytes
-    for entry in opened.infolist():
-        if entry.is_dir():
-            continue
-        if len(found) == FILES_MAX:
+        files = [member for member in list_zip(archive, _LISTED_MAX) if not member.is_folder]
+        if len(files) > FILES_MAX:
             raise InvalidFiles(f"the archive holds more than {FILES_MAX} files")
-        # Other methods inflate all that they have read, whatever size was asked for: a zip bomb in 300 bytes.
-        if entry.compress_type not in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
-            raise InvalidFiles(f"the archive's {entry.filename[:80]!r} is neither stored nor deflated")
-        with opened.open(entry) as file:
-            data = file.read(left + 1)
-        if len(data) > left:
+        # The other methods take ten times as long, during which the gateway would serve nobody.
+        if slow := next((file for file in files if not file.is_basic and not file.fault), None):
+            raise InvalidFiles(f"the archive's {slow.name[:80]!r} is neither stored nor deflated")
+        if sum(file.size for file in files) > most_bytes:
             raise InvalidFiles(f"the archive holds more than {most_bytes} bytes")
-        left -= len(data)
-        found.append((entry.filename, data))
-    return found
+        return [(file.name, file.read(most_bytes)) for file in files]
+    except ArchiveError as error:
+        raise InvalidFiles(f"the archive can't be read: {error}") from error

@@ -6,7 +6,7 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 
-from cluster.api.jars import JARS_ENTRIES_MAX, InvalidJar, open_jar
+from cluster.api.jars import JARS_ENTRIES_MAX, InvalidJar, list_jar
 from cluster.api.schema_errors import quoted
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.problems import invalid
@@ -52,6 +52,6 @@ class JarValidator:
 
 def _inspect(sha256: str, database: JobStore) -> Result:
     try:
-        return len(open_jar(database.read_files([sha256])[0]).infolist())
+        return len(list_jar(database.read_files([sha256])[0]))
     except InvalidJar as error:
         return str(error)

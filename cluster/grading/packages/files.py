@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import os
 import posixpath
-import stat
-import zipfile
-import zlib
 from bisect import bisect_left
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from functools import partial
 from io import BytesIO
 from pathlib import Path
-from typing import IO
 
 import attrs
 
+from cluster.archives import ArchiveError, Member, list_zip
 from cluster.errors import ConfigError
-from cluster.grading.trees import ENTRIES_MAX, FILE_MAX, Entry
+from cluster.grading.trees import ENTRIES_MAX, FILE_MAX, Entry, list_folder
 from cluster.limits import MIB
 from cluster.text_files import NotText, text_of
 
@@ -31,7 +28,7 @@ LINK_DEPTH_MAX = 8
 """Symbolic links in a zip file that may lead to each other."""
 
 _LINK_BYTES_MAX = 4096
-_READ_ERRORS = (OSError, zipfile.BadZipFile, zlib.error, EOFError, RuntimeError, ValueError)
+_BROKEN_LINK = Member("", fault="this symbolic link leads to no file in the package: replace it by a copy")
 
 
 @attrs.frozen
@@ -39,13 +36,17 @@ class File:
     """A file of a package, by its path in the package."""
 
     path: str
-    size: int
-    _open: Callable[[], IO[bytes]]
+    member: Member
 
     @classmethod
     def of(cls, path: str, content: bytes) -> File:
         """Return a file that is in memory."""
-        return cls(path, len(content), partial(BytesIO, content))
+        return cls(path, Member(path, len(content), partial(BytesIO, content)))
+
+    @property
+    def size(self) -> int:
+        """Its bytes."""
+        return self.member.size
 
     def stream(self, chunk_bytes: int = MIB, offset: int = 0) -> Iterator[bytes]:
         """Yield the contents in chunks; all but the last have `chunk_bytes`.
@@ -54,11 +55,9 @@ class File:
             ConfigError: the file cannot be read.
         """
         try:
-            with self._open() as opened:
-                opened.seek(offset)
-                yield from iter(partial(opened.read, chunk_bytes), b"")
-        except _READ_ERRORS as error:
-            raise ConfigError(f"{self.path}: cannot be read: {_describe(error)}") from error
+            yield from self.member.stream(chunk_bytes, offset)
+        except ArchiveError as error:
+            raise ConfigError(f"{self.path}: cannot be read: {error}") from error
 
     def read(self, limit: int = FILE_MAX) -> bytes:
         """Return the contents.
@@ -79,7 +78,7 @@ class File:
 
     def as_entry(self, name: str) -> Entry:
         """Return the file as part of a submission."""
-        return Entry(name, self.size, 0.0, lambda _limit: self.read())
+        return Entry(name, Member(name, self.size, lambda: BytesIO(self.read())))
 
 
 class Files(Mapping[str, File]):
@@ -126,13 +125,12 @@ def list_files(path: Path) -> Files:
     """
     found: dict[str, File] = {}
     try:
-        top = path.resolve()
-        for file in _walk(top, top, "", ()) if path.is_dir() else _list_members(zipfile.ZipFile(path)):
+        for file in _list_folder(path.resolve()) if path.is_dir() else _list_archive(path):
             found[file.path] = file
             if len(found) > ENTRIES_MAX:
                 raise ConfigError(f"{path}: has more than {ENTRIES_MAX} files")
-    except _READ_ERRORS as error:
-        raise ConfigError(f"{path}: cannot be read: {_describe(error)}") from error
+    except (ArchiveError, OSError) as error:
+        raise ConfigError(f"{path}: cannot be read: {error}") from error
     return Files(found)
 
 
@@ -140,42 +138,31 @@ def _is_ignored(name: str) -> bool:
     return name == "__MACOSX" or (name.startswith((".", "-")) and name != TIME_LIMIT_FILE)
 
 
-def _walk(top: Path, folder: Path, prefix: str, ancestors: Collection[Path]) -> Iterator[File]:
-    for name in sorted(os.listdir(folder)):
-        path = folder / name
+def _list_folder(top: Path) -> Iterator[File]:
+    def locate(path: Path) -> Path | Member | None:
+        if _is_ignored(path.name):
+            return None
         target = Path(os.path.realpath(path)) if path.is_symlink() else path
-        if _is_ignored(name) or path in ancestors:
-            continue
-        if not target.is_relative_to(top) or not target.exists():
-            yield _broken_link(prefix + name)
-        elif target.is_dir():
-            yield from _walk(top, target, f"{prefix}{name}/", {*ancestors, path})  # a cycle ends at its link
-        elif target.is_file():
-            yield File(prefix + name, target.stat().st_size, partial(_open_binary, target))
+        return target if target.is_relative_to(top) and target.exists() else _BROKEN_LINK
+
+    for member in list_folder(top, locate):
+        if member.is_cut:  # tests might be missing
+            raise ArchiveError(f"{member.name}: {member.fault}")
+        if not member.is_folder:
+            yield File(member.name, member)
 
 
-def _open_binary(path: Path) -> IO[bytes]:
-    return path.open("rb")
-
-
-def _broken_link(path: str) -> File:
-    def refuse() -> IO[bytes]:
-        raise ConfigError(f"{path}: this symbolic link leads to no file in the package: replace it by a copy")
-
-    return File(path, 0, refuse)
-
-
-def _list_members(archive: zipfile.ZipFile) -> Iterator[File]:
+def _list_archive(path: Path) -> Iterator[File]:
     members = {
-        posixpath.normpath(member.filename.replace("\\", "/")).lstrip("/"): member
-        for member in archive.infolist()
-        if not member.filename.endswith(("/", "\\"))
+        posixpath.normpath(member.name.replace("\\", "/")).lstrip("/"): member
+        for member in list_zip(path, ENTRIES_MAX)
+        if not member.is_folder
     }
     members = {name: each for name, each in members.items() if not any(map(_is_ignored, name.split("/")))}
     tops = {name.partition("/")[0] for name in members}
     if len(tops) == 1 and tops.isdisjoint(members) and tops != {"data"}:
         members = {name.partition("/")[2]: member for name, member in members.items()}
-    index = Files({name: File(name, m.file_size, partial(archive.open, m)) for name, m in members.items()})
+    index = Files({name: File(name, member) for name, member in members.items()})
     followed = 0
 
     def resolve(name: str, target: str, depth: int) -> Iterator[File]:
@@ -185,10 +172,10 @@ def _list_members(archive: zipfile.ZipFile) -> Iterator[File]:
             raise ConfigError(f"{name}: too many symbolic links lead to each other")
         if target not in index:
             if not (inner := index.below(target)):
-                yield _broken_link(name)
+                yield File(name, _BROKEN_LINK)
             for relative, file in inner.items():
                 yield from resolve(f"{name}/{relative}", file.path, depth)
-        elif stat.S_ISLNK(members[target].external_attr >> 16):
+        elif members[target].is_link:
             text = next(index[target].stream(_LINK_BYTES_MAX), b"").decode(errors="replace")
             following = posixpath.normpath(posixpath.join(posixpath.dirname(target), text))
             yield from resolve(name, following, depth + 1)
@@ -197,7 +184,3 @@ def _list_members(archive: zipfile.ZipFile) -> Iterator[File]:
 
     for name in index:
         yield from resolve(name, name, 0)
-
-
-def _describe(error: Exception) -> str:
-    return getattr(error, "strerror", None) or str(error) or type(error).__name__

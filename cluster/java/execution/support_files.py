@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import io
-import zipfile
-
 import msgspec
 
-from cluster.api.jars import JAR_ENDING, ZIP_ERRORS
+from cluster.api.jars import JAR_ENDING, JAR_ENTRIES_MAX
+from cluster.archives import ArchiveError, list_zip
 from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
 
@@ -48,9 +46,8 @@ def _contains(jar: bytes, name: str) -> bool:
     if name.encode(errors="replace") not in jar:
         return False
     try:
-        with zipfile.ZipFile(io.BytesIO(jar)) as archive:
-            return name in archive.namelist()
-    except ZIP_ERRORS:
+        return any(entry.name == name for entry in list_zip(jar, JAR_ENTRIES_MAX))
+    except ArchiveError:
         return True  # the JVM decides, and no other class starts in its place
 
 

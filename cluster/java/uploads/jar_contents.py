@@ -5,10 +5,10 @@ from __future__ import annotations
 import io
 import re
 import zipfile
-import zlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
-from cluster.api.jars import ZIP_ERRORS, InvalidJar, open_jar
+from cluster.api.jars import InvalidJar, list_jar
+from cluster.archives import ArchiveError, Member
 
 MOCKITO_PACKAGE = "org.mockito"
 
@@ -19,7 +19,6 @@ _RUNNER_ENTRY = re.compile(
 _RUNNER_PROVIDER = re.compile(rb"^[ \t]*org\.junit\.(jupiter|platform|vintage)\.[^\r\n]*", re.MULTILINE)
 _SERVICES = "META-INF/services/"
 _SIGNATURE = re.compile(r"META-INF/[^/]+\.(SF|RSA|DSA|EC)", re.IGNORECASE)
-_CHUNK_BYTES = 1 << 20
 
 
 def _pack(entries: Mapping[str, str]) -> bytes:
@@ -53,32 +52,31 @@ def prepare_jar(data: bytes, *, for_tests: bool) -> tuple[bytes, bool]:
     Raises:
         InvalidJar: it is corrupt.
     """
-    archive = open_jar(data)
-    names = archive.namelist()
+    entries = list_jar(data)
+    names = [entry.name for entry in entries]
     try:
         if for_tests and any(map(_RUNNER_ENTRY.fullmatch, names)):
-            data = _remove_junit(archive)
+            data = _remove_junit(entries)
         else:
-            _verify_checksums(archive)
-    except (*ZIP_ERRORS, zlib.error) as error:
+            _verify_checksums(entries)
+    except ArchiveError as error:
         raise InvalidJar("this jar is corrupt: download it again") from error
     return data, _MOCKITO_CLASS in names
 
 
-def _verify_checksums(archive: zipfile.ZipFile) -> None:
-    for entry in archive.infolist():
-        with archive.open(entry) as file:
-            while file.read(_CHUNK_BYTES):
-                pass
+def _verify_checksums(entries: Iterable[Member]) -> None:
+    for entry in entries:
+        for _chunk in entry.stream():
+            pass
 
 
-def _remove_junit(archive: zipfile.ZipFile) -> bytes:
+def _remove_junit(entries: Iterable[Member]) -> bytes:
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as copy:
-        for name in dict.fromkeys(archive.namelist()):
+        for name, entry in {entry.name: entry for entry in entries}.items():
             if not name or _RUNNER_ENTRY.fullmatch(name) or _SIGNATURE.fullmatch(name):
                 continue
-            with archive.open(name) as source, copy.open(name, "w") as target:
-                while chunk := source.read(_CHUNK_BYTES):
+            with copy.open(name, "w") as target:
+                for chunk in entry.stream():
                     target.write(_RUNNER_PROVIDER.sub(b"", chunk) if name.startswith(_SERVICES) else chunk)
     return packed.getvalue()

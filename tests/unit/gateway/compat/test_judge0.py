@@ -336,7 +336,7 @@ def test_an_archive_inside_an_archive_is_a_file(gateway: Gateway) -> None:
         (
             {"additional_files": archive(zipfile.ZIP_STORED, **{f"d{i}/": b"" for i in range(1001)})},
             "additional_files",
-            "the archive lists more than 1000 files and folders",
+            "it lists more than 1000 files and folders",
         ),
         (
             {
@@ -345,7 +345,7 @@ def test_an_archive_inside_an_archive_is_a_file(gateway: Gateway) -> None:
                 )
             },
             "additional_files",
-            "the archive lists more than 1000 files and folders",
+            "it lists more than 1000 files and folders",
         ),
         (
             {"additional_files": archive(zipfile.ZIP_BZIP2, big=bytes(11 * MIB))},

@@ -1,0 +1,279 @@
+"""The reader of untrusted zip files: submissions, problem packages, Judge0's archives and jars.
+
+`zipfile` has no limits: it parses a directory of any size, and decompresses bzip2 and LZMA data whole,
+however little was asked for. Here the directory is checked before it is parsed, and members are streamed.
+
+A fault of the directory fails the listing. A fault of one member fails only when that member is read, since
+the members of an export belong to different students.
+"""
+
+from __future__ import annotations
+
+import copy
+import io
+import stat
+import struct
+import sys
+import weakref
+import zipfile
+import zlib
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from datetime import datetime
+from functools import partial
+from itertools import pairwise
+from pathlib import Path
+from typing import IO, Any
+
+import attrs
+
+from cluster.errors import ClusterError
+from cluster.limits import MIB
+
+DEPTH_MAX = 256
+"""Components of a member's path."""
+
+PATH_MAX = 4096
+"""Characters of a member's path."""
+
+DICTIONARY_MAX = 256 * MIB
+"""Bytes of an LZMA dictionary: the largest of 7-Zip's presets. Only as much is used as has been read."""
+
+_RECORD_BYTES = 320
+"""The average size of a directory record that is allowed; usual ones have about 100 bytes."""
+
+_EXTRA_MAX = 2 * PATH_MAX
+"""Bytes of a record's extra fields, which `zipfile` parses in quadratic time."""
+
+_RECORD = struct.Struct("<4s24x3H12x")
+"""The fixed part of a directory record: its signature, and the lengths of name, extra fields and comment."""
+
+_RECORD_SIGNATURE = b"PK\x01\x02"
+_ENCRYPTED = 0x1
+_UTF_8 = 0x800
+_UNICODE_PATH = 0x7075
+"""The extra field with a member's name in UTF-8, beside the name in a legacy encoding."""
+
+_ZSTANDARD = 93
+_BASIC_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+
+
+class ArchiveError(ClusterError):
+    """An archive or a member can't be read. The message is the reason, without the file's name."""
+
+
+class TooManyMembers(ArchiveError):
+    """The directory of an archive is too large."""
+
+
+@attrs.frozen
+class Member:
+    """A file of an archive or a folder, which is read on demand.
+
+    Attributes:
+        name: its path as the archive states it. That of a folder ends in a slash.
+        size: bytes. A member of an archive never yields more.
+        modified: seconds since 1970, by the clock of the machine that wrote it.
+        is_link: it is a symbolic link, and its content is the target.
+        is_basic: it is stored or deflated without a password, which is all that Java reads.
+        is_cut: `name` is only the beginning of a path that exceeds a limit or can't be listed.
+        fault: why it can't be read, if the listing already shows that.
+    """
+
+    name: str
+    size: int = 0
+    _open: Callable[[], IO[bytes]] = io.BytesIO
+    modified: float = 0.0
+    is_link: bool = False
+    is_basic: bool = True
+    is_cut: bool = False
+    fault: str = ""
+
+    @property
+    def is_folder(self) -> bool:
+        """Whether it is a folder. Some programs on Windows write backslashes."""
+        return self.name.endswith(("/", "\\"))
+
+    def stream(self, chunk_bytes: int = MIB, offset: int = 0) -> Iterator[bytes]:
+        """Yield the content in chunks; all but the last have `chunk_bytes`.
+
+        Raises:
+            ArchiveError: it can't be read.
+        """
+        if self.fault:
+            raise ArchiveError(self.fault)
+        with _translate_errors(), self._open() as opened:
+            if opened.seekable():
+                opened.seek(offset)
+            else:
+                for start in range(0, offset, MIB):
+                    opened.read(min(MIB, offset - start))
+            yield from iter(partial(opened.read, chunk_bytes), b"")
+
+    def read(self, limit: int) -> bytes:
+        """Return the content.
+
+        Raises:
+            ArchiveError: it can't be read, or has more than `limit` bytes.
+        """
+        content = io.BytesIO()
+        for chunk in self.stream() if self.size <= limit else ():
+            content.write(chunk)
+            if content.tell() > limit:  # a file on disk may have grown
+                break
+        if max(self.size, content.tell()) > limit:
+            raise ArchiveError(f"it is larger than {limit / MIB:.3g} MiB")
+        return content.getvalue()
+
+
+def list_zip(source: bytes | Path, members_max: int) -> list[Member]:
+    """List the files and folders of a zip file. Nothing is decompressed.
+
+    Raises:
+        TooManyMembers: it has more than `members_max`.
+        ArchiveError: it is no zip file, or its directory is corrupt.
+    """
+    with _translate_errors():
+        file = _GuardedFile(
+            io.BytesIO(source) if isinstance(source, bytes) else source.open("rb"), members_max
+        )
+        archive = zipfile.ZipFile(file)
+    file.is_listed = True
+    records = {(info.header_offset, info.orig_filename): info for info in archive.infolist()}
+    # Members that share their data would multiply the work that a small archive causes.
+    overlapping = {a for a, b in pairwise(sorted(records)) if a[0] + records[a].compress_size > b[0]}
+    return [_describe_member(archive, info, overlaps=key in overlapping) for key, info in records.items()]
+
+
+def limit_path(path: str) -> tuple[str, str]:
+    """Return a path that is cut to the limits, and the limit that it exceeded, if any."""
+    parts = path[:PATH_MAX].replace("\\", "/").rstrip("/").split("/", DEPTH_MAX)
+    if len(parts) > DEPTH_MAX:
+        return "/".join(parts[:DEPTH_MAX]).rstrip("/"), f"it is more than {DEPTH_MAX} folders deep"
+    if len(path) > PATH_MAX:
+        return "/".join(parts), f"its path has more than {PATH_MAX} characters"
+    return path, ""
+
+
+@contextmanager
+def _translate_errors() -> Iterator[None]:
+    try:
+        yield
+    except ClusterError:
+        raise
+    except Exception as error:  # `zipfile` and each decompressor have their own, and pass on any of Python's
+        raise ArchiveError(getattr(error, "strerror", None) or str(error) or type(error).__name__) from error
+
+
+class _GuardedFile:
+    """The file of an archive, which checks the directory when `zipfile` reads it.
+
+    The number of members that the end record states is no bound: `zipfile` goes by the directory's size.
+    """
+
+    def __init__(self, file: IO[bytes], members_max: int) -> None:
+        self._file = file
+        self._members_max = members_max
+        self.is_listed = False
+        self.seek, self.tell, self.seekable = file.seek, file.tell, file.seekable
+        weakref.finalize(self, file.close)
+
+    def read(self, size: int = -1, /) -> bytes:
+        if self.is_listed:
+            return self._file.read(size)
+        if size > (limit := max(MIB, self._members_max * _RECORD_BYTES)):
+            raise TooManyMembers(f"its list of files and folders has more than {limit / MIB:.3g} MiB")
+        data = self._file.read(size)
+        count = position = 0
+        while data.startswith(_RECORD_SIGNATURE, position) and position + _RECORD.size <= len(data):
+            _signature, name, extra, comment = _RECORD.unpack_from(data, position)
+            position += _RECORD.size + name + extra + comment
+            count += 1
+            if count > self._members_max:
+                raise TooManyMembers(f"it lists more than {self._members_max} files and folders")
+            if extra > _EXTRA_MAX:
+                raise ArchiveError(f"a member has more than {_EXTRA_MAX} bytes of attributes")
+        return data
+
+
+def _describe_member(archive: zipfile.ZipFile, info: zipfile.ZipInfo, *, overlaps: bool) -> Member:
+    name, fault = limit_path(_decode_name(info).partition("\0")[0])
+    is_encrypted = bool(info.flag_bits & _ENCRYPTED)
+    modified = 0.0
+    with suppress(ValueError, OverflowError, OSError):
+        modified = datetime(*info.date_time).timestamp()
+    return Member(
+        name,
+        info.file_size,
+        partial(_Content, archive, info),  # type: ignore[arg-type]  # it has what `stream` uses
+        modified,
+        is_link=stat.S_ISLNK(info.external_attr >> 16),
+        is_basic=info.compress_type in _BASIC_METHODS and not is_encrypted,
+        is_cut=bool(fault),
+        fault=fault or ("it has a password" if is_encrypted else "it overlaps another file" * overlaps),
+    )
+
+
+def _decode_name(info: zipfile.ZipInfo) -> str:
+    """Decode a name: macOS writes UTF-8 without the flag, older Windows programs the console's encoding."""
+    if info.flag_bits & _UTF_8 or (info.orig_filename.isascii() and not info.extra):
+        return info.orig_filename
+    raw = info.orig_filename.encode("cp437")  # the encoding in which Python read it
+    for data in filter(None, (_find_unicode_path(info.extra), raw)):
+        with suppress(UnicodeDecodeError):
+            return data.decode()
+    return raw.decode("cp850")
+
+
+def _find_unicode_path(extra: bytes) -> bytes:
+    while len(extra) >= 4:
+        kind, size = struct.unpack_from("<HH", extra)
+        if kind == _UNICODE_PATH and size > 5:
+            return extra[9 : 4 + size]
+        extra = extra[4 + size :]
+    return b""
+
+
+class _Content(io.BufferedIOBase):
+    """The content of a member. It ends at the stated size at the latest, where the checksum must match."""
+
+    def __init__(self, archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> None:
+        self._left, self._expected, self._checksum = info.file_size, info.CRC, 0
+        if info.compress_type in _BASIC_METHODS or not info.file_size:
+            self._file: Any = archive.open(info)
+        else:
+            stored = copy.copy(info)
+            stored.compress_type, stored.file_size = zipfile.ZIP_STORED, info.compress_size
+            del stored.CRC  # it is that of the decompressed bytes
+            self._file = _open_compressed(archive.open(stored), info)
+
+    def read(self, size: int | None = -1, /) -> bytes:
+        wanted = self._left if size is None or size < 0 else min(size, self._left)
+        data: bytes = self._file.read(wanted)
+        self._left = self._left - wanted if len(data) == wanted else 0
+        self._checksum = zlib.crc32(data, self._checksum)
+        if not self._left and self._checksum != self._expected:
+            raise ArchiveError("it is corrupt: its size or checksum is wrong")
+        return data
+
+
+def _open_compressed(raw: IO[bytes], info: zipfile.ZipInfo) -> io.BufferedIOBase:
+    """Return a stream that decompresses no more than is read. Some builds of Python lack these modules."""
+    if info.compress_type == zipfile.ZIP_BZIP2:
+        import bz2
+
+        return bz2.BZ2File(raw)
+    if info.compress_type == zipfile.ZIP_LZMA:
+        import lzma
+
+        bits, dictionary = struct.unpack("<4xBI", raw.read(9))  # APPNOTE.TXT 5.8.8
+        dictionary = max(4096, min(dictionary, info.file_size))
+        if dictionary > DICTIONARY_MAX:
+            raise ArchiveError(f"its LZMA dictionary has more than {DICTIONARY_MAX // MIB} MiB")
+        options = {"dict_size": dictionary, "lc": bits % 9, "lp": bits // 9 % 5, "pb": bits // 45}
+        return lzma.LZMAFile(raw, format=lzma.FORMAT_RAW, filters=[{"id": lzma.FILTER_LZMA1, **options}])
+    if sys.version_info >= (3, 14) and info.compress_type == _ZSTANDARD:
+        from compression import zstd
+
+        return zstd.ZstdFile(raw)
+    raise ArchiveError(f"its compression method {info.compress_type} is not supported: use Deflate")
