@@ -29,8 +29,9 @@ def split_runargs(given: object, ignored: Ignored) -> tuple[str, ...]:
         raise too_large
     try:
         args = tuple(shlex.split(_QUOTED.sub(_unescape_expansions, text)))
-    except ValueError as error:
-        raise ValueError(f"can't be split into words: {error}") from error
+    except ValueError:
+        ignored("unbalanced quotes in runargs")
+        args = tuple(map(str, words))
     if len(args) > ARGS_MAX or any(len(arg) > ARG_CHARACTERS_MAX for arg in args):
         raise too_large
     if _SHELL_SYNTAX.search(_QUOTED.sub("_", text)):

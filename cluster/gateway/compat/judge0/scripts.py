@@ -9,7 +9,7 @@ from __future__ import annotations
 import posixpath
 import re
 import shlex
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 import attrs
 
@@ -36,7 +36,8 @@ _PASSED_WITH_VALUE = frozenset(
     }
 )
 """Options with a value that `java_options` applies or reports."""
-_MODULES = frozenset({"-m", "--module", "-p", "--module-path", "--module-source-path"})
+_MODULE = frozenset({"-m", "--module"})
+_MODULE_OPTIONS = _MODULE | {"-p", "--module-path", "--module-source-path"}
 
 _HARMLESS = frozenset({"set", "mkdir", "find"})
 """Commands that only prepare for `javac` what is not needed here."""
@@ -45,6 +46,12 @@ SCRIPT_MAX = 8192
 """Bytes of a script: it is split into words in one step."""
 
 _END = re.compile(r"[;&|()<>]+")
+_PARAMETER = r"\$(?:(?P<bare>[1-9@*#])|\{(?P<braced>[1-9][0-9]*+|[@*#])(?::?-(?P<default>[^{}'\"\\$`]*+))?\})"
+"""A parameter that stands for the script's arguments, such as `$1`, `$#` or `${1:-default}`."""
+_IN_QUOTES = re.compile(rf"\\.|{_PARAMETER}")
+_IN_LINE = re.compile(rf"""\\.|'[^']*+'|(?P<quoted>"(?:\\.|[^"\\])*+")|{_PARAMETER}|#.*""")
+_NUMBERED = re.compile(r"^[^#\n]*?\$\{?[1-9]", re.MULTILINE)
+_ALL_ARGUMENTS = ('"$@"', '"${@}"')
 _SHOWN = 80
 
 
@@ -60,11 +67,15 @@ class Start:
         main_class: the class to start; empty if they name none.
         options: the options for compiler and virtual machine, as on a command line.
         args: the program's arguments.
+        is_open: `command_line_arguments` may stand in, as the script passes no arguments but `$@`.
+        ignored: the parts of the scripts that have no effect.
     """
 
     main_class: str = ""
     options: str = ""
     args: tuple[str, ...] = ()
+    is_open: bool = True
+    ignored: tuple[str, ...] = ()
 
 
 def read_scripts(
@@ -84,6 +95,7 @@ def read_scripts(
     if running is None:
         raise Unreadable("there is no file `run` with the command that starts the program")
     options: list[str] = []
+    ignored: list[str] = []
     start = None
     for name, text in (("compile", compiling or ""), ("run", running)):
         for command in _commands(name, text):
@@ -91,21 +103,33 @@ def read_scripts(
                 del command[0]
             program = command[0].rpartition("/")[2]
             if program == "javac":
-                options.extend(_split(command[1:])[0])
+                options.extend(_split(command[1:], ignored)[0])
             elif program == "java" and name == "run" and start is None:
-                more, rest = _split(command[1:])
+                more, rest = _split(command[1:], ignored, refused=_MODULE)
                 options.extend(more)
                 start = rest
+            elif program == "set" and "--" in command[:-1]:
+                ignored.append(" ".join(command))
             elif program not in _HARMLESS:
                 shown = " ".join(command)[:_SHOWN]
                 raise Unreadable(f"`{name}` has `{shown}`: only `javac`, and `java` in `run`, are supported")
     if not start:
         raise Unreadable("`run` names no class: write `java Main`")
-    args = tuple(arg for arg in start[1:] if arg != "$@")
-    for arg in args:
-        if _is_expanded(arg, running):
-            raise Unreadable(f"`run` has `{arg[:_SHOWN]}`, but no shell expands it: put it in single quotes")
-    return Start(_class_of(start[0], named, source_bytes), shlex.join(options), args), others
+    args = tuple(start[1:])
+    ignored += [f"shell expansion of {arg}" for arg in args if _is_expanded(arg, running)]
+    main_class = _class_of(start[0], named, source_bytes)
+    is_open = not args and not _NUMBERED.search(running)
+    return Start(main_class, shlex.join(options), args, is_open, tuple(ignored)), others
+
+
+def _expand_parameter(found: re.Match[str]) -> str:
+    """Return what bash makes of a piece of a line. Judge0 starts the scripts without arguments."""
+    groups = found.groupdict()
+    if groups.get("quoted"):
+        return "" if found[0] in _ALL_ARGUMENTS else _IN_QUOTES.sub(_expand_parameter, found[0])
+    if name := groups["bare"] or groups["braced"]:
+        return "0" if name == "#" else groups["default"] or ""
+    return found[0]
 
 
 def _is_expanded(word: str, script: str) -> bool:
@@ -140,7 +164,7 @@ def _script(files: Mapping[str, bytes], names: Iterable[str]) -> str | None:
 
 def _commands(name: str, text: str) -> Iterator[list[str]]:
     for line in text.splitlines():
-        words = shlex.shlex(line, posix=True, punctuation_chars=True)
+        words = shlex.shlex(_IN_LINE.sub(_expand_parameter, line), posix=True, punctuation_chars=True)
         words.whitespace_split = True
         command: list[str] = []
         try:
@@ -159,15 +183,19 @@ def _commands(name: str, text: str) -> Iterator[list[str]]:
             yield command
 
 
-def _split(words: Iterable[str]) -> tuple[list[str], list[str]]:
+def _split(
+    words: Iterable[str], ignored: list[str], refused: Collection[str] = ()
+) -> tuple[list[str], list[str]]:
     """Return the options that have an effect here, and the words from the first one that is no option."""
     options: list[str] = []
     rest = iter(words)
     for word in rest:
         if word in _WITH_VALUE:
             next(rest, None)
-        elif word.partition("=")[0] in _MODULES:
+        elif word.partition("=")[0] in refused:
             raise Unreadable("named modules are not supported: use the class path, as in `java -cp out Main`")
+        elif word in _MODULE_OPTIONS:
+            ignored.append(f"{word} {next(rest, '')}")
         elif word in _PASSED_WITH_VALUE:
             options += [word, next(rest, "")]
         elif word == "-jar":

@@ -154,7 +154,7 @@ def submission_of(
     words = f"{start.options} {flags[:OPTIONS_MAX]}"
     options, limits = read_options(words, options, limits, maximum, ignored)
     arguments = reader.string("command_line_arguments")
-    args = start.args or _arguments(reader, arguments)
+    args = _arguments(reader, arguments) if start.is_open else start.args
     stdin = reader.text("stdin")
     if len(stdin or b"") > STDIN_MAX:
         reader.wrong("stdin", f"is too long (maximum is {STDIN_MAX} bytes)")
@@ -209,7 +209,9 @@ def submission_of(
     if reader.errors:
         raise Rejected(reader.errors)
     reader.report_unused(ignored)
-    if start.args and arguments:
+    for item in start.ignored:
+        ignored(item)
+    if arguments and not start.is_open:
         ignored("command_line_arguments")
     return submission
 

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import base64
+import io
 import json
 import subprocess
+import zipfile
 
 import attrs
 import pytest
@@ -174,9 +177,29 @@ def test_runargs_are_split_as_by_the_shell(runargs):
     assert list(split_runargs(runargs, pytest.fail)) == printed.splitlines()[1:]
 
 
-def test_runargs_with_an_open_quote_are_refused():
-    with pytest.raises(ValueError, match="can't be split"):
-        split_runargs(["it's"], pytest.fail)
+def test_runargs_with_an_open_quote_are_passed_unchanged_and_reported():
+    ignored = []
+    assert split_runargs(["it's", "a b"], ignored.append) == ("it's", "a b")
+    assert ignored == ["unbalanced quotes in runargs"]
+
+
+@pytest.mark.parametrize(
+    ("script", "args", "ignored"),
+    [
+        ("java Main $1", (), "command_line_arguments"),
+        ('java Main "$@"', ("given",), None),
+        ("java Main $HOME", ("$HOME",), "shell expansion of $HOME, command_line_arguments"),
+    ],
+)
+def test_judge0_scripts_with_expansions_run(gateway, script, args, ignored):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as packed:
+        packed.writestr("run", script)
+        packed.writestr("Main.java", "class Main {}")
+    files = base64.b64encode(archive.getvalue()).decode()
+    request = judge0(language_id=89, source_code="", additional_files=files, command_line_arguments="given")
+    program, response, _ = exchange(gateway, request)
+    assert (program.inputs[0].args, header(response, "X-Ignored")) == (args, ignored)
 
 
 @pytest.mark.parametrize(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+
 import pytest
 
 from cluster.gateway.compat.judge0.scripts import SCRIPT_MAX, Start, Unreadable, read_scripts
@@ -21,7 +23,7 @@ RUN = b"java Main"
         (
             b"",
             b'java -cp "out:lib/*" \\\n  -Xss64m a.b.Main 1 \'2 3\' "$@"',
-            Start("a.b.Main", "-cp 'out:lib/*' -Xss64m", ("1", "2 3")),
+            Start("a.b.Main", "-cp 'out:lib/*' -Xss64m", ("1", "2 3"), is_open=False),
         ),
     ],
 )
@@ -34,7 +36,7 @@ def test_they_name_options_and_the_class(compiling: bytes, running: bytes, start
 def test_a_source_file_names_its_class(file: str, name: str) -> None:
     files = [("Main.java", b"class Main { }"), ("src/a/Test.java", b"// Test\npackage a;\nclass Test { }")]
     start, others = read_scripts([*files, ("run", f"java {file} 1".encode())])
-    assert (start, others) == (Start(name, args=("1",)), files)
+    assert (start, others) == (Start(name, args=("1",), is_open=False), files)
 
 
 def test_the_script_with_an_ending_goes_first() -> None:
@@ -61,10 +63,35 @@ def test_what_they_can_not_say_here_is_named(files: dict[str, bytes], words: str
         read_scripts(files.items())
 
 
-@pytest.mark.parametrize("argument", ["$HOME", '"$1"', "*.java", "`date`"])
-def test_an_argument_that_a_shell_would_expand_is_refused(argument):
-    with pytest.raises(Unreadable, match="single quotes"):
-        read_scripts([("run", f"java Main {argument}".encode())])
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        "$1",
+        '"$1" $2 x',
+        '$@ "$@" $* "$*" "${@}"',
+        "$# ${#} # it's $1",
+        "a${1}b $10 ${10}",
+        '${1:-5 6} "${2-7 8}"',
+        """'$1' "'$1'" \\$1 '$@'""",
+    ],
+)
+def test_script_parameters_expand_as_in_bash_without_arguments(arguments):
+    script = f"java Main {arguments}"
+    bash = ["bash", "-c", f"java() {{ printf '%s\\n' \"$@\"; }}; {script}"]
+    printed = subprocess.run(bash, capture_output=True, text=True, check=True).stdout
+    assert list(read_scripts([("run", script.encode())])[0].args) == printed.splitlines()[1:]
+
+
+@pytest.mark.parametrize("argument", ["$HOME", "*.java", "what?", "`date`"])
+def test_other_expansions_stay_text_and_are_reported(argument):
+    start = read_scripts([("run", f"java Main {argument}".encode())])[0]
+    assert (start.args, start.ignored) == ((argument,), (f"shell expansion of {argument}",))
+
+
+def test_module_options_and_assigned_parameters_are_reported():
+    compiling = b"javac --module-source-path src -m app -d out"
+    start = read_scripts([("compile", compiling), ("run", b"set -- a; java -p lib app.Main")])[0]
+    assert start == Start("app.Main", ignored=("--module-source-path src", "-m app", "set -- a", "-p lib"))
 
 
 def test_a_quoted_argument_is_literal():
