@@ -53,7 +53,7 @@ class JobBatches:
         results: list[JobRecord | KeyConflict | Unavailable] = []
         for job, one in zip(new, found, strict=True):
             try:
-                results.append(require_accepted(one, job.digest))
+                results.append(require_accepted(one, job))
             except (KeyConflict, Unavailable) as error:
                 results.append(error)
         return results

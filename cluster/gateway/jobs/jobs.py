@@ -13,6 +13,7 @@ from __future__ import annotations
 import hashlib
 import math
 from collections.abc import Callable, Iterable
+from functools import cache
 from typing import TypeVar
 from weakref import WeakValueDictionary
 
@@ -86,6 +87,7 @@ class JobRequest:
         note: data to keep with the job.
         label: the client's own name for this job and others, or empty.
         callback: the URL to notify when the job ends, or empty.
+        as_earlier: turns the program into the one that release 0.2 made of the same request.
     """
 
     program: Program
@@ -95,6 +97,7 @@ class JobRequest:
     note: bytes = b""
     label: str = ""
     callback: str = ""
+    as_earlier: Callable[[Program], Program] = attrs.field(default=lambda program: program, eq=False)
 
 
 class Jobs:
@@ -266,6 +269,7 @@ class Jobs:
             request.note,
             request.label,
             request.callback,
+            cache(lambda: digest_of(request.as_earlier(program))),
         )
 
     def ahead_max(self) -> float:
@@ -308,7 +312,7 @@ class Jobs:
         new = self.new_job(request)
 
         def added(found: JobRecord | Rejection) -> StoredJob | Deferred[StoredJob]:
-            record = require_accepted(found, new.digest)
+            record = require_accepted(found, new)
             if not record.whole:
                 return self._load_whole(record)
             job = self._job(record)
@@ -447,7 +451,7 @@ class Jobs:
         return shielded(self.store.do(work).addErrback(unavailable))
 
 
-def require_accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
+def require_accepted(found: JobRecord | Rejection, job: NewJob) -> JobRecord:
     """Return the job that a request has, new or by its key.
 
     Raises:
@@ -456,7 +460,7 @@ def require_accepted(found: JobRecord | Rejection, digest: str) -> JobRecord:
     """
     if isinstance(found, Rejection):
         raise _rejection_error(found)
-    if found.digest != digest:
+    if not job.is_retry_of(found.digest):
         raise KeyConflict("this Idempotency-Key was used for another program: send a new one")
     if found.deleted:
         raise KeyConflict(DELETED)

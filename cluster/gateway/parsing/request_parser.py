@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from http import HTTPStatus
 
 import attrs
@@ -15,6 +16,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest
+from cluster.gateway.parsing.earlier_defaults import apply_earlier_defaults
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import HttpProblem
@@ -99,7 +101,13 @@ class RequestParser:
             tenant = "" if self._access.has_tenants else asked.tenant
         options = SubmitOptions(read_cache=read, write_cache=write, tenant=tenant, share=caller.share)
         return ParsedRequest(
-            program, options, asked.progress, key, label=asked.label, has_tests=asked.tests is not UNSET
+            program,
+            options,
+            asked.progress,
+            key,
+            label=asked.label,
+            as_earlier=partial(apply_earlier_defaults, asked.limits, self._limits),
+            has_tests=asked.tests is not UNSET,
         )
 
 

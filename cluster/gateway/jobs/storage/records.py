@@ -7,6 +7,7 @@ because fields are named, are only added, and have defaults. A checksum before t
 from __future__ import annotations
 
 import zlib
+from collections.abc import Callable
 from enum import Enum, StrEnum
 from typing import TypeVar
 
@@ -67,6 +68,7 @@ class NewJob:
         note: data that another interface keeps with the job.
         label: the client's own name for this job and others, or empty.
         callback: the URL to notify when the job ends, or empty.
+        earlier_digest: returns the digest that release 0.2 stored for the same request.
     """
 
     id: str
@@ -79,6 +81,11 @@ class NewJob:
     note: bytes = b""
     label: str = ""
     callback: str = ""
+    earlier_digest: Callable[[], str] | None = attrs.field(default=None, eq=False)
+
+    def is_retry_of(self, digest: str) -> bool:
+        """Whether the stored job with this digest came from the same request."""
+        return digest == self.digest or (self.earlier_digest is not None and digest == self.earlier_digest())
 
     @property
     def size(self) -> int:

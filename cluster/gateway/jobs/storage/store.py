@@ -106,7 +106,7 @@ class JobStore:
         self.purge_expired(now)
         if job.key and (row := self._row("key", job.key)) is not None:
             if not self._is_expired(row, now):
-                if not at_once and row.ended is None and row.digest == job.digest:
+                if not at_once and row.ended is None and job.is_retry_of(row.digest):
                     self._execute("UPDATE jobs SET accepted = 1 WHERE seq = ?", (row.seq,))
                 return self._load_record(row, whole=row.size <= LARGE)
             self._drop(row)
