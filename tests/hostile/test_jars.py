@@ -155,3 +155,26 @@ def test_another_junit_in_a_jar_does_not_break_the_runner(java: JavaDriver, clas
         options=Options(libraries=("junit5",)),
     )
     assert (outcome.verdict, len(outcome.unit_tests)) == (Verdict.OK, 1), outcome
+
+
+@pytest.mark.parametrize("imported", ["lombok.Data", "lombok.*", "static lombok.Data.*"])
+def test_a_program_may_have_its_own_lombok_package(java: JavaDriver, imported: str) -> None:
+    own = Source("lombok/Data.java", "package lombok; public class Data { public static int n = 7; }")
+    main = f"import {imported}; " + PRINTS % "lombok.Data.n"
+    assert printed(java.outcome(Program((own, Source("Main.java", main)), limits=LIMITS))) == "7"
+    mixed = Program((own, Source("Main.java", f"import lombok.Getter; {main}")), limits=LIMITS)
+    assert "Lombok is not supported" in java.outcome(mixed).message
+
+
+def test_provides_gives_a_warning_unless_the_providers_are_listed(java: JavaDriver) -> None:
+    sources = (
+        Source("module-info.java", "module m { provides Runnable with p.Task; }"),
+        Source("p/Task.java", "package p; public class Task implements Runnable { public void run() {} }"),
+        Source("p/Main.java", "package p; " + PRINTS % "1"),
+    )
+    unlisted = java.outcome(Program(sources, limits=LIMITS))
+    assert printed(unlisted) == "1"
+    assert "module-info.java: warning: `provides` has no effect" in unlisted.compilation.text
+    services = (DataFile("META-INF/services/java.lang.Runnable", b"p.Task"),)
+    listed = java.outcome(Program(sources, limits=LIMITS, files=services))
+    assert (printed(listed), listed.compilation.text) == ("1", "")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import binascii
-import re
 import unicodedata
 from collections.abc import Mapping
 from pathlib import PurePosixPath
@@ -15,17 +14,9 @@ from cluster.api.schema_errors import quoted, source_name_error
 from cluster.api.schemas import SOURCE_ENDING, DataAsked
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files, normalize_path
 from cluster.gateway.problems import invalid
-from cluster.java_source import strip_code
-from cluster.limits import MIB
 from cluster.wire.jobs import DataFile, Source
 
 Files = Mapping[str, str | DataAsked]
-
-_MODULE_INFO = "module-info.java"
-_MODULE_INFO_MAX = MIB
-"""Characters of it that are scanned: the size of the sources has not been checked yet."""
-_PROVIDES = re.compile(r"[{;]\s*+provides\s++([^\s;]++)")
-_SERVICES = "META-INF/services/"
 
 
 @attrs.frozen
@@ -53,13 +44,11 @@ def program_files(
         where: the JSON path of both in the request.
 
     Raises:
-        HttpProblem: 422 for a name, for a content that fits no such file, for a module that needs the
-            module path, or if there is no program.
+        HttpProblem: 422 for a name, for a content that fits no such file, or if there is no program.
     """
     given = {} if isinstance(files, UnsetType) else files
     sources = sources_of(given, where)
     data = data_of(given, tmp_bytes, where)
-    _check_modules(sources, data, where)
     if not isinstance(source, UnsetType):
         sources = (Source("", source), *sources)
     if sources:
@@ -67,23 +56,6 @@ def program_files(
     if given:
         raise invalid(f"{where}.files", 'none of these files is a source: the name of one ends in ".java"')
     raise invalid(where, "at least one of `source` and `files` is needed")
-
-
-def _check_modules(sources: tuple[Source, ...], data: ProgramFiles, where: str) -> None:
-    """Refuse module declarations that would not work on the class path, where all programs run."""
-    modules = [source for source in sources if source.name.rpartition("/")[2] == _MODULE_INFO]
-    if len(modules) > 1:
-        raise invalid(f"{where}.files", f"named modules are not supported: remove each {_MODULE_INFO}")
-    names = {*(file.name for file in data.files), *(name for name, _sha256 in data.uploaded)}
-    listed = {re.split("[/.$]", name)[-1] for name in names if name.startswith(_SERVICES)}
-    for module in modules:
-        for service in _PROVIDES.findall(strip_code(module.text[:_MODULE_INFO_MAX])):
-            if service.rpartition(".")[2] not in listed:
-                raise invalid(
-                    f"{where}.files[{quoted(module.name)}]",
-                    "named modules are not supported, so `provides` has no effect: list the providers of "
-                    f"{quoted(service)} in a file below {_SERVICES}",
-                )
 
 
 def sources_of(given: Files, where: str) -> tuple[Source, ...]:

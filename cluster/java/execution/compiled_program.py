@@ -12,6 +12,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
+from cluster.java.compile.module_warnings import add_module_warnings
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import compiler_options, jars_of, may_vary, provides, with_binaries
 from cluster.java.vm.one_shot import Task
@@ -51,7 +52,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
     Fails with WorkerUnavailable as `JobRun.compile` does.
     """
     program = work.program
-    if refusal := refuse_lombok(program.sources):
+    if refusal := refuse_lombok(program.sources, program.support):
         return refusal
     compiled = yield work.compile(program.sources, compiler_options(program))
     if isinstance(compiled, Outcome):
@@ -76,7 +77,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
         compilation = msgspec.structs.replace(compilation, text=text)
         return Outcome(Verdict.COMPILE_ERROR, chosen.message, compilation)
     compilation = msgspec.structs.replace(
-        compilation,
+        add_module_warnings(program, compilation),
         main_class=chosen.main_class,
         entry=chosen.kind,
         varies=may_vary(program, answer) or not _is_compiled(chosen.main_class, answer),

@@ -54,7 +54,7 @@ def compiled_with_tests(
     program = work.program
     tests = program.unit_tests or UnitTests()
     chosen: Chosen = yield work.in_thread(choose, program, tests)  # it reads all sources
-    if refusal := refuse_lombok((*tests.sources, *chosen.sources)):
+    if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
     options = CompilerOptions(**asked, own=len(tests.sources), support=program.support)

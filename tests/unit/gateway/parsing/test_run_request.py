@@ -143,13 +143,11 @@ def test_a_property_that_cannot_be_set_is_refused(properties) -> None:
     assert problem.path.startswith("$.java.properties")
 
 
-def test_a_module_is_refused_only_if_the_class_path_would_change_its_result() -> None:
+def test_module_declarations_are_left_to_the_compiler() -> None:
     provider = {"A.java": SOURCE, "module-info.java": "module m { provides p.S with p.A; }"}
-    assert "named modules are not supported" in refused({"files": provider}).detail
-    assert read({"files": {**provider, "META-INF/services/p.S": "p.A"}})
-    assert read({"files": {**provider, "module-info.java": "module m { /*; provides p.S with p.A; */ }"}})
     two = {"a/module-info.java": "module a {}", "b/module-info.java": "module b {}"}
-    assert "named modules are not supported" in refused({"files": two}).detail
+    for files in (provider, two):
+        assert {source.name for source in read({"files": files}).sources} == set(files)
 
 
 @pytest.mark.parametrize("name", Limits.__struct_fields__)
