@@ -127,4 +127,4 @@ def test_comments_and_literals_change_no_decision(template, comment, literal):
 
 
 def test_a_class_name_in_a_string_mentions_its_library():
-    assert LIBRARIES.of([Source("", 'Class.forName("org.h2.Driver")')]) == [{"h2"}]
+    assert LIBRARIES.of([Source("", 'Class.forName("org.h2.Driver")')]) == {"org.h2.": {"h2"}}

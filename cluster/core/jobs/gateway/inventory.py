@@ -8,7 +8,7 @@ from math import inf
 import msgspec
 
 from cluster.core.jobs.gateway import refusals
-from cluster.core.jobs.gateway.library_detector import LibraryDetector, runners
+from cluster.core.jobs.gateway.library_detector import LibraryDetector, find_foreign, runners
 from cluster.wire.jobs import Helper, Judging, Options, Program, Refusal, Source
 from cluster.wire.runtimes import Offer, capabilities, feature_release, java_need, library_need
 
@@ -87,11 +87,11 @@ class Inventory:
             return refusals.release_above(asked.release, java, by_default=not asked.java)
         tests = program.unit_tests
         sources = (*program.sources, *(tests.sources if tests is not None else ()))
-        libraries = self._mentioned(asked.libraries, sources)
+        libraries = self._mentioned(asked.libraries, sources, java, program)
         if tests is not None and self._until:
             libraries = self._with_runners(libraries, sources)
         options = msgspec.structs.replace(asked, java=java, libraries=tuple(sorted(libraries)))
-        judging = self._with_libraries(program.judging) if program.judging is not None else None
+        judging = self._with_libraries(program.judging, java) if program.judging is not None else None
         if self._until and not self._covering(options):
             return refusals.unsupported(options, self.offers, by_default=not asked.java)
         together = _together(options, judging)
@@ -101,33 +101,37 @@ class Inventory:
             return program
         return msgspec.structs.replace(program, options=options, judging=judging)
 
-    def _mentioned(self, asked: Iterable[str], sources: Collection[Source]) -> set[str]:
-        """Return the libraries that are asked for, and those of other packages that the sources mention."""
-        libraries = set(asked)
-        # Packages with one candidate first: that library may have the others too, as JUnit 4 has Hamcrest.
-        for providers in sorted(self._mentions.of(sources), key=len):
-            if not libraries & providers:
-                libraries.add(min(providers))
-        return libraries | self._find_providers(libraries, sources)
+    def _mentioned(
+        self, asked: Iterable[str], sources: Collection[Source], java: int, program: Program | Helper
+    ) -> set[str]:
+        """Return the libraries that are asked for, and those of other packages that the sources mention.
 
-    def _find_providers(self, libraries: set[str], sources: Iterable[Source]) -> set[str]:
-        """Return the service providers for the sources that one worker has along with these libraries.
+        A package that may be the program's own does not make it unsupported.
+        """
+        mentioned = self._mentions.of(sources)
+        libraries = _choose(asked, mentioned.values())
+        if mentioned and not self._covering(Options(java=java, libraries=tuple(libraries))):
+            libraries = _choose(asked, (mentioned[package] for package in find_foreign(mentioned, program)))
+        return libraries | self._find_providers(libraries, sources, java)
+
+    def _find_providers(self, libraries: set[str], sources: Iterable[Source], java: int) -> set[str]:
+        """Return the service providers for the sources that one worker has with the JDK and the libraries.
 
         Nobody asked for them, so workers that differ in them must not make a program unsupported.
         """
         providers = self._mentions.find_providers(sources)
-        offers = self._covering(Options(libraries=tuple(libraries))) if providers else ()
+        offers = self._covering(Options(java=java, libraries=tuple(libraries))) if providers else ()
         choices = (providers & {library.name for library in offer.libraries} for offer in offers)
         return max(choices, key=lambda names: (len(names), sorted(names)), default=set())
 
-    def _with_libraries(self, judging: Judging) -> Judging:
+    def _with_libraries(self, judging: Judging, java: int) -> Judging:
         """Fill in the libraries of checker and interactor."""
         found = {}
         for role in ("checker", "interactor"):
             helper: Helper | None = getattr(judging, role)
             if helper is not None:
-                libraries = tuple(sorted(self._mentioned(helper.options.libraries, helper.sources)))
-                options = msgspec.structs.replace(helper.options, libraries=libraries)
+                libraries = self._mentioned(helper.options.libraries, helper.sources, java, helper)
+                options = msgspec.structs.replace(helper.options, libraries=tuple(sorted(libraries)))
                 found[role] = msgspec.structs.replace(helper, options=options)
         return msgspec.structs.replace(judging, **found)
 
@@ -161,6 +165,16 @@ class Inventory:
             )
             found.add((asked if options.java else own, digests))
         return sorted(found)
+
+
+def _choose(asked: Iterable[str], packages: Iterable[frozenset[str]]) -> set[str]:
+    """Return the libraries that are asked for, and one of the libraries that have each package."""
+    libraries = set(asked)
+    # Packages with one candidate first: that library may have the others too, as JUnit 4 has Hamcrest.
+    for providers in sorted(packages, key=len):
+        if not libraries & providers:
+            libraries.add(min(providers))
+    return libraries
 
 
 def _together(options: Options, judging: Judging | None) -> Options:

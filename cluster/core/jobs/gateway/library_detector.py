@@ -12,8 +12,8 @@ from collections.abc import Iterable, Sequence
 import attrs
 import msgspec
 
-from cluster.java_source import strip_code, strip_comments
-from cluster.wire.jobs import Input, Program, Source, UnitTests
+from cluster.java_source import read_declarations, strip_code, strip_comments
+from cluster.wire.jobs import Helper, Input, Program, Source, Support, UnitTests
 from cluster.wire.runtimes import Library
 
 _FOREIGN = re.compile(
@@ -84,6 +84,20 @@ def _has_only_tests(sources: Sequence[Source]) -> bool:
     ) and not any(form.search(code) for form in _STARTED for code in codes)
 
 
+def find_foreign(packages: Iterable[str], program: Program | Helper) -> list[str]:
+    """Return the packages, each with a final dot, that the program's own sources and jars cannot have."""
+    sources = program.sources
+    if isinstance(program, Program):
+        support = program.support or Support()
+        if program.unit_tests is not None and program.unit_tests.sources:
+            sources = program.unit_tests.sources  # a submission must not replace the tests' libraries
+        elif support.binaries or any(upload.jar for upload in program.uploads):
+            return []
+        sources = (*sources, *support.sources)
+    own = {f"{read_declarations(source.text).package}." for source in sources}
+    return [package for package in packages if not any(name.startswith(package) for name in own)]
+
+
 @attrs.frozen
 class _Package:
     """A package, and the libraries that have it.
@@ -123,8 +137,8 @@ class LibraryDetector:
                 _Package(f"{package}.", _mention(package, names), frozenset(names[package]))
             )
 
-    def of(self, sources: Iterable[Source]) -> list[frozenset[str]]:
-        """Return the libraries of each package that is mentioned: any one of them has it."""
+    def of(self, sources: Iterable[Source]) -> dict[str, frozenset[str]]:
+        """Return the libraries of each package that is mentioned, by its name and a dot: each one has it."""
         found: dict[str, frozenset[str]] = {}
         for source in sources:
             candidates = [
@@ -136,7 +150,7 @@ class LibraryDetector:
             ]
             text = strip_comments(source.text) if candidates else ""
             found.update({each.start: each.libraries for each in candidates if each.mention.search(text)})
-        return list(found.values())
+        return found
 
     def find_providers(self, sources: Iterable[Source]) -> set[str]:
         """Return all libraries with providers for an API that is mentioned, such as the JDBC drivers."""

@@ -10,7 +10,19 @@ from msgspec.structs import replace
 from cluster.core.jobs.gateway.inventory import KEPT_S, Inventory
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests, may_need_libraries
 from cluster.limits import MIB
-from cluster.wire.jobs import Helper, Input, Judging, Options, Program, Reason, Refusal, Source, UnitTests
+from cluster.wire.jobs import (
+    Helper,
+    Input,
+    Judging,
+    Options,
+    Program,
+    Reason,
+    Refusal,
+    Source,
+    Support,
+    UnitTests,
+    Upload,
+)
 from cluster.wire.runtimes import Library, Offer
 
 JUNIT4 = Library("junit4", ("org.junit", "junit"), "4")
@@ -241,3 +253,29 @@ def test_a_checker_has_the_libraries_that_it_imports_on_the_programs_worker() ->
 def test_libraries_that_run_tests_are_chosen_once_an_offer_is_known() -> None:
     asked = replace(program(), unit_tests=UnitTests())
     assert Inventory().complete(asked) == asked
+
+
+OWN_ASSERTJ = (
+    Source("A.java", "import org.assertj.core.Own; class A { java.sql.Driver driver; }"),
+    Source("org/assertj/core/Own.java", "package org.assertj.core; public class Own {}"),
+)
+
+
+def test_a_package_that_the_program_has_does_not_make_it_unsupported() -> None:
+    driver = Library("h2", ("org.h2",), services=("java.sql.Driver",))
+    known = inventory(Offer(("17.0.1",), (ASSERTJ, driver)), Offer(("21.0.1",)))
+
+    def complete(java, sources=OWN_ASSERTJ, **fields):
+        return known.complete(Program(sources, options=Options(java=java), **fields))
+
+    assert complete(17).options.libraries == ("assertj", "h2")
+    assert complete(21).options.libraries == ()
+    assert complete(21, OWN_ASSERTJ[:1], support=Support(OWN_ASSERTJ[1:])).options.libraries == ()
+    assert complete(21, OWN_ASSERTJ[:1], uploads=(Upload("files", "0", jar=True),)).options.libraries == ()
+    assert isinstance(complete(21, OWN_ASSERTJ[:1]), Refusal)
+
+
+def test_a_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
+    known = inventory(Offer(("17.0.1",), ALL), Offer(("21.0.1",), (JUNIT5,)))
+    asked = Program(OWN_ASSERTJ[1:], options=Options(java=21), unit_tests=UnitTests(OWN_ASSERTJ[:1]))
+    assert "assertj" in known.complete(asked).message
