@@ -161,7 +161,7 @@ def drop_unknown(keywords: Mapping[str, Any], known: Collection[str]) -> dict[st
 
 def _build_request(keywords: Mapping[str, Any]) -> dict[str, Any]:
     fields = drop_unknown(keywords, _KEYWORDS)
-    if not fields.get("source"):
+    if not fields.get("source") or _repeats_file(fields):
         fields.pop("source", None)
     if isinstance(fields.get("stdin"), str) and "stdin_base64" not in fields:
         fields["stdin"] = fields["stdin"].encode()
@@ -172,6 +172,14 @@ def _build_request(keywords: Mapping[str, Any]) -> dict[str, Any]:
         java = _encode_value("java", fields.get("java", {}))
         fields["java"] = (java if isinstance(java, dict) else {"version": java}) | options
     return _encode_fields(fields)
+
+
+def _repeats_file(fields: Mapping[str, Any]) -> bool:
+    """Whether `source` is also among the sources in `files`, which would declare its classes twice."""
+    files = fields.get("files")
+    return isinstance(files, Mapping) and any(
+        name.endswith(SOURCE_ENDING) and text == fields["source"] for name, text in files.items()
+    )
 
 
 def _encode_fields(given: Mapping[str, Any]) -> dict[str, Any]:
@@ -202,7 +210,8 @@ def _encode_value(name: str, value: Any) -> Any:
         return _encode_fields(value)
     if isinstance(value, list | tuple):
         return [_encode_value(name, item) for item in value]
-    if isinstance(value, bytes | bytearray | memoryview):  # would arrive as its base64 text
+    # Bytes are encoded in base64, which only these fields decode.
+    if isinstance(value, bytes | bytearray | memoryview) and not name.endswith("base64"):
         raise JobError(f"{name}: must be str, not {type(value).__name__}")
     return value
 
@@ -230,7 +239,7 @@ def content_of(data: bytes) -> str | dict[str, str]:
 
 def input_of(stdin: str | bytes = b"", args: Sequence[str] = ()) -> TestInput:
     """Make one of the `tests` of a request."""
-    if isinstance(args, str):
+    if args and isinstance(args, str):
         raise JobError(f"args: must be a list of strings, such as [{args!r}]")
     return TestInput(args=tuple(args), stdin_base64=_base64(stdin))
 

@@ -234,6 +234,16 @@ def test_source_is_sent_together_with_further_sources():
     assert {source.text for source in sources} == {"class A {}", "//"}
 
 
+def test_a_source_that_is_also_among_the_files_is_sent_once():
+    files = {"A.java": "class A {}"}
+    assert json.loads(encode_request("class A {}", {"files": files})) == {"files": files}
+
+
+def test_bytes_in_a_base64_field_and_empty_arguments_are_unambiguous():
+    request = json.loads(encode_request("a", {"tests": [{"stdin_base64": b"1"}]}))
+    assert (request["tests"], input_of(args="").args) == ([{"stdin_base64": "MQ=="}], ())
+
+
 def test_bytes_never_arrive_as_their_base64_text():
     parts = {
         "tests": [TestInput(stdin=b"1", expected=b"2")],
