@@ -67,6 +67,7 @@ class Task:
         uploads: what the JSON names by hashes.
         stop: no test after the first that fails is run.
         review: completes the result of the wanted tests on the client, before it is cached.
+        has_default_compare: `compare` is a package's rule, and need not apply to any of the wanted tests.
     """
 
     request: Mapping[str, Any]
@@ -76,10 +77,17 @@ class Task:
     uploads: Mapping[str, bytes]
     stop: bool
     review: Callable[[Sequence[int], RunResult], RunResult] | None = None
+    has_default_compare: bool = False
 
     def body(self, wanted: Sequence[int]) -> dict[str, Any]:
         """Return the JSON of a request with these tests."""
-        return {**self.request, **({"tests": [self.tests[at] for at in wanted]} if wanted else {})}
+        tests = [self.tests[at] for at in wanted]
+        body = {**self.request, **({"tests": tests} if tests else {})}
+        if self.has_default_compare and not any(
+            "expected" in test or "expected_base64" in test for test in tests
+        ):
+            body.pop("compare", None)  # the gateway refuses it if there is nothing to compare
+        return body
 
 
 class Requests:

@@ -47,6 +47,15 @@ def overrides_scoring(settings: Settings) -> bool:
     return bool(settings.groups) or settings.points is not UNSET
 
 
+def counts_tests(problem: Problem, settings: Settings) -> bool:
+    """Whether each test is worth one point, as in a plain folder, although assignment.yml gives no points.
+
+    A package's own scoring would omit added tests, and may need those that `stop` skips.
+    """
+    is_plain = problem.pass_fail or bool(settings.tests) or (settings.stop and not problem.stop)
+    return is_plain and not overrides_scoring(settings)
+
+
 def find_replaced(settings: Settings) -> Replaced:
     """Return the parts of a package that the settings replace."""
     has_program = bool(settings.checker or settings.interactor)
@@ -78,13 +87,7 @@ def apply_overrides(problem: Problem, settings: Settings, files: Files) -> Probl
     )
     if twice := [name for name, count in Counter(test.name for test in problem.tests).items() if count > 1]:
         raise ConfigError(f"assignment.yml: tests: several tests are called `{twice[0]}`")
-    if overrides_scoring(settings):
-        return attrs.evolve(problem, stop=settings.stop)
-    if settings.tests:
-        raise ConfigError("assignment.yml: tests: the package's scoring omits them: set `points` or `groups`")
-    if settings.stop and not problem.stop:
-        raise ConfigError("assignment.yml: stop: the package's scoring needs all tests: remove it")
-    return problem
+    return attrs.evolve(problem, stop=settings.stop) if overrides_scoring(settings) else problem
 
 
 def list_cases(problem: Problem, settings: Settings) -> Iterator[Case]:
@@ -101,10 +104,10 @@ def list_cases(problem: Problem, settings: Settings) -> Iterator[Case]:
 def _read_inline_tests(problem: Problem, settings: Settings) -> Iterator[ProblemTest]:
     for number, test in enumerate(settings.tests, len(problem.tests) + 1):
         name = test.name or str(number)
-        if test.expected is UNSET and not problem.validators:
-            raise ConfigError(f"assignment.yml: tests: `{name}` needs `expected` in a problem package")
         given, answer = (File.of(name, (text or "").encode()) for text in (test.stdin, test.expected))
-        yield ProblemTest(name, given, answer, test.args, problem.tests[-1].flags, secret=False)
+        compared = test.expected is not UNSET or bool(problem.validators)
+        flags = problem.tests[-1].flags
+        yield ProblemTest(name, given, answer, test.args, flags, secret=False, compared=compared)
 
 
 def _select_files(problem: Problem, settings: Settings, files: Files) -> Iterator[tuple[str, File]]:

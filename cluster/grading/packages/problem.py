@@ -34,6 +34,7 @@ class ProblemTest:
         flags: arguments of the output validator.
         files: further files in the submission's working directory.
         secret: contestants see only its verdict.
+        compared: the output must match `answer`; otherwise the run need only succeed.
     """
 
     name: str
@@ -43,6 +44,7 @@ class ProblemTest:
     flags: tuple[str, ...] = ()
     files: Mapping[str, File] = attrs.Factory(dict)
     secret: bool = True
+    compared: bool = True
 
 
 @attrs.frozen

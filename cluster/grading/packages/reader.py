@@ -127,7 +127,7 @@ def read_files(files: Files, name: str) -> Assignment:
     problem = (reader or icpc.read_icpc)(files, replaced)
     warnings = [_ONLY_SAMPLES] * all(test.name.startswith("sample/") for test in problem.tests)
     warnings += [_NO_SETTINGS] * (reader is None and not replaced.validation)
-    if stated is not None and problem.pass_fail and not overrides.overrides_scoring(settings):
+    if stated is not None and overrides.counts_tests(problem, settings):
         # Files written for 0.2.1 rely on this default. `points: 1` would override the points of inline tests.
         settings = replace(settings, points={})
         warnings.append(overrides.POINT_PER_TEST)

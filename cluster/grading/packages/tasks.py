@@ -125,6 +125,7 @@ class Tasks:
             ChainMap(dict(program.uploads), cast(Any, self.parts)),
             stop,
             Review(tests, self._validators, limit_s, stop, final),
+            has_default_compare=True,
         )
 
     def _split(self, indexes: Sequence[int]) -> Iterator[list[int]]:
@@ -171,7 +172,8 @@ class Tasks:
         encoded: dict[str, Any] = {"name": test.name[:NAME_MAX], **({"args": test.args} if test.args else {})}
         fields = {"stdin": test.input}
         if not self._validators:
-            encoded["points"], fields["expected"] = 1, test.answer
+            encoded["points"] = 1
+            fields |= {"expected": test.answer} if test.compared else {}
         for field, file in fields.items():
             content = self.parts.add(file)
             if isinstance(content, dict) and "base64" in content:

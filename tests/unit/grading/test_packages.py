@@ -134,6 +134,8 @@ UNSCORED_POLYGON = {**polygon(), "problem.xml": re.sub(r' points="\d+"', "", POL
         (icpc() | cases("secret/2"), "points: {secret/2: 5}", [1, 5]),
         (icpc() | cases("sample/1"), "points: {'sample/*': 0}", [0, 1]),
         (icpc(), "tests: [{stdin: a, expected: b, points: 3}]", [1, 3]),
+        (icpc(), "tests: [{stdin: a}]", [1, 1]),
+        (cms(), "tests: [{stdin: a, expected: b}]", [1, 1, 1]),
         (UNSCORED_POLYGON, "", [1, 1]),
         (polygon(), "points: {'02': 5}", [1, 5]),
         (cms(), "points: {'1': 5}", [1, 5]),
@@ -145,6 +147,13 @@ def test_settings_of_a_plain_folder_give_the_same_points_in_a_package(tmp_path, 
     assert not assignment.problem.stop
     assert [item.points for item in build_items(assignment, None, is_solution=False)] == points
     assert (POINT_PER_TEST in assignment.warnings) == (not settings.startswith("points"))
+
+
+def test_an_inline_test_without_expected_output_only_has_to_run(tmp_path):
+    tasks = build_tasks(write(tmp_path, icpc() | {"assignment.yml": "tests: [{stdin: a}]"}))
+    task = tasks.build(tasks.prepare(Contents({"B.java": "class B { }"}, {}, ()), 1), [0, 1])
+    assert task.body([1])["tests"] == [{"name": "2", "points": 1, "stdin": "a"}]
+    assert ["compare" in task.body(wanted) for wanted in ([0, 1], [1])] == [True, False]
 
 
 def test_stop_orders_tests_as_in_a_plain_folder(read):
