@@ -20,7 +20,7 @@ from cluster.java.host.libraries import install_advice
 from cluster.java.host.packages import found
 from cluster.java.jdk import harness
 from cluster.local.cluster import GATEWAY, JAVA, PEERS, PEERS_MAX, Layout, LocalCluster
-from cluster.local.jdks import add_found_jdks
+from cluster.local.jdks import add_found_jdks, describe_missing_default
 from cluster.local.memory import choose_memory_max, measure_host_memory
 from cluster.local.settings import TOGETHER, merged, shown
 
@@ -98,6 +98,8 @@ def up(
     )
     pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}
     layout = add_found_jdks(layout, old.jdks, pin_default=pin_default)
+    if missing := describe_missing_default(layout):
+        click.echo(f"warning: {missing}", err=True)
     if not cluster.exists:
         _require_sandbox(layout)
     follows = cluster.can_follow(layout)

@@ -7,7 +7,6 @@ from pathlib import Path
 import msgspec
 
 from cluster.config import JavaSettings, config_of
-from cluster.errors import EnvironmentFault
 from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.java.jdk.find import find_own, in_order
 from cluster.limits import JDKS_MAX
@@ -25,7 +24,7 @@ def add_found_jdks(layout: Layout, known: tuple[str, ...], *, pin_default: bool)
 
     Raises:
         ConfigError: a setting is wrong.
-        EnvironmentFault: there is no JDK, or none of the release `java.default`.
+        EnvironmentFault: there is no JDK.
     """
     found = newest_by_release([*map(Path, known), *list_standard_homes()])
     own = find_own(_java_settings(_with_homes(layout, found)))
@@ -33,9 +32,7 @@ def add_found_jdks(layout: Layout, known: tuple[str, ...], *, pin_default: bool)
     if pin_default:
         settings = {"java.default": feature_release(own.version), **layout.settings}
         layout = msgspec.structs.replace(layout, settings=settings)
-    layout = _with_homes(layout, found)
-    _require_default(_java_settings(layout))
-    return layout
+    return _with_homes(layout, found)
 
 
 def _java_settings(layout: Layout) -> JavaSettings:
@@ -48,13 +45,15 @@ def _with_homes(layout: Layout, found: dict[int, Path]) -> Layout:
     return msgspec.structs.replace(layout, jdks=tuple(str(found[release]) for release in sorted(kept)))
 
 
-def _require_default(java: JavaSettings) -> None:
+def describe_missing_default(layout: Layout) -> str:
+    """Return a warning if this host lacks the JDK for programs that ask for no version; else nothing."""
+    java = _java_settings(layout)
     first, further = in_order(java)
     release = feature_release(first.version)
     if java.default in {0, release}:
-        return
+        return ""
     releases = sorted({release, *newest_by_release(map(Path, (*further, *java.lazy_homes)))})
-    raise EnvironmentFault(
+    return (
         f"java.default is {java.default}, but this host has only Java {', '.join(map(str, releases))}: "
         f"install it with `javacluster install-jdk {java.default}`, name its directory with "
         f"`JAVA_HOME=DIRECTORY javacluster up`, or run `javacluster up --set java.default={release}`"

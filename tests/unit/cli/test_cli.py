@@ -492,9 +492,9 @@ def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_
     assert cluster.layout.settings == {}
     up()
     assert cluster.layout.settings == {}, "an existing cluster stays as it is"
-    missing = _ran("up", "--directory", str(cluster.directory), "--set", "java.default=99")
-    assert (missing.exit_code, cluster.layout.settings) == (69, {})
-    assert "java.default is 99, but this host has only Java " in missing.stderr
+    missing = up("--set", "java.default=99")
+    assert cluster.layout.settings == {"java.default": 99}
+    assert "warning: java.default is 99, but this host has only Java " in missing.stderr
 
 
 def test_missing_libraries_are_reported_with_the_install_command(

@@ -1,12 +1,13 @@
 """Which JDKs `up` offers, and which one is the default."""
 
+import re
+
 import pytest
 
 from cluster.config import config_of
-from cluster.errors import EnvironmentFault
 from cluster.java.jdk import discover, find
 from cluster.local.cluster import Layout, LocalCluster
-from cluster.local.jdks import add_found_jdks
+from cluster.local.jdks import add_found_jdks, describe_missing_default
 from tests.support.jdks import make_jdk
 
 
@@ -61,5 +62,5 @@ def test_a_jdk_in_a_standard_location_suffices(monkeypatch):
 
 
 def test_a_missing_default_names_what_is_there_and_the_remedy():
-    with pytest.raises(EnvironmentFault, match=r"only Java 17: .*install-jdk 21.*java\.default=17"):
-        add_found_jdks(Layout(settings={"java.default": 21}), (), pin_default=False)
+    layout = add_found_jdks(Layout(settings={"java.default": 21}), (), pin_default=False)
+    assert re.search(r"only Java 17: .*install-jdk 21.*java\.default=17", describe_missing_default(layout))
