@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import os
 import re
 import signal
 import sys
 import textwrap
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,6 @@ import msgspec
 
 from cluster import client
 from cluster.api.schemas import (
-    SOURCE_ENDING,
     STDIN_MAX,
     LimitsAsked,
     OutputEvent,
@@ -26,22 +25,12 @@ from cluster.api.schemas import (
     RestartedEvent,
     RunResult,
 )
-from cluster.cli.class_path import (
-    add_resources,
-    build_class_path,
-    run_with_uploads,
-    select_jars,
-    select_unnamed,
-    unread_build_hint,
-)
+from cluster.cli.class_path import run_with_uploads, unread_build_hint
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.program_forms import Form, ProgramForms
 from cluster.cli.returned_files import build_request_fields, save_files
-from cluster.cli.source_finder import choose_start, find_sources
-from cluster.cli.sources import common_names, files_of, read_data, read_sources, sources_of
-from cluster.client.jars import LocalJar, hash_jars
 from cluster.errors import JobError, Unavailable
-from cluster.java_source import read_declarations
 from cluster.wire.jobs import TestVerdict, Verdict
 
 _FILE_NAME = re.compile(r"^(Note: )?[\w$-]+\.java(?=:\d+: | uses )", re.MULTILINE)
@@ -201,7 +190,7 @@ def run(
 
     Files that are no Java sources are data: the program finds them in its working directory, by their paths
     from the nearest common folder. From a folder, all files are sent except hidden files and compiled
-    classes. Jars go on the class path. If you name a pom.xml or a Gradle script, so do its dependencies.
+    classes. Jars are also on the class path, as are the dependencies of a named pom.xml or Gradle script.
 
     Output appears while the program runs. Ctrl-C cancels the program. If the gateway requires a token, set
     $JAVACLUSTER_TOKEN, or name a file that has it in $JAVACLUSTER_TOKEN_FILE.
@@ -210,37 +199,27 @@ def run(
     the gateway refuses the request, and 75 if the cluster is unavailable. After Ctrl-C in a terminal, it is
     130.
     """
-    found = files_of(files)
-    sources = sources_of(found, files)
-    texts, start = _read_with_needed(sources, files)
-    named_jars = select_jars(found)
-    class_path = build_class_path([*jars, *named_jars], coordinates, files)
-    data = read_data(found, [*sources, *select_unnamed(named_jars, texts.values())])
-    request = {
-        **_encode_program(texts, add_resources(data, found, files)),
+    forms = ProgramForms(files, jars, coordinates)
+    common = {
         "main_class": main_class,
         "args": ctx.meta.get("rest", ()),
-        "stdin_base64": base64.b64encode(_read_stdin(stdin)).decode(),
         "limits": limits,
-        **({} if main_class else start),
         **build_request_fields(save_folder, save_patterns),
     }
-    if "unit_tests" in request:  # the gateway refuses arguments and input for them, even empty ones
-        request = {name: value for name, value in request.items() if value}
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
     # Only the given options are sent: a gateway of an earlier release rejects fields that it does not know.
     if options := {name: value for name, value in java.items() if value or value == ""}:
-        request["java"] = options
+        common["java"] = options
     if libraries:
-        request["libraries"] = libraries
-    local: dict[str, LocalJar] = {}
-    if class_path:
-        request["jars"] = hash_jars(class_path, local)
-    where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
+        common["libraries"] = libraries
+    common["stdin_base64"] = base64.b64encode(_read_stdin(stdin)).decode()
 
-    def attempt() -> ProgramResult:
+    def attempt(where: str, token: str | None, form: Form) -> ProgramResult:
+        request = {**form.fields, **common, **({} if main_class else form.start)}
+        if "unit_tests" in request:  # the gateway refuses arguments and input for them, even empty ones
+            request = {name: value for name, value in request.items() if value}
         if stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty():
-            result = _run_interactively(where, request, list(texts.values()), fresh=fresh, token=token)
+            result = _run_interactively(where, request, list(form.texts.values()), fresh=fresh, token=token)
             if result is not None:
                 return result
         if not as_json:
@@ -248,36 +227,23 @@ def run(
         with _spinner():
             return awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
 
-    result = run_with_uploads(attempt, where, token, local)
+    def send(form: Form) -> ProgramResult:
+        where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
+        return run_with_uploads(partial(attempt, where, token, form), where, token, form.jars)
+
+    form, result = forms.run(send)
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
-        _show(result, sources if len(texts) == 1 else [])
+        _show(result, forms.sources if len(form.texts) == 1 else [])
         compiler_text = result.compilation.text if result.compilation else ""
-        if hint := result.hint or unread_build_hint(found, files, compiler_text):
+        if hint := result.hint or unread_build_hint(forms.files, files, compiler_text):
             click.echo(f"hint: {hint}", err=True)
     if save_folder is not None:
         save_files(result, save_folder)
     if timing:
         click.echo(_format_timing(result), err=True)
     ctx.exit(_exit_status(result))
-
-
-def _read_with_needed(sources: list[Path], given: Sequence[Path]) -> tuple[dict[str, str], dict[str, object]]:
-    """Return the texts of the sources, with those that they need, and the fields for the entry point."""
-    texts = read_sources(sources)
-    by_file = dict(zip(sources, texts.values(), strict=True))
-    named = {file: text for file, text in by_file.items() if file in given}
-    needed = find_sources(named, by_file)
-    start = choose_start(named, needed, by_file)
-    if not needed:
-        return texts, start
-    if len(sources) == 1:  # a single file may have any name
-        file, text = by_file.popitem()
-        by_file[file.with_name(f"{read_declarations(text).public or file.stem}{SOURCE_ENDING}")] = text
-    by_file |= needed
-    names = common_names([Path(os.path.abspath(file)) for file in by_file])
-    return dict(zip(names, by_file.values(), strict=True)), start
 
 
 def _run_interactively(
@@ -369,17 +335,6 @@ def _event_bytes(event: OutputEvent) -> bytes:
     if isinstance(event.base64, str):
         return base64.b64decode(event.base64)
     return event.text.encode() if isinstance(event.text, str) else b""
-
-
-def _encode_program(texts: dict[str, str], files: dict[str, bytes]) -> dict[str, Any]:
-    """Return the files for a request; several sources keep their names and folders.
-
-    A single one is sent without its name, as the compiler names it after its public class.
-    """
-    data = {name: client.content_of(contents) for name, contents in files.items()}
-    if len(texts) > 1:
-        return {"files": texts | data}
-    return {"source": next(iter(texts.values())), **({"files": data} if data else {})}
 
 
 def _read_stdin(stdin: Any) -> bytes:

@@ -1,11 +1,13 @@
 """`javacluster run` with jars, Maven coordinates and build files, on a real cluster."""
 
 import json
+import random
 
 import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from cluster.limits import MIB
 from tests.support.jars import make_jar
 from tests.support.maven import offline_maven
 
@@ -19,7 +21,7 @@ def run(shared, tmp_path, monkeypatch):
 
     def run(code, *arguments):
         source = f"public class Main {{ public static void main(String[] a) throws Exception {{ {code} }} }}"
-        (tmp_path / "Main.java").write_text(source)
+        (tmp_path / "Main.java").write_text(f"import java.util.*; {source}")
         return CliRunner().invoke(main, ["run", "--gateway", gateway, *arguments], input="")
 
     return run
@@ -56,3 +58,66 @@ def test_a_coordinate_and_a_build_file_bring_a_library(run, tmp_path, tmp_path_f
     (tmp_path / "src/main/resources/a.txt").write_text("found")
     read = 'System.out.write(Main.class.getResourceAsStream("/a.txt").readAllBytes()); System.out.flush();'
     assert run(read, "pom.xml", "Main.java", "src/main").stdout == "found"
+
+
+def test_a_named_jar_is_a_data_file_whatever_the_code_calls_it(run, tmp_path):
+    (tmp_path / "x.jar").write_bytes(make_jar({"which.txt": "x"}))
+    result = run(
+        "System.out.print(new java.util.zip.ZipFile(a[0]).size());", "Main.java", "x.jar", "--", "x.jar"
+    )
+    assert (result.stdout, result.stderr) == ("1", "")
+
+
+@pytest.mark.exhaustive
+def test_jars_that_exceed_the_working_directory_are_still_on_the_class_path(run, tmp_path):
+    (tmp_path / "x.jar").write_bytes(
+        make_jar({"which.txt": "x", "large": random.Random(0).randbytes(15 * MIB)})
+    )
+    for name in ("y", "z"):
+        (tmp_path / f"{name}.jar").write_bytes(make_jar({name: random.Random(name).randbytes(15 * MIB)}))
+    result = run('System.out.print(Main.class.getResource("/which.txt") != null);', ".")
+    assert (result.stdout, result.stderr) == ("true", "")
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "arguments", "reason"),
+    [
+        ("x.jar", b"version https://git-lfs.github.com/spec/v1\n", ["."], "Git LFS pointer"),
+        ("x.jar", make_jar({"a.txt": "a" * 99}).replace(b"a.txt", b"b.txt", 1), ["."], "corrupt"),
+        ("pom.xml", b"<project", ["Main.java", "pom.xml"], "pom.xml"),
+        ("List.java", b"public class List {}", ["Main.java"], "List"),
+        ("List.java", b"public class List { broken", ["Main.java"], "List.java"),
+        ("List.java", b"\xff\0\xfe\0\0", ["Main.java"], "List.java"),
+    ],
+    ids=["pointer", "corrupt jar", "build file", "unrelated source", "broken source", "binary source"],
+)
+def test_an_addition_that_breaks_the_program_is_left_out_with_a_warning(
+    run, tmp_path, name, content, arguments, reason
+):
+    (tmp_path / name).write_bytes(content)
+    result = run("List<String> all = List.of(a); System.out.print(all);", *arguments)
+    assert (result.exit_code, result.stdout) == (0, "[]")
+    assert result.stderr.startswith("warning: ran without further sources")
+    assert reason in result.stderr
+
+
+def test_a_source_beside_the_program_shadows_a_wildcard_import(run, tmp_path):
+    (tmp_path / "Stack.java").write_text('class Stack { public String toString() { return "own"; } }')
+    result = run("System.out.print(new Stack());", "Main.java")
+    assert (result.stdout, result.stderr) == ("own", "")
+
+
+def test_the_first_error_is_shown_if_the_named_files_do_not_compile_alone(run, tmp_path):
+    (tmp_path / "Dog.java").write_text("class Dog { int x = 1 }")
+    result = run("new Dog();", "Main.java")
+    assert (result.exit_code, result.stderr.partition(": error")[0]) == (1, "Dog.java:1")
+    (tmp_path / "x.jar").write_text("version https://git-lfs")
+    result = run("new lib.Words();", "Main.java", "x.jar")
+    assert (result.exit_code, "Git LFS pointer" in result.stderr) == (65, True)
+
+
+def test_a_jar_on_the_class_path_is_not_blamed_for_a_compile_error(run, tmp_path):
+    (tmp_path / "x.jar").write_bytes(make_jar({"which.txt": "x"}))
+    result = run("new Missing();", "Main.java", "x.jar")
+    assert "cannot find symbol" in result.stderr
+    assert "data file" not in result.stderr

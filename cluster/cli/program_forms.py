@@ -1,0 +1,165 @@
+"""The forms in which `javacluster run` sends a program.
+
+The command adds what the named files probably need: further sources, jars and dependencies. An addition must
+not break a program that runs without it, so the named files are sent alone if the complete form fails.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+import attrs
+import click
+
+from cluster import client
+from cluster.api.schemas import SOURCE_ENDING, ProgramResult
+from cluster.cli.class_path import add_resources, build_class_path, select_jars, select_unnamed
+from cluster.cli.source_finder import choose_start, find_sources
+from cluster.cli.sources import common_names, files_of, read_data, read_sources, sources_of
+from cluster.client.errors import Refused, Rejected
+from cluster.client.jars import LocalJar, hash_jars
+from cluster.errors import JobError
+from cluster.java_source import read_declarations
+from cluster.wire.jobs import Verdict
+
+_UNFIT = (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY)
+
+
+@attrs.frozen
+class Form:
+    """One way to send a program.
+
+    Attributes:
+        texts: its sources, by name.
+        fields: the request's fields for its sources, data files and jars.
+        start: the request's fields for its entry point.
+        jars: the files that `fields` names by hash.
+    """
+
+    texts: Mapping[str, str]
+    fields: Mapping[str, Any]
+    start: Mapping[str, object]
+    jars: Mapping[str, LocalJar] = attrs.Factory(dict)
+
+
+class ProgramForms:
+    """The files of a command line.
+
+    Attributes:
+        files: those that are named, or are in named folders.
+        sources: the sources among them.
+    """
+
+    def __init__(self, given: Sequence[Path], jars: Sequence[Path], coordinates: Sequence[str]) -> None:
+        """Read the sources; `jars` and `coordinates` are those of the options.
+
+        Raises:
+            JobError: there is no source, or one can't be read.
+        """
+        self._given, self._jars, self._coordinates = given, jars, coordinates
+        self.files = files_of(given)
+        self.sources = sources_of(self.files, given)
+        self._texts = read_sources(self.sources)
+        self._by_file = dict(zip(self.sources, self._texts.values(), strict=True))
+        self._named = {file: text for file, text in self._by_file.items() if file in given}
+
+    def run(self, send: Callable[[Form], ProgramResult]) -> tuple[Form, ProgramResult]:
+        """Return the form that compiles, and its result; if none does, those of the complete form.
+
+        Raises:
+            JobError: the complete form can't be built or is rejected, and no other one compiles.
+        """
+        form: Form | None = None
+        try:
+            form = self._build_complete()
+            result = self._send_complete(form, send)
+        except JobError as error:
+            is_unfit = not isinstance(error, Rejected) or error.status in _UNFIT
+            if is_unfit and (plain := self._try_plain(form, send, str(error))):
+                return plain
+            raise
+        if _has_compiled(result):
+            return form, result
+        return self._try_plain(form, send, result.message) or (form, result)
+
+    def _build_complete(self) -> Form:
+        """Return the form with all additions. Its jars are data files too, which name the same uploads."""
+        needed = find_sources(self._named, self._by_file)
+        texts = self._add_sources(needed)
+        jars = select_jars(self.files)
+        class_path = build_class_path([*self._jars, *jars], self._coordinates, self._given)
+        data = add_resources(read_data(self.files, [*self.sources, *jars]), self.files, self._given)
+        local: dict[str, LocalJar] = {}
+        names = common_names([Path(os.path.abspath(file)) for file in self.files])
+        uploads = hash_jars(
+            {name: file for name, file in zip(names, self.files, strict=True) if file in jars}, local
+        )
+        fields = _encode_program(texts, data, uploads)
+        if class_path:
+            fields["jars"] = hash_jars(class_path, local)
+        return Form(texts, fields, choose_start(self._named, needed, self._by_file), local)
+
+    def _send_complete(self, form: Form, send: Callable[[Form], ProgramResult]) -> ProgramResult:
+        """Send the complete form. The class path may be larger than the working directory."""
+        try:
+            return send(form)
+        except Rejected as error:
+            files = form.fields.get("files", {})
+            unnamed = select_unnamed(select_jars([*map(Path, files)]), form.texts.values())
+            if error.status not in _UNFIT or not unnamed:
+                raise
+        kept = {name: content for name, content in files.items() if Path(name) not in unnamed}
+        fields = {name: value for name, value in {**form.fields, "files": kept}.items() if value}
+        return send(attrs.evolve(form, fields=fields))
+
+    def _try_plain(
+        self, failed: Form | None, send: Callable[[Form], ProgramResult], reason: str
+    ) -> tuple[Form, ProgramResult] | None:
+        """Send only the named files, with an empty class path; return None if that does not help."""
+        if self._jars or self._coordinates:
+            return None
+        # Without a form, the failure is this host's, and a missing gateway must not hide it.
+        with suppress(JobError, *([Refused] if failed is None else [])):
+            fields = _encode_program(self._texts, read_data(self.files, self.sources), {})
+            form = Form(self._texts, fields, choose_start(self._named, {}, self._by_file))
+            if form != failed and _has_compiled(result := send(form)):
+                click.echo(f"warning: ran without further sources, jars and dependencies: {reason}", err=True)
+                return form, result
+        return None
+
+    def _add_sources(self, needed: Mapping[Path, str]) -> dict[str, str]:
+        if not needed:
+            return self._texts
+        by_file = dict(self._by_file)
+        if len(by_file) == 1:  # a single file may have any name
+            file, text = by_file.popitem()
+            by_file[file.with_name(f"{read_declarations(text).public or file.stem}{SOURCE_ENDING}")] = text
+        by_file |= needed
+        names = common_names([Path(os.path.abspath(file)) for file in by_file])
+        return dict(zip(names, by_file.values(), strict=True))
+
+
+def _has_compiled(result: ProgramResult) -> bool:
+    """Whether there is no compile error; with unit tests, the verdict does not show that."""
+    diagnostics = result.compilation.diagnostics if result.compilation else ()
+    return result.verdict is not Verdict.COMPILE_ERROR and all(
+        each.severity != "error" for each in diagnostics
+    )
+
+
+def _encode_program(
+    texts: Mapping[str, str], files: Mapping[str, bytes], uploads: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Return the files for a request; several sources keep their names and folders.
+
+    A single one is sent without its name, as the compiler names it after its public class.
+    """
+    data = {name: client.content_of(contents) for name, contents in files.items()} | dict(uploads)
+    if len(texts) > 1:
+        return {"files": {**texts, **data}}
+    return {"source": next(iter(texts.values())), **({"files": data} if data else {})}
