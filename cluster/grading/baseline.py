@@ -148,8 +148,9 @@ def _check_disabled(items: Sequence[Item]) -> list[str]:
 def _check_lombok(assignment: Assignment) -> None:
     """Refuse tests that use Lombok: the compiler runs no annotation processor, so they would always fail."""
     supplied = find_reachable(assignment.select(Role.PROVIDED, Role.FALLBACK), find_test_words(assignment))
+    own = tuple(f"{read_declarations(source.text).package}." for source in assignment.sources)
     for source in [*assignment.select(Role.TEST), *supplied]:
-        if any(name.startswith("lombok.") for name in find_imports(source.text)):
+        if any(name.startswith("lombok.") and not name.startswith(own) for name in find_imports(source.text)):
             raise ConfigError(
                 f"{source.path}: Lombok is not supported: replace its annotations with plain Java"
             )

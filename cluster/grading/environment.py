@@ -44,16 +44,16 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     """Return the assignment with the jars of its dependencies, and its environment.
 
     Raises:
-        ConfigError: the cluster lacks the JDK, or a dependency that only the JVM would miss is unresolved.
+        ConfigError: a dependency that only the JVM would miss is unresolved.
     """
-    java = _choose_java(assignment, runtimes)
+    jars, warnings = dict(assignment.jars), list(assignment.warnings)
+    java = _choose_java(assignment, runtimes, warnings)
     feature = java.version or runtimes.default_java
     versions = {each.version for each in runtimes.runtimes if feature in {None, _feature(each.version)}}
     libraries = sorted(
         (each.name, each.packages, each.digests, versions.issubset(each.java)) for each in runtimes.libraries
     )
     identity = (__version__, sorted(versions), libraries, msgspec.to_builtins(runtimes.limits))
-    jars, warnings = dict(assignment.jars), list(assignment.warnings)
     unresolved = resolution_error = ""
     for origin, declared in _read_declarations(assignment):
         try:
@@ -73,18 +73,19 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     return resolved, Environment(java, identity, runtimes.request.files, unresolved, resolution_error)
 
 
-def _choose_java(assignment: Assignment, runtimes: Runtimes) -> JavaSettings:
+def _choose_java(assignment: Assignment, runtimes: Runtimes, warnings: list[str]) -> JavaSettings:
     configured, release = assignment.settings.java, assignment.java_release
     java = configured if isinstance(configured, JavaSettings) else JavaSettings(version=configured)
     available = sorted({_feature(each.version) for each in runtimes.runtimes})
     if java.version or not release or not available or release <= (runtimes.default_java or available[0]):
         return java
     if release > available[-1]:
-        raise ConfigError(
+        warnings.append(
             f"the project needs Java {release}, and the cluster has {', '.join(map(str, available))}: "
             f"install JDK {release} on the cluster, or set `java: {available[-1]}` in assignment.yml "
             "if the submissions do not need it"
         )
+        return java
     return msgspec.structs.replace(java, version=min(each for each in available if each >= release))
 
 

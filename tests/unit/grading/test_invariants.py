@@ -124,11 +124,23 @@ def test_data_files_that_exceed_the_limit_of_a_batch_cost_nobody_a_grade(grade, 
 
 def test_the_projects_java_release_selects_a_jdk(grade, gateway):
     pom = "<project><properties><maven.compiler.release>21</maven.compiler.release></properties></project>"
-    with pytest.raises(ConfigError, match="needs Java 21, and the cluster has 17"):
-        grade({"pom.xml": pom, "src/test/java/Checks.java": TESTS}, ann=HALF)
+    assert grade({"pom.xml": pom, "src/test/java/Checks.java": TESTS}, ann=HALF) == {"ann": (1, 2)}
     gateway.jdks += ["25"]
     grade({})
     assert gateway.last_program["java"]["version"] == 25
+
+
+def test_a_project_for_a_missing_jdk_with_its_own_lombok_package_gets_only_a_warning(command, tmp_path):
+    pom = "<project><properties><maven.compiler.release>21</maven.compiler.release></properties></project>"
+    files = {
+        "task/pom.xml": pom,
+        "task/src/test/java/Checks.java": f"import lombok.Own; {TESTS}",
+        "task/src/test/java/lombok/Own.java": "package lombok; public class Own { }",
+        "class/ann/Bank.java": HALF,
+    }
+    made(tmp_path, **files)
+    result = command("task", "class")
+    assert (result.exit_code, "needs Java 21, and the cluster has 17" in result.output) == (0, True)
 
 
 def test_newer_java_costs_points_only_if_the_assignment_names_its_version(grade):
