@@ -112,6 +112,7 @@ nav:
       - Attacks: internals/attacks.md
       - Tests and benchmarks:
           - How it is tested: internals/testing.md
+          - Recorded results: internals/results.md
           - Drills: internals/drills/README.md
           - The Java engine: internals/benchmarks/java.md
           - JDKs and libraries: internals/benchmarks/jdks.md

@@ -151,10 +151,11 @@ def as_text(found: list[Found]) -> str:
     lines = [
         "# Mutation testing",
         "",
-        "Each error is a change of the code that breaks a [rule of the protocol](../protocol.md). The",
-        f"simulator finds {sum(result.seeds > 0 for result in found)} of {len(found)} errors: half of them",
+        "Each *mutant* is a deliberate code change that breaks a [rule of the protocol](../protocol.md).",
+        "The commands call it a *canary*: if it goes unnoticed, the simulator does not check that rule. The",
+        f"simulator finds {sum(result.seeds > 0 for result in found)} of {len(found)} mutants: half of them",
         f"within {seeds[len(seeds) // 2]} simulated clusters, and the last one after {seeds[-1]}.",
-        "[`canaries.json`](canaries.json) has the number for each error.",
+        "[`canaries.json`](canaries.json) has the number for each mutant.",
         "",
         "Command: `python -m tests.simulation canaries --table docs/internals/benchmarks/canaries.md`",
     ]

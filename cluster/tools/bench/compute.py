@@ -112,6 +112,7 @@ def format_page(report: Report) -> str:
         f"CPU time of a run, the lowest of {REPETITIONS}. The *engine* is a worker without a cluster; its "
         "figure is `cpu_s`, which counts against the time limit and excludes the start of the JVM. Plain "
         f"`java` has the flags of a contest judge: `{' '.join(JUDGE_FLAGS)}`.",
+        "[Recorded results](../results.md#jury-solutions) has this comparison for contest solutions.",
         "Command: `javacluster bench --part compute --output docs/internals/benchmarks`",
         markdown.machine_line(report.machine, report.load),
         *sections,

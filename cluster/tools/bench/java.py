@@ -108,7 +108,7 @@ def measure(jobs: int, base_port: int, log: Callable[[str], None]) -> JavaReport
                 memory[way.name] = round(way.memory_mib(), 1)
     processors = os.cpu_count() or 1
     return JavaReport(
-        f"{machine()}, {platform.release()}",
+        f"{machine()}, kernel {platform.release()}",
         processors,
         (before, load()),
         tuple(cells),

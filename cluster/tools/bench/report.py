@@ -19,8 +19,8 @@ Command: `make bench` (`javacluster bench --output docs/internals/benchmarks`)""
 
 _ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
 `javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""
-_MANY = """Programs a second and, in brackets, the 99th percentile of the times in ms. *Possible* is the
-highest rate that the [CPU time](load.md#cpu-time-of-a-program) of the cluster's programs allows."""
+_MANY = """Programs a second and, in brackets, the 99th percentile of the times in ms. *CPU-bound maximum*
+is the highest rate that the [CPU time](load.md#cpu-time-of-a-program) of the cluster's programs allows."""
 _CPU = "CPU milliseconds for each program, one after another."
 
 _LEFT, _WIDTH, _BAR, _GAP, _TOP = 190, 640, 15, 26, 64
@@ -54,7 +54,7 @@ def format_page(report: JavaReport) -> str:
             _ALONE,
             _table(alone, _times, {"with pauses": calm, "times faster": _faster(alone)}),
         ),
-        (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"possible": possible})),
+        (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"CPU-bound maximum": possible})),
         ("CPU time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
     ):
         parts += [f"## {title}", words, table]

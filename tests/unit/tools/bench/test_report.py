@@ -48,7 +48,7 @@ def test_the_first_programs_after_the_start_are_not_mixed_with_the_others() -> N
 def test_page_shows_the_cpu_bound_throughput() -> None:
     """A job that takes 50 ms of CPU time allows at most 40 jobs a second on two CPU cores."""
     head, _line, hello = rows(f"{CLIENTS} clients")
-    assert head.endswith("| cluster, HTTP | possible |")
+    assert head.endswith("| cluster, HTTP | CPU-bound maximum |")
     assert hello.endswith("| 320.0 (25) | 40.0 |")
 
 
