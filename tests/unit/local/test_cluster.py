@@ -7,7 +7,6 @@ import shutil
 import threading
 from pathlib import Path
 
-import msgspec
 import pytest
 
 from cluster.client import ClusterView, NodeView
@@ -16,8 +15,9 @@ from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.ids import Role
 from cluster.local.cluster import Layout, LocalCluster, NodeProcess, authority_of
 from cluster.local.processes import Process, spawn, wait_until
-from cluster.local.provision import accept_voters, make_record, provision, require_record
+from cluster.local.provision import provision, require_record
 from cluster.local.started import wait_until_started
+from tests.support.folders import read_files
 
 
 def test_ports_are_where_the_original_had_them() -> None:
@@ -70,9 +70,9 @@ def test_a_wrong_setting_is_refused_before_anything_is_written(tmp_path: Path) -
 def test_making_it_again_changes_nothing(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
-    before = _content(cluster.directory)
+    before = read_files(cluster.directory)
     cluster.make(Layout(peers=1))
-    assert _content(cluster.directory) == before
+    assert read_files(cluster.directory) == before
 
 
 def test_another_layout_makes_a_stopped_cluster_anew(tmp_path: Path) -> None:
@@ -112,50 +112,6 @@ def test_the_last_words_of_a_node_are_its_last_line(tmp_path: Path) -> None:
     assert cluster.last_words(1) == "no JDK: install one"
 
 
-def test_provisioning_again_makes_nothing(tmp_path: Path) -> None:
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=1))
-    config = load(cluster.config_file(1))
-    assert provision(config, cluster.directory / "authority") == []
-
-
-def test_the_record_alone_needs_neither_key_nor_authority(tmp_path: Path) -> None:
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=1))
-    config = msgspec.structs.replace(
-        load(cluster.config_file(1)), key_file="/none", state_directory=str(tmp_path / "elsewhere")
-    )
-    assert make_record(config) == [str(tmp_path / "elsewhere" / "record.json")]
-    assert make_record(config) == []
-
-
-def test_a_certificate_of_an_authority_elsewhere_is_left_alone(tmp_path: Path) -> None:
-    """The authority's key is on one machine only; a new authority would shut this node out."""
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=1))
-    config = load(cluster.config_file(1))
-    record = Path(config.state_directory) / "record.json"
-    record.unlink()
-    before = _content(cluster.directory)
-    elsewhere = tmp_path / "authority"
-    assert provision(config, elsewhere, named=False) == [str(record)]
-    assert not elsewhere.exists()
-    assert {file: data for file, data in _content(cluster.directory).items() if file != record} == before
-    Path(config.tls.certificate).unlink()
-    with pytest.raises(EnvironmentFault, match="--authority"):
-        provision(config, elsewhere, named=False)
-    assert not elsewhere.exists()
-
-
-def test_a_replaced_certificate_is_told(tmp_path: Path) -> None:
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=1))
-    config = load(cluster.config_file(1))
-    other = tmp_path / "authority"
-    made = provision(config, other)
-    assert made == [str(other / "authority.pem"), config.tls.certificate, config.tls.authority]
-
-
 def test_the_nodes_of_a_local_cluster_share_its_authority(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
@@ -191,7 +147,7 @@ def test_a_node_whose_directory_is_lost_is_made_again_at_its_start(
 ) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
-    before = _content(cluster.directory)
+    before = read_files(cluster.directory)
     shutil.rmtree(cluster.node_directory(1))
     monkeypatch.setattr("cluster.local.processes.Port.taken", lambda _port: False)
     monkeypatch.setattr("cluster.local.cluster.spawn", lambda *_arguments: Process(1, 1, ""))
@@ -226,23 +182,6 @@ def test_suggested_ports_are_below_those_of_outgoing_connections(monkeypatch: py
     assert Layout().moved() is None
 
 
-def test_another_list_of_peers_must_be_accepted_first(tmp_path: Path) -> None:
-    """N1: a record keeps the voters that it was made for."""
-    cluster = LocalCluster(tmp_path / "c")
-    cluster.make(Layout(peers=1))
-    file = cluster.config_file(1)
-    file.write_text(
-        file.read_text().replace(
-            "key_file:", "- {id: 2, role: peer, host: h, udp: 8020, tcp: 8022}\nkey_file:", 1
-        )
-    )
-    config = load(file)
-    with pytest.raises(EnvironmentFault, match="init --voters"):
-        provision(config, cluster.directory / "authority")
-    assert "1, 2" in accept_voters(config)
-    assert provision(config, cluster.directory / "authority") == []
-
-
 def test_init_makes_files_only_under_the_names_that_it_knows(tmp_path: Path) -> None:
     cluster = LocalCluster(tmp_path / "c")
     cluster.make(Layout(peers=1))
@@ -250,10 +189,6 @@ def test_init_makes_files_only_under_the_names_that_it_knows(tmp_path: Path) -> 
     file.write_text(file.read_text().replace("node.pem", "other.pem"))
     with pytest.raises(ConfigError, match=r"\$\.tls"):
         provision(load(file), cluster.directory / "authority")
-
-
-def _content(directory: Path) -> dict[Path, bytes]:
-    return {path: path.read_bytes() for path in directory.rglob("*") if path.is_file()}
 
 
 def test_one_command_at_a_time_changes_a_cluster(tmp_path: Path) -> None:
