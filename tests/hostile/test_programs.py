@@ -12,6 +12,7 @@ import pytest
 from cluster.java.jdk.find import find
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import DataFile, Input, Program, Source, Verdict
+from cluster.wire.runtimes import feature_release
 from tests.support.java_driver import JavaDriver, main_class, program
 from tests.support.sandbox_probes import heard_of_locks, reached
 
@@ -504,3 +505,12 @@ def test_no_program_hears_anothers_lock(java: JavaDriver) -> None:
     """Programs can only read the file, so they get only shared locks, which reveal no others (H-F10)."""
     modules = find("").home / "lib" / "modules"
     assert heard_of_locks(java, str(modules)) == "rfalseBad file descriptor|rtrue0|rw refused"
+
+
+def test_busy_virtual_threads_do_not_block_another(java: JavaDriver) -> None:
+    if feature_release(find("").version) < 21:
+        pytest.skip("virtual threads need JDK 21")
+    body = """var started = new java.util.concurrent.CountDownLatch(3);
+        for (int i = 0; i < 3; i++) Thread.startVirtualThread(() -> { started.countDown(); while (!go) { } });
+        started.await(); Thread.startVirtualThread(() -> go = true).join(); System.out.print(go);"""
+    assert java.run(main_class(body, "static volatile boolean go;")).stdout == b"true"

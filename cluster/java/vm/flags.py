@@ -154,6 +154,11 @@ _COMMON_POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=3"
 """The common pool of a machine with four CPU cores. With fewer than two threads in it, `CompletableFuture`
 starts non-daemon threads instead, which keep a program alive after `main`."""
 
+_CARRIERS = 4
+"""Least number of carriers of virtual threads, again as with four CPU cores. The JDK does not preempt a
+virtual thread, so on a single carrier a busy one would block all others."""
+_CARRIERS_SINCE = 19
+
 _SILENT = ("-Xlog:disable", "-XX:-PrintWarnings")
 """Flags that keep the JVM's own warnings out of a program's output."""
 
@@ -221,6 +226,7 @@ def program_flags(
         preview: whether the JVM runs classes that use preview features.
     """
     parts = budget(limits.memory_bytes)
+    carriers = f"-Djdk.virtualThreadScheduler.parallelism={max(processors, _CARRIERS)}"
     return (
         *_heap(parts),
         f"-XX:MaxNewSize={parts.heap // _YOUNG_DIVISOR}",
@@ -238,6 +244,7 @@ def program_flags(
         f"-XX:ReservedCodeCacheSize={parts.code}",
         f"-XX:ActiveProcessorCount={processors}",
         _COMMON_POOL,
+        *((carriers,) if java >= _CARRIERS_SINCE else ()),
         "-Djava.io.tmpdir=/tmp",
         "-Duser.home=/tmp",
         *(("--enable-preview",) if preview else ()),

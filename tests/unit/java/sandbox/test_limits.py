@@ -277,3 +277,9 @@ def test_without_namespaces_no_bound_counts_the_users_other_processes(tmp_path: 
     assert {"--cpu", "--nofile", "--fsize", "--core", "--data"} <= bounds
     assert "--nproc" not in bounds
     assert [path.name for path in tmp_path.iterdir()] == ["jar"]
+
+
+@pytest.mark.parametrize(("processors", "carriers"), [(1, 4), (8, 8)])
+def test_virtual_threads_have_at_least_four_carriers(processors: int, carriers: int) -> None:
+    flags = program_flags(Limits(), processors, java=21)
+    assert f"-Djdk.virtualThreadScheduler.parallelism={carriers}" in flags
