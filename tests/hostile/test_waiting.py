@@ -128,6 +128,46 @@ def test_a_read_that_bypasses_system_in_is_noticed(talks):
     assert talks.result(job).stdout == b"? 65"
 
 
+READER = "var in = new BufferedReader(new InputStreamReader(System.in));"
+
+
+@pytest.mark.parametrize("is_empty", ["!in.ready()", "System.in.available() == 0"])
+def test_a_program_that_polls_waits_without_a_slot_or_wall_time(talks, is_empty):
+    ask = f'System.out.print("? "); while ({is_empty}) Thread.sleep(50); System.out.print(in.readLine());'
+    job = talks.start(READER + ask + ask, wall_s=2.0)
+    assert text_of(talks.wait(job)) == b"? "
+    assert talks.states[job].slot is SlotUse.RELEASED
+    talks.feed(job, 0, b"a\n")
+    assert text_of(talks.wait(job, 2)) == b"a? "
+    time.sleep(2.2)
+    talks.feed(job, 2, b"b\n")
+    run = talks.result(job)
+    assert (run.verdict, run.stdout) == (Verdict.OK, b"? a? b")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "in.readLine(); Thread.sleep(50); in.ready();",
+        "System.in.read(); for (int i = 0; i < 3; i++) { System.in.available(); Thread.sleep(20); }",
+    ],
+    ids=["one check after a read", "input in the buffer"],
+)
+def test_a_check_for_input_is_not_waiting(talks, body):
+    job = talks.start(READER + body + "Thread.sleep(99999);", wall_s=1.0)
+    talks.wait(job)
+    talks.feed(job, 0, b"a\n")
+    run = talks.result(job)
+    assert (run.verdict, run.detail) == (Verdict.TIME_LIMIT, "wall")
+
+
+def test_polling_without_a_sleep_reaches_the_cpu_limit(talks):
+    job = talks.start("while (System.in.available() == 0) { }", cpu_s=0.5, wall_s=20.0)
+    talks.wait(job)
+    run = talks.result(job)
+    assert (run.verdict, run.detail) == (Verdict.TIME_LIMIT, "cpu")
+
+
 def test_the_wall_clock_runs_again_after_input(talks):
     job = talks.start("System.in.read(); Thread.sleep(99999);", wall_s=1.5)
     talks.wait(job)

@@ -70,6 +70,7 @@ class DialogueRun:
         self._one_shot: OneShot | None = None
         self._reported_read = -1
         self._fed_since_sample = False
+        self._was_quiet = False
         self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
         self._idle_timer: IDelayedCall | None = None
         self._hold_timer: IDelayedCall | None = None
@@ -171,7 +172,7 @@ class DialogueRun:
     # --- waiting ------------------------------------------------------------------------------------------
 
     def _on_read(self, consumed: int) -> None:
-        """Handle the launcher's report of a read on empty input, after `consumed` bytes."""
+        """Handle the launcher's report of a read or of polling on empty input, after `consumed` bytes."""
         one_shot, fed = self._one_shot, self._prepared + self._state.received
         if one_shot is None:
             return
@@ -219,6 +220,9 @@ class DialogueRun:
         quiet, self._cpu_sampled = cpu_s - self._cpu_sampled < QUIET_S, cpu_s
         fed, self._fed_since_sample = self._fed_since_sample, False
         state = self._state
+        if state.slot is not SlotUse.WANTED and quiet != self._was_quiet:  # a stopped program is always quiet
+            self._was_quiet = quiet
+            self._update()
         if state.slot is not SlotUse.HELD:
             self._watch_parked(one_shot, cpu_s, quiet=quiet)
         elif quiet and state.waiting and self._hold_timer is None:
@@ -248,10 +252,13 @@ class DialogueRun:
                 self._monitor.enforce()
 
     def _update(self, **changes: object) -> None:
-        """Change the state. The wall clock runs unless the program is or will be parked, or wants a slot."""
+        """Change the state. The wall clock runs unless the program is or will be parked, or wants a slot.
+
+        A program that polls for input uses up its allowance now and then, but is quiet, and so parked again.
+        """
         state = self._state = msgspec.structs.replace(self._state, **changes)
         if self._one_shot is not None:
-            idle = state.waiting and (state.slot is SlotUse.RELEASED or self._park_due)
+            idle = state.waiting and (state.slot is SlotUse.RELEASED or self._park_due or self._was_quiet)
             paused = idle or state.slot is SlotUse.WANTED
             self._one_shot.pause_wall_clock(paused=paused)
             self._one_shot.pause_watchdog(paused=state.slot is not SlotUse.HELD)

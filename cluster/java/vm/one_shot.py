@@ -150,7 +150,7 @@ class OneShot:
         on_output: called whenever the program has written something.
         stays_open: whether the program's standard input is a pipe that goes on after what its task has:
             `feed` and `end_input` write the rest. Otherwise it is a file.
-        on_read: if set, called with the bytes read so far whenever `System.in` is about to block.
+        on_read: if set, called with the bytes read so far whenever the program waits for `System.in`.
         interleaving: the order of the program's output so far.
         uncharged_s: seconds that do not count as the program's wall time.
         on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.

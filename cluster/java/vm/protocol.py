@@ -280,7 +280,7 @@ def encode_task(
 
     `marker` frames `System.err` in the pipe of stdout (`cluster.java.vm.output`); empty: it keeps its own
     pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
-    `reports_reads`: the launcher sends a record when `System.in` is about to block.
+    `reports_reads`: the launcher sends a record when `System.in` is about to block, or is polled.
     """
     arguments = [_text(argument) for argument in args]
     parts = [

@@ -43,17 +43,70 @@ final class Streams {
         }
     }
 
-    /** Has the node notified whenever {@code System.in} is about to block. */
+    /** Has the node notified whenever {@code System.in} is about to block, or is polled for input. */
     static void reportReads() {
-        System.setIn(new BufferedInputStream(new Reporting()));
+        System.setIn(new Polled(new Reporting()));
+    }
+
+    /** The buffer of standard input. Only here is it known whether both the buffer and the pipe are empty. */
+    private static final class Polled extends BufferedInputStream {
+        private final Reporting source;
+
+        Polled(Reporting source) {
+            super(source);
+            this.source = source;
+        }
+
+        @Override
+        @Hidden
+        public int available() throws IOException {
+            int count = super.available();
+            if (count == 0) {
+                source.countEmptyPoll();
+            }
+            return count;
+        }
     }
 
     /** The pipe of standard input. Each offset is reported at most once. */
     private static final class Reporting extends InputStream {
+        /** Polls that are closer together are one check, such as that of a program which discards early input. */
+        private static final long POLLING_NANOS = 10_000_000;
+
         private final FileInputStream pipe = new FileInputStream(FileDescriptor.in);
         private final byte[] single = new byte[1];
         private long consumed;
         private long reported = -1;
+        private long polled = -1;
+        private long firstPollNanos;
+
+        /** Reports a program that finds no input for the second time at this offset. */
+        synchronized void countEmptyPoll() {
+            boolean isFirst = polled < consumed;
+            if (reported == consumed || (!isFirst && System.nanoTime() - firstPollNanos < POLLING_NANOS) || isInRead()) {
+                return;
+            }
+            if (isFirst) {
+                polled = consumed;
+                firstPollNanos = System.nanoTime();
+            } else {
+                reported = consumed;
+                Launcher.tellRead(consumed);
+            }
+        }
+
+        /** Whether the caller is a read of the JDK, which asks for more before it returns the input that it has. */
+        private static boolean isInRead() {
+            for (StackTraceElement frame : new Throwable().getStackTrace()) {
+                if (!"java.base".equals(frame.getModuleName())) {
+                    return false;
+                }
+                if (frame.getMethodName().equals("read")) {
+                    return true;
+                }
+            }
+            return false;
+        }
 
         @Override
         @Hidden
