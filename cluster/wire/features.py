@@ -111,7 +111,7 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         THREAD_STACK: options.thread_stack_bytes,
         LARGE_INPUTS: has_large_input(program),
         QUERIES: program.query is not None,
-        RETURNED_FILES: program.return_files is not None,
+        RETURNED_FILES: program.return_files is not None and not program.return_files.optional,
     }
     needs += [feature for feature, is_used in used.items() if is_used]
     asked = (options, *_options_of_helpers(program))

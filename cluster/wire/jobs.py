@@ -229,11 +229,13 @@ class ReturnFiles(msgspec.Struct, frozen=True):
     Attributes:
         bytes_max, count_max: limits for the files of one run.
         patterns: paths with wildcards; empty: all new or changed files.
+        optional: the program may also run on a worker of a release that returns no files.
     """
 
     bytes_max: int
     count_max: int
     patterns: tuple[str, ...] = ()
+    optional: bool = False
 
 
 class OmissionReason(enum.StrEnum):

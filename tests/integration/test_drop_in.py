@@ -255,6 +255,24 @@ def test_judge0s_own_client_gets_judge0s_statuses(service: judge0.Client, shared
     assert "IndexOutOfBoundsException" in thrown.stderr
 
 
+def test_judge0s_own_client_gets_written_files(service: judge0.Client) -> None:
+    body = (
+        'Files.copy(Path.of("in.txt"), Path.of("out.txt")); Files.write(Path.of("big"), new byte[2 << 20]);'
+    )
+    asked = judge0.Submission(
+        source_code="import java.nio.file.*; public class Main {"
+        f" public static void main(String[] a) throws Exception {{ {body} }} }}",
+        language=judge0.JAVA,
+        additional_files=judge0.Filesystem(content=[judge0.File(name="in.txt", content="10")]),
+    )
+    done = judge0.run(client=service, submissions=asked)
+    assert (done.status, [file.name for file in done]) == (
+        judge0.Status.ACCEPTED,
+        ["out.txt", ".omitted-files.txt"],
+    )
+    assert done.post_execution_filesystem.find("out.txt").content == b"10"
+
+
 def test_judge0s_own_client_runs_programs_of_several_files(service: judge0.Client) -> None:
     files = {
         "Main.java": ANSWER.replace("Sorter", "Main").encode(),

@@ -9,6 +9,7 @@ from typing import Any
 import attrs
 import msgspec
 
+from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0.about import (
     ACCEPTED,
     COMPILATION_ERROR,
@@ -55,7 +56,11 @@ class Timestamps:
 
 
 class Ended(msgspec.Struct, frozen=True, kw_only=True):
-    """How a submission ended. Memory in kilobytes, times in seconds; both are averages over its runs."""
+    """How a submission ended. Memory in kilobytes, times in seconds; both are averages over its runs.
+
+    Attributes:
+        run: the run that decides the result.
+    """
 
     status: int
     stdout: bytes | None = None
@@ -67,6 +72,7 @@ class Ended(msgspec.Struct, frozen=True, kw_only=True):
     time: float | None = None
     wall_time: float | None = None
     memory: int | None = None
+    run: Run | None = None
 
 
 def ended_of(response: JobResponse, submission: Submission) -> Ended:
@@ -106,6 +112,7 @@ def ended_of(response: JobResponse, submission: Submission) -> Ended:
         time=sum(one.cpu_s for one in result.runs) / len(result.runs),
         wall_time=sum(one.wall_s for one in result.runs) / len(result.runs),
         memory=memory or None,
+        run=run,
     )
 
 
@@ -147,6 +154,9 @@ def document(
         "memory": reported.memory,
         "created_at": _moment(moments.created),
         "finished_at": _moment(moments.finished),
+        filesystem.FIELD: (
+            filesystem.encode_archive(reported.run) if reported.run and filesystem.FIELD in fields else None
+        ),
     }
     for name in TEXTS:
         data = getattr(submission if name in _SENT else reported, name)
@@ -168,9 +178,9 @@ ALL_FIELDS = (
     *("enable_per_process_and_thread_time_limit", "enable_per_process_and_thread_memory_limit"),
     *("max_file_size", "compile_output", "exit_code", "exit_signal", "message", "wall_time"),
     *("compiler_options", "command_line_arguments", "redirect_stderr_to_stdout", "callback_url"),
-    *("additional_files", "enable_network", "status", "language"),
+    *("additional_files", "enable_network", filesystem.FIELD, "status", "language"),
 )
-"""All attributes that can be asked for; add none, as Judge0's own client breaks on an unknown attribute."""
+"""All attributes that can be asked for; only Judge0's, as its own client breaks on any other."""
 
 _SENT = ("source_code", "stdin", "expected_output")
 _ASKED = (

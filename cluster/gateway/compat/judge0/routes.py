@@ -17,6 +17,7 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
+from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0 import results as judge0_results
 from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.about_routes import UNKNOWN, Judge0About
@@ -275,8 +276,10 @@ class Judge0:
         )
         dependencies.ignored.log(ignored)
         note = _Note(msgspec.structs.replace(submission, program=Program(())), bounded_items(ignored))
+        program = runnable(submission.program, dependencies.jobs.unsupported)
+        is_asked = filesystem.FIELD in str(given.get("fields")).split(",")
         request = JobRequest(
-            runnable(submission.program, dependencies.jobs.unsupported),
+            filesystem.with_returned_files(program, is_asked=is_asked),
             dependencies.options_for(caller),
             note=msgspec.msgpack.encode(note),
             label=label_of(caller.name),

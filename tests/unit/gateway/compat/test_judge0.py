@@ -21,16 +21,20 @@ from cluster.gateway.compat.judge0.parameters import UNEVEN
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Timestamps, document
 from cluster.gateway.compat.judge0.translate import Submission
 from cluster.limits import MIB
+from cluster.wire.features import RETURNED_FILES, needs_of
 from cluster.wire.jobs import (
     OR_NAME_IT,
     Compilation,
     DataFile,
     Input,
+    OmissionReason,
+    OmittedFile,
     Options,
     Outcome,
     Program,
     Reason,
     Refusal,
+    ReturnFiles,
     Run,
     Source,
     Support,
@@ -180,7 +184,10 @@ def test_texts_may_come_and_go_in_base64(gateway: Gateway) -> None:
     sent = body(source_code=encoded(SOURCE), stdin=encoded(b"\xff"), expected_output=encoded("x" * 60))
     gateway.result(post(gateway, sent, "?base64_encoded=true"))
     assert gateway.arrived().program == Program(
-        (Source("Main.java", SOURCE),), inputs=(Input((), b"\xff"),), options=Options(expected_class="Main")
+        (Source("Main.java", SOURCE),),
+        inputs=(Input((), b"\xff"),),
+        options=Options(expected_class="Main"),
+        return_files=ReturnFiles(MIB, 100, optional=True),
     )
     gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x" * 60, exit_code=0),)))
     answer = told(gateway, "?base64_encoded=true&fields=stdout,stdin,status_id,source_code")
@@ -892,3 +899,48 @@ def test_a_submission_is_its_tenants_own() -> None:
     gateway.access.needed = False
     for method, path in (("GET", f"/{TOKEN}"), ("DELETE", f"/{TOKEN}")):
         assert gateway.fetch(method, f"/submissions{path}")[0].code == 404, "nor anybody's without a token"
+
+
+# --- post_execution_filesystem -----------------------------------------------------------------------
+
+
+def unzipped(text: str) -> dict[str, bytes]:
+    with zipfile.ZipFile(io.BytesIO(base64.b64decode(text, validate=True))) as opened:
+        return {name: opened.read(name) for name in opened.namelist()}
+
+
+@pytest.mark.parametrize("query", ["?fields=*", "?fields=post_execution_filesystem&base64_encoded=true"])
+@pytest.mark.parametrize("verdict", [Verdict.OK, Verdict.TIME_LIMIT])
+def test_written_files_are_returned_as_a_zip_archive(gateway: Gateway, query: str, verdict: Verdict) -> None:
+    files = {"out/größe.bin": b"\xff" * 100, "tax.txt": b"10"}
+    run = Run(verdict, files=tuple(DataFile(*file) for file in files.items()))
+    assert unzipped(document_of(gateway, run, query)["post_execution_filesystem"]) == files
+    assert tuple(told(gateway)) == DEFAULT_FIELDS
+
+
+def test_the_filesystem_is_null_without_written_files(gateway: Gateway) -> None:
+    assert document_of(gateway, Run(Verdict.OK), "?fields=*")["post_execution_filesystem"] is None
+
+
+def test_files_beyond_the_limit_are_listed_and_do_not_change_the_status(gateway: Gateway) -> None:
+    run = Run(Verdict.OK, files_omitted=(OmittedFile("big.bin", OmissionReason.TOO_LARGE),))
+    answer = document_of(gateway, run, "?fields=*")
+    assert (answer["status_id"], answer["message"]) == (3, None)
+    listed = unzipped(answer["post_execution_filesystem"])[".omitted-files.txt"]
+    assert listed.startswith(b"'big.bin' is too large: the files of all runs together may have 1 MiB")
+
+
+@pytest.mark.parametrize(
+    ("query", "size", "needs_feature"),
+    [
+        ("", MIB, False),
+        ("?fields=*", MIB, False),
+        ("?fields=status,post_execution_filesystem", 8 * MIB, True),
+    ],
+)
+def test_only_a_submission_that_names_the_filesystem_needs_an_updated_worker(
+    gateway: Gateway, query: str, size: int, needs_feature: bool
+) -> None:
+    gateway.result(post(gateway, body(), query))
+    program = gateway.arrived().program
+    assert (program.return_files.bytes_max, RETURNED_FILES in needs_of(program)) == (size, needs_feature)
