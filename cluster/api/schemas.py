@@ -516,7 +516,8 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         queue_s: time from the gateway's request until the worker started.
         java: version of the JDK, such as `21.0.5`; null if unknown.
         compilation: null if the program was not compiled.
-        hint: cause and remedy; present if the program needs a newer Java, or fails on `System.console()`.
+        hint: cause and remedy; present if the program needs a newer Java, uses something that a library
+            lacks, or fails on `System.console()`.
         runs: one result for each input.
         points, points_max: points of all tests, and the points that are possible; present if tests have
             points. `points` is null if a checker failed.
@@ -775,12 +776,14 @@ class LibraryInfo(msgspec.Struct, frozen=True):
         packages: prefixes of its package names.
         java: versions of the JDKs on the workers that have it.
         digests: hashes of its jars, one for each version that workers have. They change with every update.
+        versions: its versions on the workers, oldest first; empty if its jars state none.
     """
 
     name: str
     packages: tuple[str, ...]
     java: tuple[str, ...]
     digests: tuple[str, ...] = ()
+    versions: tuple[str, ...] = ()
 
 
 class Runtimes(msgspec.Struct, frozen=True):

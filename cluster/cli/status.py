@@ -345,8 +345,10 @@ def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
         click.echo(f"Programs that ask for no version run on Java {available.default_java}.")
     if available.libraries:
         click.echo()
-        libraries = ((one.name, " ".join(one.packages)) for one in available.libraries)
-        _echo_aligned([("LIBRARY", "PACKAGES"), *libraries])
+        libraries = (
+            (one.name, " ".join(one.versions) or "-", " ".join(one.packages)) for one in available.libraries
+        )
+        _echo_aligned([("LIBRARY", "VERSION", "PACKAGES"), *libraries])
 
 
 COMMANDS = (status, logs, runtimes, completion)

@@ -29,6 +29,7 @@ from cluster.grading.responses import RunResult
 from cluster.grading.rubric import Rubric
 from cluster.grading.source_roles import Survey, find_test_words, resolve_roles, survey_submissions
 from cluster.grading.submissions import Submission, submissions_in
+from cluster.java_releases import is_release_hint
 
 __all__ = ["LONG_RETRY", "InMemory", "Kept", "Pause", "Work", "grading_steps"]
 
@@ -174,9 +175,9 @@ def _score(
     results: list[RunResult],
 ) -> Grade:
     grade = score(rubric, submission, results, notes)
-    if hint := next(filter(None, (result.hint for result in results)), ""):
+    if hint := max((result.hint for result in results if result.hint), key=is_release_hint, default=""):
         is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
-        if not is_declared and grade.points != grade.points_max:
+        if is_release_hint(hint) and not is_declared and grade.points != grade.points_max:
             trouble = f"{hint} Set `java` in assignment.yml to the version that your course uses"
             return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
         grade = attrs.evolve(grade, notes=(*grade.notes, hint))

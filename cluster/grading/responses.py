@@ -79,7 +79,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         left_out: names of the program's files that did not count.
-        hint: the newer Java release that a compile error calls for.
+        hint: cause and remedy of an error, such as the newer Java release that it calls for.
     """
 
     verdict: str

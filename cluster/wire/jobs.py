@@ -363,6 +363,7 @@ class Compilation(msgspec.Struct, frozen=True):
         varies: chance or time may decide what the program does, so that another run may end otherwise.
         java: version of the JDK that compiled the program and runs it, such as `21.0.5`; empty from a worker
             of release 0.1.0.
+        hint: names the library and its version, if an error is about something that this library lacks.
     """
 
     diagnostics: tuple[Diagnostic, ...] = ()
@@ -373,6 +374,7 @@ class Compilation(msgspec.Struct, frozen=True):
     crashed: bool = False
     varies: bool = False
     java: str = ""
+    hint: str = ""
 
 
 class Run(msgspec.Struct, frozen=True):

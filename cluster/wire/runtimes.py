@@ -22,12 +22,14 @@ class Library(msgspec.Struct, frozen=True, omit_defaults=True):
         packages: the shortest names that all its packages begin with, such as `org.junit.jupiter`.
         digest: of the jars' contents: outcomes with another one are not the same.
         services: types that it has service providers for, such as `java.sql.Driver`.
+        version: such as `5.9.2`; empty if its jars state none, and from nodes up to release 0.3.0.
     """
 
     name: LibraryName
     packages: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=64)] = ()
     digest: Annotated[str, Meta(max_length=64)] = ""
     services: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=64)] = ()
+    version: Version = ""
 
 
 class Offer(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -217,16 +217,18 @@ def large_outcome(response: JobResponse | None) -> Outcome | None:
 
 
 def hint_of(response: JobResponse, view: View) -> str:
-    """Return the hint for a program that needs a newer Java, or an empty string.
+    """Return the hint for a program that needs a newer Java or library, or an empty string.
 
-    It is never stored with a result, because the remedy changes with the cluster's JDKs.
+    The former is never stored with a result, because the remedy changes with the cluster's JDKs.
     """
     compilation = response.result.compilation if isinstance(response.result, Outcome) else None
     if compilation is None or not compilation.text:
         return ""
     jdk = feature_release(compilation.java)
     feature = find_newer_feature(compilation.text, jdk) if jdk else None
-    return format_hint(feature, jdk, map(feature_release, view().jdks()) if view else ()) if feature else ""
+    if feature is None:
+        return compilation.hint
+    return format_hint(feature, jdk, map(feature_release, view().jdks()) if view else ())
 
 
 def _explain_failure(outcome: Outcome) -> str:

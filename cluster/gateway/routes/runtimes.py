@@ -11,7 +11,7 @@ from cluster.api.schemas import REQUEST_TESTS_MAX, LibraryInfo, LimitsInfo, Requ
 from cluster.config import GatewaySettings
 from cluster.gateway.cluster_view import ClusterView
 from cluster.limits import INPUT_MAX, Limits
-from cluster.wire.runtimes import Offer, in_order
+from cluster.wire.runtimes import Library, Offer, in_order
 
 
 def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, maximum: Limits) -> Runtimes:
@@ -41,14 +41,16 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
 
 
 def _libraries(offers: Iterable[Offer]) -> Iterator[LibraryInfo]:
-    packages, versions = defaultdict[str, set[str]](set), defaultdict[str, set[str]](set)
-    digests = defaultdict[str, set[str]](set)
+    copies, jdks = defaultdict[str, list[Library]](list), defaultdict[str, set[str]](set)
     for offer in offers:
         for library in offer.libraries:
-            packages[library.name].update(library.packages)
-            versions[library.name].update(offer.java)
-            digests[library.name].update(filter(None, [library.digest]))
-    for name in sorted(packages):
+            copies[library.name].append(library)
+            jdks[library.name].update(offer.java)
+    for name, libraries in sorted(copies.items()):
         yield LibraryInfo(
-            name, tuple(sorted(packages[name])), tuple(in_order(versions[name])), tuple(sorted(digests[name]))
+            name,
+            packages=tuple(sorted({package for library in libraries for package in library.packages})),
+            java=tuple(in_order(jdks[name])),
+            digests=tuple(sorted({library.digest for library in libraries if library.digest})),
+            versions=tuple(in_order({library.version for library in libraries if library.version})),
         )

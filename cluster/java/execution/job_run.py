@@ -230,6 +230,10 @@ class JobRun:
         compilation = msgspec.structs.replace(
             compilation, diagnostics=answer.diagnostics, text=answer.text or answer.crash
         )
+        errors = [each for each in answer.diagnostics if each.severity == "error"]
+        if errors and options.libraries:
+            hint = yield self.in_thread(self._toolchain.find_hint, errors, sources, options.libraries)
+            compilation = msgspec.structs.replace(compilation, hint=hint)
         return compilation, answer
 
     def run_tests(self, task: Task) -> Deferred[Run]:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import attrs
 
+from cluster.java.host.jar_versions import read_version
 from cluster.java.host.packages import install_command
 from cluster.java.jdk.artifact_cache import (
     Artifact,
@@ -132,10 +133,12 @@ def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Librari
         directory: the artifact cache.
     """
     found: dict[str, _Found] = {}
+    versions: dict[str, str] = {}
     missing = []
     for name, jars in sorted(_wanted(configured).items()):
         try:
             found[name] = _Found.of(jars)
+            versions[name] = read_version(_main_jar(name, jars))
         except (OSError, zipfile.BadZipFile) as error:
             missing.append(_lacking(name, error, configured))
     if not found:
@@ -147,7 +150,13 @@ def prepare(configured: Mapping[str, Iterable[str]], directory: Path) -> Librari
     if kept is None:
         return Libraries(missing=(*missing, "libraries were updated while they were copied"))
     offered = [
-        Library(name, _claims(library.packages, _others(found, name)), library.digest, library.services)
+        Library(
+            name,
+            _claims(library.packages, _others(found, name)),
+            library.digest,
+            library.services,
+            versions[name],
+        )
         for name, library in found.items()
     ]
     return Libraries(tuple(offered), tuple(missing), kept)
@@ -159,6 +168,12 @@ def _wanted(configured: Mapping[str, Iterable[str]]) -> dict[str, tuple[Path, ..
         if len(jars) < LIBRARIES_MAX:
             jars.setdefault(name, provided.paths())
     return {name: paths for name, paths in jars.items() if paths}
+
+
+def _main_jar(name: str, jars: tuple[Path, ...]) -> Path:
+    """Return the jar whose version is the library's: the first that is named after it, or else the first."""
+    stem = _PROVIDED[name].jars.split()[0] if name in _PROVIDED else name
+    return next((jar for jar in jars if jar.name.startswith(stem)), jars[0])
 
 
 def _lacking(name: str, error: Exception, configured: Collection[str]) -> str:

@@ -17,6 +17,7 @@ from cluster.java.assist.analyzer import Analyzer, build_flags
 from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.compiler import Compiler, CompilerSnapshot
 from cluster.java.compile.lazy_compiler import LazyCompiler
+from cluster.java.compile.library_hints import find_library_hint
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import harness
 from cluster.java.jdk.artifact_cache import Artifact
@@ -32,7 +33,7 @@ from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import Answer
 from cluster.limits import Limits
-from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
+from cluster.wire.jobs import DEFAULT_OPTIONS, Diagnostic, Options, Source
 from cluster.wire.runtimes import Library, feature_release
 
 T = TypeVar("T")
@@ -124,6 +125,11 @@ class Toolchain:
         return PoolKey.of(
             self.release, self._context.default_limits, DEFAULT_OPTIONS, self._context.default_limits
         )
+
+    def find_hint(self, errors: Sequence[Diagnostic], sources: Sequence[Source], used: Sequence[str]) -> str:
+        """Return the hint for compile errors that are about one of the `used` libraries; blocks."""
+        directory, offered = self._context.libraries, self._context.offered
+        return "" if directory is None else find_library_hint(errors, sources, used, offered, directory)
 
     @inlineCallbacks
     def open(self) -> Generator[Deferred[Any], Any, None]:

@@ -217,6 +217,7 @@ def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.
                 "packages": ["org.junit", "junit.framework"],
                 "java": ["21.0.5"],
                 "digests": ["d1"],
+                "versions": ["4.13.2"],
             }
         ],
     }
@@ -227,8 +228,8 @@ def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.
         "21.0.5  1 3    4",
         "Programs that ask for no version run on Java 21.",
         "",
-        "LIBRARY  PACKAGES",
-        "junit4   org.junit junit.framework",
+        "LIBRARY  VERSION  PACKAGES",
+        "junit4   4.13.2   org.junit junit.framework",
     ]
     assert (
         json.loads(_ran("runtimes", "--gateway", gateway, "--json").stdout)["libraries"] == told["libraries"]

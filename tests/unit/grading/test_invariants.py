@@ -148,6 +148,10 @@ def test_newer_java_costs_points_only_if_the_assignment_names_its_version(grade)
     assert grade({"assignment.yml": "java: 17"}) == {"ann": (0, 2)}
 
 
+def test_a_hint_about_a_library_leaves_the_submission_graded(grade):
+    assert grade({"Checks.java": TESTS}, ann=f"{FULL} // needs Mockito 5") == {"ann": (0, 2)}
+
+
 def test_without_maven_only_submissions_that_need_the_library_stay_ungraded(grade, monkeypatch, tmp_path):
     monkeypatch.setenv("JAVACLUSTER_MAVEN", str(tmp_path / "no-maven"))
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))

@@ -314,8 +314,8 @@ def test_each_jdk_of_a_node_and_each_library_is_a_runtime(gateway: Gateway) -> N
         NodeView(1, Role.PEER, State.LEADING, Status.ALIVE, java="17.0.9", slots=2, jdks=("17.0.9", "9.0.1")),
         NodeView(2, Role.PEER, State.FOLLOWING, Status.ALIVE, java="21.0.5", slots=1),
     )
-    junit = Library("junit5", ("org.junit.jupiter",), "d1")
-    older = Library("junit5", ("org.junit.jupiter",), "d0")
+    junit = Library("junit5", ("org.junit.jupiter",), "d1", version="5.11.0")
+    older = Library("junit5", ("org.junit.jupiter",), "d0", version="5.9.2")
     offers = (Offer(("17.0.9", "9.0.1"), (junit,)), Offer(("21.0.5",), (Library("algs4"), older)))
     gateway.view = a_view(nodes=nodes, offers=offers, default_java=17)
     told = document(gateway, "GET", "/v1/runtimes")
@@ -326,12 +326,13 @@ def test_each_jdk_of_a_node_and_each_library_is_a_runtime(gateway: Gateway) -> N
     ]
     assert told["default_java"] == 17
     assert told["libraries"] == [
-        {"name": "algs4", "packages": [], "java": ["21.0.5"], "digests": []},
+        {"name": "algs4", "packages": [], "java": ["21.0.5"], "digests": [], "versions": []},
         {
             "name": "junit5",
             "packages": ["org.junit.jupiter"],
             "java": ["9.0.1", "17.0.9", "21.0.5"],
             "digests": ["d0", "d1"],
+            "versions": ["5.9.2", "5.11.0"],
         },
     ]
 

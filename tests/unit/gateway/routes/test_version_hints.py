@@ -49,3 +49,12 @@ def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
     assert "java.default is 21, but the workers have only Java 17, 25" in describe_missing_default(21, offers)
     assert describe_missing_default(25, offers) == describe_missing_default(0, offers) == ""
     assert describe_missing_default(21, (Offer(),)) == ""
+
+
+def test_a_workers_hint_about_a_library_is_passed_on(gateway):
+    sent = gateway.send(
+        "POST", "/v1/run", data=b'{"source":"a"}', headers={"Content-Type": "application/json"}
+    )
+    compilation = Compilation(text="M.java:1: error: cannot find symbol", java="17.0.9", hint="JUnit 5.9.2")
+    gateway.answer(Outcome(Verdict.COMPILE_ERROR, "cannot find symbol", compilation))
+    assert json.loads(gateway.result(sent)[1])["hint"] == "JUnit 5.9.2"

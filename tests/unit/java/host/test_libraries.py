@@ -137,3 +137,28 @@ def test_no_more_libraries_are_offered_than_a_message_holds(packages: Path, tmp_
     found = prepare(configured, tmp_path)
     assert len(found.offered) == LIBRARIES_MAX
     found.release()
+
+
+@pytest.mark.parametrize(
+    ("name", "manifest", "link", "version"),
+    [
+        ("lib.jar", "Implementation-Version: 4.13.2\r\nBundle-Version: 4.12\r\n", "", "4.13.2"),
+        ("lib-5.0.0-M1.jar", "Implementation-Version: unspecified\r\n", "", "5.0.0-M1"),
+        ("lib.jar", "", "lib-5.9.2.jar", "5.9.2"),
+        ("lib.jar", "Bundle-Version: 2.7.0\r\n", "", ""),
+    ],
+)
+def test_the_version_is_that_of_the_jar_named_after_the_library(tmp_path, name, manifest, link, version):
+    jars = [jar(tmp_path / "helper-9.9.jar", ["helper"]), jar(tmp_path / name, ["lib"], manifest)]
+    jar(tmp_path / "lib-0.1.jar", ["lib"])
+    if link:
+        (tmp_path / link).symlink_to(name)
+    assert [each.version for each in prepare({"lib": jars}, tmp_path).offered] == [version]
+
+
+def test_the_version_is_read_from_the_jars_own_pom(tmp_path):
+    path = jar(tmp_path / "lib.jar", ["lib"])
+    with zipfile.ZipFile(path, "a") as archive:
+        archive.writestr("META-INF/maven/org.other/bundled/pom.properties", "version=9.9\n")
+        archive.writestr("META-INF/maven/org.lib/lib/pom.properties", "#Maven\nversion=2.10\n")
+    assert [each.version for each in prepare({"lib": [path]}, tmp_path).offered] == ["2.10"]
