@@ -19,18 +19,18 @@ from cluster.cli.options import directory_option, gateways_option, local_cluster
 from cluster.client.judging import submission_of
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.grading.assignment import read_assignment
-from cluster.grading.class_list import read_class_list
-from cluster.grading.csv_output import Dialect, dialect_of_this_machine, shown
-from cluster.grading.feedback import points_of
-from cluster.grading.grades import Grade
-from cluster.grading.model import Assignment
+from cluster.grading.model.assignment import Assignment
+from cluster.grading.model.problem import Problem
 from cluster.grading.packages.expectations import needs_all_tests
-from cluster.grading.packages.problem import Problem
-from cluster.grading.platforms import Student, Submission
-from cluster.grading.results import STATE, retire_import_files, write_results
-from cluster.grading.spool import GradeSpool
-from cluster.grading.store import Store
-from cluster.grading.submissions import find_submissions
+from cluster.grading.reports.csv_output import Dialect, dialect_of_this_machine, shown
+from cluster.grading.reports.feedback import points_of
+from cluster.grading.reports.results_folder import STATE, retire_import_files, write_results
+from cluster.grading.reports.spool import GradeSpool
+from cluster.grading.scoring.grades import Grade
+from cluster.grading.steps.result_cache import Store
+from cluster.grading.students.class_list import read_class_list
+from cluster.grading.students.lms_exports import Student, Submission
+from cluster.grading.students.submissions import find_submissions
 
 EXIT_UNFINISHED = 75
 """The exit status if the cluster could not finish some of the programs; see `cluster.cli`."""

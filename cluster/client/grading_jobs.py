@@ -21,9 +21,9 @@ from cluster.client.calls import Call, Calls
 from cluster.client.encoding import build_headers, new_key
 from cluster.client.errors import RETRYABLE, Refused, Rejected
 from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
-from cluster.grading.grades import INCONCLUSIVE, PASSED, Grade
-from cluster.grading.requests import Task
-from cluster.grading.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
+from cluster.grading.scoring.grades import INCONCLUSIVE, PASSED, Grade
+from cluster.grading.scoring.requests import Task
+from cluster.grading.scoring.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
 
 T = TypeVar("T")
 

@@ -17,10 +17,9 @@ from cluster.api.capacity import find_shortfalls
 from cluster.api.schemas import Runtimes
 from cluster.client.grading_jobs import JobQueue, Step, Steps, Work
 from cluster.errors import ConfigError, JobError
-from cluster.grading.contents import contents_of
-from cluster.grading.environment import Environment
-from cluster.grading.grades import DECIMALS, Grade, score, ungraded
-from cluster.grading.model import Assignment
+from cluster.grading.files.contents import contents_of
+from cluster.grading.model.assignment import Assignment
+from cluster.grading.model.problem import Code, JurySolution, Problem
 from cluster.grading.packages.limits import (
     CALIBRATION_CPU_S,
     choose_limits,
@@ -29,13 +28,14 @@ from cluster.grading.packages.limits import (
 )
 from cluster.grading.packages.native import NativeValidator
 from cluster.grading.packages.overrides import overrides_scoring
-from cluster.grading.packages.problem import Code, JurySolution, Problem
 from cluster.grading.packages.review import NEAR_LIMIT, TRUNCATED
 from cluster.grading.packages.scoring import judge
 from cluster.grading.packages.tasks import Program, Tasks
-from cluster.grading.platforms import Student, Submission
-from cluster.grading.responses import CaseResult, RunResult
-from cluster.grading.rubric import Rubric, build_items, check_patterns
+from cluster.grading.scoring.grades import DECIMALS, Grade, score, ungraded
+from cluster.grading.scoring.responses import CaseResult, RunResult
+from cluster.grading.scoring.rubric import Rubric, build_items, check_patterns
+from cluster.grading.steps.environment import Environment
+from cluster.grading.students.lms_exports import Student, Submission
 
 _TOP_GROUPS = frozenset({"", "sample", "secret"})
 

@@ -56,8 +56,8 @@ from cluster.errors import ClusterError, RemoteProtocolError
 if TYPE_CHECKING:
     from cluster.client.grading import Kept
     from cluster.grading.assignment import Assignment
-    from cluster.grading.grades import Grade
-    from cluster.grading.submissions import Submission
+    from cluster.grading.scoring.grades import Grade
+    from cluster.grading.students.submissions import Submission
 
 T = TypeVar("T")
 
@@ -260,7 +260,7 @@ class TwistedClient:
         is_cancelled: IsCancelled,
     ) -> list[Grade]:
         from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
-        from cluster.grading.grades import Grade
+        from cluster.grading.scoring.grades import Grade
 
         retry = self._retry
         steps = grading_steps(self._calls, *given)

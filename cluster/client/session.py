@@ -34,8 +34,8 @@ if TYPE_CHECKING:
     from cluster.client.dialogue import Dialogue
     from cluster.client.grading import Kept
     from cluster.grading.assignment import Assignment
-    from cluster.grading.grades import Grade
-    from cluster.grading.submissions import Submission
+    from cluster.grading.scoring.grades import Grade
+    from cluster.grading.students.submissions import Submission
 
 T = TypeVar("T")
 
@@ -208,7 +208,7 @@ class Client:
             Unavailable: no gateway responds for a long time.
         """
         from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
-        from cluster.grading.grades import Grade
+        from cluster.grading.scoring.grades import Grade
 
         steps = grading_steps(self._calls, assignment, submissions, kept)
         retry, result, error = self._retry, None, None

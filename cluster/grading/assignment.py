@@ -13,25 +13,8 @@ from msgspec import UNSET
 
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
-from cluster.grading.cases import pairs_of
-from cluster.grading.contents import abbreviate, contents_of, is_valid_path, source_text
-from cluster.grading.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
-from cluster.grading.junit_source import declares_tests, find_tests
-from cluster.grading.layouts import PLAIN, read_layout
-from cluster.grading.model import (
-    JUNIT_JAR,
-    Assignment,
-    Case,
-    DataFile,
-    FileRole,
-    ProvidedFiles,
-    Role,
-    SourceFile,
-)
-from cluster.grading.packages.reader import is_package, read_package
-from cluster.grading.settings import FILES, read_settings
-from cluster.grading.source_roles import infer_role
-from cluster.grading.trees import (
+from cluster.grading.files.contents import abbreviate, contents_of, is_valid_path, source_text
+from cluster.grading.files.trees import (
     BUILD_FOLDERS,
     Entry,
     Unreadable,
@@ -42,6 +25,23 @@ from cluster.grading.trees import (
     normalize_path,
     tree_of,
 )
+from cluster.grading.model.assignment import (
+    JUNIT_JAR,
+    Assignment,
+    Case,
+    DataFile,
+    FileRole,
+    ProvidedFiles,
+    Role,
+    SourceFile,
+)
+from cluster.grading.model.settings import FILES, read_settings
+from cluster.grading.packages.reader import is_package, read_package
+from cluster.grading.projects.case_files import pairs_of
+from cluster.grading.projects.layouts import PLAIN, read_layout
+from cluster.grading.scoring.source_roles import infer_role
+from cluster.grading.sources.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
+from cluster.grading.sources.junit_source import declares_tests, find_tests
 from cluster.java_source import read_declarations
 from cluster.text_files import json_of, text_of
 

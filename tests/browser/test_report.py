@@ -3,11 +3,11 @@
 import attrs
 from selenium.webdriver.common.by import By
 
-from cluster.grading.csv_output import Dialect
-from cluster.grading.grades import Grade, Test
-from cluster.grading.results import write_results
-from cluster.grading.submissions import Student, Submission
-from cluster.grading.trees import entry_of
+from cluster.grading.files.trees import entry_of
+from cluster.grading.reports.csv_output import Dialect
+from cluster.grading.reports.results_folder import write_results
+from cluster.grading.scoring.grades import Grade, Test
+from cluster.grading.students.submissions import Student, Submission
 
 MARKUP = "<img src=x>"
 

@@ -8,7 +8,7 @@ from cluster.errors import ConfigError
 from cluster.grading.packages.files import File, Files
 from cluster.grading.packages.reader import read_files
 from cluster.grading.packages.scoring import judge, members_of
-from cluster.grading.responses import CaseResult
+from cluster.grading.scoring.responses import CaseResult
 from tests.fuzz.target import Target, require
 
 SEPARATOR = b"\n===\n"

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from cluster.gateway.parsing.lost_line_ends import hint_for
-from cluster.grading.java_text import find_imports, fingerprint
-from cluster.grading.junit_source import find_tests
+from cluster.grading.sources.java_text import find_imports, fingerprint
+from cluster.grading.sources.junit_source import find_tests
 from cluster.java_source import (
     has_top_level_main,
     normalize,

@@ -8,9 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from cluster.errors import ConfigError
-from cluster.grading.packages.documents import Count, Document, Points, Positive, require_files
-from cluster.grading.packages.files import Files
-from cluster.grading.packages.problem import (
+from cluster.grading.model.problem import (
     Aggregation,
     Code,
     Group,
@@ -23,6 +21,8 @@ from cluster.grading.packages.problem import (
     Requirement,
     Validator,
 )
+from cluster.grading.packages.documents import Count, Document, Points, Positive, require_files
+from cluster.grading.packages.files import Files
 from cluster.grading.packages.programs import language_of, read_validator
 from cluster.grading.packages.scoring import full_score
 from cluster.limits import MIB

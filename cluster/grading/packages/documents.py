@@ -10,7 +10,7 @@ from msgspec import Meta
 
 from cluster.config.yaml import one_line, read_yaml
 from cluster.errors import ConfigError
-from cluster.grading.contents import abbreviate
+from cluster.grading.files.contents import abbreviate
 from cluster.grading.packages.files import File
 
 Positive = Annotated[float, Meta(gt=0, le=1e12)]

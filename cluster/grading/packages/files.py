@@ -14,7 +14,7 @@ import attrs
 
 from cluster.archives import ArchiveError, Member, list_zip
 from cluster.errors import ConfigError
-from cluster.grading.trees import ENTRIES_MAX, FILE_MAX, Entry, list_folder
+from cluster.grading.files.trees import ENTRIES_MAX, FILE_MAX, Entry, list_folder
 from cluster.limits import MIB
 from cluster.text_files import NotText, text_of
 

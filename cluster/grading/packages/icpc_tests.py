@@ -9,11 +9,11 @@ from typing import Any, Literal
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.grading.cases import natural_key
+from cluster.grading.model.problem import Group, Member, ProblemTest, Replaced
 from cluster.grading.packages.documents import Document, Points, require_files
 from cluster.grading.packages.files import File, Files
-from cluster.grading.packages.problem import Group, Member, ProblemTest, Replaced
 from cluster.grading.packages.scoring import full_score, members_of, pass_fail
+from cluster.grading.projects.case_files import natural_key
 
 DEPTH_MAX = 20
 """Levels of folders in `data/`."""

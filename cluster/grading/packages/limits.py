@@ -9,9 +9,9 @@ from cluster.api.capacity import STACKS, find_shortfalls
 from cluster.api.schemas import Runtimes
 from cluster.api.uploads import PART_BYTES
 from cluster.errors import ConfigError
-from cluster.grading.packages.problem import Limits, Problem
-from cluster.grading.requests import non_defaults
-from cluster.grading.settings import Settings
+from cluster.grading.model.problem import Limits, Problem
+from cluster.grading.model.settings import Settings
+from cluster.grading.scoring.requests import non_defaults
 from cluster.limits import LIMIT_RANGES, MIB
 
 STACK_BYTES = 64 * MIB

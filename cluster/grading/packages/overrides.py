@@ -10,12 +10,12 @@ import attrs
 from msgspec import UNSET, UnsetType
 
 from cluster.errors import ConfigError
-from cluster.grading.java_text import ENDING
-from cluster.grading.model import Case
+from cluster.grading.files.trees import matches_pattern, normalize_path
+from cluster.grading.model.assignment import Case
+from cluster.grading.model.problem import Problem, ProblemTest, Replaced, Validator
+from cluster.grading.model.settings import FILES, CompareSettings, Settings, read_settings
 from cluster.grading.packages.files import File, Files
-from cluster.grading.packages.problem import Problem, ProblemTest, Replaced, Validator
-from cluster.grading.settings import FILES, CompareSettings, Settings, read_settings
-from cluster.grading.trees import matches_pattern, normalize_path
+from cluster.grading.sources.java_text import ENDING
 
 POINT_PER_TEST = (
     "The package has an assignment.yml, so each test is worth one point. Confirm this with `points: 1`, or "

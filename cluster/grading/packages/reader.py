@@ -11,13 +11,13 @@ from msgspec.structs import replace
 
 from cluster.api.comparisons import parse_icpc_flags
 from cluster.errors import ConfigError
-from cluster.grading.contents import abbreviate, is_valid_path
-from cluster.grading.model import Assignment, FileRole, Role
+from cluster.grading.files.contents import abbreviate, is_valid_path
+from cluster.grading.files.trees import composed, matches_pattern
+from cluster.grading.model.assignment import Assignment, FileRole, Role
+from cluster.grading.model.problem import Problem, Replaced
+from cluster.grading.model.settings import Settings
 from cluster.grading.packages import cms, icpc, overrides, polygon
 from cluster.grading.packages.files import ARCHIVES, TIME_LIMIT_FILE, Files, list_files
-from cluster.grading.packages.problem import Problem, Replaced
-from cluster.grading.settings import Settings
-from cluster.grading.trees import composed, matches_pattern
 
 _DMOJ = "init.yml"
 _READERS: dict[str, Callable[[Files, Replaced], Problem]] = {

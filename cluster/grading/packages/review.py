@@ -8,9 +8,9 @@ from collections.abc import Sequence
 import attrs
 from msgspec.structs import replace
 
+from cluster.grading.model.problem import ProblemTest
 from cluster.grading.packages.native import NativeValidator, Validation
-from cluster.grading.packages.problem import ProblemTest
-from cluster.grading.responses import CaseResult, RunResult
+from cluster.grading.scoring.responses import CaseResult, RunResult
 
 TIME_MARGIN = 1.2
 """A test that ends between the time limit and this multiple of it is rerun once."""

@@ -6,8 +6,8 @@ import math
 from collections.abc import Callable, Iterator, Sequence
 from statistics import fmean
 
-from cluster.grading.packages.problem import Aggregation, Code, Group, Judgement, Member, Problem
-from cluster.grading.responses import CaseResult
+from cluster.grading.model.problem import Aggregation, Code, Group, Judgement, Member, Problem
+from cluster.grading.scoring.responses import CaseResult
 
 _CODES = {
     "ok": Code.AC,

@@ -10,18 +10,25 @@ import attrs
 
 from cluster.api.schemas import STDIN_MAX, TESTS_MAX
 from cluster.errors import JobError
-from cluster.grading.contents import Contents, abbreviate, source_text
-from cluster.grading.environment import Environment
-from cluster.grading.java_text import ENDING, expected_path
-from cluster.grading.model import Assignment
+from cluster.grading.files.contents import Contents, abbreviate, source_text
+from cluster.grading.model.assignment import Assignment
+from cluster.grading.model.problem import Problem, ProblemTest
 from cluster.grading.packages.file_io import LAUNCHER, write_launcher
 from cluster.grading.packages.files import File
 from cluster.grading.packages.native import NativeValidator
-from cluster.grading.packages.problem import Problem, ProblemTest
 from cluster.grading.packages.programs import find_main_classes
 from cluster.grading.packages.review import TIME_MARGIN, Review
 from cluster.grading.packages.uploads import Parts, hash_parts
-from cluster.grading.requests import NAME_MAX, Task, comparison_of, encode_content, hash_json, non_defaults
+from cluster.grading.scoring.requests import (
+    NAME_MAX,
+    Task,
+    comparison_of,
+    encode_content,
+    hash_json,
+    non_defaults,
+)
+from cluster.grading.sources.java_text import ENDING, expected_path
+from cluster.grading.steps.environment import Environment
 from cluster.java_source import read_declarations
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from cluster.api.uploads import PART_BYTES
 from cluster.grading.packages.files import File
-from cluster.grading.requests import UPLOAD_MIN, encode_content
+from cluster.grading.scoring.requests import UPLOAD_MIN, encode_content
 
 
 class Parts(Mapping[str, bytes]):

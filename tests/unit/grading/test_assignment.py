@@ -8,9 +8,9 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.grading.cases import pairs_of
-from cluster.grading.model import Role
-from cluster.grading.settings import CompareSettings, Settings, read_settings
+from cluster.grading.model.assignment import Role
+from cluster.grading.model.settings import CompareSettings, Settings, read_settings
+from cluster.grading.projects.case_files import pairs_of
 
 TEST = "import org.junit.jupiter.api.Test; public class BankTest { @Test void pays() { } }"
 

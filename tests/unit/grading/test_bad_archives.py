@@ -8,12 +8,12 @@ import pytest
 
 from cluster.archives import DEPTH_MAX
 from cluster.errors import ConfigError
-from cluster.grading import contents
-from cluster.grading.contents import contents_of
+from cluster.grading.files import contents
+from cluster.grading.files.contents import contents_of
+from cluster.grading.files.trees import Unreadable, tree_of
+from cluster.grading.model.settings import read_settings
 from cluster.grading.packages.files import list_files
-from cluster.grading.settings import read_settings
-from cluster.grading.submissions import find_submissions
-from cluster.grading.trees import Unreadable, tree_of
+from cluster.grading.students.submissions import find_submissions
 from tests.support.zips import METHODS, with_content, with_record, zip_bytes
 
 BANK = "public class Bank { int balance; }"

@@ -9,8 +9,8 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.client.grading import InMemory
 from cluster.errors import ConfigError, Unavailable
-from cluster.grading.grades import find_mock_limit
-from cluster.grading.responses import RunResult, UnitResult
+from cluster.grading.scoring.grades import find_mock_limit
+from cluster.grading.scoring.responses import RunResult, UnitResult
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.unit.grading.test_assignment import made
 
@@ -240,7 +240,7 @@ def test_the_teacher_is_told_of_disabled_tests(command, tmp_path):
 
 
 def test_a_students_copy_of_the_assignments_data_counts_towards_no_limit(command, tmp_path, monkeypatch):
-    monkeypatch.setattr("cluster.grading.contents.TOTAL_MAX", 1000)
+    monkeypatch.setattr("cluster.grading.files.contents.TOTAL_MAX", 1000)
     copies = {f"{folder}/words.txt": "a" * 2000 for folder in ("task", "class/ann")}
     own = {f"class/bo/{number}.txt": "b" * 2000 for number in range(5)}
     sources = {"task/Checks.java": TESTS, "class/ann/Bank.java": FULL, "class/bo/Bank.java": FULL}

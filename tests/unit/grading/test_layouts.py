@@ -4,7 +4,7 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.grading.junit_source import find_tests
+from cluster.grading.sources.junit_source import find_tests
 from tests.unit.grading.test_assignment import TEST, made
 
 BANK, UTILITY = "public class Bank { }", "class Fixtures { }"

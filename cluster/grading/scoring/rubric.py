@@ -13,10 +13,10 @@ from msgspec import UnsetType
 
 from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.errors import ConfigError
-from cluster.grading.junit_source import DeclaredTest, find_tests
-from cluster.grading.model import Assignment, Role
-from cluster.grading.responses import RunResult, UnitResult
-from cluster.grading.settings import GroupSettings, Settings
+from cluster.grading.model.assignment import Assignment, Role
+from cluster.grading.model.settings import GroupSettings, Settings
+from cluster.grading.scoring.responses import RunResult, UnitResult
+from cluster.grading.sources.junit_source import DeclaredTest, find_tests
 
 VISIBLE = "visible"
 _VISIBILITIES = frozenset({VISIBLE, "hidden", "after_due_date", "after_published"})

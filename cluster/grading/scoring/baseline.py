@@ -8,17 +8,23 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.grading.contents import Contents, abbreviate
-from cluster.grading.csv_output import number
-from cluster.grading.environment import Environment
-from cluster.grading.grades import Grade, find_mock_limit, score, split_messages
-from cluster.grading.java_text import find_imports, find_words
-from cluster.grading.model import Assignment, Role, SourceFile
-from cluster.grading.platforms import Student, Submission
-from cluster.grading.points_check import check_tags
-from cluster.grading.responses import RunResult
-from cluster.grading.rubric import Item, Rubric, build_items, check_patterns
-from cluster.grading.source_roles import INTERFACE, Survey, describe_settings, find_reachable, find_test_words
+from cluster.grading.files.contents import Contents, abbreviate
+from cluster.grading.model.assignment import Assignment, Role, SourceFile
+from cluster.grading.reports.csv_output import number
+from cluster.grading.scoring.grades import Grade, find_mock_limit, score, split_messages
+from cluster.grading.scoring.points_check import check_tags
+from cluster.grading.scoring.responses import RunResult
+from cluster.grading.scoring.rubric import Item, Rubric, build_items, check_patterns
+from cluster.grading.scoring.source_roles import (
+    INTERFACE,
+    Survey,
+    describe_settings,
+    find_reachable,
+    find_test_words,
+)
+from cluster.grading.sources.java_text import find_imports, find_words
+from cluster.grading.steps.environment import Environment
+from cluster.grading.students.lms_exports import Student, Submission
 from cluster.java_source import read_declarations
 
 EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())

@@ -12,9 +12,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.grading.java_text import find_words, fingerprint, is_pure_interface
-from cluster.grading.layouts import PLAIN
-from cluster.grading.model import Assignment, Role, SourceFile
+from cluster.grading.model.assignment import Assignment, Role, SourceFile
+from cluster.grading.projects.layouts import PLAIN
+from cluster.grading.sources.java_text import find_words, fingerprint, is_pure_interface
 from cluster.java_source import read_declarations
 
 INTERFACE = "an interface"

@@ -7,12 +7,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
-from cluster.grading.class_list import ClassList
-from cluster.grading.csv_output import Cell, Dialect, encode_rows
-from cluster.grading.feedback import feedback, gradescope_json, junit_xml
-from cluster.grading.grades import Grade
-from cluster.grading.html_report import render_report
-from cluster.grading.import_files import ImportFiles
+from cluster.grading.reports.csv_output import Cell, Dialect, encode_rows
+from cluster.grading.reports.feedback import feedback, gradescope_json, junit_xml
+from cluster.grading.reports.gradebooks import ImportFiles
+from cluster.grading.reports.html_report import render_report
+from cluster.grading.scoring.grades import Grade
+from cluster.grading.students.class_list import ClassList
 
 STATE = "answers.sqlite"
 

@@ -9,7 +9,7 @@ from typing import IO, overload
 import attrs
 import msgspec
 
-from cluster.grading.grades import Grade, Test
+from cluster.grading.scoring.grades import Grade, Test
 
 _DETAILS = msgspec.msgpack.Decoder(tuple[tuple[Test, ...], str])
 

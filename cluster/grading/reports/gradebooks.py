@@ -6,11 +6,11 @@ import math
 import re
 from collections.abc import Iterator, Sequence
 
-from cluster.grading.class_list import ClassList
-from cluster.grading.csv_output import Cell, as_text, number, shown
-from cluster.grading.feedback import feedback_html
-from cluster.grading.grades import DECIMALS, Grade
-from cluster.grading.matching import match_rows, may_be_groups
+from cluster.grading.reports.csv_output import Cell, as_text, number, shown
+from cluster.grading.reports.feedback import feedback_html
+from cluster.grading.scoring.grades import DECIMALS, Grade
+from cluster.grading.students.class_list import ClassList
+from cluster.grading.students.matching import match_rows, may_be_groups
 
 Table = Iterator[list[Cell]]
 

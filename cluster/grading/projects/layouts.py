@@ -14,8 +14,8 @@ from xml.etree import ElementTree
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.grading.contents import source_text
-from cluster.grading.trees import entry_of
+from cluster.grading.files.contents import source_text
+from cluster.grading.files.trees import entry_of
 from cluster.limits import MIB
 
 _MODULE = re.compile(r"((?:[^/]+/)*?)src/test/")

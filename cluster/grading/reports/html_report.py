@@ -10,12 +10,12 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
 from cluster.errors import JobError
-from cluster.grading.contents import contents_of
-from cluster.grading.csv_output import number, shown
-from cluster.grading.feedback import find_location, points_of
-from cluster.grading.grades import SKIPPED, Grade, Test
-from cluster.grading.model import Role
-from cluster.grading.source_roles import find_test_words
+from cluster.grading.files.contents import contents_of
+from cluster.grading.model.assignment import Role
+from cluster.grading.reports.csv_output import number, shown
+from cluster.grading.reports.feedback import find_location, points_of
+from cluster.grading.scoring.grades import SKIPPED, Grade, Test
+from cluster.grading.scoring.source_roles import find_test_words
 
 _BINS = 10
 _SOURCE_MAX = 200_000

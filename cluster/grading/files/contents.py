@@ -13,9 +13,8 @@ from typing import NamedTuple
 import attrs
 
 from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
-from cluster.grading.java_text import DESCRIPTORS, expected_path, is_source
-from cluster.grading.online_text import NAMES, text_in
-from cluster.grading.trees import (
+from cluster.grading.files.online_text import NAMES, text_in
+from cluster.grading.files.trees import (
     BUILD_FOLDERS,
     ENTRIES_MAX,
     Entry,
@@ -27,6 +26,7 @@ from cluster.grading.trees import (
     is_other_archive,
     without_generated,
 )
+from cluster.grading.sources.java_text import DESCRIPTORS, expected_path, is_source
 from cluster.java_source import Declarations, find_identifiers, read_declarations
 from cluster.limits import MIB
 from cluster.text_files import NotText, text_of

@@ -14,8 +14,8 @@ from typing import Literal
 
 import attrs
 
-from cluster.grading.java_text import is_source
-from cluster.grading.trees import Entry, Tree, composed, files_of, is_archive, without_generated
+from cluster.grading.files.trees import Entry, Tree, composed, files_of, is_archive, without_generated
+from cluster.grading.sources.java_text import is_source
 
 Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import attrs
 
-from cluster.grading.packages.problem import Problem
-from cluster.grading.settings import Settings
-from cluster.grading.trees import Entry
+from cluster.grading.files.trees import Entry
+from cluster.grading.model.problem import Problem
+from cluster.grading.model.settings import Settings
 
 JUNIT_JAR = re.compile(
     r"(junit4?|junit-(jupiter(-(api|engine|params|migrationsupport))?|platform-[a-z-]+|vintage-engine)"

@@ -10,7 +10,7 @@ from pathlib import Path
 import msgspec
 
 from cluster.errors import StorageError
-from cluster.grading.responses import RunResult
+from cluster.grading.scoring.responses import RunResult
 
 UNUSED_RUNS_MAX = 20
 """A result is evicted after so many gradings that did not use it."""

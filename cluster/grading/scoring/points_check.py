@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from cluster.api.points import points_in
-from cluster.grading.model import Assignment
+from cluster.grading.model.assignment import Assignment
 from cluster.java_source import normalize, scan_tokens
 
 _TAG_OPENING = re.compile(r"@Tag\s*\(\s*\Z")

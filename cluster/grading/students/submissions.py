@@ -17,9 +17,7 @@ from pathlib import Path
 import attrs
 
 from cluster.errors import JobError
-from cluster.grading.java_text import is_source, stem_of
-from cluster.grading.platforms import Student, Submission, authored, is_superseded, read_export
-from cluster.grading.trees import (
+from cluster.grading.files.trees import (
     ARCHIVE,
     BUILD_FOLDERS,
     Entry,
@@ -33,6 +31,8 @@ from cluster.grading.trees import (
     whole_tree_of,
     without_generated,
 )
+from cluster.grading.sources.java_text import is_source, stem_of
+from cluster.grading.students.lms_exports import Student, Submission, authored, is_superseded, read_export
 from cluster.java_source import Declarations, read_declarations
 from cluster.limits import MIB
 

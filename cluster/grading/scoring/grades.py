@@ -8,11 +8,11 @@ from collections.abc import Iterator, Sequence
 import attrs
 from msgspec import UnsetType
 
-from cluster.grading.contents import abbreviate
-from cluster.grading.packages.problem import Judgement
-from cluster.grading.platforms import Submission
-from cluster.grading.responses import CaseResult, Compilation, RunResult, UnitResult
-from cluster.grading.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
+from cluster.grading.files.contents import abbreviate
+from cluster.grading.model.problem import Judgement
+from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
+from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
+from cluster.grading.students.lms_exports import Submission
 
 PASSED = frozenset({"ok", "passed"})
 SKIPPED = "skipped"

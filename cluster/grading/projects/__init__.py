@@ -1,0 +1,1 @@
+"""Finds the sources, tests and input/output files in a teacher's project."""

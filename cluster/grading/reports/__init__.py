@@ -1,0 +1,1 @@
+"""The files that a grading writes for teachers, students and learning platforms."""

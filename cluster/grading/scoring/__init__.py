@@ -1,0 +1,1 @@
+"""Builds the requests for a submission, and scores their results. No file or network access."""

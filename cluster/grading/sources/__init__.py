@@ -1,0 +1,1 @@
+"""Queries on the text of Java sources. No file or network access."""

@@ -1,0 +1,1 @@
+"""Who submitted what: exports of learning platforms, and class lists."""
