@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from cluster.archives import ArchiveError, Member, TooManyMembers, list_zip
+from cluster.archives.member import ArchiveError, Member
+from cluster.archives.zip_file import TooManyMembers, list_zip
 from cluster.limits import MIB
 
 JAR_ENDING = ".jar"

@@ -21,6 +21,7 @@ from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.grading.assignment import read_assignment
 from cluster.grading.model.assignment import Assignment
 from cluster.grading.model.problem import Problem
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.packages.expectations import needs_all_tests
 from cluster.grading.reports.csv_output import Dialect, dialect_of_this_machine, shown
 from cluster.grading.reports.feedback import points_of
@@ -29,7 +30,6 @@ from cluster.grading.reports.spool import GradeSpool
 from cluster.grading.scoring.grades import Grade
 from cluster.grading.steps.result_cache import Store
 from cluster.grading.students.class_list import read_class_list
-from cluster.grading.students.lms_exports import Student, Submission
 from cluster.grading.students.submissions import find_submissions
 
 EXIT_UNFINISHED = 75

@@ -19,16 +19,17 @@ from cluster.client.judging import judging_steps
 from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.grading.assignment import read_assignment
-from cluster.grading.files.contents import Contents, contents_of
-from cluster.grading.model.assignment import Assignment, Role
+from cluster.grading.files.contents import contents_of
+from cluster.grading.model.assignment import Assignment, Environment, Role
+from cluster.grading.model.submission import Contents, Submission
 from cluster.grading.scoring import baseline
 from cluster.grading.scoring.grades import INCONCLUSIVE, Grade, score, ungraded
 from cluster.grading.scoring.requests import Requests, Task
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Rubric
 from cluster.grading.scoring.source_roles import Survey, find_test_words, resolve_roles, survey_submissions
-from cluster.grading.steps.environment import Environment, prepare_environment
-from cluster.grading.students.submissions import Submission, submissions_in
+from cluster.grading.steps.environment import prepare_environment
+from cluster.grading.students.submissions import submissions_in
 from cluster.java_releases import is_release_hint
 
 __all__ = ["LONG_RETRY", "InMemory", "Kept", "Pause", "Work", "grading_steps"]

@@ -18,8 +18,9 @@ from cluster.api.schemas import Runtimes
 from cluster.client.grading_jobs import JobQueue, Step, Steps, Work
 from cluster.errors import ConfigError, JobError
 from cluster.grading.files.contents import contents_of
-from cluster.grading.model.assignment import Assignment
+from cluster.grading.model.assignment import Assignment, Environment
 from cluster.grading.model.problem import Code, JurySolution, Problem
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.packages.limits import (
     CALIBRATION_CPU_S,
     choose_limits,
@@ -34,8 +35,6 @@ from cluster.grading.packages.tasks import Program, Tasks
 from cluster.grading.scoring.grades import DECIMALS, Grade, score, ungraded
 from cluster.grading.scoring.responses import CaseResult, RunResult
 from cluster.grading.scoring.rubric import Rubric, build_items, check_patterns
-from cluster.grading.steps.environment import Environment
-from cluster.grading.students.lms_exports import Student, Submission
 
 _TOP_GROUPS = frozenset({"", "sample", "secret"})
 

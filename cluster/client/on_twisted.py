@@ -56,8 +56,8 @@ from cluster.errors import ClusterError, RemoteProtocolError
 if TYPE_CHECKING:
     from cluster.client.grading import Kept
     from cluster.grading.assignment import Assignment
+    from cluster.grading.model.submission import Submission
     from cluster.grading.scoring.grades import Grade
-    from cluster.grading.students.submissions import Submission
 
 T = TypeVar("T")
 

@@ -13,11 +13,9 @@ from msgspec import UNSET
 
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
-from cluster.grading.files.contents import abbreviate, contents_of, is_valid_path, source_text
+from cluster.grading.files.contents import contents_of, is_valid_path, source_text
 from cluster.grading.files.trees import (
     BUILD_FOLDERS,
-    Entry,
-    Unreadable,
     composed,
     is_archive,
     is_other_archive,
@@ -25,8 +23,10 @@ from cluster.grading.files.trees import (
     normalize_path,
     tree_of,
 )
+from cluster.grading.formatting import abbreviate
 from cluster.grading.model.assignment import (
     JUNIT_JAR,
+    PLAIN,
     Assignment,
     Case,
     DataFile,
@@ -35,10 +35,11 @@ from cluster.grading.model.assignment import (
     Role,
     SourceFile,
 )
+from cluster.grading.model.files import Entry, Unreadable
 from cluster.grading.model.settings import FILES, read_settings
 from cluster.grading.packages.reader import is_package, read_package
 from cluster.grading.projects.case_files import pairs_of
-from cluster.grading.projects.layouts import PLAIN, read_layout
+from cluster.grading.projects.layouts import read_layout
 from cluster.grading.scoring.source_roles import infer_role
 from cluster.grading.sources.java_text import DESCRIPTORS, ENDING, expected_path, find_literals, fingerprint
 from cluster.grading.sources.junit_source import declares_tests, find_tests

@@ -4,10 +4,10 @@ import attrs
 from selenium.webdriver.common.by import By
 
 from cluster.grading.files.trees import entry_of
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.reports.csv_output import Dialect
 from cluster.grading.reports.results_folder import write_results
 from cluster.grading.scoring.grades import Grade, Test
-from cluster.grading.students.submissions import Student, Submission
 
 MARKUP = "<img src=x>"
 

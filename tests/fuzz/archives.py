@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from cluster.archives import DEPTH_MAX, PATH_MAX, ArchiveError, list_zip
+from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
+from cluster.archives.zip_file import list_zip
 from tests.fuzz.target import Target, require
 from tests.support.zips import METHODS, zip_bytes
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from cluster.errors import ConfigError
-from cluster.grading.packages.files import File, Files
+from cluster.grading.model.files import File
+from cluster.grading.packages.files import Files
 from cluster.grading.packages.reader import read_files
 from cluster.grading.packages.scoring import judge, members_of
 from cluster.grading.scoring.responses import CaseResult

@@ -9,7 +9,8 @@ import zipfile
 
 import pytest
 
-from cluster.archives import DEPTH_MAX, PATH_MAX, ArchiveError, TooManyMembers, list_zip
+from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
+from cluster.archives.zip_file import TooManyMembers, list_zip
 from cluster.limits import MIB
 from tests.support.zips import METHODS, with_content, with_record, zip_bytes
 

@@ -20,7 +20,7 @@ from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.judge0.scripts import read_scripts
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion.translate import call_of
-from cluster.grading.scoring.points_check import _find_tags
+from cluster.grading.scoring.baseline import _find_tags
 from cluster.grading.sources.java_text import expected_path
 from cluster.java_source import find_identifiers, read_declarations, strip_code
 from cluster.limits import HIGHEST, MIB, Limits

@@ -8,7 +8,8 @@ from collections.abc import Iterable
 import msgspec
 
 from cluster.api.schemas import FILE_NAME, FILE_NAME_CHARACTERS_MAX, FILES_MAX
-from cluster.archives import ArchiveError, list_zip
+from cluster.archives.member import ArchiveError
+from cluster.archives.zip_file import list_zip
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.limits import FRAME_MAX, MIB, Limits

@@ -10,22 +10,20 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-import attrs
-
 from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
 from cluster.grading.files.online_text import NAMES, text_in
 from cluster.grading.files.trees import (
     BUILD_FOLDERS,
     ENTRIES_MAX,
-    Entry,
-    Tree,
-    Unreadable,
     has_prefix,
     inside,
     is_archive,
     is_other_archive,
     without_generated,
 )
+from cluster.grading.formatting import abbreviate
+from cluster.grading.model.files import Entry, Tree, Unreadable
+from cluster.grading.model.submission import Contents
 from cluster.grading.sources.java_text import DESCRIPTORS, expected_path, is_source
 from cluster.java_source import Declarations, find_identifiers, read_declarations
 from cluster.limits import MIB
@@ -46,8 +44,6 @@ ARCHIVES_MAX = 20
 ARCHIVES_BYTES_MAX = 256 * MIB
 """Bytes of these zip files together: all are in memory while a submission is read."""
 
-NAMED_MAX = 3
-"""Files that a message names."""
 
 SIMULTANEOUS_S = 60
 """Modification times this close come from one copy or extraction, and give no order."""
@@ -67,23 +63,6 @@ _STARTER_FOLDER = re.compile(r"(^|/)(starter|skeleton|template|vorlage|backup|ol
 
 _DOCUMENTS = (".pdf", ".doc", ".docx", ".odt", ".md", ".html", ".htm", ".jar", ".exe", ".rtf", ".pages")
 """Documents, which are data only if they are resources or a source names them."""
-
-
-@attrs.frozen
-class Contents:
-    """The program in a submission.
-
-    Attributes:
-        sources: texts by the names that the compiler expects.
-        data: other files by their places in the working directory.
-        notes: what a teacher should know: what was left out, and why.
-        trouble: why there are no sources; empty if there are.
-    """
-
-    sources: Mapping[str, str]
-    data: Mapping[str, bytes]
-    notes: tuple[str, ...]
-    trouble: str = ""
 
 
 class _Source(NamedTuple):
@@ -135,11 +114,6 @@ def _merge_notes(notes: Sequence[str]) -> tuple[str, ...]:
         return tuple(notes)
     others = (note for note in notes if not note.endswith(_LEGACY_ENCODING))
     return (f"{abbreviate(old)} are not UTF-8, and were read as Windows-1252", *others)
-
-
-def abbreviate(names: Sequence[str]) -> str:
-    """Join the first few names."""
-    return ", ".join(names[:NAMED_MAX]) + (", ..." if len(names) > NAMED_MAX else "")
 
 
 def _explain_no_source(files: Tree, notes: Iterable[str]) -> str:

@@ -14,15 +14,14 @@ from pathlib import Path
 
 import attrs
 
-from cluster.archives import ArchiveError, Member, limit_path, list_zip
-from cluster.errors import JobError
+from cluster.archives.member import ArchiveError, Member, limit_path
+from cluster.archives.zip_file import list_zip
+from cluster.grading.model.files import Entry, Tree, Unreadable
 from cluster.limits import MIB
 
 ENTRIES_MAX = 200_000
 """Files of one folder or zip file."""
 
-FILE_MAX = 24 * MIB
-"""Bytes of one file that are read: no gateway takes larger requests."""
 
 INNER_MAX = 64 * MIB
 """Bytes of a zip file inside another one."""
@@ -40,68 +39,6 @@ BUILD_FOLDERS = frozenset({"target", "build", "bin", "out", "dist"})
 
 _GENERATED_SUFFIXES = (".class", ".ctxt", ".iml", "~")
 """Suffixes of files that compilers and IDEs generate."""
-
-_SHOWN_MAX = 200
-"""Characters of a path that a message shows."""
-
-
-class Unreadable(JobError):
-    """A file or an archive that can't be read; the message says why."""
-
-
-@attrs.frozen
-class Entry:
-    """A file.
-
-    Attributes:
-        name: its place in its tree, with slashes, in Unicode's composed form.
-    """
-
-    name: str
-    member: Member
-
-    @property
-    def size(self) -> int:
-        """Its bytes."""
-        return self.member.size
-
-    @property
-    def modified(self) -> float:
-        """Seconds since 1970, by the clock of the machine that wrote it."""
-        return self.member.modified
-
-    def read(self, most: int = FILE_MAX) -> bytes:
-        """Return the contents.
-
-        Raises:
-            Unreadable: there are more than `most` bytes, or the file can't be read.
-        """
-        name = self.name if len(self.name) <= _SHOWN_MAX else f"{self.name[:_SHOWN_MAX]}..."
-        if self.size > most:
-            raise Unreadable(f"{name}: larger than {most / MIB:.3g} MiB")
-        try:
-            return self.member.read(most)
-        except ArchiveError as error:
-            raise Unreadable(f"{name}: can't be read: {error}") from error
-
-    def peek(self, count: int) -> bytes:
-        """Return the first bytes; none if the file can't be read."""
-        try:
-            return next(self.member.stream(count), b"")
-        except ArchiveError:
-            return b""
-
-    @property
-    def identity(self) -> object:
-        """Equal for the same file under any name."""
-        return self.member
-
-    def named(self, name: str) -> Entry:
-        """Return the same file with another name."""
-        return attrs.evolve(self, name=name)
-
-
-Tree = Sequence[Entry]
 
 
 def tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = False) -> Tree:

@@ -9,15 +9,18 @@ from pathlib import Path
 
 import attrs
 
-from cluster.grading.files.trees import Entry
+from cluster.grading.model.files import Entry
 from cluster.grading.model.problem import Problem
-from cluster.grading.model.settings import Settings
+from cluster.grading.model.settings import JavaSettings, Settings
 
 JUNIT_JAR = re.compile(
     r"(junit4?|junit-(jupiter(-(api|engine|params|migrationsupport))?|platform-[a-z-]+|vintage-engine)"
     r"|opentest4j|apiguardian-api)([-_]\d.*)?\.jar"
 )
 """File names of JUnit itself, which always comes from the cluster. Add-ons such as JUnitParams do not."""
+
+
+PLAIN = "plain folder"
 
 
 class Role(StrEnum):
@@ -158,3 +161,22 @@ class Assignment:
         """Every file with its role, sorted by path."""
         sources = (FileRole(source.path, source.role, source.reason) for source in self.sources)
         return sorted([*sources, *self.other_files], key=lambda file: file.path)
+
+
+@attrs.frozen
+class Environment:
+    """The JDK and libraries of a submission, apart from the assignment's files.
+
+    Attributes:
+        identity: everything on the cluster's side that can change a result; part of each cache key.
+        files_max: files that the gateway accepts in one program.
+        unresolved: why declared libraries are missing; empty if the cluster has them all.
+        resolution_error: why dependencies were not resolved, even if the cluster's libraries replace them.
+            These may lack a module, such as `mockito-junit-jupiter`.
+    """
+
+    java: JavaSettings
+    identity: object
+    files_max: int
+    unresolved: str = ""
+    resolution_error: str = ""

@@ -8,7 +8,7 @@ from typing import Literal
 
 import attrs
 
-from cluster.grading.packages.files import File
+from cluster.grading.model.files import File
 
 Convention = Literal["icpc", "testlib", "cms"]
 Aggregation = Literal["sum", "avg", "min", "max", "product"]

@@ -6,79 +6,25 @@ import os
 import posixpath
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
-from functools import partial
-from io import BytesIO
 from pathlib import Path
 
 import attrs
 
-from cluster.archives import ArchiveError, Member, list_zip
+from cluster.archives.member import ArchiveError, Member
+from cluster.archives.zip_file import list_zip
 from cluster.errors import ConfigError
-from cluster.grading.files.trees import ENTRIES_MAX, FILE_MAX, Entry, list_folder
-from cluster.limits import MIB
-from cluster.text_files import NotText, text_of
+from cluster.grading.files.trees import ENTRIES_MAX, list_folder
+from cluster.grading.model.files import File
 
 ARCHIVES = (".zip", ".kpp")
 TIME_LIMIT_FILE = ".timelimit"
 
-DOCUMENT_MAX = 4 * MIB
-"""Bytes of a file with settings."""
 
 LINK_DEPTH_MAX = 8
 """Symbolic links in a zip file that may lead to each other."""
 
 _LINK_BYTES_MAX = 4096
 _BROKEN_LINK = Member("", fault="this symbolic link leads to no file in the package: replace it by a copy")
-
-
-@attrs.frozen
-class File:
-    """A file of a package, by its path in the package."""
-
-    path: str
-    member: Member
-
-    @classmethod
-    def of(cls, path: str, content: bytes) -> File:
-        """Return a file that is in memory."""
-        return cls(path, Member(path, len(content), partial(BytesIO, content)))
-
-    @property
-    def size(self) -> int:
-        """Its bytes."""
-        return self.member.size
-
-    def stream(self, chunk_bytes: int = MIB, offset: int = 0) -> Iterator[bytes]:
-        """Yield the contents in chunks; all but the last have `chunk_bytes`.
-
-        Raises:
-            ConfigError: the file cannot be read.
-        """
-        try:
-            yield from self.member.stream(chunk_bytes, offset)
-        except ArchiveError as error:
-            raise ConfigError(f"{self.path}: cannot be read: {error}") from error
-
-    def read(self, limit: int = FILE_MAX) -> bytes:
-        """Return the contents.
-
-        Raises:
-            ConfigError: the file cannot be read, or has more than `limit` bytes.
-        """
-        if self.size > limit:
-            raise ConfigError(f"{self.path}: larger than {limit // MIB} MiB")
-        return b"".join(self.stream())
-
-    def text(self) -> str:
-        """Return the contents of a file with settings."""
-        try:
-            return text_of(self.read(DOCUMENT_MAX))
-        except NotText as error:
-            raise ConfigError(f"{self.path}: {error}") from error
-
-    def as_entry(self, name: str) -> Entry:
-        """Return the file as part of a submission."""
-        return Entry(name, Member(name, self.size, lambda: BytesIO(self.read())))
 
 
 class Files(Mapping[str, File]):

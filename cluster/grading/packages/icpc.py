@@ -6,9 +6,10 @@ import re
 from collections.abc import Mapping
 
 from cluster.errors import ConfigError
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Limits, Problem, Replaced, Validator
 from cluster.grading.packages.documents import Document, Points, Positive
-from cluster.grading.packages.files import TIME_LIMIT_FILE, File, Files
+from cluster.grading.packages.files import TIME_LIMIT_FILE, Files
 from cluster.grading.packages.icpc_jury import read_solutions
 from cluster.grading.packages.icpc_tests import LegacyTests, ModernTests
 from cluster.grading.packages.programs import read_validator

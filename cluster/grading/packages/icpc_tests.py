@@ -9,9 +9,10 @@ from typing import Any, Literal
 import attrs
 
 from cluster.errors import ConfigError
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Group, Member, ProblemTest, Replaced
 from cluster.grading.packages.documents import Document, Points, require_files
-from cluster.grading.packages.files import File, Files
+from cluster.grading.packages.files import Files
 from cluster.grading.packages.scoring import full_score, members_of, pass_fail
 from cluster.grading.projects.case_files import natural_key
 

@@ -19,8 +19,8 @@ from pathlib import Path
 import attrs
 
 from cluster.errors import ConfigError, EnvironmentFault
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Limits, ProblemTest, Validator
-from cluster.grading.packages.files import File
 from cluster.grading.packages.programs import language_of
 from cluster.limits import MIB
 

@@ -12,9 +12,10 @@ from msgspec import UNSET, UnsetType
 from cluster.errors import ConfigError
 from cluster.grading.files.trees import matches_pattern, normalize_path
 from cluster.grading.model.assignment import Case
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Problem, ProblemTest, Replaced, Validator
 from cluster.grading.model.settings import FILES, CompareSettings, Settings, read_settings
-from cluster.grading.packages.files import File, Files
+from cluster.grading.packages.files import Files
 from cluster.grading.sources.java_text import ENDING
 
 POINT_PER_TEST = (

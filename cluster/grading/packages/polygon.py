@@ -11,6 +11,7 @@ from xml.etree.ElementTree import Element
 
 from cluster.api.comparisons import STANDARDS
 from cluster.errors import ConfigError
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import (
     Code,
     Group,
@@ -24,7 +25,7 @@ from cluster.grading.model.problem import (
     Validator,
 )
 from cluster.grading.packages.documents import Count, Document, Points, Positive, require_files
-from cluster.grading.packages.files import File, Files
+from cluster.grading.packages.files import Files
 from cluster.grading.packages.programs import language_of, read_validator
 from cluster.grading.packages.scoring import full_score, pass_fail
 

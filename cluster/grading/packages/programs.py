@@ -8,9 +8,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from cluster.errors import ConfigError
-from cluster.grading.files.contents import abbreviate
+from cluster.grading.formatting import abbreviate
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Convention, Validator
-from cluster.grading.packages.files import File
 from cluster.java_source import read_declarations, strip_code
 
 LANGUAGES: dict[str, Any] = {

@@ -10,11 +10,13 @@ import attrs
 
 from cluster.api.schemas import STDIN_MAX, TESTS_MAX
 from cluster.errors import JobError
-from cluster.grading.files.contents import Contents, abbreviate, source_text
-from cluster.grading.model.assignment import Assignment
+from cluster.grading.files.contents import source_text
+from cluster.grading.formatting import abbreviate
+from cluster.grading.model.assignment import Assignment, Environment
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Problem, ProblemTest
+from cluster.grading.model.submission import Contents
 from cluster.grading.packages.file_io import LAUNCHER, write_launcher
-from cluster.grading.packages.files import File
 from cluster.grading.packages.native import NativeValidator
 from cluster.grading.packages.programs import find_main_classes
 from cluster.grading.packages.review import TIME_MARGIN, Review
@@ -28,7 +30,6 @@ from cluster.grading.scoring.requests import (
     non_defaults,
 )
 from cluster.grading.sources.java_text import ENDING, expected_path
-from cluster.grading.steps.environment import Environment
 from cluster.java_source import read_declarations
 
 

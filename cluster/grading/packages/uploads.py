@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from cluster.api.uploads import PART_BYTES
-from cluster.grading.packages.files import File
+from cluster.grading.model.files import File
 from cluster.grading.scoring.requests import UPLOAD_MIN, encode_content
 
 

@@ -16,6 +16,7 @@ import attrs
 from cluster.errors import ConfigError
 from cluster.grading.files.contents import source_text
 from cluster.grading.files.trees import entry_of
+from cluster.grading.model.assignment import PLAIN
 from cluster.limits import MIB
 
 _MODULE = re.compile(r"((?:[^/]+/)*?)src/test/")
@@ -203,8 +204,6 @@ def _read_plain(_folder: Path, names: Collection[str]) -> Layout:
     has_sources = any(name.startswith("src/") for name in names)
     return Layout(PLAIN, main_roots=("src/",) * has_sources, test_roots=_TEST_FOLDERS * has_sources)
 
-
-PLAIN = "plain folder"
 
 _READERS: tuple[Callable[[Path, Collection[str]], Layout | None], ...] = (
     _read_maven,

@@ -13,6 +13,8 @@ from typing import Literal
 
 import attrs
 
+from cluster.grading.formatting import number
+
 Cell = str | float | int | None
 
 _FORMULA = ("=", "+", "-", "@", "\t", "\r", "\n", "\uff1d", "\uff0b", "\uff0d", "\uff20")
@@ -64,11 +66,6 @@ def encode_rows(rows: Iterable[Sequence[Cell]], dialect: Dialect = Dialect()) ->
 def shown(text: str) -> str:
     """Replace control characters, so that a student's text cannot control a terminal."""
     return _CONTROL.sub("\ufffd", text.replace("\r\n", "\n"))
-
-
-def number(value: float) -> str:
-    """Write a number with as few digits as it needs."""
-    return f"{value:.2f}".rstrip("0").rstrip(".")
 
 
 def _cell(cell: Cell, dialect: Dialect) -> str:

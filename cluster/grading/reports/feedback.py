@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from itertools import groupby
 from xml.etree import ElementTree
 
-from cluster.grading.reports.csv_output import number, shown
+from cluster.grading.formatting import number
+from cluster.grading.reports.csv_output import shown
 from cluster.grading.scoring.grades import PASSED, SKIPPED, Grade, Test
 
 _NOT_XML = re.compile("[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")

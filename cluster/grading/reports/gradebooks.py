@@ -6,7 +6,8 @@ import math
 import re
 from collections.abc import Iterator, Sequence
 
-from cluster.grading.reports.csv_output import Cell, as_text, number, shown
+from cluster.grading.formatting import number
+from cluster.grading.reports.csv_output import Cell, as_text, shown
 from cluster.grading.reports.feedback import feedback_html
 from cluster.grading.scoring.grades import DECIMALS, Grade
 from cluster.grading.students.class_list import ClassList

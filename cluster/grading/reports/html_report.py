@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterator, Sequence
 
 from cluster.errors import JobError
 from cluster.grading.files.contents import contents_of
+from cluster.grading.formatting import number
 from cluster.grading.model.assignment import Role
-from cluster.grading.reports.csv_output import number, shown
+from cluster.grading.reports.csv_output import shown
 from cluster.grading.reports.feedback import find_location, points_of
 from cluster.grading.scoring.grades import SKIPPED, Grade, Test
 from cluster.grading.scoring.source_roles import find_test_words

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
+from cluster.api.points import points_in
 from cluster.errors import ConfigError
-from cluster.grading.files.contents import Contents, abbreviate
-from cluster.grading.model.assignment import Assignment, Role, SourceFile
-from cluster.grading.reports.csv_output import number
+from cluster.grading.formatting import abbreviate, number
+from cluster.grading.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.grading.model.submission import Contents, Student, Submission
 from cluster.grading.scoring.grades import Grade, find_mock_limit, score, split_messages
-from cluster.grading.scoring.points_check import check_tags
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Item, Rubric, build_items, check_patterns
 from cluster.grading.scoring.source_roles import (
@@ -23,14 +23,14 @@ from cluster.grading.scoring.source_roles import (
     find_test_words,
 )
 from cluster.grading.sources.java_text import find_imports, find_words
-from cluster.grading.steps.environment import Environment
-from cluster.grading.students.lms_exports import Student, Submission
-from cluster.java_source import read_declarations
+from cluster.java_source import normalize, read_declarations, scan_tokens
 
 EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
 
 _MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
 _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
+_TAG_OPENING = re.compile(r"@Tag\s*\(\s*\Z")
+_POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
 _COMPILER_LINES = 12
 
 
@@ -121,7 +121,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     hidden = {_top_level(item.unit.test_class) for item in items if item.hidden and item.unit}
     private = unused | {source.name for source in assignment.select(Role.TEST) if source.types & hidden}
     rubric = Rubric(assignment, items, frozenset(private))
-    warnings = [*assignment.warnings, *check_tags(assignment), *check_patterns(assignment.settings, items)]
+    warnings = [*assignment.warnings, *_check_tags(assignment), *check_patterns(assignment.settings, items)]
     warnings += disabled
     if units and units.compilation:
         messages = split_messages(units.compilation.text)
@@ -212,3 +212,23 @@ def find_suspects(assignment: Assignment) -> list[SourceFile]:
     """Return the sources that submissions get by inference, and that could earn them points."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     return [source for source in supplied if source.inferred and source.reason != INTERFACE]
+
+
+def _check_tags(assignment: Assignment) -> Iterator[str]:
+    """Yield a warning for each malformed points tag."""
+    for file, text in assignment.tests.items():
+        for line, tag in _find_tags(text):
+            if _POINTS.search(tag) and points_in(tag) is None:
+                yield f"{file}:{line}: `{tag}` gives no points: write `points=3`, without spaces"
+
+
+def _find_tags(source: str) -> Iterator[tuple[int, str]]:
+    """Yield the line and the value of each `@Tag` in the code of a source."""
+    text, code, position = normalize(source), "", 0
+    for token in scan_tokens(source):
+        code += text[position : token.start]
+        position = token.start + len(token.text)
+        if not token.text.startswith("/"):
+            if _TAG_OPENING.search(code):
+                yield text.count("\n", 0, token.start) + 1, token.text.strip('"')
+            code = ""

@@ -8,11 +8,11 @@ from collections.abc import Iterator, Sequence
 import attrs
 from msgspec import UnsetType
 
-from cluster.grading.files.contents import abbreviate
+from cluster.grading.formatting import abbreviate
 from cluster.grading.model.problem import Judgement
+from cluster.grading.model.submission import Submission
 from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
 from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
-from cluster.grading.students.lms_exports import Submission
 
 PASSED = frozenset({"ok", "passed"})
 SKIPPED = "skipped"

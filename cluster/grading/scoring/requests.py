@@ -17,14 +17,14 @@ from msgspec import UnsetType
 
 from cluster.api.schemas import TESTS_MAX
 from cluster.errors import JobError
-from cluster.grading.files.contents import Contents, abbreviate
-from cluster.grading.model.assignment import Assignment, Case, Role
+from cluster.grading.formatting import abbreviate
+from cluster.grading.model.assignment import Assignment, Case, Environment, Role
 from cluster.grading.model.settings import CompareSettings
+from cluster.grading.model.submission import Contents
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.source_roles import find_reachable, find_test_words
 from cluster.grading.sources.java_text import find_imports, find_words, fingerprint
 from cluster.grading.sources.junit_source import declares_tests
-from cluster.grading.steps.environment import Environment
 from cluster.java_source import read_declarations
 
 UPLOAD_MIN = 4096

@@ -13,31 +13,12 @@ from cluster import dependencies
 from cluster.api.schemas import Runtimes
 from cluster.dependencies import Declarations, Dependency, DependencyError
 from cluster.errors import ConfigError
-from cluster.grading.model.assignment import JUNIT_JAR, Assignment
+from cluster.grading.model.assignment import JUNIT_JAR, Assignment, Environment
 from cluster.grading.model.settings import JavaSettings
 from cluster.version import __version__
 
 _JUNIT = re.compile(r"junit:.*|org\.(junit|opentest4j|apiguardian)[.:].*")
 """Coordinates of JUnit, which always comes from the cluster."""
-
-
-@attrs.frozen
-class Environment:
-    """The JDK and libraries of a submission, apart from the assignment's files.
-
-    Attributes:
-        identity: everything on the cluster's side that can change a result; part of each cache key.
-        files_max: files that the gateway accepts in one program.
-        unresolved: why declared libraries are missing; empty if the cluster has them all.
-        resolution_error: why dependencies were not resolved, even if the cluster's libraries replace them.
-            These may lack a module, such as `mockito-junit-jupiter`.
-    """
-
-    java: JavaSettings
-    identity: object
-    files_max: int
-    unresolved: str = ""
-    resolution_error: str = ""
 
 
 def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:

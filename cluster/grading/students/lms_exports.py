@@ -10,14 +10,11 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from typing import Literal
 
-import attrs
-
-from cluster.grading.files.trees import Entry, Tree, composed, files_of, is_archive, without_generated
+from cluster.grading.files.trees import composed, files_of, is_archive, without_generated
+from cluster.grading.model.files import Entry, Tree
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.sources.java_text import is_source
-
-Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
 
 GROUP_NAME = re.compile(
     r"(?<![^\W\d_])(team|group|gruppe|groupe|grupo|gruppo|groep)(?![^\W\d_])", re.IGNORECASE
@@ -39,38 +36,6 @@ _BLACKBOARD = re.compile(
 _BLACKBOARD_NAME = re.compile(rb"\s*Name:\s*(.+?)\s*\(")
 _RECORD_MAX = 1024
 """Bytes of Blackboard's record of an attempt in which the name is looked for."""
-
-
-@attrs.frozen
-class Student:
-    """The author of a submission, as far as file names identify them.
-
-    Attributes:
-        number: the platform's id of the student or group; empty if unknown.
-        login: the user name; empty if unknown.
-        platform: where the submission was exported; empty if unknown.
-    """
-
-    name: str
-    number: str = ""
-    login: str = ""
-    platform: Platform = ""
-
-
-@attrs.frozen
-class Submission:
-    """The files of one student or group.
-
-    Attributes:
-        files: with names relative to the submission.
-        notes: remarks for the teacher.
-        is_reference: it is the teacher's own, and no evidence of what students submit.
-    """
-
-    student: Student
-    files: Tree
-    notes: tuple[str, ...] = ()
-    is_reference: bool = False
 
 
 def read_export(tree: Tree) -> list[Submission]:

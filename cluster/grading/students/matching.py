@@ -8,8 +8,9 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import combinations, pairwise
 
+from cluster.grading.model.submission import Student
 from cluster.grading.students.class_list import ClassList, Row
-from cluster.grading.students.lms_exports import GROUP_NAME, Student
+from cluster.grading.students.lms_exports import GROUP_NAME
 
 _NUMBER = re.compile(r"\d+\Z")
 _WORD = re.compile(r"[^\W_]+")

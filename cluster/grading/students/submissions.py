@@ -20,9 +20,6 @@ from cluster.errors import JobError
 from cluster.grading.files.trees import (
     ARCHIVE,
     BUILD_FOLDERS,
-    Entry,
-    Tree,
-    Unreadable,
     composed,
     entry_of,
     files_of,
@@ -31,12 +28,12 @@ from cluster.grading.files.trees import (
     whole_tree_of,
     without_generated,
 )
+from cluster.grading.model.files import Entry, Tree, Unreadable
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.sources.java_text import is_source, stem_of
-from cluster.grading.students.lms_exports import Student, Submission, authored, is_superseded, read_export
+from cluster.grading.students.lms_exports import authored, is_superseded, read_export
 from cluster.java_source import Declarations, read_declarations
 from cluster.limits import MIB
-
-__all__ = ["Student", "Submission", "find_submissions", "submissions_in"]
 
 _PEEK_MAX = 4 * MIB
 """Bytes of the loose sources, from the smallest, whose declarations show whether one student wrote them."""

@@ -5,7 +5,8 @@ from __future__ import annotations
 import msgspec
 
 from cluster.api.jars import JAR_ENDING, JAR_ENTRIES_MAX
-from cluster.archives import ArchiveError, list_zip
+from cluster.archives.member import ArchiveError
+from cluster.archives.zip_file import list_zip
 from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
 

@@ -8,7 +8,7 @@ import zipfile
 from collections.abc import Iterable, Mapping
 
 from cluster.api.jars import InvalidJar, list_jar
-from cluster.archives import ArchiveError, Member
+from cluster.archives.member import ArchiveError, Member
 
 MOCKITO_PACKAGE = "org.mockito"
 

@@ -6,11 +6,12 @@ import zipfile
 
 import pytest
 
-from cluster.archives import DEPTH_MAX
+from cluster.archives.member import DEPTH_MAX
 from cluster.errors import ConfigError
 from cluster.grading.files import contents
 from cluster.grading.files.contents import contents_of
-from cluster.grading.files.trees import Unreadable, tree_of
+from cluster.grading.files.trees import tree_of
+from cluster.grading.model.files import Unreadable
 from cluster.grading.model.settings import read_settings
 from cluster.grading.packages.files import list_files
 from cluster.grading.students.submissions import find_submissions

@@ -2,11 +2,12 @@
 
 import pytest
 
+from cluster.grading.model.submission import Student
 from cluster.grading.reports.csv_output import Dialect, encode_rows
 from cluster.grading.reports.results_folder import write_results
 from cluster.grading.students.class_list import read_class_list
 from cluster.grading.students.matching import match_rows
-from cluster.grading.students.submissions import Student, find_submissions
+from cluster.grading.students.submissions import find_submissions
 from tests.unit.grading.test_assignment import made
 from tests.unit.grading.test_results import GRADEBOOK, grade, rows
 

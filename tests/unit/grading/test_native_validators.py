@@ -8,8 +8,8 @@ import socket
 import pytest
 
 from cluster.errors import ConfigError
+from cluster.grading.model.files import File
 from cluster.grading.model.problem import Limits, ProblemTest
-from cluster.grading.packages.files import File
 from cluster.grading.packages.native import NativeValidator, Validation
 from cluster.grading.packages.programs import read_validator
 

@@ -14,9 +14,10 @@ from cluster.api.schemas import LimitsInfo, RequestLimits, Runtimes
 from cluster.api.uploads import PART_BYTES
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.grading.files.contents import Contents
+from cluster.grading.model.assignment import Environment
 from cluster.grading.model.problem import Limits
 from cluster.grading.model.settings import JavaSettings
+from cluster.grading.model.submission import Contents
 from cluster.grading.packages.expectations import find_differences
 from cluster.grading.packages.limits import choose_limits, derive_time_limit, describe_lowered
 from cluster.grading.packages.overrides import POINT_PER_TEST, overrides_scoring
@@ -27,7 +28,6 @@ from cluster.grading.packages.tasks import Tasks
 from cluster.grading.scoring.grades import Test
 from cluster.grading.scoring.responses import CaseResult, RunResult
 from cluster.grading.scoring.rubric import build_items
-from cluster.grading.steps.environment import Environment
 from cluster.limits import MIB
 from tests.fuzz.packages import POLYGON
 

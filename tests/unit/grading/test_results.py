@@ -11,12 +11,12 @@ from xml.etree import ElementTree
 import pytest
 
 from cluster.errors import ConfigError
+from cluster.grading.model.submission import Student, Submission
 from cluster.grading.reports.csv_output import Dialect, as_text, dialect_of_this_machine, encode_rows
 from cluster.grading.reports.feedback import feedback, feedback_html, junit_xml
 from cluster.grading.reports.results_folder import folder_names, write_results
 from cluster.grading.scoring.grades import Grade, Test
 from cluster.grading.students.class_list import read_class_list
-from cluster.grading.students.submissions import Student, Submission
 
 
 def grade(student: Student, points: float | None = 7.5, tests: Sequence[Test] = ()) -> Grade:

@@ -16,8 +16,9 @@ from cluster.errors import JobError
 from cluster.grading.files import contents, trees
 from cluster.grading.files.contents import contents_of
 from cluster.grading.files.online_text import text_in
+from cluster.grading.model.submission import Submission
 from cluster.grading.sources.java_text import expected_path
-from cluster.grading.students.submissions import Submission, submissions_in
+from cluster.grading.students.submissions import submissions_in
 from cluster.java_source import read_declarations
 
 BANK = "public class Bank { }"

@@ -17,24 +17,15 @@ import sys
 import weakref
 import zipfile
 import zlib
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from datetime import datetime
 from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from typing import IO, Any
 
-import attrs
-
-from cluster.errors import ClusterError
+from cluster.archives.member import PATH_MAX, ArchiveError, Member, limit_path, translate_errors
 from cluster.limits import MIB
-
-DEPTH_MAX = 256
-"""Components of a member's path."""
-
-PATH_MAX = 4096
-"""Characters of a member's path."""
 
 DICTIONARY_MAX = 256 * MIB
 """Bytes of an LZMA dictionary: the largest of 7-Zip's presets. Only as much is used as has been read."""
@@ -58,72 +49,8 @@ _ZSTANDARD = 93
 _BASIC_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 
 
-class ArchiveError(ClusterError):
-    """An archive or a member can't be read. The message is the reason, without the file's name."""
-
-
 class TooManyMembers(ArchiveError):
     """The directory of an archive is too large."""
-
-
-@attrs.frozen
-class Member:
-    """A file of an archive or a folder, which is read on demand.
-
-    Attributes:
-        name: its path as the archive states it. That of a folder ends in a slash.
-        size: bytes. A member of an archive never yields more.
-        modified: seconds since 1970, by the clock of the machine that wrote it.
-        is_link: it is a symbolic link, and its content is the target.
-        is_basic: it is stored or deflated without a password, which is all that Java reads.
-        is_cut: `name` is only the beginning of a path that exceeds a limit or can't be listed.
-        fault: why it can't be read, if the listing already shows that.
-    """
-
-    name: str
-    size: int = 0
-    _open: Callable[[], IO[bytes]] = io.BytesIO
-    modified: float = 0.0
-    is_link: bool = False
-    is_basic: bool = True
-    is_cut: bool = False
-    fault: str = ""
-
-    @property
-    def is_folder(self) -> bool:
-        """Whether it is a folder. Some programs on Windows write backslashes."""
-        return self.name.endswith(("/", "\\"))
-
-    def stream(self, chunk_bytes: int = MIB, offset: int = 0) -> Iterator[bytes]:
-        """Yield the content in chunks; all but the last have `chunk_bytes`.
-
-        Raises:
-            ArchiveError: it can't be read.
-        """
-        if self.fault:
-            raise ArchiveError(self.fault)
-        with _translate_errors(), self._open() as opened:
-            if opened.seekable():
-                opened.seek(offset)
-            else:
-                for start in range(0, offset, MIB):
-                    opened.read(min(MIB, offset - start))
-            yield from iter(partial(opened.read, chunk_bytes), b"")
-
-    def read(self, limit: int) -> bytes:
-        """Return the content.
-
-        Raises:
-            ArchiveError: it can't be read, or has more than `limit` bytes.
-        """
-        content = io.BytesIO()
-        for chunk in self.stream() if self.size <= limit else ():
-            content.write(chunk)
-            if content.tell() > limit:  # a file on disk may have grown
-                break
-        if max(self.size, content.tell()) > limit:
-            raise ArchiveError(f"it is larger than {limit / MIB:.3g} MiB")
-        return content.getvalue()
 
 
 def list_zip(source: bytes | Path, members_max: int) -> list[Member]:
@@ -133,7 +60,7 @@ def list_zip(source: bytes | Path, members_max: int) -> list[Member]:
         TooManyMembers: it has more than `members_max`.
         ArchiveError: it is no zip file, or its directory is corrupt.
     """
-    with _translate_errors():
+    with translate_errors():
         file = _GuardedFile(
             io.BytesIO(source) if isinstance(source, bytes) else source.open("rb"), members_max
         )
@@ -143,26 +70,6 @@ def list_zip(source: bytes | Path, members_max: int) -> list[Member]:
     # Members that share their data would multiply the work that a small archive causes.
     overlapping = {a for a, b in pairwise(sorted(records)) if a[0] + records[a].compress_size > b[0]}
     return [_describe_member(archive, info, overlaps=key in overlapping) for key, info in records.items()]
-
-
-def limit_path(path: str) -> tuple[str, str]:
-    """Return a path that is cut to the limits, and the limit that it exceeded, if any."""
-    parts = path[:PATH_MAX].replace("\\", "/").rstrip("/").split("/", DEPTH_MAX)
-    if len(parts) > DEPTH_MAX:
-        return "/".join(parts[:DEPTH_MAX]).rstrip("/"), f"it is more than {DEPTH_MAX} folders deep"
-    if len(path) > PATH_MAX:
-        return "/".join(parts), f"its path has more than {PATH_MAX} characters"
-    return path, ""
-
-
-@contextmanager
-def _translate_errors() -> Iterator[None]:
-    try:
-        yield
-    except ClusterError:
-        raise
-    except Exception as error:  # `zipfile` and each decompressor have their own, and pass on any of Python's
-        raise ArchiveError(getattr(error, "strerror", None) or str(error) or type(error).__name__) from error
 
 
 class _GuardedFile:

@@ -1,0 +1,1 @@
+"""Bounded reading of untrusted zip files and folders."""

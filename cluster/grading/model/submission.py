@@ -1,0 +1,61 @@
+"""A submission: its author, its files, and the program that they contain."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Literal
+
+import attrs
+
+from cluster.grading.model.files import Tree
+
+Platform = Literal["", "moodle", "canvas", "blackboard", "ilias"]
+
+
+@attrs.frozen
+class Student:
+    """The author of a submission, as far as file names identify them.
+
+    Attributes:
+        number: the platform's id of the student or group; empty if unknown.
+        login: the user name; empty if unknown.
+        platform: where the submission was exported; empty if unknown.
+    """
+
+    name: str
+    number: str = ""
+    login: str = ""
+    platform: Platform = ""
+
+
+@attrs.frozen
+class Submission:
+    """The files of one student or group.
+
+    Attributes:
+        files: with names relative to the submission.
+        notes: remarks for the teacher.
+        is_reference: it is the teacher's own, and no evidence of what students submit.
+    """
+
+    student: Student
+    files: Tree
+    notes: tuple[str, ...] = ()
+    is_reference: bool = False
+
+
+@attrs.frozen
+class Contents:
+    """The program in a submission.
+
+    Attributes:
+        sources: texts by the names that the compiler expects.
+        data: other files by their places in the working directory.
+        notes: what a teacher should know: what was left out, and why.
+        trouble: why there are no sources; empty if there are.
+    """
+
+    sources: Mapping[str, str]
+    data: Mapping[str, bytes]
+    notes: tuple[str, ...]
+    trouble: str = ""
