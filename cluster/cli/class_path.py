@@ -14,7 +14,8 @@ from cluster.client.blocking import send_to
 from cluster.client.calls import PATIENCE_S, Call
 from cluster.client.encoding import build_headers
 from cluster.client.errors import Rejected
-from cluster.client.jars import LocalJar, steps_with_jars
+from cluster.client.jar_uploads import steps_with_jars
+from cluster.client.jars import LocalJar
 from cluster.errors import JobError
 from cluster.java_source import strip_comments
 

@@ -47,7 +47,7 @@ from cluster.api.uploads import split_upload
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Rejected, Response, Unreachable
-from cluster.client.jars import steps_with_jars
+from cluster.client.jar_uploads import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent

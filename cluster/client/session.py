@@ -26,7 +26,7 @@ from cluster.api.uploads import split_upload
 from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
 from cluster.client.errors import Rejected
-from cluster.client.jars import steps_with_jars
+from cluster.client.jar_uploads import steps_with_jars
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.errors import ClusterError
 

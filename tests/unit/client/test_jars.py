@@ -11,7 +11,7 @@ import pytest
 from cluster.api.schemas import BatchAnswer
 from cluster.client import Client, Rejected
 from cluster.client.calls import Calls
-from cluster.client.jars import steps_with_jars
+from cluster.client.jar_uploads import steps_with_jars
 from cluster.errors import JobError
 from tests.support.jars import sha256
 
