@@ -10,6 +10,7 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
 from typing import Self
 
 
@@ -81,3 +82,30 @@ class Unavailable(ClusterError):
     def __init__(self, message: str, retry_after_s: float = 1.0) -> None:
         super().__init__(message)
         self.retry_after_s = retry_after_s
+
+
+RETRYABLE = frozenset({429, 503})
+"""The statuses that mean that the cluster did not run the request."""
+
+
+class Refused(Unavailable):
+    """The cluster did not accept a request, or the response was lost: the request may be retried.
+
+    If the response was lost, the request may have arrived; its `Idempotency-Key` prevents a second run.
+    """
+
+
+class Rejected(JobError):
+    """The gateway rejects a request.
+
+    Attributes:
+        status: the HTTP status, such as 422.
+    """
+
+    def __init__(self, status: int, detail: str) -> None:
+        hint = (
+            ": set JAVACLUSTER_TOKEN or JAVACLUSTER_TOKEN_FILE" if status == HTTPStatus.UNAUTHORIZED else ""
+        )
+        super().__init__(f"refused ({status}): {detail}{hint}")
+        self.status = status
+        self.detail = detail

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping, Sequence
 from datetime import datetime
-from typing import Any, Generic, Literal, TypedDict, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, Literal, TypedDict, TypeVar, cast
 from urllib.parse import quote, urlencode
 
 import msgspec
@@ -39,6 +39,9 @@ from cluster.client.jars import LocalJar, hash_jars
 from cluster.client.retry import Search
 from cluster.errors import ClusterError, JobError, Unavailable
 from cluster.wire.jobs import Verdict
+
+if TYPE_CHECKING:
+    from cluster.client.grading_jobs import Send
 
 T = TypeVar("T")
 Parts = TypeVar("Parts", bound=ProgramParts)
@@ -170,6 +173,11 @@ class Calls(msgspec.Struct, frozen=True):
     def runtimes(self) -> Call[Runtimes]:
         """Build the request for the cluster's JDKs and limits."""
         return Call("GET", "/v1/runtimes", Runtimes, build_headers(self.token))
+
+    def for_step(self, step: Send[T]) -> Call[T]:
+        """Build the request of a grading's step."""
+        headers = build_headers(self.token) | {"Content-Type": step.content_type}
+        return Call(step.method, step.path, step.response_type, headers, step.body, step.search)
 
     def cluster(self) -> Call[ClusterView]:
         """Build the request for the cluster's nodes and leader."""

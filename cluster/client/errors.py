@@ -8,21 +8,21 @@ from http import HTTPStatus
 import msgspec
 
 from cluster.api.schemas import Problem, ProgramResult
-from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
+from cluster.errors import (
+    RETRYABLE,
+    ClusterError,
+    Refused,
+    Rejected,
+    RemoteProtocolError,
+    Unavailable,
+)
+
+__all__ = ["RETRYABLE", "Refused", "Rejected"]  # they are in `cluster.errors`, as grading handles them too
 
 UNAVAILABLE = frozenset({429, 502, 503, 504})
-RETRYABLE = frozenset({429, 503})
-"""The statuses of `UNAVAILABLE` that mean that the cluster did not run the request."""
 
 _SERVER_ERROR = 500
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
-
-
-class Refused(Unavailable):
-    """The cluster did not accept a request, or the response was lost: the request may be retried.
-
-    If the response was lost, the request may have arrived; its `Idempotency-Key` prevents a second run.
-    """
 
 
 class Unreachable(Refused):
@@ -39,22 +39,6 @@ class ResponseLost(Refused):
 
 class NotHttp(Refused):
     """The server's response is not HTTP."""
-
-
-class Rejected(JobError):
-    """The gateway rejects a request.
-
-    Attributes:
-        status: the HTTP status, such as 422.
-    """
-
-    def __init__(self, status: int, detail: str) -> None:
-        hint = (
-            ": set JAVACLUSTER_TOKEN or JAVACLUSTER_TOKEN_FILE" if status == HTTPStatus.UNAUTHORIZED else ""
-        )
-        super().__init__(f"refused ({status}): {detail}{hint}")
-        self.status = status
-        self.detail = detail
 
 
 class NotInteractive(Unavailable):

@@ -13,10 +13,9 @@ from typing import Any
 
 import attrs
 
-from cluster.client.calls import Calls
-from cluster.client.grading_jobs import InMemory, JobQueue, Kept, Pause, Step, Steps, Work
+from cluster.api.schemas import Runtimes
+from cluster.client.grading_jobs import InMemory, JobQueue, Kept, Send, Step, Steps, Work
 from cluster.client.judging import judging_steps
-from cluster.client.retry import Retry
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.grading.assignment import read_assignment
 from cluster.grading.files.contents import contents_of
@@ -32,14 +31,8 @@ from cluster.grading.steps.environment import prepare_environment
 from cluster.grading.students.submissions import submissions_in
 from cluster.java_releases import is_release_hint
 
-__all__ = ["LONG_RETRY", "InMemory", "Kept", "Pause", "Work", "grading_steps"]
-
-LONG_RETRY = Retry(tries=60, longest_s=15.0)
-"""The retry policy once a gateway has responded: about ten minutes."""
-
 
 def grading_steps(
-    calls: Calls,
     assignment: str | Path | Assignment,
     submissions: str | Path | Sequence[str | Path | Submission],
     kept: Kept | None,
@@ -63,8 +56,8 @@ def grading_steps(
         apart = [] if isinstance(assignment, Assignment) else [Path(assignment)]
         found += yield Work(lambda: submissions_in(paths, apart))
     cache = kept or InMemory()
-    queue = JobQueue(calls, model.title, cache)
-    runtimes = yield calls.runtimes()  # fails fast if there is no gateway
+    queue = JobQueue(model.title, cache)
+    runtimes = yield Send("GET", "/v1/runtimes", Runtimes)  # fails fast if there is no gateway
     model, environment = yield Work(lambda: prepare_environment(model, runtimes))
     if problem := model.problem:
         try:

@@ -7,20 +7,26 @@ follows from its request and the round, so an interrupted grading finds its earl
 from __future__ import annotations
 
 import hashlib
+import secrets
 from collections import deque
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
-from typing import Any, Protocol, TypeVar
+from typing import Any, Generic, Literal, Protocol, TypeVar
 
 import attrs
 import msgspec
 
-from cluster.client.calls import Call, Calls
-from cluster.client.encoding import build_headers, new_key
-from cluster.client.errors import RETRYABLE, Refused, Rejected
-from cluster.errors import ConfigError, JobError, RemoteProtocolError, Unavailable
+from cluster.errors import (
+    RETRYABLE,
+    ConfigError,
+    JobError,
+    Refused,
+    Rejected,
+    RemoteProtocolError,
+    Unavailable,
+)
 from cluster.grading.scoring.grades import INCONCLUSIVE, PASSED, Grade
 from cluster.grading.scoring.requests import Task
 from cluster.grading.scoring.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
@@ -88,11 +94,11 @@ class InMemory:
 
     def __init__(self) -> None:
         self._cached: dict[str, RunResult] = {}
-        self.round = new_key()
+        self.round = secrets.token_hex(16)
 
     def finish(self) -> None:
         """Begin another round."""
-        self.round = new_key()
+        self.round = secrets.token_hex(16)
 
     def get(self, key: str) -> RunResult | None:
         """Return the result of a request, by its hash."""
@@ -101,6 +107,22 @@ class InMemory:
     def put(self, key: str, result: RunResult) -> None:
         """Store a result."""
         self._cached[key] = result
+
+
+@attrs.frozen
+class Send(Generic[T]):
+    """A step: send a request to the gateway, and send back the decoded response.
+
+    Attributes:
+        search: `reachable` asks the other gateways after a 404.
+    """
+
+    method: str
+    path: str
+    response_type: type[T]
+    body: bytes = b""
+    content_type: str = "application/json"
+    search: Literal["one", "reachable"] = "one"
 
 
 @attrs.frozen
@@ -117,7 +139,7 @@ class Work:
     call: Callable[[], Any]
 
 
-Step = Call[Any] | Pause | Work | Grade
+Step = Send[Any] | Pause | Work | Grade
 """A `Grade` is a result; the other steps are to be taken, and their result or error is sent back."""
 
 Steps = Generator[Step, Any, None]
@@ -159,8 +181,7 @@ class _Program:
 class JobQueue:
     """Submits tasks, polls their jobs and caches the results."""
 
-    def __init__(self, calls: Calls, label: str, kept: Kept) -> None:
-        self._calls = calls
+    def __init__(self, label: str, kept: Kept) -> None:
         self._kept = kept
         self._label = label[:LABEL_MAX]
         self._uploaded: set[str] = set()
@@ -193,7 +214,7 @@ class JobQueue:
         """Delete the files that this queue uploaded, unless another job still needs them."""
         for name in sorted(self._created):
             with suppress(Rejected):
-                yield Call("DELETE", f"/v1/files/{name}", type(None), build_headers(self._calls.token))
+                yield Send("DELETE", f"/v1/files/{name}", type(None))
         self._uploaded -= self._created
         self._created.clear()
 
@@ -237,7 +258,7 @@ class JobQueue:
     def _post(self, bodies: Sequence[bytes]) -> Generator[Step, Any, Sequence[Accepted]]:
         """Send programs together; if they are refused together, one by one."""
         whole = b"[" + b",".join(bodies) + b"]"
-        call = Call("POST", "/v1/jobs", tuple[Accepted, ...], build_headers(self._calls.token), whole)
+        call = Send("POST", "/v1/jobs", tuple[Accepted, ...], whole)
         try:
             results: Sequence[Accepted] = yield from _send_with_retry(call)
         except Rejected as error:
@@ -274,13 +295,13 @@ class JobQueue:
         for name in task.uploads:
             if name in self._uploaded:
                 continue
-            headers = {**build_headers(self._calls.token), "Content-Type": "application/octet-stream"}
+            head = Send("HEAD", f"/v1/files/{name}", type(None), content_type="application/octet-stream")
             try:
-                yield from _send_with_retry(Call("HEAD", f"/v1/files/{name}", type(None), headers))
+                yield from _send_with_retry(head)
             except Rejected:
                 data = yield Work(partial(task.uploads.__getitem__, name))
                 try:
-                    yield from _send_with_retry(Call("PUT", f"/v1/files/{name}", type(None), headers, data))
+                    yield from _send_with_retry(attrs.evolve(head, method="PUT", body=data))
                 except Rejected as error:
                     if error.status == HTTPStatus.NOT_FOUND:
                         raise JobError(
@@ -293,13 +314,7 @@ class JobQueue:
     def _poll(self) -> Steps:
         """Poll the oldest job; if it is still pending, move it to the end of the queue."""
         program = self._in_flight.popleft()
-        call = Call(
-            "GET",
-            f"/v1/jobs/{program.job}?wait={WAIT_S}",
-            Job,
-            build_headers(self._calls.token),
-            search="reachable",
-        )
+        call = Send("GET", f"/v1/jobs/{program.job}?wait={WAIT_S}", Job, search="reachable")
         try:
             job = yield from _send_with_retry(call)
         except Rejected as error:
@@ -336,7 +351,7 @@ class JobQueue:
         yield from self._finish(owner)
 
 
-def _send_with_retry(call: Call[T]) -> Generator[Step, Any, T]:
+def _send_with_retry(call: Send[T]) -> Generator[Step, Any, T]:
     """Yield a request, and retry it after server errors."""
     for number in range(BAD_RESPONSES_MAX):
         try:

@@ -48,13 +48,13 @@ from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, lis
 from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
 from cluster.client.errors import Rejected, Response, Unreachable
 from cluster.client.jar_uploads import steps_with_jars
-from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
 from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
 
 if TYPE_CHECKING:
-    from cluster.client.grading import Kept
+    from cluster.client.grading_jobs import Kept
     from cluster.grading.assignment import Assignment
     from cluster.grading.model.submission import Submission
     from cluster.grading.scoring.grades import Grade
@@ -259,11 +259,12 @@ class TwistedClient:
         told: Callable[[Grade], object] | None,
         is_cancelled: IsCancelled,
     ) -> list[Grade]:
-        from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
-        from cluster.grading.scoring.grades import Grade
+        from cluster.client.grading import grading_steps
+        from cluster.client.grading_jobs import Pause, Work
+        from cluster.grading.scoring.grades import Grade  # other calls don't need these modules
 
         retry = self._retry
-        steps = grading_steps(self._calls, *given)
+        steps = grading_steps(*given)
         grades: list[Grade] = []
         result, error = None, None
         while True:
@@ -283,7 +284,7 @@ class TwistedClient:
                     pool = self._reactor.getThreadPool()
                     result = await deferToThreadPool(self._reactor, pool, step.call)
                 else:
-                    result = await self._send(step, is_cancelled, retry)
+                    result = await self._send(self._calls.for_step(step), is_cancelled, retry)
                     # A gateway that has responded once is probably restarting.
                     retry = LONG_RETRY
             except ClusterError as raised:

@@ -92,3 +92,7 @@ class Attempts:
         if not self._urls:
             raise self._not_found
         return 0.0
+
+
+LONG_RETRY = Retry(tries=60, longest_s=15.0)
+"""The retry policy of a grading once a gateway has responded: about ten minutes."""

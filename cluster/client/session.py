@@ -27,12 +27,12 @@ from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, lis
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
 from cluster.client.errors import Rejected
 from cluster.client.jar_uploads import steps_with_jars
-from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
 from cluster.errors import ClusterError
 
 if TYPE_CHECKING:
     from cluster.client.dialogue import Dialogue
-    from cluster.client.grading import Kept
+    from cluster.client.grading_jobs import Kept
     from cluster.grading.assignment import Assignment
     from cluster.grading.model.submission import Submission
     from cluster.grading.scoring.grades import Grade
@@ -207,10 +207,11 @@ class Client:
             JobError: there are no submissions, or the gateway refuses all requests.
             Unavailable: no gateway responds for a long time.
         """
-        from cluster.client.grading import LONG_RETRY, Pause, Work, grading_steps  # other calls don't need it
-        from cluster.grading.scoring.grades import Grade
+        from cluster.client.grading import grading_steps
+        from cluster.client.grading_jobs import Pause, Work
+        from cluster.grading.scoring.grades import Grade  # other calls don't need these modules
 
-        steps = grading_steps(self._calls, assignment, submissions, kept)
+        steps = grading_steps(assignment, submissions, kept)
         retry, result, error = self._retry, None, None
         while True:
             try:
@@ -227,7 +228,7 @@ class Client:
                 elif isinstance(step, Work):
                     result = step.call()
                 else:
-                    result = self._send(step, retry)
+                    result = self._send(self._calls.for_step(step), retry)
                     # A gateway that has responded once is probably restarting.
                     retry = LONG_RETRY
             except ClusterError as raised:

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from cluster.client import Client
-from cluster.client.grading import InMemory
+from cluster.client.grading_jobs import InMemory
 from cluster.errors import ConfigError, JobError, StorageError, Unavailable
 from cluster.grading.scoring.grades import Grade
 from cluster.grading.scoring.responses import RunResult
