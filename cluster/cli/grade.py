@@ -16,7 +16,6 @@ from cluster.cli import grade_output as output
 from cluster.cli import grade_package
 from cluster.cli.interrupt import interruptible
 from cluster.cli.options import directory_option, gateways_option, local_cluster
-from cluster.client.judging import submission_of
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.grading.assignment import read_assignment
 from cluster.grading.model.assignment import Assignment
@@ -28,6 +27,7 @@ from cluster.grading.reports.feedback import points_of
 from cluster.grading.reports.results_folder import STATE, retire_import_files, write_results
 from cluster.grading.reports.spool import GradeSpool
 from cluster.grading.scoring.grades import Grade
+from cluster.grading.steps.contest import submission_of
 from cluster.grading.steps.result_cache import Store
 from cluster.grading.students.class_list import read_class_list
 from cluster.grading.students.submissions import find_submissions

@@ -32,10 +32,10 @@ from cluster.errors import ClusterError
 
 if TYPE_CHECKING:
     from cluster.client.dialogue import Dialogue
-    from cluster.client.grading_jobs import Kept
     from cluster.grading.assignment import Assignment
     from cluster.grading.model.submission import Submission
     from cluster.grading.scoring.grades import Grade
+    from cluster.grading.steps.result_cache import Kept
 
 T = TypeVar("T")
 
@@ -207,9 +207,9 @@ class Client:
             JobError: there are no submissions, or the gateway refuses all requests.
             Unavailable: no gateway responds for a long time.
         """
-        from cluster.client.grading import grading_steps
-        from cluster.client.grading_jobs import Pause, Work
         from cluster.grading.scoring.grades import Grade  # other calls don't need these modules
+        from cluster.grading.steps.course import grading_steps
+        from cluster.grading.steps.job_queue import Pause, Work
 
         steps = grading_steps(assignment, submissions, kept)
         retry, result, error = self._retry, None, None

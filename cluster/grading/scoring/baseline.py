@@ -12,7 +12,14 @@ from cluster.errors import ConfigError
 from cluster.grading.formatting import abbreviate, number
 from cluster.grading.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.grading.model.submission import Contents, Student, Submission
-from cluster.grading.scoring.grades import Grade, find_mock_limit, score, split_messages
+from cluster.grading.scoring.grades import (
+    MISSING_PACKAGE,
+    Grade,
+    find_foreign_packages,
+    find_mock_limit,
+    score,
+    split_messages,
+)
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Item, Rubric, build_items, check_patterns
 from cluster.grading.scoring.source_roles import (
@@ -27,7 +34,6 @@ from cluster.java_source import normalize, read_declarations, scan_tokens
 
 EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
 
-_MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
 _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
 _TAG_OPENING = re.compile(r"@Tag\s*\(\s*\Z")
 _POINTS = re.compile(r"po?i?nts?|pts", re.IGNORECASE)
@@ -71,15 +77,8 @@ def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[st
     }
     # A qualified name needs no import. It counts if a test reaches it, not if it is only in a `main` method.
     failures = "\n".join(test.message for each in results for test in each.unit_tests)
-    reached = {package for package in _MISSING_PACKAGE.findall(failures) if "." in package}
+    reached = {package for package in MISSING_PACKAGE.findall(failures) if "." in package}
     return {package: classes for package, classes in missing.items() if classes or package in reached}
-
-
-def find_foreign_packages(assignment: Assignment, compiler_output: str) -> list[str]:
-    """Return the packages that do not exist, except those next to the assignment's: students write these."""
-    own = {tuple(read_declarations(source.text).package.split(".")[:2]) for source in assignment.sources}
-    packages = sorted(set(_MISSING_PACKAGE.findall(compiler_output)))
-    return [each for each in packages if each[0].islower() and tuple(each.split(".")[:2]) not in own]
 
 
 def check_libraries(missing: dict[str, set[str]], survey: Survey, environment: Environment) -> None:

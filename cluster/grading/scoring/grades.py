@@ -9,10 +9,19 @@ import attrs
 from msgspec import UnsetType
 
 from cluster.grading.formatting import abbreviate
+from cluster.grading.model.assignment import Assignment, Environment
 from cluster.grading.model.problem import Judgement
 from cluster.grading.model.submission import Submission
 from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
-from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
+from cluster.grading.scoring.rubric import (
+    VISIBLE,
+    Item,
+    Rubric,
+    index_results,
+    patterns_of,
+)
+from cluster.java_releases import is_release_hint
+from cluster.java_source import read_declarations
 
 PASSED = frozenset({"ok", "passed"})
 SKIPPED = "skipped"
@@ -26,6 +35,7 @@ INCONCLUSIVE = frozenset(
 DECIMALS = 2
 """Decimal places that learning platforms show."""
 
+MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
 _MOCK_LIMIT = re.compile("Cannot mock/spy|does not support the creation of")
 _MESSAGE_START = re.compile(r"^(?=\S[^\n:]*\.java:\d+: |\d+ (?:error|warning)s?$)", re.MULTILINE)
 
@@ -145,6 +155,39 @@ def score(
         )
     compiler = next(filter(None, (_public_messages(each, rubric) for each in compilations)), "")
     return Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)
+
+
+def grade_submission(
+    rubric: Rubric,
+    environment: Environment,
+    submission: Submission,
+    notes: Sequence[str],
+    results: list[RunResult],
+) -> Grade:
+    """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
+    grade = score(rubric, submission, results, notes)
+    if hint := max((result.hint for result in results if result.hint), key=is_release_hint, default=""):
+        is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
+        if is_release_hint(hint) and not is_declared and grade.points != grade.points_max:
+            trouble = f"{hint} Set `java` in assignment.yml to the version that your course uses"
+            return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+        grade = attrs.evolve(grade, notes=(*grade.notes, hint))
+    if environment.unresolved and grade.points != grade.points_max:
+        packages = find_foreign_packages(rubric.assignment, grade.compiler)
+        if packages:
+            trouble = (
+                f"it needs {', '.join(packages)}, which may be a missing library: add it, or set "
+                f"`dependencies: []` in assignment.yml to grade without it. {environment.unresolved}"
+            )
+            return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+    return grade
+
+
+def find_foreign_packages(assignment: Assignment, compiler_output: str) -> list[str]:
+    """Return the packages that do not exist, except those next to the assignment's: students write these."""
+    own = {tuple(read_declarations(source.text).package.split(".")[:2]) for source in assignment.sources}
+    packages = sorted(set(MISSING_PACKAGE.findall(compiler_output)))
+    return [each for each in packages if each[0].islower() and tuple(each.split(".")[:2]) not in own]
 
 
 def find_mock_limit(result: RunResult) -> str:

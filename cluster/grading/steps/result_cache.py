@@ -6,10 +6,13 @@ import secrets
 import sqlite3
 import zlib
 from pathlib import Path
+from typing import Protocol
 
 import msgspec
 
-from cluster.errors import StorageError
+from cluster.errors import (
+    StorageError,
+)
 from cluster.grading.scoring.responses import RunResult
 
 UNUSED_RUNS_MAX = 20
@@ -27,8 +30,49 @@ CREATE TABLE IF NOT EXISTS answers (key TEXT PRIMARY KEY, answer BLOB NOT NULL, 
 """
 
 
+class Kept(Protocol):
+    """Results of earlier gradings.
+
+    Attributes:
+        round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
+    """
+
+    @property
+    def round(self) -> str:
+        """The name of this round."""
+
+    def finish(self) -> None:
+        """Begin another round."""
+
+    def get(self, key: str) -> RunResult | None:
+        """Return the result of a request, by its hash."""
+
+    def put(self, key: str, result: RunResult) -> None:
+        """Store a result."""
+
+
+class InMemory:
+    """Results that last as long as the process."""
+
+    def __init__(self) -> None:
+        self._cached: dict[str, RunResult] = {}
+        self.round = secrets.token_hex(16)
+
+    def finish(self) -> None:
+        """Begin another round."""
+        self.round = secrets.token_hex(16)
+
+    def get(self, key: str) -> RunResult | None:
+        """Return the result of a request, by its hash."""
+        return self._cached.get(key)
+
+    def put(self, key: str, result: RunResult) -> None:
+        """Store a result."""
+        self._cached[key] = result
+
+
 class Store:
-    """A file of results by the hashes of their requests; it satisfies `cluster.client.grading.Kept`.
+    """A file of results by the hashes of their requests; it satisfies `Kept`.
 
     Args:
         path: the file, which is made if it is not there.

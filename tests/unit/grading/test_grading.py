@@ -8,11 +8,10 @@ from pathlib import Path
 import pytest
 
 from cluster.client import Client
-from cluster.client.grading_jobs import InMemory
 from cluster.errors import ConfigError, JobError, StorageError, Unavailable
 from cluster.grading.scoring.grades import Grade
 from cluster.grading.scoring.responses import RunResult
-from cluster.grading.steps.result_cache import Store
+from cluster.grading.steps.result_cache import InMemory, Store
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.support.listeners import listening
 from tests.unit.grading.test_assignment import TEST, made

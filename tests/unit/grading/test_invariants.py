@@ -7,10 +7,10 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.grading import InMemory
 from cluster.errors import ConfigError, Unavailable
 from cluster.grading.scoring.grades import find_mock_limit
 from cluster.grading.scoring.responses import RunResult, UnitResult
+from cluster.grading.steps.course import InMemory
 from tests.support.grading_gateway import GradingGateway, serving
 from tests.unit.grading.test_assignment import made
 

@@ -14,22 +14,22 @@ from typing import Any
 import attrs
 
 from cluster.api.schemas import Runtimes
-from cluster.client.grading_jobs import InMemory, JobQueue, Kept, Send, Step, Steps, Work
-from cluster.client.judging import judging_steps
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.grading.assignment import read_assignment
 from cluster.grading.files.contents import contents_of
 from cluster.grading.model.assignment import Assignment, Environment, Role
 from cluster.grading.model.submission import Contents, Submission
 from cluster.grading.scoring import baseline
-from cluster.grading.scoring.grades import INCONCLUSIVE, Grade, score, ungraded
+from cluster.grading.scoring.grades import INCONCLUSIVE, grade_submission, ungraded
 from cluster.grading.scoring.requests import Requests, Task
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Rubric
 from cluster.grading.scoring.source_roles import Survey, find_test_words, resolve_roles, survey_submissions
+from cluster.grading.steps.contest import judging_steps
 from cluster.grading.steps.environment import prepare_environment
+from cluster.grading.steps.job_queue import JobQueue, Send, Step, Steps, Work
+from cluster.grading.steps.result_cache import InMemory, Kept
 from cluster.grading.students.submissions import submissions_in
-from cluster.java_releases import is_release_hint
 
 
 def grading_steps(
@@ -81,7 +81,7 @@ def grading_steps(
         except JobError as error:
             yield ungraded(rubric, submission, str(error))
         else:
-            yield from queue.add(tasks, partial(_score, rubric, environment, submission, notes))
+            yield from queue.add(tasks, partial(grade_submission, rubric, environment, submission, notes))
     yield from queue.drain()
     yield Work(cache.finish)
 
@@ -159,28 +159,3 @@ def _build_tasks(requests: Requests, submission: Submission) -> tuple[list[Task]
         contents = baseline.EMPTY
     tasks, notes = requests.tasks(contents)
     return tasks, (*submission.notes, *contents.notes, *notes)
-
-
-def _score(
-    rubric: Rubric,
-    environment: Environment,
-    submission: Submission,
-    notes: Sequence[str],
-    results: list[RunResult],
-) -> Grade:
-    grade = score(rubric, submission, results, notes)
-    if hint := max((result.hint for result in results if result.hint), key=is_release_hint, default=""):
-        is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
-        if is_release_hint(hint) and not is_declared and grade.points != grade.points_max:
-            trouble = f"{hint} Set `java` in assignment.yml to the version that your course uses"
-            return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
-        grade = attrs.evolve(grade, notes=(*grade.notes, hint))
-    if environment.unresolved and grade.points != grade.points_max:
-        packages = baseline.find_foreign_packages(rubric.assignment, grade.compiler)
-        if packages:
-            trouble = (
-                f"it needs {', '.join(packages)}, which may be a missing library: add it, or set "
-                f"`dependencies: []` in assignment.yml to grade without it. {environment.unresolved}"
-            )
-            return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
-    return grade

@@ -1,4 +1,4 @@
-"""Judges submissions with a contest problem package. Like `grading`, this module yields steps."""
+"""Judges submissions with a contest problem package. Like `course`, this module yields steps."""
 
 from __future__ import annotations
 
@@ -15,7 +15,6 @@ from msgspec import UnsetType
 
 from cluster.api.capacity import find_shortfalls
 from cluster.api.schemas import Runtimes
-from cluster.client.grading_jobs import JobQueue, Step, Steps, Work
 from cluster.errors import ConfigError, JobError
 from cluster.grading.files.contents import contents_of
 from cluster.grading.model.assignment import Assignment, Environment
@@ -35,6 +34,7 @@ from cluster.grading.packages.tasks import Program, Tasks
 from cluster.grading.scoring.grades import DECIMALS, Grade, score, ungraded
 from cluster.grading.scoring.responses import CaseResult, RunResult
 from cluster.grading.scoring.rubric import Rubric, build_items, check_patterns
+from cluster.grading.steps.job_queue import JobQueue, Step, Steps, Work
 
 _TOP_GROUPS = frozenset({"", "sample", "secret"})
 

@@ -7,13 +7,12 @@ follows from its request and the round, so an interrupted grading finds its earl
 from __future__ import annotations
 
 import hashlib
-import secrets
 from collections import deque
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
-from typing import Any, Generic, Literal, Protocol, TypeVar
+from typing import Any, Generic, Literal, TypeVar
 
 import attrs
 import msgspec
@@ -30,6 +29,7 @@ from cluster.errors import (
 from cluster.grading.scoring.grades import INCONCLUSIVE, PASSED, Grade
 from cluster.grading.scoring.requests import Task
 from cluster.grading.scoring.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
+from cluster.grading.steps.result_cache import Kept
 
 T = TypeVar("T")
 
@@ -66,47 +66,6 @@ _ASSIGNMENT_FIELDS = (
     "$.main_class",
 )
 """Request fields that no submission changes."""
-
-
-class Kept(Protocol):
-    """Results of earlier gradings.
-
-    Attributes:
-        round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
-    """
-
-    @property
-    def round(self) -> str:
-        """The name of this round."""
-
-    def finish(self) -> None:
-        """Begin another round."""
-
-    def get(self, key: str) -> RunResult | None:
-        """Return the result of a request, by its hash."""
-
-    def put(self, key: str, result: RunResult) -> None:
-        """Store a result."""
-
-
-class InMemory:
-    """Results that last as long as the process."""
-
-    def __init__(self) -> None:
-        self._cached: dict[str, RunResult] = {}
-        self.round = secrets.token_hex(16)
-
-    def finish(self) -> None:
-        """Begin another round."""
-        self.round = secrets.token_hex(16)
-
-    def get(self, key: str) -> RunResult | None:
-        """Return the result of a request, by its hash."""
-        return self._cached.get(key)
-
-    def put(self, key: str, result: RunResult) -> None:
-        """Store a result."""
-        self._cached[key] = result
 
 
 @attrs.frozen
