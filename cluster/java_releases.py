@@ -198,9 +198,3 @@ def format_hint(feature: Feature, jdk: int, available: Iterable[int]) -> str:
 def is_release_hint(hint: str) -> bool:
     """Whether a result's hint is one of `format_hint`."""
     return " needs Java " in hint
-
-
-def version_hint(text: str, jdk: int, available: Iterable[int], own_types: Collection[str] = ()) -> str:
-    """Return the hint for javac's text, or an empty string; `jdk` is 0 if it is unknown."""
-    feature = find_newer_feature(text, jdk, own_types) if jdk and text else None
-    return format_hint(feature, jdk, available) if feature else ""

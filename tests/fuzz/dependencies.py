@@ -7,7 +7,7 @@ from contextlib import suppress
 from cluster.dependencies import DependencyError, read_gradle, read_pom
 from cluster.dependencies.catalog import read_catalog
 from cluster.dependencies.pom import write_pom
-from cluster.java_releases import version_hint
+from cluster.java_releases import find_newer_feature, format_hint
 from tests.fuzz.target import Target, require
 
 
@@ -23,7 +23,8 @@ def read_build(data: bytes) -> None:
 
 def read_errors(data: bytes) -> None:
     """Look for a hint in any text."""
-    require(len(version_hint(data.decode(errors="replace"), 17, (17, 25))) < 400, "a hint is short")
+    if feature := find_newer_feature(data.decode(errors="replace"), 17, ()):
+        require(len(format_hint(feature, 17, (17, 25))) < 400, "a hint is short")
 
 
 def _build_seeds() -> tuple[bytes, ...]:

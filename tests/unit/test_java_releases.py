@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from cluster.java.jdk.discover import list_standard_homes, newest_by_release
-from cluster.java_releases import Feature, find_newer_feature, format_hint, version_hint
+from cluster.java_releases import Feature, find_newer_feature, format_hint
 
 
 def in_method(code):
@@ -71,6 +71,10 @@ GET_FIRST = """Main.java:3: error: cannot find symbol
 """
 
 
+def version_hint(text, jdk, available):
+    return format_hint(find_newer_feature(text, jdk, ()), jdk, available)
+
+
 def test_the_remedy_depends_on_the_clusters_jdks():
     fact = "`java.util.List.getFirst()` needs Java 21 or newer, but the program was compiled with Java 17."
     assert version_hint(GET_FIRST, 17, [17, 25]).startswith(f"{fact} This cluster has Java 25: select it")
@@ -79,8 +83,8 @@ def test_the_remedy_depends_on_the_clusters_jdks():
 
 
 def test_there_is_no_hint_if_the_jdk_has_the_feature_or_the_class_is_the_programs():
-    assert version_hint(GET_FIRST, 21, [21]) == version_hint(GET_FIRST, 0, [21]) == ""
-    assert version_hint(GET_FIRST, 17, [21], own_types={"List"}) == ""
+    assert find_newer_feature(GET_FIRST, 21, ()) is None
+    assert find_newer_feature(GET_FIRST, 17, {"List"}) is None
 
 
 def test_a_low_release_option_and_a_newer_library_are_named():

@@ -18,7 +18,7 @@ from twisted.python.failure import Failure
 from cluster.config import load
 from cluster.ids import Role
 from cluster.net import reactor as monotonic
-from cluster.tools.capacity import RUN_S, WINDOW
+from cluster.tools.capacity import WINDOW
 
 
 def main(files: list[str]) -> None:
@@ -33,7 +33,7 @@ def main(files: list[str]) -> None:
         (config, SimulatedNode(config, reactor)) for config in configs if config.me.role is not Role.WORKER
     ]
     workers = [config for config in configs if config.me.role is Role.WORKER]
-    group = WorkerGroup(workers, reactor, float(os.environ.get(RUN_S, 0))) if workers else None
+    group = WorkerGroup(workers, reactor) if workers else None
 
     def failed(failure: Failure) -> None:
         failure.printTraceback()

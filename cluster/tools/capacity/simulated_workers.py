@@ -56,10 +56,9 @@ from cluster.wire.sealing import Opener, Sealer
 class WorkerGroup:
     """All simulated workers of one process, and the one gossip table that they share."""
 
-    def __init__(self, configs: list[NodeConfig], reactor: Any, run_s: float = 0.0) -> None:
-        """Make the simulated workers, at which each run takes `run_s`; no port is opened before `start`."""
+    def __init__(self, configs: list[NodeConfig], reactor: Any) -> None:
+        """Make the simulated workers; no port is opened before `start`."""
         self._reactor = reactor
-        self.run_s = run_s
         self._gossip = configs[0].gossip
         self.members = [SimulatedWorker(config, reactor, self) for config in configs]
         self._by_node = {int(member.me): member for member in self.members}
@@ -224,11 +223,7 @@ class SimulatedWorker:
                 finished = Finished(
                     AttemptKey(job.id, epoch, attempt), self._outcome_of(len(job.program.inputs))
                 )
-                if self._group.run_s:
-                    run_s = self._group.run_s * len(job.program.inputs)
-                    self._reactor.callLater(run_s, self._channels.send, channel, finished)
-                else:
-                    self._channels.send(channel, finished)
+                self._channels.send(channel, finished)
             case Ping(nonce=nonce):
                 self._channels.send(channel, Pong(nonce))
             case _:
