@@ -142,7 +142,7 @@ class _Reader:
             cases=cases,
             data=data,
             jars=jars,
-            build_files=tuple(self._folder / name for name in layout.build_files),
+            build_files=tuple(str(self._folder / name) for name in layout.build_files),
             java_release=layout.java_release,
             source_root=root if reads_sources else "",
             checker=self._checker,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from enum import StrEnum
-from pathlib import Path
 
 import attrs
 
@@ -122,7 +121,7 @@ class Assignment:
     Attributes:
         layout: the name of the project layout, such as `Maven`.
         jars: contents by file name.
-        build_files: the teacher's Maven and Gradle files, which declare dependencies.
+        build_files: paths of the teacher's Maven and Gradle files, which declare dependencies.
         java_release: the Java release that the project declares, or None.
         source_root: the folder in which tests expect the students' sources.
         solution: the files of the reference solution.
@@ -137,7 +136,7 @@ class Assignment:
     cases: tuple[Case, ...] = ()
     data: tuple[DataFile, ...] = ()
     jars: Mapping[str, bytes] = attrs.Factory(dict)
-    build_files: tuple[Path, ...] = ()
+    build_files: tuple[str, ...] = ()
     java_release: int | None = None
     source_root: str = ""
     checker: ProvidedFiles | None = None

@@ -83,7 +83,7 @@ def _read_declarations(assignment: Assignment) -> Iterator[tuple[str, Declaratio
         except DependencyError as error:
             raise ConfigError(f"assignment.yml: dependencies: {error}") from error
         return
-    for file in assignment.build_files:
+    for file in map(Path, assignment.build_files):
         try:
             yield file.name, dependencies.read_build_file(file)
         except DependencyError as error:

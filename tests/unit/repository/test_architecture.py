@@ -1,8 +1,8 @@
-"""The rules of the architecture: which packages and modules may import what."""
+"""The rules of the architecture: which modules a process loads. `lint-imports` checks the imports."""
 
 from __future__ import annotations
 
-import ast
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[3]
-MODULES = sorted((ROOT / "cluster").rglob("*.py"))
 
 
 def _loaded(statement: str) -> set[str]:
@@ -50,37 +49,8 @@ def test_a_node_imports_the_parts_of_its_role_alone() -> None:
     )
 
 
-def test_the_pure_floors_ask_for_no_time_and_no_chance() -> None:
-    banned = {"time", "datetime", "socket", "asyncio", "threading", "subprocess", "secrets"}
-    offences = [
-        (_name(file), name)
-        for floor in ("core", "wire")
-        for file in sorted((ROOT / "cluster" / floor).rglob("*.py"))
-        for name in _imports(file)
-        if name.partition(".")[0] in banned
-    ]
-    assert offences == []
-
-
 def test_only_the_command_line_imports_the_global_reactor() -> None:
-    importers = {_name(file) for file in MODULES if "twisted.internet.reactor" in _imports(file)}
-    assert importers <= {"cluster.cli"}
-
-
-def test_only_one_module_knows_klein() -> None:
-    importers = {
-        _name(file) for file in MODULES if any(n.partition(".")[0] == "klein" for n in _imports(file))
-    }
-    assert importers <= {"cluster.gateway.routes.app"}
-
-
-def _imports(file: Path) -> set[str]:
-    """Every module, and every name in one, that a file imports anywhere."""
-    found: set[str] = set()
-    for node in ast.walk(ast.parse(file.read_text())):
-        if isinstance(node, ast.Import):
-            found.update(alias.name for alias in node.names)
-        elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
-            found.add(node.module)
-            found.update(f"{node.module}.{alias.name}" for alias in node.names)
-    return found
+    """import-linter does not see the modules of other packages, and ruff exempts these two folders."""
+    files = [file for folder in ("local", "tools") for file in (ROOT / "cluster" / folder).rglob("*.py")]
+    statement = re.compile(r"twisted\.internet(\.| import .*\b)reactor\b")
+    assert [file for file in files if statement.search(file.read_text())] == []
