@@ -5,11 +5,15 @@ Otherwise pip finds no candidate, and only on the older interpreter: Debian 12 h
 
 from __future__ import annotations
 
+import subprocess
 import tomllib
-from importlib.metadata import distributions
+from importlib.metadata import distributions, requires
 from pathlib import Path
 
+import pytest
+from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
+from packaging.utils import canonicalize_name
 
 ROOT = Path(__file__).parents[3]
 
@@ -31,3 +35,92 @@ def test_what_is_installed_takes_the_oldest_python() -> None:
     assert len(needs) > 50, "the tools of the development group are among them"
     newer = {name: need for name, need in needs.items() if lowest not in SpecifierSet(need)}
     assert newer == {}
+
+
+PYTHONS = ("3.11", "3.12", "3.13", "3.14", "3.15")
+LINUX, INTEL_MAC = ("linux", "x86_64"), ("darwin", "x86_64")
+CONTROLLERS = (LINUX, ("linux", "aarch64"), ("darwin", "arm64"), INTEL_MAC)
+
+
+def _environment(python: str, platform: tuple[str, str]) -> dict[str, str]:
+    return {
+        "python_version": python,
+        "python_full_version": f"{python}.0",
+        "sys_platform": platform[0],
+        "platform_system": platform[0].title(),
+        "platform_machine": platform[1],
+    }
+
+
+def _pins(constraints: Path, python: str, platform: tuple[str, str]) -> dict[str, str]:
+    every = [Requirement(line) for line in constraints.read_text().splitlines() if not line.startswith("#")]
+    chosen = [pin for pin in every if not pin.marker or pin.marker.evaluate(_environment(python, platform))]
+    assert sorted(pin.name for pin in chosen) == sorted({pin.name for pin in every}), "one pin for each"
+    return {pin.name: str(pin.specifier) for pin in chosen}
+
+
+@pytest.mark.parametrize("platform", CONTROLLERS)
+@pytest.mark.parametrize("python", PYTHONS)
+def test_constraints_pin_versions_that_work_on_the_controller(python, platform):
+    pins = _pins(ROOT / "constraints.txt", python, platform)
+    core = pins["ansible-core"].removeprefix("==")
+    assert core in SpecifierSet(">=2.22,<2.23" if python == "3.15" else "<2.23")
+    assert core in SpecifierSet("<2.20") or python != "3.11"
+    assert (pins["cryptography"].removeprefix("==") in SpecifierSet("<49")) == (platform == INTEL_MAC)
+
+
+@pytest.fixture(scope="module")
+def host_installation(tmp_path_factory):
+    """Run build-wheels with a pip that records; return the constraints and the packages named for hosts."""
+    work = tmp_path_factory.mktemp("wheels")
+    (work / "cluster").mkdir()
+    for name in (
+        "cluster/version.py",
+        "pyproject.toml",
+        "setup.py",
+        "constraints.txt",
+        "README.md",
+        "LICENSE",
+    ):
+        (work / name).write_bytes((ROOT / name).read_bytes())
+    (work / "pip").write_text("""
+        for argument; do
+          case ${previous-} in
+            --target) mkdir -p "$argument/bin" ;;
+            --constraint) cp "$argument" used.txt ;;
+          esac
+          previous=$argument
+        done
+        echo "$*" >arguments
+    """)
+    script = ROOT / "roles/javacluster/files/build-wheels"
+    subprocess.run([script, "sh pip", work, work / "out", "3.11", "x86_64"], check=True)
+    return work / "used.txt", (work / "arguments").read_text().partition(".whl")[2].split()
+
+
+@pytest.mark.parametrize("platform", CONTROLLERS)
+def test_build_wheels_gives_hosts_the_linux_pins_from_any_controller(host_installation, platform):
+    assert _pins(host_installation[0], "3.11", platform) == _pins(ROOT / "constraints.txt", "3.11", LINUX)
+
+
+def _resolve(lines: list[str], environment: dict[str, str]) -> set[str]:
+    """Return the packages that pip selects where markers see this environment, by the installed metadata."""
+    seen: set[tuple[str, str]] = set()
+    pending = [(line, "") for line in lines]
+    while pending:
+        line, extra = pending.pop()
+        need = Requirement(line)
+        if need.marker and not need.marker.evaluate({**environment, "extra": extra}):
+            continue
+        for key in {(canonicalize_name(need.name), each) for each in ("", *need.extras)} - seen:
+            seen.add(key)
+            pending += [(further, key[1]) for further in requires(need.name) or ()]
+    return {name for name, _ in seen}
+
+
+@pytest.mark.parametrize("platform", [LINUX, INTEL_MAC])
+def test_build_wheels_omits_no_package_that_an_older_python_on_the_hosts_needs(host_installation, platform):
+    """pip evaluates markers for the controller, also with `--python-version`."""
+    lines = ["javacluster", *host_installation[1]]
+    needed = _resolve(lines, _environment(PYTHONS[0], LINUX))
+    assert needed - _resolve(lines, _environment(PYTHONS[-1], platform)) == set()
