@@ -107,6 +107,11 @@ class Libraries:
             self.kept.release()
 
 
+def distribution_jars() -> list[Path]:
+    """Return the installed jars of all libraries that the distribution's packages provide."""
+    return sorted({path for provided in _PROVIDED.values() for path in provided.paths() if path.is_file()})
+
+
 def install_advice(configured: Collection[str] = ()) -> str:
     """Return the command that installs the libraries which this host could provide and lacks.
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Sequence
 from importlib import resources
 from pathlib import Path
 
@@ -54,7 +55,7 @@ _INTERNAL = {
     LINKAGE: ("java.base/jdk.internal.org.objectweb.asm",),
 }
 """Packages that a part uses though their modules, named first, do not export them."""
-_COMMON = ("-nowarn", "-proc:none", "-encoding", "UTF-8", "-XDignore.symbol.file")
+_COMMON = ("-proc:none", "-encoding", "UTF-8", "-XDignore.symbol.file")
 _PATCHING = ("--patch-module", f"java.base=classes/{HARNESS}:inside")
 _FURTHER = {INSIDE: _PATCHING, LINKED: _PATCHING, LINKAGE: ("--class-path", f"classes/{IMAGE}")}
 """Further arguments for the compiler."""
@@ -100,13 +101,14 @@ def access(part: str) -> tuple[str, ...]:
     )
 
 
-def compile_parts(jdk: Jdk, work: Path, limit_s: float) -> Compiled:
+def compile_parts(jdk: Jdk, work: Path, limit_s: float, warnings: Sequence[str] = ("-nowarn",)) -> Compiled:
     """Compile all parts.
 
     Args:
         jdk: compiles them.
         work: an empty directory.
         limit_s: time limit for all parts together.
+        warnings: the compiler's options for warnings.
 
     Raises:
         OSError: the JVM could not be started, or a file could not be written.
@@ -119,7 +121,8 @@ def compile_parts(jdk: Jdk, work: Path, limit_s: float) -> Compiled:
     for part in parts:
         # Paths are relative, as a space would end one.
         paths = sorted(str(path.relative_to(work)) for name in _SOURCES[part] for path in work.glob(name))
-        arguments = (*_COMMON, *access(part), *_FURTHER.get(part, ()), "-d", f"classes/{part}", *paths)
+        options = (*warnings, *_COMMON, *access(part), *_FURTHER.get(part, ()))
+        arguments = (*options, "-d", f"classes/{part}", *paths)
         (work / f"{part}.txt").write_text("\n".join(arguments), encoding="utf-8")
     archive = work / "compiler.jsa"
     done = subprocess.run(

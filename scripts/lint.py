@@ -1,0 +1,131 @@
+"""Lints new Java and shell files with `javac -Xlint:all`, Checkstyle and ShellCheck.
+
+    python -m scripts.lint [BASELINE]
+
+Files of the baseline commit are exempt, also after a move. So is Java in `tests/`, which stands for users'
+programs.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from cluster.errors import EnvironmentFault
+from cluster.java.host.libraries import distribution_jars
+from cluster.java.jdk.compilation import QUICK, compile_parts
+from cluster.java.jdk.find import Jdk, find
+
+BASELINE = "7eccd745"
+"""Release 0.3.0."""
+
+_HARNESS = Path("cluster/java/harness")
+_CORPUS = Path("tests/fuzz/corpus")
+_XLINT = ("-Xlint:all", "-Xmaxwarns", "100000")
+_COMPILE_S = 600
+_SHEBANG = re.compile(rb"#!\s*\S*/(env\s+)?(ba|da|k)?sh\b")
+_DIAGNOSTIC = re.compile(r"^(?P<path>\S+\.java):\d+: (?P<kind>warning|error): .*(\n[ \t].*)*", re.MULTILINE)
+
+
+def list_new_files(baseline: str) -> list[Path]:
+    """Return the files of the working tree that are not files of the baseline, moved or not."""
+    exempt = set(_git("ls-tree", "-r", "-z", "--name-only", baseline))
+    changes = ("-z", "--name-status", "--find-renames", "-l0", "--diff-filter=DR")
+    # Commit by commit, because later edits make a moved file too different for git to recognize.
+    history = _git("log", "--reverse", "--topo-order", "--format=", *changes, f"{baseline}..HEAD")
+    fields = iter(history + _git("diff", *changes, "HEAD"))
+    for status in fields:
+        old = next(fields)
+        new = [next(fields)] if status.startswith("R") else []
+        if old in exempt:
+            exempt.remove(old)
+            exempt.update(new)
+    present = set(_git("ls-files", "-z", "--cached", "--others", "--exclude-standard"))
+    return [path for path in map(Path, sorted(present - exempt)) if path.is_file()]
+
+
+def _git(*arguments: str) -> list[str]:
+    output = subprocess.run(["git", *arguments], stdout=subprocess.PIPE, check=True).stdout
+    return [field for field in os.fsdecode(output).split("\0") if field]
+
+
+def _is_shell(path: Path) -> bool:
+    if path.suffix == ".j2" or path.is_relative_to(_CORPUS):
+        return False
+    with path.open("rb") as file:
+        return path.suffix in {".sh", ".bash"} or bool(_SHEBANG.match(file.read(100)))
+
+
+def _run_linter(command: Sequence[str], files: Sequence[Path]) -> Iterator[str]:
+    done = subprocess.run([*command, *files], capture_output=True, text=True, check=False)
+    if done.returncode:
+        yield f"{done.stdout}{done.stderr}{command[0]} failed"
+
+
+def _compile(files: Sequence[Path]) -> Iterator[str]:
+    """Yield javac's warnings about these files, and all its errors."""
+    jdk = find("")
+    with tempfile.TemporaryDirectory() as directory:
+        work, rest = Path(directory), set(files)
+        if any(path.is_relative_to(_HARNESS) for path in files):
+            compiled = compile_parts(jdk, work, _COMPILE_S, _XLINT)
+            yield from _select(compiled.said, _HARNESS, files)
+            if not compiled.complete:
+                yield f"{compiled.said}\njavac failed"
+            rest -= {_HARNESS / line for part in work.glob("*.txt") for line in part.read_text().splitlines()}
+        # The JUnit driver is compiled as a folder; a file outside the harness is a program of its own.
+        groups = {
+            tuple(sorted(path.parent.glob("*.java"))) if path.is_relative_to(_HARNESS) else (path,)
+            for path in rest
+        }
+        for group in sorted(groups):
+            yield from _compile_with_libraries(jdk, group, work, files)
+
+
+def _compile_with_libraries(
+    jdk: Jdk, group: Sequence[Path], work: Path, files: Sequence[Path]
+) -> Iterator[str]:
+    javac = (jdk.javac, *(f"-J{flag}" for flag in QUICK), *_XLINT, "-proc:none", "-encoding", "UTF-8")
+    class_path = os.pathsep.join(map(str, distribution_jars()))
+    paths = ("-cp", class_path, "-sourcepath", group[0].parent, "-d", work / "other")
+    done = subprocess.run(
+        [*javac, *paths, *group], capture_output=True, text=True, check=False, env={"LC_ALL": "C.UTF-8"}
+    )
+    yield from [f"{done.stderr}javac failed"] if done.returncode else _select(done.stderr, Path(), files)
+
+
+def _select(messages: str, directory: Path, files: Sequence[Path]) -> Iterator[str]:
+    for found in _DIAGNOSTIC.finditer(messages):
+        path = directory / found["path"]
+        if found["kind"] == "error" or path in files:
+            yield f"{path}{found[0].removeprefix(found['path'])}"
+
+
+def main(baseline: str = BASELINE) -> int:
+    """Print the findings, and return the exit status."""
+    if subprocess.run(["git", "cat-file", "-e", baseline], capture_output=True, check=False).returncode:
+        print(f"Java and shell files are NOT linted without commit {baseline}: git fetch --unshallow")
+        return 0
+    new = list_new_files(baseline)
+    shell = [path for path in new if _is_shell(path)]
+    java = [path for path in new if path.suffix == ".java" and not path.is_relative_to("tests")]
+    findings: list[str] = []
+    if shell:
+        findings += _run_linter(("shellcheck", "--format=gcc"), shell)
+    if java:
+        findings += _run_linter(("checkstyle", "-c", str(Path(__file__).with_name("checkstyle.xml"))), java)
+        findings += _compile(java)
+    print(*findings, f"linted {len(java)} Java and {len(shell)} shell files", sep="\n")
+    return 1 if findings else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(*sys.argv[1:]))
+    except (EnvironmentFault, FileNotFoundError) as error:
+        sys.exit(f"{error}; `make lint` installs the tools")
