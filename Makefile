@@ -1,7 +1,8 @@
 # The short names people type. `make help` lists them; each says what it does and works from a clean clone.
 
-PYTHON ?= python3 python3.11 python3.12 python3.13 python3.14
+PYTHON ?= python3 python3.11 python3.12 python3.13 python3.14 python3.15
 PEERS  ?=
+UP_OPTIONS ?=
 
 VENV := .venv
 BIN  := $(VENV)/bin
@@ -24,113 +25,107 @@ LIBVIRT_PACKAGES := vagrant vagrant-libvirt libvirt-daemon-system libvirt-client
 # On all processors, as clusters leave them idle for much of the time; each has its share of memory.
 PYTEST := PYTHONDONTWRITEBYTECODE= $(BIN)/pytest --numprocesses=auto --maxprocesses=4 --dist=loadgroup --no-loadscope-reorder
 
-APT := DEBIAN_FRONTEND=noninteractive apt-get -q -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=300
-
-##@ Use it
+##@ Usage
 
 .PHONY: up
-up: $(VENV)/.runtime system bundle ## start a cluster on this machine and run an example; PEERS=7 for more peers
-	@$(BIN)/javacluster up $(if $(PEERS),--peers $(PEERS)) --set gateway.mcp=true --example examples/Hello.java
+up: $(VENV)/.runtime system bundle ## start a local cluster and run an example; PEERS=7 sets the number of peers
+	@$(BIN)/javacluster up $(if $(PEERS),--peers $(PEERS)) --set gateway.mcp=true --example examples/Hello.java $(UP_OPTIONS)
 
 .PHONY: down
-down: ## stop the cluster
+down: ## stop the local cluster
 	@if [ -x $(BIN)/javacluster ]; then $(BIN)/javacluster down; else echo 'nothing to stop'; fi
 
 .PHONY: ansible
-ansible: $(VENV)/.ansible ## install Ansible into .venv, for `vagrant up` and for real hosts
+ansible: $(VENV)/.ansible ## install Ansible into .venv, for Vagrant and for real hosts
 
 .PHONY: bench
-bench: $(VENV)/.runtime system ## measure plain java, our engine, a cluster, and a leader killed 20 times
+bench: $(VENV)/.runtime system ## benchmark plain java, the engine, a cluster and leader failover
 	@$(BIN)/javacluster bench --output docs/internals/benchmarks
 
 .PHONY: soak
-soak: $(VENV)/.runtime system ## 10,000 mixed jobs, a tenth of them hostile, on one node: does anything grow?
+soak: $(VENV)/.runtime system ## soak test: check one node for resource leaks during 10,000 jobs
 	@$(BIN)/javacluster soak
 
 .PHONY: drill
-drill: $(VENV)/.runtime system ## load a cluster of its own, strike it for MINUTES by SEED, account for every request
+drill: $(VENV)/.runtime system ## fault injection test of a cluster under load; MINUTES=10 SEED=1
 	@$(BIN)/javacluster drill --minutes $(or $(MINUTES),10) --seed $(or $(SEED),1)
 
-##@ Work on it
+##@ Development
 
 .PHONY: test
-test: $(VENV)/.tests system bundle ## what should pass before each commit; five minutes on two processors
+test: $(VENV)/.tests system bundle ## run the tests that must pass before each commit
 	$(PYTEST)
 
 .PHONY: test-all
-test-all: $(VENV)/.development system bundle ## these and what takes longer: faults of hosts, attacks, every page of the docs
+test-all: $(VENV)/.development system bundle ## also run the slow tests: host faults, sandbox attacks, documentation examples
 	$(PYTEST) -m 'not by_hand' --durations=40
 
 .PHONY: sim
-sim: $(VENV)/.development ## whole clusters under simulated faults, an invariant each event; SEEDS=20000 for more
+sim: $(VENV)/.development ## deterministic simulation of clusters with fault injection; SEEDS=2000
 	@$(BIN)/python -m tests.simulation sweep --compiled build/simulation --seeds $(or $(SEEDS),2000)
 	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
 
 .PHONY: namespaces
-namespaces: $(VENV)/.development system ## real nodes cut off, stopped and killed in network namespaces, all of it (root, 6 min)
+namespaces: $(VENV)/.development system ## partition, pause and kill real nodes in network namespaces (root)
 	@if [ "$$(id -u)" != 0 ]; then echo 'namespaces needs root: it makes network namespaces' >&2; exit 69; fi
-	@for need in ip:iproute2 nft:nftables faketime:faketime; do if ! command -v "$${need%%:*}" >/dev/null; then \
-	  if ! command -v apt-get >/dev/null; then echo "missing: $${need##*:}" >&2; exit 69; fi; \
-	  $(APT) update; $(APT) install -y --no-install-recommends "$${need##*:}"; fi; done
+	@scripts/prepare packages ip:iproute2 nft:nftables faketime:faketime
 	$(BIN)/pytest -m 'by_hand or not by_hand' tests/integration/test_protocol_in_namespaces.py
 
 .PHONY: fuzz
-fuzz: $(VENV)/.fuzz ## look for bytes that break a parser's promise, SECONDS for each (30)
+fuzz: $(VENV)/.fuzz ## fuzz the parsers; SECONDS=30 for each
 	@$(BIN)/python -m tests.fuzz run --seconds $(or $(SECONDS),30)
 
 .PHONY: test-hosts
-test-hosts: $(VENV)/.hosts ## Vagrant, Ansible and testinfra on machines with systemd, made and destroyed (root, Debian); ALL=1
+test-hosts: $(VENV)/.hosts ## test Vagrant and Ansible on temporary hosts (root, Debian); ALL=1 adds slow tests
 	@if [ "$$(id -u)" != 0 ]; then echo 'test-hosts needs root: it makes machines and a bridge' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'test-hosts makes its machines on Debian only' >&2; exit 69; fi
-	@if ! dpkg-query -W $(HOSTS_PACKAGES) >/dev/null 2>&1; then echo 'installing $(HOSTS_PACKAGES)'; \
-	  $(APT) update; $(APT) install -y --no-install-recommends $(HOSTS_PACKAGES); fi
+	@scripts/prepare packages $(HOSTS_PACKAGES)
 	@$(if $(ALL),HOSTS_TESTS='by_hand or not by_hand') tests/hosts/run
 	@tests/containers/run
 
 .PHONY: test-libvirt
-test-libvirt: $(VENV)/.ansible system ## `vagrant up` with libvirt under software emulation, and one program (root, Debian 12)
+test-libvirt: $(VENV)/.ansible system ## test `vagrant up` with libvirt under software emulation (root, Debian 12)
 	@if [ "$$(id -u)" != 0 ]; then echo 'test-libvirt needs root: it builds a disk image and runs libvirt' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'test-libvirt builds its image on Debian only' >&2; exit 69; fi
-	@if ! dpkg -s $(LIBVIRT_PACKAGES) >/dev/null 2>&1; then echo 'installing $(LIBVIRT_PACKAGES)'; \
-	  $(APT) update; $(APT) install -y --no-install-recommends $(LIBVIRT_PACKAGES); fi
+	@scripts/prepare packages $(LIBVIRT_PACKAGES)
 	@tests/hosts/emulated/run
 
 .PHONY: test-kubernetes
-test-kubernetes: $(VENV)/.tests ## the Helm chart on a Kubernetes of its own, scaled and upgraded under load (root, Debian, micromamba)
+test-kubernetes: $(VENV)/.tests ## test scaling and upgrades of the Helm chart under load (root, Debian, micromamba)
 	@tests/kubernetes/run
 
 .PHONY: hostile
-hostile: $(VENV)/.development system ## hostile programs, the whole catalogue; ROWS=exhaustive for what `make test` leaves out
+hostile: $(VENV)/.development system ## run the sandbox security tests; ROWS=exhaustive runs only the slow ones
 	$(BIN)/pytest -m '$(or $(ROWS),exhaustive or not exhaustive)' tests/hostile
 
 .PHONY: hostile-cgroup2
-hostile-cgroup2: $(VENV)/.development ## its resource part under a Debian kernel with cgroup v2, emulated (root, Debian; 30 min)
+hostile-cgroup2: $(VENV)/.development ## run the resource limit tests in an emulated machine with cgroup v2 (root, Debian)
 	@if [ "$$(id -u)" != 0 ]; then echo 'hostile-cgroup2 needs root: it makes a disk with Debian on it' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'hostile-cgroup2 makes its machine on Debian only' >&2; exit 69; fi
-	@if ! dpkg-query -W $(MACHINE_PACKAGES) >/dev/null 2>&1; then echo 'installing $(MACHINE_PACKAGES)'; \
-	  $(APT) update; $(APT) install -y --no-install-recommends $(MACHINE_PACKAGES); fi
+	@scripts/prepare packages $(MACHINE_PACKAGES)
 	@tests/hostile/machine/run
 
 .PHONY: lint
-lint: $(VENV)/.development ## style, types of the source, and the direction of imports
+lint: $(VENV)/.development linters ## run the linters, the type checkers and the import rules
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
 	$(BIN)/lint-imports
 	$(BIN)/yamllint --strict .
 	$(BIN)/python -m frontend lint
+	$(BIN)/python -m scripts.lint
 
 .PHONY: docs
-docs: $(VENV)/.development ## the documentation as a site, in build/site
+docs: $(VENV)/.development ## build the documentation site in build/site
 	$(BIN)/zensical build --strict --clean
 	@echo 'open build/site/index.html'
 
 .PHONY: release
-release: $(VENV)/.release system ## the wheel and the source distribution, in dist/, each tried outside of this checkout
+release: $(VENV)/.release system ## build the wheel and the source distribution in dist/, and smoke-test both
 	@scripts/release build
 
 .PHONY: help
-help: ## this list
+help: ## print this list
 	@awk 'BEGIN { FS = ":.*## " } /^##@/ { print "\n" substr($$0, 5) } \
 	  /^[a-z0-9-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -140,6 +135,10 @@ help: ## this list
 system:
 	@scripts/prepare system
 
+.PHONY: linters
+linters:
+	@scripts/prepare linters
+
 # pip's build hook makes it too, but pip hides the warning of a failed download, and does not try again.
 .PHONY: bundle
 bundle: $(VENV)/.runtime
@@ -148,40 +147,35 @@ bundle: $(VENV)/.runtime
 $(BIN)/python:
 	@scripts/prepare python $(VENV) $(PYTHON)
 
-PIP := $(BIN)/python -m pip --disable-pip-version-check -qq install --constraint constraints.txt
+PIP := $(BIN)/python -m pip --disable-pip-version-check -q install --constraint constraints.txt
 
+# An environment that `uv venv` made has no pip.
 $(VENV)/.runtime: $(BIN)/python pyproject.toml setup.py constraints.txt
-	@echo 'installing javacluster and what it needs into $(VENV)'
-	@$(PIP) pip
-	@$(PIP) --editable '.[mcp]'
+	@$(BIN)/python -c 'import pip' 2>/dev/null || scripts/step 'adding pip to $(VENV)' $(BIN)/python -m ensurepip
+	@scripts/step 'installing the tested version of pip' $(PIP) pip
+	@scripts/step 'installing javacluster and its dependencies into $(VENV)' $(PIP) --editable '.[mcp]'
 	@touch $@
 
 $(VENV)/.tests: $(VENV)/.runtime
-	@echo 'installing the tools for tests into $(VENV)'
-	@$(PIP) --group test --group page --group drop-in
+	@scripts/step 'installing the tools for tests into $(VENV)' $(PIP) --group test --group page --group drop-in
 	@touch $@
 
 $(VENV)/.development: $(VENV)/.tests
-	@echo 'installing the tools for checks and for the documentation into $(VENV)'
-	@$(PIP) --group dev
+	@scripts/step 'installing the tools for checks and for the documentation into $(VENV)' $(PIP) --group dev
 	@touch $@
 
 $(VENV)/.fuzz: $(VENV)/.development
-	@echo 'installing atheris into $(VENV)'
-	@$(PIP) --group fuzz
+	@scripts/step 'installing atheris into $(VENV)' $(PIP) --group fuzz
 	@touch $@
 
 $(VENV)/.release: $(VENV)/.runtime
-	@echo 'installing build into $(VENV)'
-	@$(PIP) --group release
+	@scripts/step 'installing build into $(VENV)' $(PIP) --group release
 	@touch $@
 
 $(VENV)/.ansible: $(VENV)/.runtime
-	@echo 'installing Ansible into $(VENV)'
-	@$(PIP) ansible
+	@scripts/step 'installing Ansible into $(VENV)' $(PIP) ansible
 	@touch $@
 
 $(VENV)/.hosts: $(VENV)/.development
-	@echo 'installing Ansible and testinfra into $(VENV)'
-	@$(PIP) --group hosts
+	@scripts/step 'installing Ansible and testinfra into $(VENV)' $(PIP) --group hosts
 	@touch $@

@@ -1,8 +1,9 @@
-"""Messages of `make` on machines that lack something, for users who are not root."""
+"""What `make` installs or advises on machines that lack something."""
 
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -20,24 +21,35 @@ RELEASES = {
     "alpine": "ID=alpine\n",
     "other": "ID=other\n",
 }
+TOOLS = ("basename", "cat", "dirname", "grep", "mktemp", "realpath", "rm", "sed")
+MACHINE = {"id": "echo 1000", "apt-cache": "exit 0", "dpkg-query": "exit 1", "apt-get": "exit 100"}
 
 
 def prepared(directory: Path, release: str, *arguments: str, **programs: str) -> tuple[int, str]:
-    """Run the script with these programs in place of the machine's own; return its status and last line."""
-    for name, script in {"id": "echo 1000", "apt-cache": "exit 0", **programs}.items():
+    """Return the script's status and last line."""
+    status, lines = prepare(directory, release, *arguments, **programs)
+    return status, lines[-1].strip() if lines else ""
+
+
+def prepare(directory: Path, release: str, *arguments: str, **programs: str) -> tuple[int, list[str]]:
+    """Run the script with these programs in place of the machine's own; return its status and lines."""
+    for name, script in {**MACHINE, **programs}.items():
         (directory / name).write_text(f"#!/bin/sh\n{script}\n")
         (directory / name).chmod(0o755)
     (directory / "os-release").write_text(RELEASES[release])
     (directory / "restriction").write_text("1\n")
+    for name in TOOLS:
+        if not (directory / name).exists():
+            (directory / name).symlink_to(shutil.which(name, path=os.defpath))
     environment = {
-        "PATH": f"{directory}:{os.defpath}",
+        "PATH": str(directory),
         "OS_RELEASE": str(directory / "os-release"),
         "USERNS_RESTRICTION": str(directory / "restriction"),
         "LIBRARY_JARS": str(directory / "jars"),
     }
     environment |= {"JAVA_HOME": str(directory / "home")} if (directory / "home").exists() else {}
     done = subprocess.run([PREPARE, *arguments], env=environment, capture_output=True, text=True, check=False)
-    return done.returncode, (done.stdout + done.stderr).strip().rpartition("\n")[2].strip()
+    return done.returncode, (done.stdout + done.stderr).splitlines()
 
 
 @pytest.mark.parametrize(
@@ -107,16 +119,68 @@ def test_a_venv_module_that_is_missing_is_that_of_this_python(tmp_path: Path) ->
 
 
 LIBRARIES = "libassertj-core-java libhamcrest-java libmockito-java libjavatuples-java libgoogle-gson-java"
+INSTALL = "install -y --no-install-recommends"
+
+
+def root_with(directory: Path, installed: str = "", status: int = 0) -> dict[str, str]:
+    """Return the programs of root on a machine with these packages, whose apt logs its calls."""
+    return {
+        "id": "echo 0",
+        "dpkg-query": f'case " {installed} " in *" $4 "*) echo installed ;; *) echo config-files ;; esac',
+        "apt-get": f'shift 5; echo "$*" >>{directory}/calls; echo Reading; echo Note >&2; exit {status}',
+    }
+
+
+def apt_calls(directory: Path) -> list[str]:
+    return (directory / "calls").read_text().splitlines() if (directory / "calls").exists() else []
+
+
+def test_system_installs_bubblewrap_without_upgrading_the_jdk(tmp_path: Path) -> None:
+    root = root_with(tmp_path, f"libseccomp2 ca-certificates junit4 junit5 {LIBRARIES}")
+    said = prepare(tmp_path, "jammy", "system", javac="echo javac 17.0.15", setpriv="exit 0", **root)
+    assert said == (0, ["updating the package lists", "installing bubblewrap"])
+    assert apt_calls(tmp_path) == ["update", f"{INSTALL} bubblewrap"]
+
+
+def test_packages_installs_only_what_is_missing(tmp_path: Path) -> None:
+    needs = ("lxc", "ip:iproute2", "nft:nftables", "xorriso")
+    assert prepare(tmp_path, "jammy", "packages", *needs, ip="", **root_with(tmp_path, "lxc"))[0] == 0
+    assert apt_calls(tmp_path) == ["update", f"{INSTALL} nftables xorriso"]
+
+
+def test_packages_does_not_call_apt_if_nothing_is_missing(tmp_path: Path) -> None:
+    assert prepare(tmp_path, "jammy", "packages", "lxc", **root_with(tmp_path, "lxc")) == (0, [])
+    assert apt_calls(tmp_path) == []
+
+
+def test_packages_shows_the_output_and_status_of_a_failed_apt(tmp_path: Path) -> None:
+    said = prepare(tmp_path, "jammy", "packages", "lxc", **root_with(tmp_path, status=100))
+    assert said == (100, ["updating the package lists", "Reading", "Note"])
+
+
+@pytest.mark.parametrize(
+    ("release", "says"),
+    [
+        ("jammy", f"sudo apt-get {INSTALL} checkstyle shellcheck"),
+        ("fedora", "missing: checkstyle shellcheck (Debian's names). Install them from your distribution."),
+    ],
+)
+def test_linters_names_the_missing_packages(tmp_path: Path, release: str, says: str) -> None:
+    assert prepared(tmp_path, release, "linters", javac="echo javac 21") == (69, says)
+
+
+def test_makefile_and_ci_install_packages_only_through_prepare() -> None:
+    for name in ("Makefile", ".ci/run"):
+        assert "apt-get" not in (PREPARE.parents[1] / name).read_text().replace("command -v apt-get", "")
 
 
 def test_root_gets_the_libraries_that_are_missing(tmp_path: Path) -> None:
     (tmp_path / "jars").mkdir()
     (tmp_path / "jars" / "junit4.jar").touch()
     there = {"javac": "echo javac 21", "bwrap": "exit 0", "setpriv": "exit 0"}
-    apt = 'case "$*" in *install*) echo "$*" ;; esac'
-    said = prepared(tmp_path, "jammy", "system", **there, id="echo 0", **{"apt-get": apt})
-    assert said[0] == 0
-    assert said[1].endswith(f"install -y --no-install-recommends junit5 {LIBRARIES}")
+    said = prepared(tmp_path, "jammy", "system", **there, **root_with(tmp_path))
+    assert said == (0, f"installing junit5 {LIBRARIES}")
+    assert apt_calls(tmp_path) == ["update", f"{INSTALL} junit5 {LIBRARIES}"]
 
 
 def test_a_machine_that_cant_have_the_libraries_does_without(tmp_path: Path) -> None:
