@@ -148,6 +148,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
         lease: see `wire.messages.Submit`.
         interactive: the client sends standard input while the program runs (D1).
         worker: see `wire.jobs.Job`.
+        owner: the tenant whose caches the job uses (C5), if it is queued as another; None: `tenant`.
     """
 
     request: int
@@ -163,6 +164,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
     lease: int = 0
     interactive: bool = False
     worker: int = -1
+    owner: str | None = None
 
 
 class InputArrived(msgspec.Struct, frozen=True):

@@ -39,7 +39,7 @@ class JobResponse:
 
 @attrs.frozen(kw_only=True)
 class SubmitOptions:
-    """How a program is run; for the last four attributes see `RequestArrived`.
+    """How a program is run; for the last five attributes see `RequestArrived`.
 
     Attributes:
         read_cache, write_cache: whether a cached or in-flight result is acceptable (C3, C4), and whether the
@@ -63,6 +63,7 @@ class SubmitOptions:
     run_s: float = 0.0
     lease: int = 0
     worker: int = -1
+    owner: str | None = None
 
 
 def ignore_cancellation(failure: Failure) -> None:
@@ -117,6 +118,7 @@ class CoreBridge:
                     run_s=options.run_s,
                     lease=options.lease,
                     worker=options.worker,
+                    owner=options.owner,
                     interactive=options.dialogue is not None,
                 )
             )

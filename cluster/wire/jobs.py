@@ -16,6 +16,9 @@ from cluster.wire.queries import Query, QueryResult
 JARS_BYTES_MAX = 64 * MIB
 """Size of all jars of one program."""
 
+ANONYMOUS = "@anonymous"
+"""`Job.tenant` of clients without a tenant; no tenant's name has an `@`."""
+
 OR_NAME_IT = ", or name it as the main class"
 """End of the message about several classes that could be started. An interface whose requests can't name one
 removes it."""
@@ -295,7 +298,8 @@ class Job(msgspec.Struct, frozen=True, omit_defaults=True):
         progress: whether a client wants to see live output; without one, none is sent and it costs nothing.
         needs: features that its leader and its worker must have (`cluster.wire.features`).
         interactive: its client sends standard input while it runs (D1).
-        tenant: of an interactive job, for the worker's limits on waiting programs (D7).
+        tenant: its owner, for the worker's caches (C5) and limits on waiting programs (D7). Empty: unknown,
+            because a gateway or leader of an earlier release did not pass it on.
         worker: the preferred worker (W3), which has asked for the job's uploads; -1: any.
     """
 
@@ -525,6 +529,14 @@ class Outcome(msgspec.Struct, frozen=True):
     missing: tuple[str, ...] = ()
     points_max: float | None = None
     query: QueryResult | None = None
+
+
+def describe_verdict(outcome: Outcome) -> str:
+    """Return the verdict for logs.
+
+    A request for uploads travels as `internal_error`, because earlier releases can't decode a new verdict.
+    """
+    return "missing_uploads" if outcome.missing else outcome.verdict.value
 
 
 def deterministic(outcome: Outcome) -> bool:

@@ -14,6 +14,7 @@ from cluster.ids import Epoch
 from cluster.limits import Limits
 from cluster.wire.features import FEATURES
 from cluster.wire.jobs import (
+    ANONYMOUS,
     Compilation,
     DataFile,
     Input,
@@ -351,3 +352,37 @@ def test_c3_a_fresh_run_replaces_what_is_kept_and_is_shared_with_nobody() -> Non
         fresh = client_requests.request(request(number, f"job{number}", "same", use_cache=False), 5.0)
         assert frames(fresh, Submit)
     client_requests.validate()
+
+
+# --- C5 ----------------------------------------------------------------------------------------------
+
+
+def owned(number: int, tenant: str, *, stored: bool) -> RequestArrived:
+    """The same program from a tenant; stored jobs all wait in one queue."""
+    event = request(number, f"job{number}", "same")
+    if stored:
+        return msgspec.structs.replace(event, tenant="@jobs", owner=tenant)
+    return msgspec.structs.replace(event, tenant=tenant)
+
+
+@pytest.mark.parametrize("stored", [False, True])
+@pytest.mark.parametrize("other", ["bob", ""])
+def test_c5_a_tenant_gets_neither_the_run_nor_the_cached_result_of_another(stored, other) -> None:
+    client_requests = connected()
+    client_requests.request(owned(1, "ann", stored=stored), 0.0)
+    assert frames(client_requests.request(owned(2, "eve", stored=stored), 0.0), Submit)
+    assert len(answers(client_requests.receive(4, Result(1, "job1", outcome()), 1.0))) == 1
+    (submit,) = frames(client_requests.request(owned(3, other, stored=stored), 2.0), Submit)
+    assert submit.job.tenant == (other or ANONYMOUS)
+    (own,) = answers(client_requests.request(owned(4, "ann", stored=not stored), 2.0))
+    assert own.cached
+    client_requests.validate()
+
+
+def test_c5_a_request_that_leaves_a_shared_run_keeps_its_owner() -> None:
+    client_requests = connected()
+    for number in (1, 2):
+        client_requests.request(owned(number, "ann", stored=True), 0.0)
+    varying = Outcome(Verdict.OK, compilation=Compilation(varies=True))
+    (submit,) = frames(client_requests.receive(4, Result(1, "job1", varying), 1.0), Submit)
+    assert (submit.tenant, submit.job.tenant) == ("@jobs", "ann")

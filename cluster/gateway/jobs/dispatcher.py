@@ -236,6 +236,7 @@ class Dispatcher:
             read_cache=spec.use_cache,
             write_cache=spec.keep,
             tenant=TENANT,
+            owner=job.tenant,
             job_id=job.id,
             watch=job.log.take if spec.progress else None,
             shards_max=spec.slots,

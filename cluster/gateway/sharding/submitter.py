@@ -114,7 +114,7 @@ class ShardingSubmitter:
 
     def _split(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
         shares = options.read_cache or options.write_cache
-        name = hash((program, options.tenant)) if shares else 0
+        name = _sharding_key(program, options) if shares else 0
         shards = self._shard_counts.get(name, 0) if options.read_cache else 0
         if not shards:
             slots = options.shards_max or self.slots()
@@ -131,7 +131,7 @@ class ShardingSubmitter:
         """Add the total points, and forget the shard count if the outcome is not cached (C2)."""
         result = response.result
         if isinstance(result, Refusal) or not deterministic(result) or varies(result):
-            self._shard_counts.pop(hash((program, options.tenant)), None)
+            self._shard_counts.pop(_sharding_key(program, options), None)
         if isinstance(result, Refusal):
             return response
         return attrs.evolve(response, result=with_points(program, result))
@@ -332,6 +332,10 @@ class _Submission:
             if abandon is not None:
                 abandon()
             self._release_uploads(shard)
+
+
+def _sharding_key(program: Program, options: SubmitOptions) -> int:
+    return hash((program, options.tenant, options.owner))
 
 
 def _outcome_of(shard: _Shard) -> Outcome | None:

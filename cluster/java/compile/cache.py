@@ -1,4 +1,4 @@
-"""Cache of compiled classes, by sources and options: equal ones, concurrent or later, are compiled once."""
+"""Cache of compiled classes: equal requests in one scope, concurrent or later, are compiled once."""
 
 from __future__ import annotations
 
@@ -77,10 +77,13 @@ class CompilationCache:
         self.hits = self.joined = 0
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float, scope: str
     ) -> Deferred[Answer | str]:
-        """Compile like `Compiler.compile`; cancelling the Deferred ends the work if no other caller waits."""
-        key = key_of(sources, options)
+        """Compile like `Compiler.compile`; cancelling the Deferred ends the work if no other caller waits.
+
+        Only callers with the same `scope` share a compilation: its time shows whether it was cached (C5).
+        """
+        key = key_of(sources, options) + scope.encode()
         if found := self._cache.get(key):
             self._cache.move_to_end(key)
             self.hits += 1

@@ -137,6 +137,11 @@ class JobRun:
         return clock
 
     @property
+    def tenant(self) -> str:
+        """The job's owner; empty if it is unknown."""
+        return self._job.tenant
+
+    @property
     def jar_cache(self) -> JarCache:
         """The requests' jars that this worker has prepared for the job's JDK."""
         return self._toolchain.sandbox.jar_cache
@@ -198,7 +203,7 @@ class JobRun:
 
     @inlineCallbacks
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float = 0.0
+        self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
     ) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Answer]]:
         """Compile sources; return the compiler's response, which may have errors, or else an outcome.
 
@@ -208,9 +213,12 @@ class JobRun:
             sources: what to compile.
             options: those of the compiler, and the libraries, count.
             limit_s: 0: the program's own limit.
+            shared: the sources are the worker's own, so all tenants may use the cached classes.
         """
+        # A job whose tenant is unknown shares with no other job (C5).
+        scope = "" if shared else self.tenant or f"job {self._job.id}"
         began, limit_s = self._reactor.seconds(), limit_s or self.limits.compile_s
-        waiting = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s)
+        waiting = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
         self._stop = waiting.cancel
         try:
             answer = yield waiting

@@ -46,7 +46,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
 def _opening(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | bytes]:
     """Return the order that prepares a JVM for unit tests, or an outcome if there can't be any."""
     libraries = work.options.libraries
-    compiled = yield work.compile(_DRIVER, Options(libraries=libraries), DRIVER_S)
+    compiled = yield work.compile(_DRIVER, Options(libraries=libraries), DRIVER_S, shared=True)
     if isinstance(compiled, Outcome):
         return compiled
     _, answer = compiled

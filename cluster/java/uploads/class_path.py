@@ -11,6 +11,7 @@ import msgspec
 from cluster.api.jars import InvalidJar
 from cluster.java.uploads.jar_cache import CachedJar, JarCache
 from cluster.java.uploads.jar_contents import MOCKITO_SETTINGS
+from cluster.java.uploads.store import scoped_key
 from cluster.java.vm.protocol import JarFile, SupportWithJars
 from cluster.java_source import read_declarations
 from cluster.wire.jobs import Program, Support
@@ -39,8 +40,9 @@ def _is_replaceable(library: str, program: Program) -> bool:
 class ClassPath:
     """The jars that one job has acquired."""
 
-    def __init__(self, cache: JarCache) -> None:
+    def __init__(self, cache: JarCache, tenant: str) -> None:
         self._cache = cache
+        self._tenant = tenant
         self._acquired: list[CachedJar] = []
 
     def link(self, program: Program, read: Callable[[str], bytes]) -> Program:
@@ -92,7 +94,7 @@ class ClassPath:
 
     def _acquire(self, name: str, sha256: str, read: Callable[[], bytes], *, for_tests: bool) -> JarFile:
         try:
-            jar = self._cache.acquire(sha256, read, for_tests=for_tests)
+            jar = self._cache.acquire(scoped_key(sha256, self._tenant), read, for_tests=for_tests)
         except InvalidJar as error:
             raise InvalidJar(f"{name}: {error}") from error
         self._acquired.append(jar)

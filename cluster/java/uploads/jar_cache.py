@@ -44,7 +44,7 @@ class CachedJar:
     """A verified jar.
 
     Attributes:
-        key: identifies its contents.
+        key: identifies its contents and its tenant.
         link: its name in the mounted directory, while it has users.
     """
 
@@ -111,14 +111,14 @@ class JarCache:
         new.rename(self._directory)
         self._descriptor = descriptor
 
-    def acquire(self, sha256: str, read: Callable[[], bytes], *, for_tests: bool) -> CachedJar:
-        """Make a jar available until `release`; `read` is called only if it is not cached.
+    def acquire(self, name: str, read: Callable[[], bytes], *, for_tests: bool) -> CachedJar:
+        """Make a jar available until `release`; `read` is called only if none is cached under `name`.
 
         Raises:
             InvalidJar: it is corrupt.
             OSError: it can't be stored.
         """
-        key = f"{sha256}-tests" if for_tests else sha256
+        key = f"{name}-tests" if for_tests else name
         if jar := self._use(key):
             return jar
         with self._adding:

@@ -51,7 +51,7 @@ class Parts:
         """Return the bytes with this hash; fails with Missing."""
         data = self._sent.get(sha256)
         if data is None:
-            data = yield self._work.in_thread(self._store.read, sha256)
+            data = yield self._work.in_thread(self._store.read, sha256, self._work.tenant)
         if data is None:
             raise Missing(sha256)
         return data
@@ -83,7 +83,7 @@ class Parts:
 
     def read_blocking(self, sha256: str) -> bytes:
         """Return the bytes with this hash, in a thread; raises Missing."""
-        data = self._sent[sha256] if sha256 in self._sent else self._store.read(sha256)
+        data = self._sent[sha256] if sha256 in self._sent else self._store.read(sha256, self._work.tenant)
         if data is None:
             raise Missing(sha256)
         return data
@@ -104,9 +104,9 @@ def with_uploads(
         return outcome
     sent: dict[str, bytes] = {}
     if program.contents:
-        sent = yield work.in_thread(_keep, store, program.contents)
+        sent = yield work.in_thread(_keep, store, program.contents, work.tenant)
     needed = {part.sha256 for part in program.uploads} - sent.keys()
-    missing = yield work.in_thread(store.hold, needed)
+    missing = yield work.in_thread(store.hold, needed, work.tenant)
     if missing:
         return _lacking(missing)
     try:
@@ -120,7 +120,7 @@ def with_uploads(
     except Missing as error:  # it was damaged on disk
         return _lacking(error.args)
     finally:
-        store.release(needed)
+        store.release(needed, work.tenant)
     return outcome
 
 
@@ -132,7 +132,7 @@ def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> Deferred[Ou
 def _perform_with_jars(
     work: JobRun, parts: Parts, perform: Perform
 ) -> Generator[Deferred[Any], Any, Outcome]:
-    class_path = ClassPath(work.jar_cache)
+    class_path = ClassPath(work.jar_cache, work.tenant)
     try:
         try:
             work.program = yield work.in_thread(class_path.link, work.program, parts.read_blocking)
@@ -149,11 +149,12 @@ def _perform_with_jars(
     return outcome
 
 
-def _keep(store: UploadStore, contents: tuple[bytes, ...]) -> dict[str, bytes]:
+def _keep(store: UploadStore, contents: tuple[bytes, ...], tenant: str) -> dict[str, bytes]:
     """Keep bytes for later jobs, too; return them by their hash."""
-    return {store.keep(data): data for data in contents}
+    return {store.keep(data, tenant): data for data in contents}
 
 
 def _lacking(hashes: tuple[str, ...]) -> Outcome:
+    """Ask the gateway for uploads; for the verdict see `describe_verdict`."""
     message = f"this worker lacks {len(hashes)} of the uploaded files"
     return Outcome(Verdict.INTERNAL_ERROR, message, missing=hashes)

@@ -1,4 +1,4 @@
-"""Keeps bytes on disk by their SHA-256, so that a gateway need not send them with each job.
+"""Keeps bytes on disk by tenant and SHA-256, so that a gateway need not send them with each job.
 
 All of this but `release` may block: it is called in threads, by several at once. Files are checked when they
 are read, so none is synced: what a power cut or a person damaged is forgotten, and sent again.
@@ -27,6 +27,14 @@ _NAME = re.compile(r"[0-9a-f]{64}")
 _UNFINISHED = ".new"
 
 
+def scoped_key(sha256: str, tenant: str) -> str:
+    """Return the key of a tenant's own copy of a file: a hit must not show what another has sent (C5).
+
+    Jobs whose tenant is unknown use the plain hash, as earlier releases do.
+    """
+    return hashlib.sha256(f"{tenant}\n{sha256}".encode()).hexdigest() if tenant else sha256
+
+
 class UploadStore:
     """The kept bytes of one worker; those that were used least recently leave first.
 
@@ -43,25 +51,26 @@ class UploadStore:
         self._held = Counter[str]()
         self._holding = Lock()  # held for moments, never while a file is read or written
 
-    def hold(self, hashes: Iterable[str]) -> tuple[str, ...]:
+    def hold(self, hashes: Iterable[str], tenant: str = "") -> tuple[str, ...]:
         """Keep these until `release`, if all are here; return those that are not, and then hold none."""
-        wanted = set(hashes)
+        wanted = {scoped_key(sha256, tenant): sha256 for sha256 in hashes}
         with self._lock:
             known = self._known()
-            missing = tuple(sorted(wanted - known.keys()))
+            missing = tuple(sorted(sha256 for name, sha256 in wanted.items() if name not in known))
             if not missing:
                 with self._holding:
-                    self._held.update(wanted)
+                    self._held.update(wanted.keys())
         return missing
 
-    def release(self, hashes: Iterable[str]) -> None:
+    def release(self, hashes: Iterable[str], tenant: str = "") -> None:
         """Let these leave again, after as many calls as there were of `hold`."""
         with self._holding:
-            self._held -= Counter(set(hashes))
+            self._held -= Counter({scoped_key(sha256, tenant) for sha256 in hashes})
 
-    def keep(self, data: bytes) -> str:
+    def keep(self, data: bytes, tenant: str = "") -> str:
         """Keep bytes, if the disk takes them, and return their hash."""
-        name = hashlib.sha256(data).hexdigest()
+        sha256 = hashlib.sha256(data).hexdigest()
+        name = scoped_key(sha256, tenant)
         with self._lock:
             known, size = self._known(), _size(len(data))
             if name not in known:
@@ -69,7 +78,7 @@ class UploadStore:
                     if self._make_room(size):
                         self._write(name, data)
                         known[name] = size
-        return name
+        return sha256
 
     def _write(self, name: str, data: bytes) -> None:
         """Write a file that is there as a whole, or not at all."""
@@ -81,15 +90,16 @@ class UploadStore:
         finally:
             unfinished.unlink(missing_ok=True)
 
-    def read(self, name: str) -> bytes | None:
+    def read(self, sha256: str, tenant: str = "") -> bytes | None:
         """Return the bytes with this hash; None if they are not here, or were damaged."""
+        name = scoped_key(sha256, tenant)
         with self._lock:
             if name not in self._known():
                 return None
         data = None
         with suppress(OSError):
             data = (self._directory / name).read_bytes()
-        intact = data is not None and hashlib.sha256(data).hexdigest() == name
+        intact = data is not None and hashlib.sha256(data).hexdigest() == sha256
         with self._lock:
             if not intact:
                 self._forget(name)

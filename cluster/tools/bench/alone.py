@@ -25,7 +25,7 @@ from cluster.java.runner import JavaRunner
 from cluster.java.snapshot import JavaSnapshot
 from cluster.limits import Limits
 from cluster.net.reactor import BootTimeReactor, install
-from cluster.wire.jobs import Job, Program
+from cluster.wire.jobs import ANONYMOUS, Job, Program
 from cluster.wire.messages import Feed
 
 
@@ -94,7 +94,8 @@ class Driver(LineOnlyReceiver):
         request = msgspec.json.decode(line, type=Request)
         if request.op == "run" and request.program is not None:
             began = self._reactor.seconds()
-            job = Job(request.id, 0, request.program, interactive=request.interactive, tenant=request.tenant)
+            tenant = request.tenant or ANONYMOUS
+            job = Job(request.id, 0, request.program, interactive=request.interactive, tenant=tenant)
             self._runner.run(job, request.remaining_s).addCallback(
                 lambda outcome: self._write(id=request.id, outcome=outcome, took_s=self._took(began))
             )

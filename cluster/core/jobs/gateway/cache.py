@@ -36,13 +36,14 @@ def is_nondeterministic(outcome: Outcome) -> bool:
     )
 
 
-def cache_key(program: Program, runtimes: object) -> CacheKey:
+def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:
     """SHA-256 over all that decides a deterministic outcome (C1): the program, and what may run it.
 
-    Bytes of uploads that are sent along don't count, as the program has their hashes.
+    Bytes of uploads that are sent along don't count, as the program has their hashes. The tenant counts,
+    because a hit would show it what another one has run (C5).
     """
     program = msgspec.structs.replace(program, contents=())
-    canonical = msgspec.msgpack.encode((program, runtimes), order="deterministic")
+    canonical = msgspec.msgpack.encode((program, runtimes, tenant), order="deterministic")
     return hashlib.sha256(canonical).digest()
 
 

@@ -30,7 +30,17 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import NO_EPOCH, Epoch, NodeId
 from cluster.limits import SHARE_MAX, TENANT_MAX, WAIT_MAX_S, Limits
 from cluster.wire.features import INTERACTIVE, RUNTIMES, needs_of
-from cluster.wire.jobs import Features, Job, Outcome, Program, Reason, Refusal, Verdict
+from cluster.wire.jobs import (
+    ANONYMOUS,
+    Features,
+    Job,
+    Outcome,
+    Program,
+    Reason,
+    Refusal,
+    Verdict,
+    describe_verdict,
+)
 from cluster.wire.messages import (
     Feed,
     Frame,
@@ -160,6 +170,11 @@ def submission_of(pending: PendingJob, now: float, collect_s: float) -> Submit:
     )
 
 
+def _owner_of(event: RequestArrived) -> str:
+    """Return the tenant whose caches a request uses (C5)."""
+    return (event.tenant if event.owner is None else event.owner)[:TENANT_MAX] or ANONYMOUS
+
+
 def with_queue_time(outcome: Outcome, seconds: float) -> Outcome:
     """Set the queue time: the part of `seconds` in which the job neither compiled nor ran."""
     busy = sum(run.wall_s for run in outcome.runs)
@@ -232,7 +247,9 @@ class Requests:
             return self._refuse(event, program)
         if self._draining:
             return self._refuse(event, refusals.stopping())
-        key = self._key(program, event.interactive) if event.use_cache or event.keep else None
+        key = (
+            self._key(program, _owner_of(event), event.interactive) if event.use_cache or event.keep else None
+        )
         if key is not None and event.use_cache and (hit := self._cache.get(key, now)) is not None:
             outcome, age = hit
             shown = show_cached(event.request, outcome) if event.interactive else ()
@@ -256,10 +273,10 @@ class Requests:
         completed = self._inventory.complete(program)
         return completed if isinstance(completed, Refusal) else None
 
-    def _key(self, program: Program, interactive: bool) -> CacheKey:
-        """Return the cache key of a program whose JDK and libraries are filled in (C1)."""
+    def _key(self, program: Program, owner: str, interactive: bool) -> CacheKey:
+        """Return the cache key of a program whose JDK and libraries are filled in (C1, C5)."""
         runtimes = self._inventory.runtimes(program.options) or self.java
-        return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes)
+        return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes, owner)
 
     def abandon(self, request: int, now: float) -> Effects:
         """Drop the request of a client that is gone; the last one of a job cancels the job (W9, C4)."""
@@ -542,11 +559,12 @@ class Requests:
             program,
             event.progress,
             self._needs(program, event.interactive),
+            tenant=_owner_of(event),
             worker=event.worker,
         )
         tenant, share = event.tenant[:TENANT_MAX], min(max(event.share, 1), SHARE_MAX)
         if event.interactive:
-            job = msgspec.structs.replace(job, progress=True, interactive=True, tenant=tenant)
+            job = msgspec.structs.replace(job, progress=True, interactive=True)
         wait_until = now + (event.queue_s or self._work.queue_timeout_s)
         pending = PendingJob(
             job, event.program, incomplete, key, {}, deadline, wait_until, size, tenant, share
@@ -599,7 +617,7 @@ class Requests:
         pending.job = msgspec.structs.replace(pending.job, program=program, needs=needs)
         if pending.key is not None:
             before = pending.key, pending.tenant
-            pending.key = self._key(program, pending.job.interactive)
+            pending.key = self._key(program, pending.job.tenant, pending.job.interactive)
             if self._shared.get(before) == pending.job.id:
                 del self._shared[before]
                 self._shared.setdefault((pending.key, pending.tenant), pending.job.id)
@@ -624,6 +642,7 @@ class Requests:
                     tenant=pending.tenant,
                     share=waiting.share,
                     progress=request in pending.watchers,
+                    owner=pending.job.tenant,
                 )
                 others.append((event, waiting.deadline))
                 del pending.requests[request]
@@ -682,7 +701,7 @@ class Requests:
             word = f"refused, {result.reason}:{PRIVATE if quotes_request else ' '}{result.message}"
         else:
             self._answered += len(requests)
-            word = f"answered: {result.verdict}"
+            word = f"answered: {describe_verdict(result)}"
         log = self._log(f"job {pending.job.id[:8]} {word}")
         return (*(Answer(request, pending.job.id, result) for request in requests), log)
 

@@ -17,7 +17,7 @@ from cluster.ids import Epoch, NodeId
 from cluster.limits import ATTEMPTS_BELIEVED
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import RUNTIMES
-from cluster.wire.jobs import Features, Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import Features, Outcome, Reason, Refusal, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
     AttemptKey,
@@ -252,9 +252,8 @@ class Assignments:
         if state.outcome is None:
             self.counters.finished += 1
             state.holders[worker.node] = None
-            self._out.log(
-                f"job {job[:8]} finished by node {worker.node}: {frame.outcome.verdict}", Level.VERBOSE
-            )
+            verdict = describe_verdict(frame.outcome)
+            self._out.log(f"job {job[:8]} finished by node {worker.node}: {verdict}", Level.VERBOSE)
             self._finish(job, frame.outcome, now)
         elif worker.node not in state.holders:
             self.counters.duplicates += 1

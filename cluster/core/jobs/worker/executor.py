@@ -34,7 +34,7 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import FEATURES
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import Outcome, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
     AttemptKey,
@@ -265,7 +265,7 @@ class Executor:
         outcome = msgspec.structs.replace(outcome, worker=self._me)
         self._finished += 1
         self._results.add(StoredResult(run.key, outcome, now, outcome_bytes(outcome)))
-        log = self._log(f"finished job {job[:8]}: {outcome.verdict}")
+        log = self._log(f"finished job {job[:8]}: {describe_verdict(outcome)}")
         return (log, *resumed, *self._send_results(), *self._make_room(now))
 
     def run_unstarted(self, job: str, now: float) -> Effects:

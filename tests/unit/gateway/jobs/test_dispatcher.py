@@ -10,6 +10,7 @@ from twisted.internet.defer import Deferred, fail
 
 from cluster.core.events import RequestArrived
 from cluster.errors import StorageError
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.jobs.storage.retries import RETRY_S
@@ -69,6 +70,13 @@ def test_new_workers_get_jobs_while_all_others_are_busy() -> None:
     scene.slots = 3
     scene.clock.advance(GROWTH_S)
     assert len(sent(scene)) == 6
+
+
+def test_c5_a_stored_job_uses_the_caches_of_its_own_tenant() -> None:
+    scene = Scene()
+    request = JobRequest(Program((Source("", "class A {}"),)), SubmitOptions(tenant="ann"))
+    arrived = scene.arrived(result(scene.jobs.send(request)).id)
+    assert (arrived.tenant, arrived.owner) == (TENANT, "ann")
 
 
 def test_a_job_runs_for_as_long_as_its_own_limits_allow() -> None:

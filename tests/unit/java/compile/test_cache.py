@@ -46,10 +46,11 @@ class Scene:
         limit_s: float = 10,
         remaining_s: float = 60,
         options: Options = DEFAULT_OPTIONS,
+        scope: str = "ann",
     ) -> list[object]:
         """Request a compilation; return the list to which its result will be added."""
         results: list[object] = []
-        self.last = self.classes.compile(sources, options, limit_s, remaining_s)
+        self.last = self.classes.compile(sources, options, limit_s, remaining_s, scope)
         self.last.addBoth(results.append)
         return results
 
@@ -75,6 +76,16 @@ def test_what_was_compiled_is_kept_and_a_crash_is_not(status: int, compilations:
     scene.compiler.work[0].callback(answer(status))
     scene.ask()
     assert len(scene.compiler.asked) == compilations
+
+
+def test_c5_another_scope_neither_joins_a_compilation_nor_hits_the_cache() -> None:
+    scene = Scene()
+    scene.ask(scope="ann")
+    scene.ask(scope="bob")
+    scene.compiler.work[0].callback(answer())
+    assert scene.ask(scope="eve") == []
+    assert scene.ask(scope="ann") == [answer()]
+    assert len(scene.compiler.asked) == 3
 
 
 def test_names_and_texts_both_count() -> None:

@@ -12,8 +12,10 @@ from pathlib import Path
 import pytest
 
 from cluster.api.jars import InvalidJar
+from cluster.java.uploads.class_path import ClassPath
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.uploads.jar_contents import prepare_jar
+from cluster.wire.jobs import Program, Upload
 from tests.support.jars import make_jar, read_jar
 
 JAR = make_jar({"A.class": "a"})
@@ -86,3 +88,16 @@ def test_junit_5_is_removed_for_unit_tests_only() -> None:
         "org/junitpioneer/Extension.class": b"",
         engines: b"\nnet.jqwik.Engine\n",
     }
+
+
+def test_c5_a_jar_is_prepared_once_for_each_tenant(tmp_path: Path) -> None:
+    """The compiler caches a jar's index by its key."""
+    cache = JarCache(tmp_path, None, "")
+    program = Program((), uploads=(Upload("files", "a" * 64, name="a.jar", jar=True),))
+    reads, keys = [], []
+    for tenant in ("ann", "bob", "ann"):
+        linked = ClassPath(cache, tenant).link(program, lambda _hash, name=tenant: reads.append(name) or JAR)
+        keys.append(linked.support.jars[0].key)
+    cache.close()
+    assert reads == ["ann", "bob"]
+    assert keys[0] == keys[2] != keys[1]

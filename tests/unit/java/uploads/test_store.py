@@ -77,3 +77,16 @@ def test_a_hash_that_leads_elsewhere_leads_nowhere(tmp_path: Path) -> None:
 def test_a_disk_that_takes_nothing_is_no_error(tmp_path: Path) -> None:
     (tmp_path / "uploads").write_text("a file, not a directory")
     assert UploadStore(tmp_path / "uploads").keep(b"one") == _hash(b"one")
+
+
+def test_c5_a_tenant_does_not_find_the_files_of_another(tmp_path: Path) -> None:
+    name = UploadStore(tmp_path).keep(b"one", "ann")
+    store = UploadStore(tmp_path, most=BLOCK)
+    for other in ("bob", ""):
+        assert (store.hold([name], other), store.read(name, other)) == ((name,), None)
+    assert store.hold([name], "ann") == ()
+    store.keep(b"two", "bob")
+    assert store.read(name, "ann") == b"one"
+    store.release([name], "ann")
+    store.keep(b"two", "bob")
+    assert store.read(name, "ann") is None

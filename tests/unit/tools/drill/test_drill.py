@@ -219,7 +219,7 @@ def test_programs_and_their_results_are_distinct() -> None:
 # --- the history -----------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize(("verdict", "reruns"), [("internal_error", 0), ("ok", 1)])
+@pytest.mark.parametrize(("verdict", "reruns"), [("missing_uploads", 0), ("internal_error", 1), ("ok", 1)])
 def test_asking_for_an_upload_is_no_run(verdict: str, reruns: int) -> None:
     running = "running job 0123abcd, attempt 1, epoch 1"
     lines = [(1.0, 1, running), (1.1, 1, f"finished job 0123abcd: {verdict}"), (1.2, 1, running)]
