@@ -43,21 +43,28 @@ def backup(config: Path | None, directory: Path, file: Path, *, force: bool) -> 
         raise click.BadParameter("it must be outside the gateway's state directory", param_hint="FILE")
     if os.path.lexists(file) and not (force and file.is_file() and not file.is_symlink()):
         raise click.BadParameter(f"{file} exists; --force replaces a regular file", param_hint="FILE")
-    click.echo(f"wrote {file}: {_describe(backups.back_up(store, file))}")
+    contents = backups.back_up(store, file)
+    click.echo(f"wrote {file}: {_describe(contents)}")
+    if contents.damage:
+        remedy = "check its disk; restoring this backup needs --skip-damaged"
+        click.echo(f"warning: the job store has {contents.damage}: {remedy}", err=True)
 
 
 @click.command()
 @_gateway_options
+@click.option("--skip-damaged", is_flag=True, help="Leave out damaged jobs and uploads instead of failing.")
 @click.argument("file", type=click.Path(path_type=Path, exists=True, dir_okay=False))
-def restore(config: Path | None, directory: Path, file: Path) -> None:
+def restore(config: Path | None, directory: Path, file: Path, *, skip_damaged: bool) -> None:
     """Replace a stopped gateway's jobs and uploads by a backup.
 
-    The backup is verified first. The previous files are kept in the state directory.
+    All checksums are verified first. The previous files are kept in the state directory.
     """
     store = _find_store(config, directory, "pg_restore")
     with _lock_out_node(store.parent):
-        contents, kept = backups.restore(file, store)
+        contents, kept = backups.restore(file, store, skip_damaged=skip_damaged)
     click.echo(f"restored {file}: {_describe(contents)}")
+    if contents.damage:
+        click.echo(f"warning: left out {contents.damage}", err=True)
     if kept is not None:
         click.echo(f"the previous job store is in {kept}: delete it when you no longer need it")
 

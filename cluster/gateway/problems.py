@@ -111,3 +111,8 @@ class BodyChunks:
     iterator: Iterator[bytes]
     source: object
     size: int
+
+
+def not_uploaded(path: str, sha256: str) -> HttpProblem:
+    """Return the error for a file that the store lacks; clients upload the file that it names."""
+    return invalid(path, f"this file was not uploaded: send it with PUT /v1/files/{sha256}")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+
 from cluster.config import GatewaySettings
 from cluster.gateway.jobs.storage.listing import START, JobFilter
 from cluster.gateway.jobs.storage.records import (
@@ -23,6 +25,10 @@ def job(
 ) -> NewJob:
     program = Program((Source("", "x" * size),), options=Options(java=java))
     return NewJob(name, tenant, share, key, f"digest of {size}", 0.0, JobSpec(program))
+
+
+def hash_of(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()
 
 
 def ending(size: int = 0) -> StoredResult:

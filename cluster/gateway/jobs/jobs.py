@@ -44,6 +44,7 @@ from cluster.gateway.jobs.storage.records import (
 )
 from cluster.gateway.jobs.storage.retries import RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
+from cluster.gateway.jobs.storage.uploads import require
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import MIB
@@ -128,7 +129,7 @@ class Jobs:
             clock,
             slots,
             deadline_s,
-            lambda hashes: self._writer.do(lambda database: database.read_files(hashes)),
+            lambda hashes: self._writer.do(lambda database: database.read_files(hashes)).addCallback(require),
         )
         """Runs all programs, also those of synchronous requests."""
         self.store = store

@@ -17,7 +17,6 @@ from cluster.gateway.jobs.storage.probe import check_writable, read_backlog
 from cluster.gateway.jobs.storage.records import Totals
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import AsyncStore
-from cluster.gateway.jobs.storage.uploads import MissingUpload
 
 PROBE_S = 2.0
 WRITE_S = 10.0
@@ -104,7 +103,7 @@ class MonitoredStore:
             self._timer = self._clock.callLater(PROBE_S, self.start)
 
     def _record_error(self, failure: Failure) -> Failure:
-        if failure.check(StorageError) and not failure.check(MissingUpload) and not self._stopped:
+        if failure.check(StorageError) and not self._stopped:
             if not self._error:
                 self._log.error("the job store fails: {why}", why=failure.getErrorMessage())
             self._error, self._failed_at = failure.getErrorMessage(), self._clock.seconds()

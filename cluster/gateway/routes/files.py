@@ -28,7 +28,7 @@ from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
-from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, encode_reply, invalid
+from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, encode_reply, invalid, not_uploaded
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
@@ -78,7 +78,7 @@ class FileRoutes:
         )
 
     async def put(self, request: Request, sha256: str) -> Reply:
-        """Store a file; 201 if it is new, 200 if it already exists."""
+        """Store a file; 201 if it is new, 200 if it already exists, even if it needed a repair."""
         caller = sender_of(request, self._access)
         name = sha256.lower()
         if not _HASH.fullmatch(name):
@@ -114,7 +114,8 @@ class FileRoutes:
             sizes = database.file_sizes(caller.name or "", [name], now)
             if name not in sizes:
                 return None
-            return sizes[name], b"" if request.method == b"HEAD" else database.read_files([name])[0]
+            data = b"" if request.method == b"HEAD" else database.read_files([name])[0]
+            return None if data is None else (sizes[name], data)
 
         found = await self._read(read) if _HASH.fullmatch(name) else None
         if found is None:
@@ -191,8 +192,7 @@ class FileRoutes:
         sizes = await self._do(lambda database: database.file_sizes(tenant, hashes, now))
         for upload in uploads:
             if upload.sha256 not in sizes:
-                text = f"this file was not uploaded: send it with PUT /v1/files/{upload.sha256}"
-                raise invalid(_path_of(upload, parsed.has_tests), text)
+                raise not_uploaded(_path_of(upload, parsed.has_tests), upload.sha256)
         inlined = [upload.sha256 for upload in uploads if upload.place in _INLINED]
         added = getattr(request, "added_bytes", 0) + sum(sizes[sha256] for sha256 in set(inlined))
         if added > self._request_bytes:
@@ -202,14 +202,18 @@ class FileRoutes:
             )
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
         request.added_bytes = added  # type: ignore[attr-defined]  # `BoundedRequest` has it
-        contents = await self._read(lambda database: database.read_files(inlined)) if inlined else ()
-        program = _with_files(parsed.program, dict(zip(inlined, contents, strict=True)))
+        found = await self._read(lambda database: database.read_files(inlined)) if inlined else ()
+        contents = {sha256: data for sha256, data in zip(inlined, found, strict=True) if data is not None}
+        for upload in uploads:
+            if upload.place in _INLINED and upload.sha256 not in contents:
+                raise not_uploaded(_path_of(upload, parsed.has_tests), upload.sha256)
+        program = _with_files(parsed.program, contents)
         sized = tuple(
             msgspec.structs.replace(upload, size=sizes[upload.sha256])
             for upload in uploads
             if upload.place not in _INLINED
         )
-        await self._jars.validate([upload for upload in sized if upload.jar])
+        await self._jars.validate(tenant, [upload for upload in sized if upload.jar])
         data_uploads = [upload for upload in sized if not upload.jar]
         program = msgspec.structs.replace(program, contents=())
         self._check(program, sized, parsed.has_tests)

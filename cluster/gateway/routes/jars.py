@@ -9,7 +9,7 @@ from functools import partial
 from cluster.api.jars import JARS_ENTRIES_MAX, InvalidJar, list_jar
 from cluster.api.schema_errors import quoted
 from cluster.gateway.jobs.storage.store import JobStore
-from cluster.gateway.problems import invalid
+from cluster.gateway.problems import invalid, not_uploaded
 from cluster.wire.jobs import JARS_BYTES_MAX, Upload
 
 RESULTS_MAX = 4096
@@ -20,14 +20,16 @@ Result = int | str
 
 
 class JarValidator:
-    """Reads each jar once, and caches the result by its hash."""
+    """Reads each jar once, and caches the result by tenant (C5) and hash."""
 
-    def __init__(self, read: Callable[[Callable[[JobStore], Result]], Awaitable[Result]]) -> None:
+    def __init__(
+        self, read: Callable[[Callable[[JobStore], Result | None]], Awaitable[Result | None]]
+    ) -> None:
         """`read` runs a function in the thread of the job store."""
         self._read = read
-        self._results: OrderedDict[str, Result] = OrderedDict()
+        self._results: OrderedDict[tuple[str, str], Result] = OrderedDict()
 
-    async def validate(self, jars: Sequence[Upload]) -> None:
+    async def validate(self, tenant: str, jars: Sequence[Upload]) -> None:
         """Check uploaded jars, whose sizes are known.
 
         Raises:
@@ -37,10 +39,12 @@ class JarValidator:
             raise invalid("$.jars", f"{size} bytes of jars: at most {JARS_BYTES_MAX} are allowed")
         entries = 0
         for jar in jars:
-            result = self._results.pop(jar.sha256, None)
+            result = self._results.pop((tenant, jar.sha256), None)
             if result is None:
                 result = await self._read(partial(_inspect, jar.sha256))
-            self._results[jar.sha256] = result
+            if result is None:
+                raise not_uploaded(f"$.jars[{quoted(jar.name)}]", jar.sha256)
+            self._results[tenant, jar.sha256] = result
             if len(self._results) > RESULTS_MAX:
                 self._results.popitem(last=False)
             if isinstance(result, str):
@@ -50,8 +54,9 @@ class JarValidator:
                 raise invalid("$.jars", f"more than {JARS_ENTRIES_MAX} entries in all jars: omit unused jars")
 
 
-def _inspect(sha256: str, database: JobStore) -> Result:
+def _inspect(sha256: str, database: JobStore) -> Result | None:
+    (data,) = database.read_files([sha256])
     try:
-        return len(list_jar(database.read_files([sha256])[0]))
+        return None if data is None else len(list_jar(data))
     except InvalidJar as error:
         return str(error)

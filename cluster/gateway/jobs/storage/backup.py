@@ -5,12 +5,14 @@ from __future__ import annotations
 import os
 import sqlite3
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from cluster.errors import StorageError
+from cluster.gateway.jobs.storage import checksums
 from cluster.gateway.jobs.storage.schema import APPLICATION, FORMAT
 
 _SIDECARS = ("-wal", "-shm", "-journal")
@@ -20,32 +22,42 @@ _BUSY_S = 30.0
 
 
 class Contents(NamedTuple):
-    """The numbers of jobs and uploads in a store."""
+    """The numbers of jobs and uploads in a store; `damage` describes those that fail their checksums."""
 
     pending: int
     ended: int
     uploads: int
+    damage: str = ""
+
+
+_Finish = Callable[[sqlite3.Connection], checksums.Damage]
+"""Verifies the values in a copy, and prepares it for its use."""
 
 
 def back_up(store: Path, target: Path) -> Contents:
     """Write a consistent copy of a store, which may be in use; `target` is replaced only by a complete one.
 
+    Damaged records are copied too, so that one of them does not stop all backups.
+
     Raises:
         StorageError: the store is damaged, or the copy can't be written.
     """
-    with _verified_copy(store, target.parent) as (copy, contents):
+    with _verified_copy(store, target.parent, _finish_backup) as (copy, contents):
         copy.replace(target)
         _sync(target.parent)
     return contents
 
 
-def restore(backup: Path, store: Path) -> tuple[Contents, Path | None]:
+def restore(backup: Path, store: Path, *, skip_damaged: bool = False) -> tuple[Contents, Path | None]:
     """Replace a store that is not in use; return the backup's contents, and where the previous store is now.
+
+    With `skip_damaged`, the jobs and uploads that fail their checksums are left out.
 
     Raises:
         StorageError: the backup is unusable, and the store is unchanged; or the store can't be replaced.
     """
-    with _verified_copy(backup, store.parent) as (copy, contents):
+    finish = partial(_finish_restore, backup, skip_damaged=skip_damaged)
+    with _verified_copy(backup, store.parent, finish) as (copy, contents):
         _inherit_owner(copy)
         # A log that stayed would be applied to the restored file, and corrupt it.
         previous = [file for end in (*_SIDECARS, "") if (file := Path(f"{store}{end}")).exists()]
@@ -61,14 +73,31 @@ def restore(backup: Path, store: Path) -> tuple[Contents, Path | None]:
     return contents, kept
 
 
+def _finish_backup(copy: sqlite3.Connection) -> checksums.Damage:
+    checksums.add_seal(copy)
+    return checksums.find_damage(copy)
+
+
+def _finish_restore(backup: Path, copy: sqlite3.Connection, *, skip_damaged: bool) -> checksums.Damage:
+    if not checksums.remove_seal(copy):
+        raise StorageError(f"{backup}: the file is damaged (its checksum is wrong): use an earlier backup")
+    damage = checksums.find_damage(copy)
+    if damage.describe() and not skip_damaged:
+        raise StorageError(
+            f"{backup} has {damage.describe()}: use an earlier backup, or --skip-damaged for the rest"
+        )
+    checksums.delete_damaged(copy, damage)
+    return damage
+
+
 @contextmanager
-def _verified_copy(source: Path, directory: Path) -> Iterator[tuple[Path, Contents]]:
+def _verified_copy(source: Path, directory: Path, finish: _Finish) -> Iterator[tuple[Path, Contents]]:
     """Yield a durable copy of one snapshot, as a temporary file that only its owner can read."""
     try:
         descriptor, name = tempfile.mkstemp(prefix=".jobs-", suffix=".partial", dir=directory)
         os.close(descriptor)
         try:
-            contents = _copy(source, Path(name))
+            contents = _copy(source, Path(name), finish)
             _sync(Path(name))
             yield Path(name), contents
         finally:
@@ -80,7 +109,7 @@ def _verified_copy(source: Path, directory: Path) -> Iterator[tuple[Path, Conten
         raise StorageError(f"{source} can't be copied to {directory}: {error}") from error
 
 
-def _copy(source: Path, target: Path) -> Contents:
+def _copy(source: Path, target: Path, finish: _Finish) -> Contents:
     # Read-only, so that closing it never checkpoints or deletes the log of a gateway that has crashed.
     with (
         closing(sqlite3.connect(f"{source.absolute().as_uri()}?mode=ro", _BUSY_S, uri=True)) as original,
@@ -97,10 +126,11 @@ def _copy(source: Path, target: Path) -> Contents:
         copy.execute("PRAGMA journal_mode = DELETE")  # one file, which read-only media can hold
         if (damage := copy.execute("PRAGMA integrity_check(1)").fetchone()[0]) != "ok":
             raise StorageError(f"{source}: the file is damaged ({damage}): use an earlier backup")
+        failed = finish(copy).describe()
         total, ended = copy.execute("SELECT count(*), count(ended) FROM jobs WHERE deleted = 0").fetchone()
-        has_uploads = copy.execute("SELECT 1 FROM sqlite_master WHERE name = 'files'").fetchone()
+        has_uploads = checksums.has_table(copy, "files")
         uploads = copy.execute("SELECT count(*) FROM files").fetchone()[0] if has_uploads else 0
-    return Contents(total - ended, ended, uploads)
+    return Contents(total - ended, ended, uploads, failed)
 
 
 def _inherit_owner(path: Path) -> None:

@@ -192,16 +192,20 @@ def pack(value: msgspec.Struct) -> bytes:
     return zlib.crc32(data).to_bytes(CHECK_BYTES) + data
 
 
+def is_intact(data: bytes) -> bool:
+    """Return whether an encoded value matches its checksum."""
+    return zlib.crc32(memoryview(data)[CHECK_BYTES:]).to_bytes(CHECK_BYTES) == data[:CHECK_BYTES]
+
+
 def unpack(data: bytes, kind: type[T]) -> T:
     """Decode a value.
 
     Raises:
         StorageError: the bytes are damaged.
     """
-    body = memoryview(data)[CHECK_BYTES:]
-    if zlib.crc32(body).to_bytes(CHECK_BYTES) != data[:CHECK_BYTES]:
+    if not is_intact(data):
         raise StorageError("its stored bytes are damaged")
     try:
-        return msgspec.msgpack.decode(body, type=kind)
+        return msgspec.msgpack.decode(memoryview(data)[CHECK_BYTES:], type=kind)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise StorageError(f"its stored bytes can't be read ({error})") from error

@@ -12,7 +12,6 @@ from twisted.python.failure import Failure
 
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import AsyncStore
-from cluster.gateway.jobs.storage.uploads import MissingUpload
 
 RETRY_S = 5.0
 
@@ -35,9 +34,6 @@ class RetryingWriter:
         done: Deferred[T] = Deferred()
 
         def retry(failure: Failure) -> None:
-            if failure.check(MissingUpload):
-                done.errback(failure)
-                return
             self._log.error("jobs can't be stored: {why}", why=failure.getErrorMessage())
             failed()
             if not self._stopped:

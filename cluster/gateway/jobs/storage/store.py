@@ -303,9 +303,9 @@ class JobStore:
         """See `uploads.touch`."""
         return uploads.touch(self._execute, tenant, hashes, self.engine.now(now))
 
-    def read_files(self, hashes: Sequence[str]) -> Sequence[bytes]:
+    def read_files(self, hashes: Sequence[str]) -> Sequence[bytes | None]:
         """See `uploads.read`."""
-        return uploads.read(self._execute, hashes)
+        return [uploads.read(self._execute, sha256) for sha256 in hashes]
 
     def purge_files(self, now: float) -> int:
         """See `uploads.purge_expired`."""

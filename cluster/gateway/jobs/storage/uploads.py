@@ -6,6 +6,7 @@ loses its least recently used file.
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from cluster.core.shared.quota import admits
@@ -25,20 +26,25 @@ _UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)
 """No pending job refers to the file."""
 
 
-class MissingUpload(StorageError):
-    """The file is not in the store, so a retry does not help."""
-
-
 def put(
     execute: Execute, tenant: str, sha256: str, data: bytes, now: float, *, bytes_max: int
 ) -> bool | None:
     """Store a file; return whether it is new, or None if it exceeds the tenant's quota.
 
+    A damaged copy is repaired.
+
     Of `bytes_max`, each tenant may have as many as it leaves free (`core.shared.quota`).
     """
-    if touch(execute, tenant, [sha256], now):
-        return False
     size = len(data) + OVERHEAD
+    known = execute(
+        "UPDATE files SET used = ?, size = ? WHERE sha256 = ? AND tenant = ? RETURNING id",
+        (now, size, sha256, tenant),
+    ).fetchone()
+    if known is not None:
+        if _load(execute, known[0]) != data:
+            execute("DELETE FROM contents WHERE file = ?", known)
+            execute("INSERT INTO contents VALUES (?, ?)", (known[0], data))
+        return False
     held = dict(execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
     total, mine = int(sum(held.values())), int(held.get(tenant, 0))
     while not admits(bytes_max, total, mine, size):
@@ -70,17 +76,33 @@ def touch(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> M
     return found
 
 
-def read(execute: Execute, hashes: Sequence[str]) -> list[bytes]:
-    """Return the bytes of files, whoever has uploaded them, or raise `MissingUpload`."""
-    found = []
-    for sha256 in hashes:
-        row = execute(
-            "SELECT data FROM contents JOIN files ON file = id WHERE sha256 = ? LIMIT 1", (sha256,)
-        ).fetchone()
-        if row is None:
-            raise MissingUpload(f"the uploaded file {sha256[:12]}… is not there any longer: send it again")
-        found.append(bytes(row[0]))
-    return found
+def read(execute: Execute, sha256: str) -> bytes | None:
+    """Return the bytes of a file, whoever has uploaded it; None if there is no intact copy.
+
+    Damaged copies are deleted, because clients upload only the files that the gateway lacks.
+    """
+    for (file,) in execute("SELECT id FROM files WHERE sha256 = ? ORDER BY id", (sha256,)).fetchall():
+        data = _load(execute, file)
+        if data is not None and hashlib.sha256(data).hexdigest() == sha256:
+            return data
+        execute("DELETE FROM files WHERE id = ?", (file,))
+    return None
+
+
+def require(found: Sequence[bytes | None]) -> list[bytes]:
+    """Return the files that were read; call it after the transaction, which must commit its deletions.
+
+    Raises:
+        StorageError: one is missing.
+    """
+    if None in found:
+        raise StorageError("it was deleted or damaged: upload it again")
+    return [data for data in found if data is not None]
+
+
+def _load(execute: Execute, file: int) -> bytes | None:
+    row = execute("SELECT data FROM contents WHERE file = ?", (file,)).fetchone()
+    return None if row is None else bytes(row[0])
 
 
 def measure(execute: Execute, tenant: str, bytes_max: int) -> tuple[int, int, int]:

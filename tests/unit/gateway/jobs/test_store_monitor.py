@@ -82,9 +82,9 @@ def test_failing_jobs_count_although_the_probes_succeed(monitor, clock):
 
 
 def test_a_missing_upload_is_no_failure_of_the_store(monitor):
-    errors = []
-    monitor.do(lambda database: database.read_files(["0" * 64])).addErrback(errors.append)
-    assert (len(errors), monitor.status().ok) == (1, True)
+    found = []
+    monitor.do(lambda database: database.read_files(["0" * 64])).addCallback(found.extend)
+    assert (found, monitor.status().ok) == ([None], True)
 
 
 def test_a_hung_store_is_reported_and_gets_one_probe_at_a_time(monitor, store, clock):

@@ -11,8 +11,9 @@ import pytest
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.jobs.storage import uploads
-from cluster.wire.jobs import DataFile, Upload
+from cluster.wire.jobs import DataFile, Outcome, Upload, Verdict
 from tests.support.fake_gateway import Gateway, header, returned
+from tests.support.jars import make_jar
 from tests.support.upload_requests import DATA, PROGRAM, put, send
 
 HASH = hashlib.sha256(DATA).hexdigest()
@@ -169,3 +170,40 @@ def test_only_an_input_may_have_several_parts(gateway):
     assert send(gateway, tests=[{"expected": parts}])["path"] == "$.tests[0].expected.sha256"
     assert send(gateway, stdin=parts) is None
     assert gateway.arrived().program.uploads == (Upload("stdin", HASH, size=len(DATA)),) * 2
+
+
+def damage_uploads(gateway: Gateway) -> None:
+    gateway.store.database.engine.execute("UPDATE contents SET data = ?", (b"damaged",))
+
+
+def test_a_damaged_file_is_never_returned_and_can_be_uploaded_again(gateway: Gateway) -> None:
+    path = f"/v1/files/{HASH}"
+    put(gateway)
+    damage_uploads(gateway)
+    assert (put(gateway), gateway.fetch("GET", path)[1]) == (200, DATA)
+    damage_uploads(gateway)
+    assert [gateway.fetch(method, path)[0].code for method in ("GET", "HEAD")] == [404, 404]
+    assert (put(gateway), gateway.fetch("GET", path)[1]) == (201, DATA)
+
+
+@pytest.mark.parametrize("field", ["jars", "checker"])
+def test_a_program_that_names_a_damaged_file_is_asked_to_upload_it(gateway: Gateway, field: str) -> None:
+    jar = make_jar({"A.class": "a"})
+    named = {"a.jar": {"sha256": hashlib.sha256(jar).hexdigest()}}
+    checker = {"source": "class C {}", "files": {"data.bin": named["a.jar"]}}
+    asked = {"jars": named} if field == "jars" else {"checker": checker, "tests": [{"expected": "x"}]}
+    put(gateway, jar)
+    damage_uploads(gateway)
+    assert f"PUT /v1/files/{named['a.jar']['sha256']}" in send(gateway, **asked)["detail"]
+    assert put(gateway, jar) == 201
+    assert send(gateway, **asked) is None
+
+
+def test_a_worker_is_sent_no_damaged_file(gateway: Gateway) -> None:
+    put(gateway)
+    damage_uploads(gateway)
+    body = json.dumps(PROGRAM | {"stdin": {"sha256": HASH}}).encode()
+    pending = gateway.send("POST", "/v1/run", data=body, headers={"Content-Type": "application/json"})
+    gateway.answer(Outcome(Verdict.INTERNAL_ERROR, missing=(HASH,)))
+    assert b"upload it again" in gateway.result(pending)[1]
+    assert gateway.fetch("HEAD", f"/v1/files/{HASH}")[0].code == 404

@@ -1,12 +1,14 @@
 """Backup and restore of the SQLite job store."""
 
 import os
+import re
 import sqlite3
 import stat
 import threading
 from contextlib import closing
 from pathlib import Path
 
+import attrs
 import pytest
 
 from cluster.config import GatewaySettings
@@ -15,7 +17,7 @@ from cluster.gateway.jobs.storage.backup import Contents, back_up, restore
 from cluster.gateway.jobs.storage.schema import FORMAT
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
-from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, job
+from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, ending, hash_of, job
 
 
 @pytest.fixture
@@ -68,7 +70,7 @@ def test_a_restore_after_a_crash_does_not_apply_the_old_log(store, tmp_path):
 def test_a_store_of_release_0_2_1_survives_whole(store, tmp_path):
     with closing(sqlite3.connect(tmp_path / "old")) as old:
         old.executescript((Path(__file__).parent / "jobs-0.2.1-sqlite.sql").read_text())
-    assert all(back_up(tmp_path / "old", tmp_path / "backup"))
+    assert back_up(tmp_path / "old", tmp_path / "backup") == Contents(2, 1, 1)
     assert restore(tmp_path / "backup", store)[1] is None
     check_release_0_2_1(JobStore(SqliteEngine(store, NO_EXPIRY)))
 
@@ -105,3 +107,83 @@ def test_an_unusable_backup_changes_nothing(store, tmp_path, damage):
         restore(backup, store)
     assert os.listdir(store.parent) == [store.name]
     assert claim(open_store(store)) == ["a"]
+
+
+MARKS = {"program": b"x" * 70, "result": b"x" * 90, "upload": b"uploaded bytes", "note": b"noted bytes"}
+
+
+def write_backup(store, backup, *, sealed=True):
+    """Back up a store in which each of `MARKS` is a value; release 0.3.0 wrote no seal."""
+    jobs = open_store(store)
+    add(jobs, attrs.evolve(job("ended"), note=MARKS["note"]), job("pending", size=70), job("other"))
+    assert claim(jobs, 1) == ["ended"]
+    with jobs.transaction():
+        jobs.end("ended", ending(90), 10**10)
+        jobs.put_file("ann", hash_of(MARKS["upload"]), MARKS["upload"], 0.0)
+    jobs.engine.close()
+    assert back_up(store, backup) == Contents(2, 1, 1)
+    if not sealed:
+        with closing(sqlite3.connect(backup)) as database:
+            database.execute("DROP TABLE backup_seal")
+
+
+def change_byte(path, part):
+    data = path.read_bytes()
+    (found,) = re.finditer(b"(?<!x)" + MARKS[part] + b"(?!x)", data)
+    path.write_bytes(data[: found.start()] + b"?" + data[found.start() + 1 :])
+
+
+@pytest.mark.parametrize("sealed", [True, False])
+@pytest.mark.parametrize(
+    ("part", "message", "rest"),
+    [
+        ("program", "1 damaged job .*pending", (1, 1, 1)),
+        ("result", "1 damaged job .*ended", (2, 0, 1)),
+        ("upload", "1 damaged upload", (2, 1, 0)),
+    ],
+)
+def test_a_backup_with_a_damaged_record_is_restored_only_without_it(
+    store, tmp_path, sealed, part, message, rest
+):
+    backup = tmp_path / "backup"
+    write_backup(store, backup, sealed=sealed)
+    change_byte(backup, part)
+    before = os.listdir(store.parent), store.read_bytes()
+    with pytest.raises(StorageError, match=f"{message}.*--skip-damaged"):
+        restore(backup, store)
+    assert (os.listdir(store.parent), store.read_bytes()) == before
+    contents, _kept = restore(backup, store, skip_damaged=True)
+    assert (contents[:3], bool(re.match(message, contents.damage))) == (rest, True)
+    open_store(store).validate()
+    assert back_up(store, backup) == Contents(*rest)
+
+
+def test_the_seal_detects_damage_to_data_without_a_checksum(store, tmp_path):
+    write_backup(store, tmp_path / "backup")
+    change_byte(tmp_path / "backup", "note")
+    with pytest.raises(StorageError, match="checksum is wrong"):
+        restore(tmp_path / "backup", store, skip_damaged=True)
+
+
+def test_a_seal_that_an_earlier_release_carried_along_is_ignored(store, tmp_path):
+    write_backup(store, tmp_path / "backup")
+    jobs = open_store(tmp_path / "backup")
+    add(jobs, job("later"))
+    jobs.engine.close()
+    assert restore(tmp_path / "backup", store)[0] == Contents(3, 1, 1)
+
+
+def test_a_store_with_a_damaged_record_is_backed_up_and_reported(store, tmp_path):
+    write_backup(store, tmp_path / "backup")
+    change_byte(store, "upload")
+    assert hash_of(MARKS["upload"]) in back_up(store, tmp_path / "backup").damage
+
+
+def test_a_backup_of_format_1_is_verified_and_restored(store, tmp_path):
+    with closing(sqlite3.connect(tmp_path / "old", isolation_level=None)) as old:
+        old.executescript((Path(__file__).parent / "jobs-format-1.sql").read_text())
+        contents, _kept = restore(tmp_path / "old", store)
+        assert (contents.ended > 0, contents.damage) == (True, "")
+        old.execute("UPDATE endings SET data = substr(data, 2)")
+    with pytest.raises(StorageError, match="damaged job"):
+        restore(tmp_path / "old", store)

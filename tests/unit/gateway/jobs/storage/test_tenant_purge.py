@@ -20,7 +20,7 @@ from cluster.gateway.jobs.storage.store import JobStore
 from cluster.net.clock import monotonic_seconds, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from tests.support import fake_gateway as fakes
-from tests.support.job_store import add, claim, ending, job
+from tests.support.job_store import add, claim, ending, hash_of, job
 from tests.support.postgres import needed, running
 
 
@@ -72,7 +72,7 @@ def test_all_data_of_one_tenant_is_deleted_and_the_gateway_goes_on(store, purge,
         for tenant in ("ann", "bob"):
             store.end(f"{tenant}0", ending(), now)
             store.delete(f"{tenant}1", now)
-            store.put_file(tenant, "0" * 64, b"shared", now)
+            store.put_file(tenant, hash_of(b"shared"), b"shared", now)
         store.put_file("ann", "1" * 64, b"secret of ann", now)
 
     ran = purge("ann", "--yes", settings=store.engine.settings)
@@ -84,8 +84,8 @@ def test_all_data_of_one_tenant_is_deleted_and_the_gateway_goes_on(store, purge,
         assert not store.end("ann2", ending(), now)
         assert store.end("bob2", ending(), now)
         assert {call.job for call in store.claim_callbacks(9, now + 1, 1).due} == {"bob0", "bob2"}
-        assert store.file_sizes("ann", ["0" * 64, "1" * 64], now) == {}
-        assert store.read_files(["0" * 64]) == [b"shared"]
+        assert store.file_sizes("ann", [hash_of(b"shared"), "1" * 64], now) == {}
+        assert store.read_files([hash_of(b"shared")]) == [b"shared"]
     assert attrs.astuple(store.totals())[:2] == (3, 3)
     store.validate()
     assert not any(b"secret of ann" in file.read_bytes() for file in tmp_path.iterdir())
