@@ -115,7 +115,7 @@ _TEST_ALIASES = {
 
 _MISPLACED_FIELDS = {
     "idempotencykey": "of a single program it is the header `Idempotency-Key`",
-    "callback": "only `/v1/jobs` tells the end of a job",
+    **dict.fromkeys(("callback", "callbackmethod"), "only `/v1/jobs` tells the end of a job"),
 }
 """Fields of other requests, named as above."""
 

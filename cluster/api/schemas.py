@@ -370,9 +370,11 @@ class JobAsked(RunRequest, frozen=True):
 
     Attributes:
         callback: URL to which the gateway sends the job when it has ended.
+        callback_method: HTTP method of that request.
     """
 
     callback: Annotated[str, Meta(max_length=URL_MAX)] = ""
+    callback_method: Literal["PUT", "POST"] = "PUT"
 
 
 class BatchedJob(JobAsked, frozen=True):
@@ -610,7 +612,7 @@ class JobDocument(msgspec.Struct, frozen=True, kw_only=True):
         age_s: time since the gateway accepted the job.
         expires_s: time until an ended job is deleted, at the latest.
         label: label of the job, if it has one.
-        callback: whether the callback was sent, if the job has one; `failed` after the last attempt.
+        callback: whether the callback was sent, if the job has one; `failed` after the last attempt or a 410.
     """
 
     job: str

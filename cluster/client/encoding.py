@@ -89,6 +89,7 @@ class ProgramParts(TypedDict, total=False):
         jars: paths of jars in class path order; each is uploaded once.
         java: the JDK, such as `21`, or a `JavaAsked`.
         callback: the URL that is notified when the job ends; only for `submit` and `submit_all`.
+        callback_method: the HTTP method of that notification; by default `PUT`.
     """
 
     files: Mapping[str, str | bytes | DataAsked]
@@ -110,6 +111,7 @@ class ProgramParts(TypedDict, total=False):
     tenant: str
     label: str
     callback: str
+    callback_method: Literal["PUT", "POST"]
     java: int | str | JavaAsked
     release: int | str
     preview: bool

@@ -20,6 +20,7 @@ from cluster.core.effects import Answer, Level, ShowProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import Callbacks
+from cluster.gateway.callbacks.http_client import CallbackResponse
 from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.dependencies import NodeDependencies
@@ -147,8 +148,9 @@ class Gateway:
         self.observer = FakeObserver()
         self.clock = Clock()
         self.settings = settings or GatewaySettings(source_bytes=1000)
-        self.puts: list[tuple[str, bytes, Mapping[str, str], Deferred[int]]] = []
-        self.callbacks = Callbacks(self.clock, self.settings.compat, b"0123456789abcdef", self._put)
+        self.puts: list[tuple[str, bytes, Mapping[str, str], Deferred[Any]]] = []
+        self.callback_methods: list[str] = []
+        self.callbacks = Callbacks(self.clock, self.settings.compat, b"0123456789abcdef", self.send_callback)
         self._ids = count(1)
         self.requests = CoreBridge(self.events.append, self._new_id)
         self.access = Access((), lambda: 0.0, anonymous=True)
@@ -188,10 +190,12 @@ class Gateway:
         is_stored = self.store.database._row("id", JOB) is not None
         return f"{next(self._ids):032x}" if is_stored else JOB
 
-    def _put(self, url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[int]:
-        answer: Deferred[int] = Deferred()
+    def send_callback(self, method: str, url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[Any]:
+        """Record a callback; the test fires its Deferred with a response, or only a status."""
+        answer: Deferred[Any] = Deferred()
         self.puts.append((url, body, headers, answer))
-        return answer
+        self.callback_methods.append(method)
+        return answer.addCallback(lambda given: CallbackResponse(given) if isinstance(given, int) else given)
 
     def send(self, method: str, path: str, **kwargs: Any) -> Deferred[Any]:
         """Begin a request."""

@@ -1,4 +1,4 @@
-"""Callbacks: signed PUT requests, sent in the background so that no client waits for them.
+"""Callbacks: signed HTTP requests, sent in the background so that no client waits for them.
 
 They are sent a few at a time and tried a few times, also after a restart of the gateway. One that still fails
 is given up and counted, as its client can still ask for the result.
@@ -24,7 +24,8 @@ from cluster.config import CompatSettings
 from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
-from cluster.gateway.callbacks.http_client import Put, guarded_put
+from cluster.gateway.callbacks.backoff import choose_delay
+from cluster.gateway.callbacks.http_client import CallbackResponse, Send, make_sender
 from cluster.gateway.callbacks.signatures import Signer
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.callbacks import CallbackAttempt, DueCallbacks
@@ -33,9 +34,6 @@ from cluster.gateway.jobs.stored_job import StoredJob
 
 KEY_BYTES_MIN = 16
 CONCURRENCY_MAX = 16
-PAUSE_S = 1.0
-"""Before the second try; four times as long before each further one, which is a day for ten tries."""
-PAUSE_FACTOR = 4
 EVERY_S = 60.0
 """How often the database is asked, for callbacks of another gateway that died."""
 SPARE_S = 10.0
@@ -60,18 +58,18 @@ class Callbacks:
     """Delivers the callbacks of ended jobs; the pending ones are in the database.
 
     Attributes:
-        sent, failed, dropped: delivered; given up after the last try; dropped, as the job was deleted.
+        sent, failed, dropped: delivered; given up after the last try or a 410; dropped with their jobs.
         describe: for each interface its `Describe`; the last one that returns something counts.
     """
 
     _log = Logger()
 
-    def __init__(self, clock: IReactorTime, settings: CompatSettings, key: bytes, put: Put) -> None:
-        """Sign with `key`, deliver by `put`; nothing is sent before `serve`."""
+    def __init__(self, clock: IReactorTime, settings: CompatSettings, key: bytes, send: Send) -> None:
+        """Sign with `key`, deliver by `send`; nothing is sent before `serve`."""
         self._clock = clock
         self._settings = settings
         self.signer = Signer(key)
-        self._put = put
+        self._send_request = send
         self._jobs: Jobs | None = None
         self._running: dict[str, Deferred[None]] = {}
         self._large = DeferredLock()
@@ -171,27 +169,31 @@ class Callbacks:
             return  # it is due again soon
         if call.size > LARGE:
             async with self._large:
-                why = await self._deliver(jobs, call)
+                result = await self._deliver(jobs, call)
         else:
-            why = await self._deliver(jobs, call)
-        if why is None:
+            result = await self._deliver(jobs, call)
+        if result is None:
             self.dropped += 1
             return
-        state, again_s = CallbackState.DELIVERED, None
-        if why and call.attempt < self._settings.callback_tries:
-            state, again_s = CallbackState.PENDING, PAUSE_S * PAUSE_FACTOR ** (call.attempt - 1)
-        elif why:
+        response = result if isinstance(result, CallbackResponse) else None
+        now, again_s = jobs.now(), None
+        if response is not None and response.status in _OK:
+            state = CallbackState.DELIVERED
+            self.sent += 1
+        elif call.attempt < self._settings.callback_tries and (
+            again_s := choose_delay(call.attempt, response, now)
+        ):
+            state = CallbackState.PENDING
+        else:
             state = CallbackState.FAILED
             self.failed += 1
+            why = result if isinstance(result, str) else f"status {result.status}"
             text = "the callback of job {job:.8} was not delivered" + PRIVATE + "to {host}: {why}"
             self._log.warn(text, job=call.job, host=_host(call), why=why[:200])
-        else:
-            self.sent += 1
-        now = jobs.now()
         await jobs.store.do(lambda database: database.record_callback(call.job, state, now, again_s))
 
-    async def _deliver(self, jobs: Jobs, call: CallbackAttempt) -> str | None:
-        """Return why a callback failed; empty if it did not, None if its job is gone."""
+    async def _deliver(self, jobs: Jobs, call: CallbackAttempt) -> CallbackResponse | str | None:
+        """Return the receiver's response, or why there is none; None if the job is gone."""
         if why := self.refusal(call.url):  # the operator may have changed the list since
             return why
         if (job := await jobs.get(call.job)) is None:
@@ -202,15 +204,15 @@ class Callbacks:
         signatures = self.signer.sign(job.tenant, message_id, jobs.now(), body)
         headers = {"Content-Type": "application/json", **signatures}
         try:
-            response = self._put(call.url, body, headers)
-            status = await response.addTimeout(self._settings.callback_timeout_s, self._clock)
+            pending = self._send_request(call.method, call.url, body, headers)
+            response = await pending.addTimeout(self._settings.callback_timeout_s, self._clock)
         except CancelledError:
             raise  # shutting down
         except Exception as error:  # whatever the remote server did: try again, or give up
             self._miss(_host(call))
             return f"{type(error).__name__}: {error}"
         self._away.pop(_host(call), None)
-        return "" if status in _OK else f"status {status}"
+        return response
 
     def _miss(self, host: str) -> None:
         """Send nothing to a host for a while."""
@@ -241,7 +243,7 @@ def callbacks_of(
         ConfigError: the key is not there, too short, or others can read it.
     """
     if not settings.callback_allow:
-        return Callbacks(reactor, settings, b"", _no_put)
+        return Callbacks(reactor, settings, b"", _send_nothing)
     path = Path(settings.callback_key_file)
     try:
         key = read_secret(path, "key of the callbacks", f"`openssl rand -hex 32 > {path}` makes one").strip()
@@ -251,9 +253,9 @@ def callbacks_of(
         raise ConfigError(
             f"$.gateway.compat.callback_key_file: {path} has {len(key)} bytes: write {KEY_BYTES_MIN} or more"
         )
-    return Callbacks(reactor, settings, key, guarded_put(reactor, settings.callback_allow))
+    return Callbacks(reactor, settings, key, make_sender(reactor, settings.callback_allow))
 
 
-def _no_put(_url: str, _body: bytes, _headers: Mapping[str, str]) -> Deferred[int]:
-    """Stand in for a `Put` at a gateway that allows no hosts: nothing is ever sent."""
-    return succeed(0)
+def _send_nothing(*_request: object) -> Deferred[CallbackResponse]:
+    """Stand in for a `Send` at a gateway that allows no hosts: nothing is ever sent."""
+    return succeed(CallbackResponse(0))

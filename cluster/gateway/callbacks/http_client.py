@@ -34,32 +34,41 @@ from zope.interface import directlyProvides, implementer
 
 from cluster.gateway.callbacks.allowed_urls import LISTS, Policy
 
-Put = Callable[[str, bytes, Mapping[str, str]], Deferred[int]]
-"""Puts a body to a URL and gives the status."""
+
+@attrs.frozen
+class CallbackResponse:
+    """A receiver's status, and the text of its `Retry-After` header."""
+
+    status: int
+    retry_after: str = ""
 
 
-def guarded_put(reactor: Any, allowed: Sequence[str]) -> Put:
-    """Make a `Put` that connects only to addresses that the `Policy` of `allowed` admits."""
+Send = Callable[[str, str, bytes, Mapping[str, str]], Deferred[CallbackResponse]]
+"""Sends a request, given its method, URL, body and headers."""
+
+
+def make_sender(reactor: Any, allowed: Sequence[str]) -> Send:
+    """Make a `Send` that connects only to addresses that the `Policy` of `allowed` admits."""
     agent = Agent.usingEndpointFactory(reactor, _Endpoints(reactor, Policy(allowed)))
     steps = Cooperator(scheduler=lambda step: reactor.callLater(0.0, step))
 
-    def put(url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[int]:
+    def send(method: str, url: str, body: bytes, headers: Mapping[str, str]) -> Deferred[CallbackResponse]:
         sent = Headers({name: [value] for name, value in headers.items()})
         response = maybeDeferred(
-            agent.request, b"PUT", url.encode(), sent, FileBodyProducer(BytesIO(body), steps)
+            agent.request, method.encode(), url.encode(), sent, FileBodyProducer(BytesIO(body), steps)
         )
-        return response.addCallback(_status)
+        return response.addCallback(_read_head)
 
-    return put
+    return send
 
 
-def _status(response: IResponse) -> int:
-    """Return the status; the connection is closed without reading the body, which nothing needs."""
+def _read_head(response: IResponse) -> CallbackResponse:
+    """Close the connection without reading the body, which nothing needs."""
     nobody = Protocol()
     response.deliverBody(nobody)
     cast(Any, nobody.transport).loseConnection()
-    status: int = response.code
-    return status
+    retry_after = response.headers.getRawHeaders(b"Retry-After") or [b""]
+    return CallbackResponse(response.code, retry_after[0].decode("latin-1"))
 
 
 @implementer(IAgentEndpointFactory)

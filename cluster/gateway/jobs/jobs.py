@@ -87,7 +87,7 @@ class JobRequest:
         key: the client's `Idempotency-Key`, or empty.
         note: data to keep with the job.
         label: the client's own name for this job and others, or empty.
-        callback: the URL to notify when the job ends, or empty.
+        callback: the URL to notify when the job ends, or empty; callback_method: the HTTP method.
         as_earlier: turns the program into the one that release 0.2 made of the same request.
     """
 
@@ -98,6 +98,7 @@ class JobRequest:
     note: bytes = b""
     label: str = ""
     callback: str = ""
+    callback_method: str = "PUT"
     as_earlier: Callable[[Program], Program] = attrs.field(default=lambda program: program, eq=False)
 
 
@@ -270,6 +271,7 @@ class Jobs:
             request.note,
             request.label,
             request.callback,
+            request.callback_method,
             cache(lambda: digest_of(request.as_earlier(program))),
         )
 

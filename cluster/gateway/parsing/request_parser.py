@@ -85,11 +85,18 @@ class RequestParser:
         return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
 
     def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> ParsedRequest:
+        if asked.callback_method != "PUT" and not asked.callback:
+            text = "$.callback_method: there is no `callback`: add its URL, or leave this out"
+            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$.callback_method")
         if asked.callback and (why := self._refusal(asked.callback)):
             if not self._settings.compat.callback_allow:
                 why = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
             raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"$.callback: {why}", path="$.callback")
-        return attrs.evolve(self._sent(request, caller, asked, key), callback=asked.callback)
+        return attrs.evolve(
+            self._sent(request, caller, asked, key),
+            callback=asked.callback,
+            callback_method=asked.callback_method,
+        )
 
     def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> ParsedRequest:
         program = program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)

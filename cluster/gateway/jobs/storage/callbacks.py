@@ -20,6 +20,7 @@ class CallbackAttempt:
 
     job: str
     url: str
+    method: str
     attempt: int
     size: int
 
@@ -32,9 +33,12 @@ class DueCallbacks:
     next_s: float | None
 
 
-def add(execute: Execute, seq: int, url: str) -> None:
+def add(execute: Execute, seq: int, url: str, method: str) -> None:
     """Add the callback of a new job."""
-    execute("INSERT INTO calls (job, url, state) VALUES (?, ?, ?)", (seq, url, CallbackState.PENDING.value))
+    execute(
+        "INSERT INTO calls (job, url, method, state) VALUES (?, ?, ?, ?)",
+        (seq, url, method, CallbackState.PENDING.value),
+    )
 
 
 def read_state(execute: Execute, seq: int) -> CallbackState | None:
@@ -46,7 +50,7 @@ def read_state(execute: Execute, seq: int) -> CallbackState | None:
 def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallbacks:
     """Return up to `number` callbacks that are due; they are due again in `hold_s`."""
     rows = execute(
-        "SELECT seq, id, url, tries, size FROM calls JOIN jobs ON seq = job"
+        "SELECT seq, id, url, method, tries, size FROM calls JOIN jobs ON seq = job"
         " WHERE due <= ? ORDER BY due LIMIT ?",
         (now, number),
     ).fetchall()
@@ -55,7 +59,8 @@ def claim(execute: Execute, number: int, now: float, hold_s: float) -> DueCallba
     later = execute("SELECT min(due) FROM calls WHERE due IS NOT NULL", ()).fetchone()[0]
     next_s = None if later is None else max(0.0, later - now)
     return DueCallbacks(
-        [CallbackAttempt(job, url, made + 1, size) for _seq, job, url, made, size in rows], next_s
+        [CallbackAttempt(job, url, method, made + 1, size) for _seq, job, url, method, made, size in rows],
+        next_s,
     )
 
 

@@ -20,7 +20,7 @@ from cluster.errors import StorageError
 from cluster.gateway.jobs.storage.postgres_connection import PostgresConnection
 from cluster.gateway.jobs.storage.postgres_schema import FORMAT, MIGRATIONS, OLDEST
 from cluster.gateway.jobs.storage.records import Ownership
-from cluster.gateway.jobs.storage.schema import INDEXES
+from cluster.gateway.jobs.storage.schema import COLUMNS, INDEXES
 from cluster.gateway.jobs.storage.usage import Usage
 from cluster.wire.features import JUDGING, SUPPORT_FILES, UNIT_TESTS, UPLOADS
 
@@ -33,6 +33,7 @@ _STATE = (
     "SELECT version, clock, extract(epoch FROM clock_timestamp())::double precision"
     " FROM javacluster, progress"
 )
+_COLUMN = "SELECT 1 FROM pg_attribute WHERE attrelid = to_regclass(?) AND attname = ?"
 _TALLIES = (
     "SELECT kind, name, number, size FROM tallies WHERE version > {after}"
     " UNION ALL SELECT 'kind', name, number, 0 FROM later_kinds WHERE version > {after}"
@@ -180,6 +181,9 @@ class PostgresEngine:
         for statements in MIGRATIONS[found:]:
             for statement in statements:
                 self.execute(statement)
+        for (table, name), definition in COLUMNS.items():
+            if not self.execute(_COLUMN, (table, name)).fetchall():
+                self.execute(f"ALTER TABLE {table} ADD COLUMN {name} {definition}")
         for name, definition in INDEXES.items():
             ((index,),) = self.execute("SELECT to_regclass(?)", (name,))
             if index is None:  # IF NOT EXISTS would lock the table at each connection

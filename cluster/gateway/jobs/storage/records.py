@@ -67,7 +67,7 @@ class NewJob:
         created: Unix time.
         note: data that another interface keeps with the job.
         label: the client's own name for this job and others, or empty.
-        callback: the URL to notify when the job ends, or empty.
+        callback: the URL to notify when the job ends, or empty; callback_method: the HTTP method.
         earlier_digest: returns the digest that release 0.2 stored for the same request.
     """
 
@@ -81,6 +81,7 @@ class NewJob:
     note: bytes = b""
     label: str = ""
     callback: str = ""
+    callback_method: str = "PUT"
     earlier_digest: Callable[[], str] | None = attrs.field(default=None, eq=False)
 
     def is_retry_of(self, digest: str) -> bool:

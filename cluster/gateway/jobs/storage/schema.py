@@ -88,5 +88,8 @@ INDEXES = {
 }
 """Indexes that need no new format, so that the previous release still opens the store after a rollback."""
 
+COLUMNS = {("calls", "method"): "TEXT NOT NULL DEFAULT 'PUT'"}
+"""Columns that need no new format either: earlier releases name the columns that they use in these tables."""
+
 APPLICATION = 0x6A636C6A
 """SQLite's `application_id`, which identifies the file type: `jclj`."""

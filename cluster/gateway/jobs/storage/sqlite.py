@@ -10,7 +10,7 @@ from pathlib import Path
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.jobs.storage.schema import APPLICATION, FORMAT, INDEXES, MIGRATIONS
+from cluster.gateway.jobs.storage.schema import APPLICATION, COLUMNS, FORMAT, INDEXES, MIGRATIONS
 from cluster.gateway.jobs.storage.usage import Usage
 
 FILE = "jobs.sqlite"
@@ -96,6 +96,11 @@ class SqliteEngine:
                     self.execute(statement)
                 self.execute(f"PRAGMA user_version = {number}")
                 self.execute(f"PRAGMA application_id = {APPLICATION}")
+        for (table, name), definition in COLUMNS.items():
+            if not self.execute(
+                "SELECT 1 FROM pragma_table_info(?) WHERE name = ?", (table, name)
+            ).fetchall():
+                self.execute(f"ALTER TABLE {table} ADD COLUMN {name} {definition}")
         for name, definition in INDEXES.items():
             self.execute(f"CREATE INDEX IF NOT EXISTS {name} ON {definition}")
 

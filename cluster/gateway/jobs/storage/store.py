@@ -132,7 +132,7 @@ class JobStore:
         if job.note:
             self._execute("INSERT INTO notes VALUES (?, ?)", (seq, job.note))
         if job.callback:
-            callbacks.add(self._execute, seq, job.callback)
+            callbacks.add(self._execute, seq, job.callback, job.callback_method)
         self._update_usage(job.tenant, 1, size, job.needs)
         record = JobRecord(
             *(job.id, job.tenant, job.digest, job.created, size, job.note),

@@ -23,13 +23,15 @@ from twisted.internet.testing import MemoryReactorClock, StringTransport
 from twisted.python.failure import Failure
 from zope.interface import implementer
 
+from cluster.client.encoding import encode_batch, encode_request
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.gateway import ANYBODY
 from cluster.config.tokens import Token, digest_of
 from cluster.errors import ConfigError
 from cluster.gateway.callbacks.allowed_urls import NOT_ALLOWED, NOT_LISTED, Policy
+from cluster.gateway.callbacks.backoff import RETRY_AFTER_MAX_S, choose_delay
 from cluster.gateway.callbacks.delivery import CONCURRENCY_MAX, SPARE_S, Callbacks, callbacks_of
-from cluster.gateway.callbacks.http_client import _ResolvingEndpoint, guarded_put
+from cluster.gateway.callbacks.http_client import CallbackResponse, _ResolvingEndpoint, make_sender
 from cluster.gateway.callbacks.signatures import SIGNATURE
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
@@ -177,7 +179,7 @@ def test_a_response_is_its_status_and_its_body_is_not_waited_for(answer: bytes, 
     reactor = MemoryReactorClock()
     reactor.nameResolver = _Names(["10.1.0.5"])
     headers = {"Content-Type": "application/json"}
-    told = guarded_put(reactor, ALLOWED)("http://grader.example.org/done?x=1", b"{}", headers)
+    told = make_sender(reactor, ALLOWED)("PUT", "http://grader.example.org/done?x=1", b"{}", headers)
     ((_host, _port, factory, *_rest),) = reactor.tcpClients
     connection = StringTransport()
     protocol: Any = factory.buildProtocol(IPv4Address("TCP", "10.1.0.5", 80))
@@ -187,7 +189,7 @@ def test_a_response_is_its_status_and_its_body_is_not_waited_for(answer: bytes, 
     assert sent.startswith(b"PUT /done?x=1 HTTP/1.1\r\n")
     assert sent.endswith(b"\r\n\r\n{}")
     protocol.dataReceived(answer)
-    assert success_result_of(told) == status
+    assert success_result_of(told).status == status
     assert connection.disconnecting
     assert len(reactor.tcpClients) == 1
     assert reactor.getDelayedCalls() == []
@@ -267,7 +269,7 @@ def test_a_callback_that_was_under_way_when_its_gateway_died_is_tried_again(gate
     finish(gateway)
     gateway.callbacks.stop()
     gateway.puts.clear()
-    again = Callbacks(gateway.clock, gateway.settings.compat, b"0123456789abcdef", gateway._put)
+    again = Callbacks(gateway.clock, gateway.settings.compat, b"0123456789abcdef", gateway.send_callback)
     again.describe.extend(gateway.callbacks.describe)
     again.serve(gateway.jobs)
     gateway.clock.advance(gateway.settings.compat.callback_timeout_s + SPARE_S)
@@ -279,7 +281,7 @@ def test_a_host_that_left_the_list_is_called_no_longer(gateway: Gateway) -> None
     finish(gateway)
     gateway.puts.pop()[-1].callback(500)
     gateway.callbacks.stop()
-    again = Callbacks(gateway.clock, CompatSettings(callback_tries=2), b"", gateway._put)
+    again = Callbacks(gateway.clock, CompatSettings(callback_tries=2), b"", gateway.send_callback)
     again.serve(gateway.jobs)
     gateway.clock.advance(1)
     assert (state(gateway), gateway.puts) == ("failed", [])
@@ -367,22 +369,22 @@ def receive(reactor: MemoryReactorClock, response: bytes) -> bytes:
 def test_no_cookie_is_sent_back() -> None:
     reactor = MemoryReactorClock()
     reactor.nameResolver = _Names(["10.1.0.5"])
-    put = guarded_put(reactor, ALLOWED)
+    send = make_sender(reactor, ALLOWED)
     for _tenant in range(2):
-        status = put(URL, b"{}", {})
+        status = send("PUT", URL, b"{}", {})
         sent = receive(reactor, b"HTTP/1.1 200 OK\r\nSet-Cookie: session=ann\r\nContent-Length: 0\r\n\r\n")
-        assert (success_result_of(status), b"cookie" in sent.lower()) == (200, False)
+        assert (success_result_of(status).status, b"cookie" in sent.lower()) == (200, False)
 
 
 def test_each_admitted_address_is_tried() -> None:
     """The first refuses, the second is not admitted, the third never responds."""
     reactor = MemoryReactorClock()
     reactor.nameResolver = _Names(["10.1.0.1", "127.0.0.1", "10.1.0.3", "10.1.0.4"])
-    status = guarded_put(reactor, ALLOWED)(URL, b"{}", {})
+    status = make_sender(reactor, ALLOWED)("PUT", URL, b"{}", {})
     reactor.tcpClients[0][2].clientConnectionFailed(None, Failure(ConnectError()))
     reactor.pump([0.3] * 3)
     receive(reactor, b"HTTP/1.1 204 No Content\r\n\r\n")
-    assert success_result_of(status) == 204
+    assert success_result_of(status).status == 204
     assert [host for host, *_rest in reactor.tcpClients] == ["10.1.0.1", "10.1.0.3", "10.1.0.4"]
 
 
@@ -427,3 +429,75 @@ def test_without_a_token_the_gateways_key_signs(gateway: Gateway) -> None:
     _url, body, headers, _status = gateway.puts.pop()
     key = "whsec_" + base64.b64encode(b"0123456789abcdef").decode()
     assert Webhook(key).verify(body, headers)["job"] == JOB
+
+
+JSON = {"Content-Type": "application/json"}
+
+
+def test_the_http_client_sends_the_method_and_returns_retry_after() -> None:
+    reactor = MemoryReactorClock()
+    reactor.nameResolver = _Names(["10.1.0.5"])
+    response = make_sender(reactor, ALLOWED)("POST", URL, b"{}", {})
+    sent = receive(reactor, b"HTTP/1.1 429 Slow\r\nretry-after: 120\r\nContent-Length: 0\r\n\r\n")
+    assert sent.startswith(b"POST /done HTTP/1.1\r\n")
+    assert success_result_of(response) == CallbackResponse(429, "120")
+
+
+@pytest.mark.parametrize("in_batch", [False, True])
+@pytest.mark.parametrize(("fields", "method"), [({}, "PUT"), ({"callback_method": "POST"}, "POST")])
+def test_a_job_keeps_its_method_across_a_restart(gateway: Gateway, fields, method, in_batch) -> None:
+    parts = {"callback": URL, **fields}
+    body = (
+        encode_batch([{"source": "class A {}", **parts}]) if in_batch else encode_request("class A {}", parts)
+    )
+    pending = gateway.send("POST", "/v1/jobs", data=body, headers=JSON)
+    gateway.clock.pump([0.0] * 5)
+    gateway.result(pending)
+    gateway.answer(returned(b"x"))
+    gateway.callbacks.stop()
+    again = Callbacks(gateway.clock, gateway.settings.compat, b"0123456789abcdef", gateway.send_callback)
+    again.serve(gateway.jobs)
+    gateway.clock.advance(gateway.settings.compat.callback_timeout_s + SPARE_S)
+    assert gateway.callback_methods == [method] * 2
+
+
+@pytest.mark.parametrize("fields", [{"callback": URL, "callback_method": "GET"}, {"callback_method": "POST"}])
+def test_an_unusable_callback_method_is_refused(gateway: Gateway, fields) -> None:
+    body = msgspec.json.encode({"source": "class A {}", **fields})
+    response, text = gateway.fetch("POST", "/v1/jobs", data=body, headers=JSON)
+    assert (response.code, json.loads(text)["path"]) == (422, "$.callback_method")
+
+
+def test_410_ends_the_attempts(gateway: Gateway) -> None:
+    finish(gateway)
+    gateway.puts.pop()[-1].callback(410)
+    assert (state(gateway), gateway.callbacks.failed) == ("failed", 1)
+    gateway.clock.advance(100)
+    assert gateway.puts == []
+
+
+@pytest.mark.parametrize("retry_after", ["120", "Tue, 14 Nov 2023 22:15:20 GMT"])
+def test_the_next_attempt_waits_for_retry_after(gateway: Gateway, retry_after: str) -> None:
+    finish(gateway)
+    gateway.puts.pop()[-1].callback(CallbackResponse(503, retry_after))
+    gateway.clock.pump([1] * 119)
+    assert gateway.puts == []
+    gateway.clock.advance(1)
+    assert len(gateway.puts) == 1
+
+
+@pytest.mark.parametrize(
+    ("retry_after", "delay_s"),
+    [
+        ("30", 30),
+        ("Thu, 01 Jan 1970 00:02:10 GMT", 30),
+        ("Thursday, 01-Jan-70 00:02:10 GMT", 30),
+        ("Thu Jan  1 00:02:10 1970", 30),
+        pytest.param("9" * 5000, RETRY_AFTER_MAX_S, id="huge"),
+        ("Fri, 31 Dec 9999 23:59:59 GMT", RETRY_AFTER_MAX_S),
+        *((text, 4) for text in ("", "0", "-30", "nan", "\xb2", "soon", "Thu, 01 Jan 1970 00:00:00 GMT")),
+        (f"Thu, 01 Jan {'9' * 30} 00:00:00 GMT", 4),
+    ],
+)
+def test_retry_after_is_bounded_and_never_shortens_the_backoff(retry_after: str, delay_s: float) -> None:
+    assert choose_delay(2, CallbackResponse(429, retry_after), 100.0) == delay_s

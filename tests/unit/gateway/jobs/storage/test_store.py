@@ -104,6 +104,19 @@ def test_only_uploads_that_no_job_needs_are_deleted(jobs: JobStore) -> None:
         assert jobs.measure_files("ann") == (2, 2 * 4100, SETTINGS.uploads_bytes // 2)
 
 
+def test_a_callback_keeps_its_method_and_one_of_an_earlier_release_uses_put(jobs: JobStore) -> None:
+    add(jobs, attrs.evolve(job("new"), callback="http://localhost/", callback_method="POST"), job("old"))
+    claim(jobs)
+    with jobs.transaction():
+        jobs.engine.execute(
+            "INSERT INTO calls (job, url, state)"
+            " SELECT seq, 'http://localhost/', 'pending' FROM jobs WHERE id = 'old'"
+        )
+        assert all(jobs.end(name, ending(), 0.0) for name in ("new", "old"))
+        due = jobs.claim_callbacks(9, 0.0, 1.0).due
+    assert {call.job: call.method for call in due} == {"new": "POST", "old": "PUT"}
+
+
 def test_a_new_upload_repairs_a_damaged_one(jobs: JobStore) -> None:
     name = hash_of(b"data")
     with jobs.transaction():
