@@ -12,7 +12,7 @@ clusterDomain: cluster.local
 # Sections of node.yml (docs/reference/configuration.md) for all nodes. The `settings` of a role override them.
 settings:
   java: {default: 17}  # the image's JDK
-  work: {slots: 2, drain_s: 20}  # each slot needs about 1 GiB of `resources`
+  work: {slots: 2, drain_s: 20}  # with more slots or higher limits, raise the memory in `resources`
 
 sandbox:
   # The path of containers/seccomp.json below each kubelet's seccomp directory. Empty: `Unconfined`.
@@ -24,8 +24,8 @@ peers:
   replicas: 3  # can't be changed after the installation
   storage: {size: 1Gi, className: ""}
   resources:
-    requests: {cpu: "1", memory: 2Gi}
-    limits: {memory: 2Gi}
+    requests: {cpu: "1", memory: 2Gi}  # two slots at the default `limits`
+    limits: {memory: 9Gi}  # two slots at `limits_max`; exceeding it kills the node with all its programs
   settings: {}
   nodeSelector: {}
   tolerations: []
@@ -34,7 +34,7 @@ peers:
 workers:
   resources:
     requests: {cpu: "2", memory: 2Gi}
-    limits: {memory: 2Gi}
+    limits: {memory: 9Gi}  # as for the peers
   settings: {}
   nodeSelector: {}
   tolerations: []

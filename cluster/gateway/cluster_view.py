@@ -89,6 +89,7 @@ class ClusterView:
         not_ready_reason: what is missing, as text for people; empty when ready.
         offers: the distinct sets of JDKs and libraries that workers have, as this gateway knows them.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
+        lacks_vote: this node is a peer whose state is new, and it can't vote yet (N5).
     """
 
     me: int
@@ -103,6 +104,7 @@ class ClusterView:
     not_ready_reason: str = ""
     offers: tuple[Offer, ...] = ()
     default_java: int = 0
+    lacks_vote: bool = False
 
     def jdks(self) -> dict[str, list[NodeView]]:
         """Return the live nodes that run programs, by the versions of their JDKs, the oldest first."""
@@ -196,6 +198,7 @@ def view_of(
         not_ready_reason=reason,
         offers=requests.offers if requests is not None else (),
         default_java=requests.default_java if requests is not None else 0,
+        lacks_vote=snapshot.rejoin is not None,
     )
 
 

@@ -9,8 +9,10 @@ import subprocess
 import pytest
 import yaml
 
+from cluster.config.node import config_of
 from cluster.ids import Role
 from cluster.kubernetes.release import parse_release
+from cluster.limits import MIB
 from cluster.version import __version__
 
 pytestmark = pytest.mark.skipif(
@@ -139,3 +141,32 @@ def test_the_setup_job_also_checks_rollbacks_and_its_resources_can_be_selected()
     for hook in hooks:
         assert hook["annotations"]["helm.sh/hook"] == "pre-install,pre-upgrade,pre-rollback"
         assert hook["labels"] == {"app.kubernetes.io/part-of": "jc"}
+
+
+@pytest.mark.parametrize("role", [Role.PEER, Role.WORKER])
+def test_the_memory_covers_what_the_settings_permit(role):
+    """The amounts are those of docs/operate/sizing.md."""
+    pod = find_pod(render(), f"jc-{role}")
+    release = find_release(pod["initContainers"][0])
+    config = config_of(release.configure(*release.identify(f"jc-{role}-0"), "10.0.0.5"))
+    resources = pod["containers"][0]["resources"]
+    request, limit = (
+        int(resources[kind]["memory"].removesuffix("Gi")) << 30 for kind in ("requests", "limits")
+    )
+    usual, highest = (
+        each.memory_bytes + each.tmp_bytes + 212 * MIB for each in (config.limits, config.limits_max)
+    )
+    node, editors, large_input = 922 * MIB, 615 * MIB, 300 * MIB
+    waiting = config.work.dialogues.waiting_bytes or limit // 3
+    with_interactor = 2 * highest
+    assert request >= node + config.work.slots * usual
+    assert limit >= node + editors + waiting + config.work.slots * (with_interactor + large_input)
+
+
+def test_a_rollout_waits_for_the_vote_and_an_installation_starts_all_peers_at_once():
+    rendered = render()
+    probes = {role: find_pod(rendered, f"jc-{role}")["containers"][0]["readinessProbe"] for role in Role}
+    paths = {role: probe["httpGet"]["path"] for role, probe in probes.items()}
+    assert paths == {Role.PEER: "/readyz?vote=1", Role.WORKER: "/readyz", Role.GATEWAY: "/readyz"}
+    assert rendered["StatefulSet", "jc-peer"]["spec"]["podManagementPolicy"] == "Parallel"
+    assert rendered["Service", "jc-nodes"]["spec"]["publishNotReadyAddresses"]

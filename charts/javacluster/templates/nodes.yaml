@@ -16,10 +16,6 @@ spec:
   {{- end }}
   serviceName: {{ $name }}-nodes
   podManagementPolicy: Parallel  # no node is ready before a quorum of peers runs
-  {{- if eq $role "peer" }}
-  # A peer with a new volume votes only after it has followed a leader for this long.
-  minReadySeconds: {{ dig "timing" "rejoin_s" (ternary 40 10 (eq (dig "profile" "lan" $settings) "slow")) $settings | ceil | add1 }}
-  {{- end }}
   selector:
     matchLabels:
       {{- include "javacluster.selector" $ | nindent 6 }}
@@ -71,7 +67,9 @@ spec:
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 90}
           livenessProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           # An election must not take a gateway out of its Service: requests wait for the new leader.
-          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5}
+          # A peer with a new volume is ready only when it can vote: stopping the next one would lose the quorum.
+          {{- $ready := ternary "/readyz?vote=1" "/readyz" (eq $role "peer") }}
+          readinessProbe: {httpGet: {path: {{ quote $ready }}, port: http}, periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 5}
           {{- if $isGateway }}
           lifecycle:
             preStop: {exec: {command: [sleep, "5"]}}  # until the Service sends no more connections

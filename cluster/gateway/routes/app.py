@@ -115,11 +115,17 @@ class NodeSite:
     async def livez(self, _request: Request) -> Reply:
         return Reply(HTTPStatus.OK, b"alive\n")
 
-    async def readyz(self, _request: Request) -> Reply:
-        """Confirm that the node can do the work of its role; otherwise respond 503 with the reason."""
+    async def readyz(self, request: Request) -> Reply:
+        """Confirm that the node can do the work of its role; otherwise respond 503 with the reason.
+
+        With `vote=1`, a peer must also be able to vote: only then may a rollout stop the next one.
+        """
+        needs_vote = integer(request, b"vote", 0, 1)
         view = self._dependencies.view()
         if not view.ready:
             raise Unavailable(view.not_ready_reason or "not ready yet")
+        if needs_vote and view.lacks_vote:
+            raise Unavailable("this peer's state is new: it can vote after `timing.rejoin_s` with one leader")
         return Reply(HTTPStatus.OK, b"ready\n")
 
     async def metrics(self, _request: Request) -> Reply:

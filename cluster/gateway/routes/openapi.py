@@ -322,11 +322,19 @@ def paths_of(settings: GatewaySettings) -> dict[str, Any]:
             )
         },
         **{
-            path: {"get": _operation(name, text, {"200": _raw(text, _TEXT)}, problems_)}
-            for path, name, text, problems_ in (
-                ("/livez", "livez", "Show whether the process answers.", ()),
-                ("/readyz", "readyz", "Show whether the node is ready for work.", (503,)),
-                ("/metrics", "metrics", "Return metrics for Prometheus.", ()),
+            path: {"get": _operation(name, text, {"200": _raw(text, _TEXT)})}
+            for path, name, text in (
+                ("/livez", "livez", "Show whether the process answers."),
+                ("/metrics", "metrics", "Return metrics for Prometheus."),
+            )
+        },
+        "/readyz": {
+            "get": _operation(
+                "readyz",
+                "Show whether the node is ready for work. With `vote=1`, a peer must also be able to vote.",
+                {"200": _raw("The node is ready.", _TEXT)},
+                (400, 503),
+                parameters=[_parameter("query", "vote", {"type": "integer", "minimum": 0, "maximum": 1})],
             )
         },
         **{f"/logs/{kind}": {"get": _log(kind)} for kind in ("summary", "verbose")},

@@ -13,7 +13,7 @@ from cluster.gateway.cluster_view import view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
 from cluster.ids import NodeId, Role, Status
 from cluster.wire.messages import FactsDelta
-from tests.support.world import World
+from tests.support.world import Disk, World
 
 
 def test_a_member_is_where_it_is_configured_whatever_its_facts_say() -> None:
@@ -88,3 +88,21 @@ def test_a_node_that_is_stopped_is_shown_so_until_it_starts_again(*, leads: bool
         state, status, text = shown(other)
         assert (state, status) == ("LEFT", Status.FAILED)
         assert f"Server {node} " not in text
+
+
+def test_a_new_cluster_gains_its_votes_and_a_peer_with_a_new_disk_lacks_one_for_a_while() -> None:
+    world = World(3, new=True)
+
+    def view(node):
+        return view_of(world.core(node).snapshot(world.now), "world", [])
+
+    assert all(view(node).lacks_vote for node in world.peers)
+    assert world.run_until(world.settled, 5)
+    assert not any(view(node).lacks_vote for node in (*world.peers, *world.gateways))
+    peer = next(node for node in world.peers if node != world.leader())
+    world.crash(peer)
+    world.disks[peer] = Disk(msgspec.structs.replace(world.fresh_record(peer, may_vote=False), boot=100))
+    world.start(peer)
+    assert world.run_until(lambda: view(peer).ready, 5)
+    assert view(peer).lacks_vote
+    assert world.run_until(lambda: not view(peer).lacks_vote, 20)

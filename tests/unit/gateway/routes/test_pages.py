@@ -36,6 +36,13 @@ def test_a_node_that_is_not_ready_says_why(gateway: Gateway) -> None:
     assert gateway.fetch("GET", "/livez")[0].code == 200
 
 
+def test_a_peer_without_a_vote_is_ready_unless_the_probe_asks_for_the_vote(gateway: Gateway) -> None:
+    assert gateway.fetch("GET", "/readyz?vote=1")[0].code == 200
+    gateway.view = a_view(lacks_vote=True)
+    paths = ("/readyz", "/readyz?vote=1", "/readyz?vote=yes")
+    assert [gateway.fetch("GET", path)[0].code for path in paths] == [200, 503, 400]
+
+
 def test_the_front_page_points_to_the_endpoints(gateway: Gateway) -> None:
     response, body = gateway.fetch("GET", "/", headers={"Accept": "*/*"})
     assert response.code == 200
