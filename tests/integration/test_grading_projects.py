@@ -9,9 +9,9 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.support.grading_files import made
 from tests.support.maven import offline_maven
 from tests.support.releases import SECOND, source_of
-from tests.unit.grading.test_assignment import made
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 

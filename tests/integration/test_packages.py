@@ -9,7 +9,7 @@ import pytest
 from cluster.client import Client
 from cluster.client.errors import Rejected
 from cluster.grading.assignment import read_assignment
-from tests.unit.grading.test_packages import cms, write
+from tests.support.problem_packages import cms, write
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 

@@ -12,10 +12,11 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.support.grading_files import TEST, made
 from tests.support.grading_gateway import GradingGateway, serving
-from tests.unit.grading.test_assignment import TEST, made
 
 ROOT = Path(__file__).parents[3]
+
 
 COMMAND = """
 import json, sys

@@ -12,13 +12,16 @@ from cluster.grading.files import contents
 from cluster.grading.files.contents import contents_of
 from cluster.grading.files.trees import tree_of
 from cluster.grading.model.files import Unreadable
-from cluster.grading.model.settings import read_settings
 from cluster.grading.packages.files import list_files
 from cluster.grading.students.submissions import find_submissions
 from tests.support.zips import METHODS, with_content, with_record, zip_bytes
 
 BANK = "public class Bank { int balance; }"
+
+
 GOOD = zip_bytes({"Bank.java": BANK})
+
+
 BAD = {
     "corrupt LZMA": with_content(zip_bytes({"Bank.java": BANK}, zipfile.ZIP_LZMA), 9, b"\xff" * 9),
     "understated bzip2": with_record(zip_bytes({"Bank.java": BANK * 9999}, zipfile.ZIP_BZIP2), size=100),
@@ -103,21 +106,3 @@ def test_identical_copies_of_a_source_count_once(tmp_path):
     files = {f"v{number}/Bank.java": BANK.ljust(2_000_000) for number in range(5)}
     (tmp_path / "a.zip").write_bytes(zip_bytes(files, zipfile.ZIP_DEFLATED))
     assert list(contents_of(tree_of(tmp_path / "a.zip")).sources) == ["Bank.java"]
-
-
-@pytest.mark.parametrize("value", ["{{<<: [*a{0}, *a{0}]}}", "[*a{0}, *a{0}]"])
-def test_exponential_yaml_aliases_are_refused(value):
-    lines = ["a0: &a0 {k: v}", *(f"a{n + 1}: &a{n + 1} {value.format(n)}" for n in range(26))]
-    with pytest.raises(ConfigError, match=r"assignment.yml: the aliases up to line \d+ expand to more than"):
-        read_settings("\n".join(lines).encode())
-
-
-def test_yaml_aliases_of_a_long_text_are_bounded():
-    with pytest.raises(ConfigError, match="aliases"):
-        read_settings(f"title: &a {'x' * 40_000}\nhidden: [{'*a, ' * 1000}]".encode())
-
-
-def test_yaml_merge_keys_within_the_limit_are_resolved():
-    text = "tests:\n- &a {stdin: 1.10, points: 2}\n" + "- {<<: *a, name: b}\n" * 1000
-    last = read_settings(text.encode()).tests[-1]
-    assert (last.name, last.stdin, last.points) == ("b", "1.10", 2)

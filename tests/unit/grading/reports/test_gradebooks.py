@@ -1,65 +1,18 @@
-"""Tables that spreadsheets and learning platforms open, and JUnit's XML."""
+"""The files that Moodle and Canvas import."""
 
 from __future__ import annotations
 
-import csv
-import io
-from collections.abc import Sequence
 from pathlib import Path
-from xml.etree import ElementTree
 
 import pytest
 
 from cluster.errors import ConfigError
-from cluster.grading.model.submission import Student, Submission
-from cluster.grading.reports.csv_output import Dialect, as_text, dialect_of_this_machine, encode_rows
-from cluster.grading.reports.feedback import feedback, feedback_html, junit_xml
-from cluster.grading.reports.results_folder import folder_names, write_results
-from cluster.grading.scoring.grades import Grade, Test
+from cluster.grading.model.submission import Student
+from cluster.grading.reports.csv_output import Dialect
+from cluster.grading.reports.results_folder import write_results
 from cluster.grading.students.class_list import read_class_list
+from tests.support.grading_reports import ANN, GRADEBOOK, grade, rows
 
-
-def grade(student: Student, points: float | None = 7.5, tests: Sequence[Test] = ()) -> Grade:
-    return Grade(
-        Submission(student, ()), points, 10, tuple(tests), trouble="" if points is not None else "lost"
-    )
-
-
-def table(*arguments) -> bytes:
-    return b"".join(encode_rows(*arguments))
-
-
-def rows(path: Path, separator: str = ",") -> list[list[str]]:
-    data = path.read_bytes()
-    assert data.startswith(b"\xef\xbb\xbf"), "Excel knows the encoding by its mark"
-    return [*csv.reader(io.StringIO(data.decode("utf-8-sig"), newline=""), delimiter=separator)]
-
-
-@pytest.mark.parametrize(
-    "text", ["=1+1", "+A1", "-cmd|x", "@SUM(A1)", "\t=1", '"=1', "' =1", "\uff1d1", "-1-1"]
-)
-def test_what_begins_like_a_formula_stays_text(text: str) -> None:
-    assert as_text(text) == f"'{text}"
-
-
-@pytest.mark.parametrize("text", ["-1.5", "-2", "Ann-Marie", "", "a=b", "O'Hara", "Jürgen"])
-def test_other_cells_stay_as_they_are(text: str) -> None:
-    assert as_text(text) == text
-
-
-def test_numbers_are_written_as_the_spreadsheet_reads_them() -> None:
-    assert table([["ü", -1.5, 3.0, None]]).decode("utf-8-sig") == "ü,-1.5,3,\r\n"
-    assert table([["a;b", -1.5]], Dialect(";", ",")).decode("utf-8-sig") == '"a;b";-1,5\r\n'
-
-
-def test_a_computer_with_a_decimal_comma_gets_its_own_table(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Its Excel separates cells by semicolons, and takes 7.5 for a date."""
-    monkeypatch.setattr("locale.setlocale", lambda _kind, _name=None: "German_Germany.1252")
-    monkeypatch.setattr("locale.localeconv", lambda: {"decimal_point": ","})
-    assert dialect_of_this_machine() == Dialect(";", ",")
-
-
-ANN = Student("Ann Lee", "101", platform="moodle")
 BO = Student("Jürgen Groß", "102", platform="moodle")
 
 
@@ -69,12 +22,6 @@ def test_moodles_worksheet_is_made_of_the_names_in_its_export(tmp_path: Path) ->
     assert header == ["Identifier", "Full name", "Grade", "Last modified (grade)", "Feedback comments"]
     assert ann[:4] == ["Participant 101", "Ann Lee", "7.5", "-"]
     assert not (tmp_path / "canvas.csv").exists()
-
-
-def test_a_table_of_an_earlier_grading_is_reported(tmp_path: Path) -> None:
-    write_results(tmp_path, "Bank", [grade(Student("Ann"))], None, Dialect())
-    notes = write_results(tmp_path, "Bank", [grade(ANN)], None, Dialect())
-    assert notes == ["canvas.csv has the points of an earlier grading: it is now canvas.csv.outdated"]
 
 
 WORKSHEETS = {
@@ -122,13 +69,6 @@ def test_a_maximum_grade_that_the_tests_do_not_reach_is_reported_once(tmp_path: 
         "the maximum grade in Moodle is 100, and the tests are worth 10: set `out_of: 100` in assignment.yml"
     ]
     assert rows(tmp_path / "moodle.csv")[1][4] == "10", "the grade stays as it is"
-
-
-GRADEBOOK = """Student,ID,SIS User ID,SIS Login ID,Section,Intro (5),Bank (77),Final Score
-    Points Possible,,,,,5,10,(read only)
-"Lee, Ann",4001,s1,ann01,Monday,4,,80
-"Groß, Jürgen",4002,s2,jg,Monday,5,1,90
-"""
 
 
 def test_canvas_gradebook_has_the_columns_that_it_imports(tmp_path: Path) -> None:
@@ -188,63 +128,3 @@ def test_a_plain_list_is_filled_in(tmp_path: Path) -> None:
 def test_a_spreadsheet_is_no_table() -> None:
     with pytest.raises(ConfigError, match="save it as CSV"):
         read_class_list(b"PK\3\4", "class.xlsx")
-
-
-TESTS = (
-    Test("pays", "BankTest.pays", "passed", 1, 1, "BankTest", stdout="\x1b[0m"),
-    Test("refuses", "BankTest.refuses", "failed", 0, 2, "BankTest", "expected: <1>", trace="at Bank"),
-    Test("loops", "BankTest.loops", "time_limit", 0, 2, "BankTest"),
-    Test("later", "BankTest.later", "skipped", 0, 0, "BankTest"),
-)
-
-
-def test_junit_xml_counts_as_junit_does() -> None:
-    root = ElementTree.fromstring(junit_xml(grade(ANN, tests=TESTS)))
-    suite = root[0]
-    assert [suite.get(name) for name in ("tests", "failures", "errors", "skipped")] == ["4", "1", "1", "1"]
-    assert [[child.tag for child in case] for case in suite] == [
-        ["system-out"],
-        ["failure"],
-        ["error"],
-        ["skipped"],
-    ]
-    assert suite[1][0].get("message") == "expected: <1>"
-
-
-def test_feedback_names_the_class_of_a_test_and_the_line_that_failed() -> None:
-    trace = (
-        "java.lang.ArithmeticException: / by zero\n\tat bank.Bank.<init>(Bank.java:7)\n\tat T.x(T.java:1)\n"
-    )
-    tests = [
-        Test("pays", "BankTest.pays", "passed", 1, 1, "BankTest"),
-        Test("adds", "CartTest.adds", "error", 0, 1, "CartTest", "/ by zero", trace=trace),
-        Test("counts", "CartTest.counts", "compile_error", 0, 1, "CartTest", "Bank.java:5: no", trace=trace),
-    ]
-    assert feedback(grade(ANN, tests=tests), "Bank").splitlines()[2:] == [
-        *("", "BankTest:", "passed (1 of 1)  pays"),
-        *("", "CartTest:", "error (0 of 1)  adds", "    / by zero", "    at Bank.java:7"),
-        *("compile error (0 of 1)  counts", "    Bank.java:5: no"),
-    ]
-    assert "BankTest:" not in feedback(grade(ANN, tests=tests[:1]), "Bank")
-
-
-def test_a_programs_output_is_no_markup_in_feedback() -> None:
-    test = Test("<b>", "T.b", "failed", 0, 1, "T", "<script>alert(1)</script>")
-    shown = feedback_html(grade(ANN, tests=[test]), "Bank")
-    assert "&lt;script&gt;" in shown
-    assert "<script" not in shown
-
-
-def test_a_students_text_controls_no_terminal(tmp_path: Path) -> None:
-    test = Test("t", "T.t", "failed", 0, 1, "T", "\x1b]0;gotcha\x07 \u202eabc\tü 👩\u200d🎓")
-    told = feedback(grade(ANN, tests=[test]), "Bank")
-    assert "\ufffd]0;gotcha\ufffd \ufffdabc\tü 👩\u200d🎓" in told
-    write_results(tmp_path, "Bank", [grade(Student("\x1b[2JAnn"))], None, Dialect())
-    assert rows(tmp_path / "results.csv")[1][0] == "\ufffd[2JAnn"
-
-
-def test_folders_have_names_that_windows_allows() -> None:
-    names = ["a/b:c", "CON", "con.txt", "x. ", "Ann", "ANN", "..", "é" * 300]
-    found = [name for name, _grade in folder_names(grade(Student(name)) for name in names)]
-    assert found[:7] == ["a_b_c", "_CON", "_con.txt", "x", "Ann", "ANN 2", "_"]
-    assert len(found[7]) <= 80

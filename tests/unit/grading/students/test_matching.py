@@ -1,4 +1,6 @@
-"""Each grade reaches the right row, and each file of an export is assigned or reported."""
+"""Each grade reaches the right row of a class list."""
+
+from __future__ import annotations
 
 import pytest
 
@@ -7,13 +9,14 @@ from cluster.grading.reports.csv_output import Dialect, encode_rows
 from cluster.grading.reports.results_folder import write_results
 from cluster.grading.students.class_list import read_class_list
 from cluster.grading.students.matching import match_rows
-from cluster.grading.students.submissions import find_submissions
-from tests.unit.grading.test_assignment import made
-from tests.unit.grading.test_results import GRADEBOOK, grade, rows
+from tests.support.grading_reports import GRADEBOOK, grade, rows
 
-BANK = "public class Bank { }"
 HEADER = "Identifier|Full name|Group|Grade|Maximum grade|Last modified (grade)|Feedback comments"
+
+
 CHINESE = "标识符|全名|小组|成绩|最高成绩|最后修改\uff08成绩\uff09|反馈评语"
+
+
 PEOPLE = [(11, "Ann Mary Lee", "Red"), (12, "Bo Kim", "Blue"), (13, "Cy Roe", "Red")]
 
 
@@ -77,24 +80,6 @@ def test_canvas_keeps_its_maximum_and_manual_grades(tmp_path):
     ]
     write_results(tmp_path, "Bank", grades, listed, Dialect())
     assert [(row[1], row[-1]) for row in rows(tmp_path / "canvas.csv")[1:]] == [("", "50"), ("4001", "7.5")]
-
-
-@pytest.mark.parametrize(
-    ("names", "students", "reported"),
-    [
-        ("a/team_1_4711_901_Bank.java a/notes.txt", "team_1:4711", "notes.txt"),
-        ("a/lee_LATE_4711_901_2_Bank.java", "lee:4711", ""),
-        ("a/anon_Xa3_901_Bank.java a/anon_Xa3_902_B.java", "anon_Xa3:anon_Xa3", ""),
-        ("a/ann/Bank.java a/bo/Bank.java a/cy.java a/x.pdf", "ann: bo: cy:", "x.pdf"),
-        ("a/ann/Bank.java a/bo/Bank.java late/cy/Bank.java", "ann: bo: cy:", ""),
-        ("a/hw-ann/Bank.java a/hw-bo/Bank.java b/hw-ann/src/Bank.java", "ann: bo:", ""),
-    ],
-)
-def test_each_file_is_assigned_or_reported(tmp_path, names, students, reported):
-    made(tmp_path, **dict.fromkeys(names.split(), BANK))
-    found, warnings = find_submissions(sorted(tmp_path.iterdir()))
-    assert [f"{each.student.name}:{each.student.number}" for each in found] == students.split()
-    assert [warning.rpartition(": ")[2] for warning in warnings] == reported.split()
 
 
 def test_the_parts_of_a_name_may_be_in_any_columns():

@@ -15,13 +15,18 @@ from cluster.grading.packages.programs import read_validator
 
 pytestmark = pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblewrap")
 
+
 TEST = ProblemTest("1", File.of("1.in", b"10\n"), File.of("1.ans", b"5 5\n"), flags=("flag",))
+
+
 PYTHON = """import sys
 total = sum(map(int, input().split()))
 open(sys.argv[3] + "judgemessage.txt", "w").write(f"{sys.argv[4]} {total}")
 open(sys.argv[3] + "score.txt", "w").write("2.5")
 sys.exit(42 if total == int(open(sys.argv[1]).read()) else 43)
 """
+
+
 CPP = """#include <cstdio>
 int main(int, char** v) {
     int n, a, b;

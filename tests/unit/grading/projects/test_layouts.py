@@ -1,22 +1,34 @@
-"""The roles of files in each project layout, and the tests that sources declare."""
+"""The roles of files in each project layout."""
+
+from __future__ import annotations
 
 import pytest
 
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.grading.sources.junit_source import find_tests
-from tests.unit.grading.test_assignment import TEST, made
+from tests.support.grading_files import TEST, made
 
-BANK, UTILITY = "public class Bank { }", "class Fixtures { }"
+BANK = "public class Bank { }"
+
+
+UTILITY = "class Fixtures { }"
+
+
 CLASSPATH = """<classpath><classpathentry kind="src" path="code"/>
 <classpathentry kind="src" path="checks"><attributes><attribute name="test" value="true"/></attributes>
 </classpathentry><classpathentry kind="con" path="x/JavaSE-21"/><classpathentry kind="lib" path="ext/a.jar"/>
 </classpath>"""
+
+
 IML = """<module><component LANGUAGE_LEVEL="JDK_21"><content><sourceFolder url="file://$MODULE_DIR$/code"/>
 <sourceFolder url="file://$MODULE_DIR$/checks" isTestSource="true"/></content></component></module>"""
+
+
 POM = """\ufeff<project xmlns="http://maven.apache.org/POM/4.0.0"><properties><jdk>21</jdk></properties><build>
 <sourceDirectory>${project.basedir}/code</sourceDirectory><testSourceDirectory>checks</testSourceDirectory>
 <plugins><plugin><configuration><source>${jdk}</source></configuration></plugin></plugins></build></project>"""
+
+
 GRADLE = "java { toolchain { languageVersion = JavaLanguageVersion.of(21) } }"
 
 
@@ -55,26 +67,6 @@ def test_add_ons_of_junit_are_libraries(tmp_path):
 def test_a_package_may_have_a_reserved_name(tmp_path):
     files = {"students/BankTest.java": f"package students; {TEST}", "submissions/ann/BankTest.java": TEST}
     assert list(read_assignment(made(tmp_path, **files)).tests) == ["students/BankTest.java"]
-
-
-@pytest.mark.parametrize(
-    ("source", "tests"),
-    [
-        ('class A { @Test(expected = X.class) void a() { f("}"); } /* @Test void b() {} */ }', "A.a/0"),
-        ("class A { int[] n = {1}; @ParameterizedTest @X({1, 2}) void a(Map<K, V> m, int b) {} }", "A.a/2"),
-        (
-            "package p; class A { @Nested class B { @Test void b() {} } class C { @Test void c() {} } }",
-            "p.A$B.b/0",
-        ),
-        ("abstract class A<T> { @Test void a() {} } class B extends A<int[]> { }", "B.a/0"),
-        ("class A extends TestCase { public void testA() {} void testB() {} }", "A.testA/0"),
-        ("@Test @interface Fast { } class A { @Fast void a() {} @Test private void b() {} }", "A.a/0"),
-        ("class A { Object o = new Object() { }; @org.junit.Test public void record() {} }", "A.record/0"),
-        ("class A { @Test void a( { ", ""),
-    ],
-)
-def test_tests_are_listed_as_junit_finds_them(source, tests):
-    assert [f"{t.test_class}.{t.method}/{t.parameters}" for t in find_tests([source])] == tests.split()
 
 
 def test_a_test_class_that_students_are_to_fill_is_named(tmp_path):

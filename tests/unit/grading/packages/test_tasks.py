@@ -1,0 +1,60 @@
+"""The requests for a package's tests, and the review of their results."""
+
+from __future__ import annotations
+
+import tracemalloc
+
+import msgspec
+
+from cluster.api.uploads import PART_BYTES
+from cluster.grading.model.submission import Contents
+from cluster.grading.packages.programs import find_main_classes
+from cluster.grading.packages.review import NEAR_LIMIT, Review
+from cluster.grading.scoring.responses import CaseResult, RunResult
+from tests.support.problem_packages import (
+    build_tasks,
+    icpc,
+    write,
+)
+
+
+def test_a_submission_gets_only_the_included_files(tmp_path):
+    files = icpc() | {"include/java/Lib.java": "class Lib { }", "include/cpp/lib.h": "", "data/make.py": ""}
+    tasks = build_tasks(write(tmp_path, files | {"submissions/accepted/A.java": "class A { }"}))
+    program = tasks.prepare(
+        Contents({"B.java": "class B { }", "Lib.java": "class Lib { int x; }"}, {}, ()), 1
+    )
+    assert tasks.build(program, [0]).request["files"] == {
+        "B.java": "class B { }",
+        "Lib.java": "class Lib { }",
+    }
+
+
+def test_a_large_input_is_never_in_memory_as_a_whole(tmp_path):
+    with (write(tmp_path, icpc()) / "data/secret/1.in").open("ab") as file:
+        file.truncate(6 * PART_BYTES)
+    tracemalloc.start()
+    try:
+        tasks = build_tasks(tmp_path)
+        task = tasks.build(tasks.prepare(Contents({"A.java": "class A { }"}, {}, ()), 1), [0])
+        sizes = [len(task.uploads[digest]) for digest in task.tests[0]["stdin"]["sha256"]]
+        peak = tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+    assert sizes == [PART_BYTES] * 6
+    assert peak < 3 * PART_BYTES
+
+
+def test_a_run_just_above_the_time_limit_is_undecided_only_once(read):
+    tests = read(icpc()).tests
+    late = RunResult("ok", runs=(CaseResult("ok", cpu_s=1.1),))
+    assert Review(tests, [], 1.0, True, False)([0], late).runs[0].detail == NEAR_LIMIT
+    assert Review(tests, [], 1.0, True, True)([0], late).runs[0].verdict == "time_limit"
+    early = msgspec.structs.replace(late, runs=(CaseResult("ok", cpu_s=1.0),))
+    assert Review(tests, [], 1.0, True, False)([0], early) == early
+
+
+def test_the_main_class_is_found_among_others():
+    source = 'package p; class A { String s = "void main("; } '
+    source += "class B { static class C { static void main(String[] a) { } } }"
+    assert find_main_classes(source) == ["p.B$C"]

@@ -1,0 +1,51 @@
+"""Grading a class from its folders."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from cluster.client import Client
+from tests.support.grading_files import TEST, made, points
+from tests.support.grading_gateway import GradingGateway
+
+
+def test_three_lines_grade_a_class(url: str, course: Path) -> None:
+    assert points(Client(url).grade(course / "sum", course / "class")) == {"ann": 2, "bo": 1}
+
+
+def test_nothing_after_the_first_failure_is_run(url: str, gateway: GradingGateway, course: Path) -> None:
+    made(course, **{"sum/assignment.yml": "stop: true"})
+    found = {each.name: each for each in Client(url).grade(course / "sum", course / "class")}
+    assert [test.verdict for test in found["bo"].tests] == ["wrong_answer", "not_run", "not_run"]
+    assert gateway.ran == {"1": 2, "2": 1, "3": 1}
+
+
+def test_a_submission_that_can_not_be_graded_harms_no_other(url: str, course: Path) -> None:
+    files = {"class/cy/notes.txt": "sorry", "class/di/Sum.java": "class Sum { does not compile }"}
+    made(course, **files, **{"class/ed/a.zip": "PK nothing"})
+    found = {each.name: each for each in Client(url).grade(course / "sum", course / "class")}
+    assert found["cy"].trouble == "there is no Java source, only notes.txt"
+    assert "zip file can't be read" in found["ed"].trouble
+    assert (found["di"].points, found["di"].compiler) == (0, "Bank.java:1: error: no")
+    assert found["ann"].points == 2
+
+
+def test_a_solution_beside_the_tests_is_no_part_of_them(url: str, course: Path) -> None:
+    """Otherwise it would take the place of each student's own classes."""
+    made(course, **{"sum/Sum.java": "class Sum { } // prints 9"})
+    made(course, **{"class/ann/Sum.java": "class Sum { int a; } // prints 8"})
+    made(course, **{"class/bo/Sum.java": "class Sum { int b; } // prints 7"})
+    assert points(Client(url).grade(course / "sum", course / "class")) == {"ann": 1, "bo": 0}
+
+
+def test_unit_tests_and_inputs_may_stand_side_by_side(url: str, course: Path) -> None:
+    made(
+        course,
+        **{"sum/BankTest.java": TEST, "class/ann/Sum.java": "class Sum { void pays() { } } // prints 9"},
+    )
+    found = {each.name: each for each in Client(url).grade(course / "sum", course / "class")}
+    assert [(test.group, test.name, test.verdict) for test in found["ann"].tests][:2] == [
+        ("BankTest", "pays", "passed"),
+        ("", "1", "ok"),
+    ]
+    assert (found["ann"].points, found["bo"].points) == (3, 1)
