@@ -108,6 +108,7 @@ nav:
       - Failure model: internals/failure-model.md
       - Queues, fairness and overload: internals/work.md
       - Compiling and running: internals/java-engine.md
+      - Grading: internals/grading.md
       - Sandbox: internals/sandbox.md
       - Attacks: internals/attacks.md
       - Tests and benchmarks:
