@@ -1,0 +1,168 @@
+"""The read-only commands: `status`, `logs`, `runtimes` and `completion`."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import msgspec
+import pytest
+from click.testing import CliRunner
+
+from cluster.api.schemas import LimitsInfo
+from cluster.cli import main
+from cluster.client import ClusterView, NodeView
+from cluster.local.cluster import Layout, Life, LocalCluster
+from cluster.local.processes import Process
+from tests.support.cli import invoke, set_response
+
+
+def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    limits = dict.fromkeys(LimitsInfo.__struct_fields__, 1)
+    told = {
+        "runtimes": [{"language": "java", "version": "21.0.5", "nodes": [1, 3], "slots": 4}],
+        "limits": limits,
+        "request": {"request_bytes": 1, "source_bytes": 1},
+        "default_java": 21,
+        "libraries": [
+            {
+                "name": "junit4",
+                "packages": ["org.junit", "junit.framework"],
+                "java": ["21.0.5"],
+                "digests": ["d1"],
+                "versions": ["4.13.2"],
+            }
+        ],
+    }
+    set_response(monkeypatch, 200, json.dumps(told))
+    lines = invoke("runtimes", "--gateway", gateway).stdout.splitlines()
+    assert lines == [
+        "JDK     NODES  SLOTS",
+        "21.0.5  1 3    4",
+        "Programs that ask for no version run on Java 21.",
+        "",
+        "LIBRARY  VERSION  PACKAGES",
+        "junit4   4.13.2   org.junit junit.framework",
+    ]
+    assert (
+        json.loads(invoke("runtimes", "--gateway", gateway, "--json").stdout)["libraries"]
+        == told["libraries"]
+    )
+
+
+def test_status_exits_with_3_if_no_node_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=1))
+    monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: ClusterView())
+    assert invoke("status", "--directory", str(cluster.directory)).exit_code == 3
+    me = Process.of(os.getpid())
+    assert me is not None
+    (cluster.node_directory(1) / "process.json").write_bytes(msgspec.json.encode(Life(me)))
+    assert invoke("status", "--directory", str(cluster.directory)).exit_code == 0
+
+
+def test_status_shows_what_the_process_table_knows_when_no_gateway_answers(
+    dead_port: int, tmp_path: Path
+) -> None:
+    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=dead_port))
+    ran = invoke("status", "--json", "--directory", str(tmp_path / "c"))
+    shown = json.loads(ran.stdout)
+    assert ran.exit_code == 3
+    assert [row["state"] for row in shown["nodes"]] == ["not started", "not started"]
+    assert "javacluster up" in shown["remark"]
+
+
+def test_status_says_why_a_node_ended(dead_port: int, tmp_path: Path) -> None:
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=2, http_port=dead_port))
+    for node, last in ((1, "Error: no JDK found"), (2, "t1 2: stopped by SIGTERM")):
+        cluster.output_file(node).parent.mkdir(parents=True, exist_ok=True)
+        cluster.output_file(node).write_text(f"t0 {node}: started\n{last}\n", encoding="utf-8")
+    ran = invoke("status", "--directory", str(tmp_path / "c"))
+    assert ran.stdout.endswith("starts the nodes that are down; peer 1 stopped: no JDK found\n")
+
+
+def test_status_names_the_step_of_a_node_that_is_starting_and_nothing_of_a_dead_one(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    LocalCluster(tmp_path / "c").make(Layout(peers=2))
+    rows = (
+        NodeView(1, "peer", "FOLLOWING", "ALIVE", trouble="preparing: warming the compiler (3 of 72)"),
+        NodeView(2, "peer", None, "FAILED", trouble="preparing: finding the JDK"),
+    )
+    view = ClusterView(leader=1, epoch=1, ready=True, nodes=rows)
+    monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: view)
+    ran = invoke("status", "--directory", str(tmp_path / "c"))
+    assert ran.stdout.splitlines()[-1] == "peer 1: preparing: warming the compiler (3 of 72)"
+
+
+@pytest.mark.parametrize("form", ["--json", "--interval=1"])
+def test_status_can_be_watched_until_interrupted(
+    dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, form: str
+) -> None:
+    LocalCluster(tmp_path / "c").make(Layout(peers=1, http_port=dead_port))
+    naps: list[float] = []
+
+    def nap(seconds: float) -> None:
+        naps.append(seconds)
+        if len(naps) == 2:
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr("cluster.cli.status.time.sleep", nap)
+    ran = invoke("status", "--watch", form, "--directory", str(tmp_path / "c"))
+    assert (ran.exit_code, naps) == (0, [1.0, 1.0])
+    if form == "--json":
+        assert [len(json.loads(line)["nodes"]) for line in ran.stdout.splitlines()] == [2, 2]
+    else:
+        assert ran.stdout.count("id  role") == 2
+
+
+@pytest.mark.parametrize("shell", ["bash", "zsh", "fish"])
+def test_completion_prints_a_script_for_the_shell(shell: str) -> None:
+    ran = invoke("completion", shell)
+    assert ran.exit_code == 0
+    assert "_JAVACLUSTER_COMPLETE" in ran.stdout
+
+
+def test_completion_offers_commands_and_nodes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    directory = str(tmp_path / "c")
+    LocalCluster(tmp_path / "c").make(Layout(peers=2))
+    monkeypatch.setenv("_JAVACLUSTER_COMPLETE", "bash_complete")
+    for typed, offered in (
+        ("javacluster sta", {"status", "start"}),
+        (f"javacluster kill --directory {directory} ", {"0", "1", "2", "leader"}),
+        (f"javacluster logs --directory {directory} ", {"0", "1", "2"}),
+    ):
+        monkeypatch.setenv("COMP_WORDS", typed)
+        monkeypatch.setenv("COMP_CWORD", str(len(typed.split(" ")) - 1))
+        told = CliRunner().invoke(main, prog_name="javacluster").stdout
+        assert {line.partition(",")[2] for line in told.splitlines()} == offered
+
+
+def test_logs_reports_nodes_that_are_starting(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Its own log does not say why it can run nothing yet."""
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=1))
+    (cluster.node_directory(0) / "log").mkdir(parents=True)
+    (cluster.node_directory(0) / "log" / "summary.log").write_text("t1 one\n", encoding="utf-8")
+    peer = NodeView(1, "peer", "LEADING", "ALIVE", trouble="preparing: finding the JDK")
+    view = ClusterView(leader=1, epoch=1, ready=True, nodes=(peer,))
+    monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: view)
+    ran = invoke("logs", "--directory", str(tmp_path / "c"))
+    assert (ran.exit_code, ran.stdout) == (0, "t1 one\n")
+    assert ran.stderr.startswith("peer 1: preparing: finding the JDK")
+    assert invoke("logs", "0", "--directory", str(tmp_path / "c")).stderr == ""
+
+
+def test_the_log_of_a_node_that_is_down_is_read_from_its_file(tmp_path: Path) -> None:
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=1))
+    log = cluster.node_directory(1) / "log"
+    log.mkdir(parents=True)
+    (log / "summary.log").write_text("t1 one\nt2 two\nt3 three\n", encoding="utf-8")
+    where = ("--directory", str(tmp_path / "c"))
+    assert invoke("logs", "1", "-n", "2", *where).stdout == "t2 two\nt3 three\n"
+    assert invoke("logs", "1", "-n", "0", *where).stdout == ""
+    told = invoke("logs", "1", "-n", "1", "--json", *where).stdout
+    assert json.loads(told) == {"node": 1, "time": "t3", "text": "three"}

@@ -1,0 +1,52 @@
+"""`javacluster up`: its settings, its JDK and missing libraries."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from click.testing import Result
+
+from cluster.java.host import libraries
+from cluster.java.host import packages as host_packages
+from cluster.java.jdk.find import find
+from cluster.local.cluster import LocalCluster
+from cluster.wire.runtimes import feature_release
+from tests.support.cli import invoke
+
+
+@pytest.mark.parametrize("text", ["novalue", "=1", "a..b=1", "a.b=["])
+def test_an_invalid_setting_is_a_usage_error(text: str, tmp_path: Path) -> None:
+    assert invoke("up", "--directory", str(tmp_path / "c"), "--set", text).exit_code == 2
+    assert not (tmp_path / "c").exists()
+
+
+def test_a_new_cluster_keeps_the_java_that_it_was_made_with(dead_port: int, tmp_path: Path) -> None:
+    cluster = LocalCluster(tmp_path / "c")
+    port = dead_port  # taken, so that no node starts
+
+    def up(*settings: str) -> Result:
+        ran = invoke("up", "--directory", str(cluster.directory), "--http-port", str(port), *settings)
+        assert f"port {port}" in ran.stderr
+        return ran
+
+    here = feature_release(find("").version)
+    assert f"settings: java.default={here}\n" in up("--peers", "1").stdout
+    assert "warning" not in up("--set", "java.default=").stderr
+    assert cluster.layout.settings == {}
+    up()
+    assert cluster.layout.settings == {}, "an existing cluster stays as it is"
+    missing = up("--set", "java.default=99")
+    assert cluster.layout.settings == {"java.default": 99}
+    assert "warning: java.default is 99, but this host has only Java " in missing.stderr
+
+
+def test_missing_libraries_are_reported_with_the_install_command(
+    dead_port: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(libraries, "_JARS", tmp_path)
+    monkeypatch.setattr(host_packages, "this_release", lambda: {"ID": "debian"})
+    port = dead_port  # taken, so that no node starts
+    up = ("up", "--directory", str(tmp_path / "c"), "--http-port", str(port), "--peers", "1")
+    ran = invoke(*up, "--set", "java.libraries.junit4=[]")
+    assert "Install them with `apt-get install junit5 libassertj-core-java libhamcrest-java " in ran.stdout
