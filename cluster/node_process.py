@@ -384,7 +384,7 @@ class Node:
             )
             self._jobs = gateway.jobs
             self._store_status = gateway.store_status
-            self._jobs.unsupported = self._core.unsupported
+            self._jobs.use_scanner(self._core.scan)
             resource = endpoints = gateway_resource(dependencies, gateway)
             origins = endpoints.site.origins
             self._drain_calls = endpoints.site.drain
@@ -531,6 +531,8 @@ class Node:
         if late.active():
             late.cancel()
         yield calls
+        if self._jobs is not None:
+            yield self._jobs.offloader.wait_until_idle()  # it may be encoding a response
         if self._site is not None:
             yield self._site.table.flush()
         yield self._close_all()

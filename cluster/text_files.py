@@ -59,7 +59,7 @@ def _place(data: bytes, at: int) -> str:
     The letter is left out beside another such byte, where the text is in another script, and for bytes that
     are letters in the encodings of DOS and old Macs but rarely in that of Windows.
     """
-    line = len((data[:at] + b".").splitlines())
+    line = 1 + data.count(b"\n", 0, at) + data.count(b"\r", 0, at) - data.count(b"\r\n", 0, at)
     alone = (data[max(0, at - 1) : at] + data[at + 1 : at + 2]).isascii()
     letter = data[at : at + 1].decode("cp1252", "replace")
     shown = f' ("{letter}" in Windows-1252)' if alone and data[at] >= 0xC0 and letter.isalpha() else ""

@@ -63,8 +63,10 @@ def describe_omission(file: OmittedFile) -> str:
 
 def is_valid_name(name: str) -> bool:
     """Return whether a file with this path may be returned; surrogates stand for bytes that are not UTF-8."""
+    if len(name) > NAME_CHARACTERS_MAX:
+        return False
     has_surrogates = any("\ud800" <= character <= "\udfff" for character in name)
-    return len(name) <= NAME_CHARACTERS_MAX and not has_surrogates and _NAME.fullmatch(name) is not None
+    return not has_surrogates and _NAME.fullmatch(name) is not None
 
 
 def detect_media_type(data: bytes) -> MediaType:

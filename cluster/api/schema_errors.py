@@ -225,7 +225,7 @@ def _unknown_field(path: str, name: str, schema: type[msgspec.Struct]) -> str:
     known = schema.__struct_fields__ if path == "$" else _FIELDS.get(path.partition("[")[0], ())
     if path.endswith((".stdin", ".expected")):
         known = Uploaded.__struct_fields__
-    plain = re.sub("[_-]", "", name.lower())
+    plain = re.sub("[_-]", "", name[:_QUOTED_MAX].lower())
     text = f"there is no field {quoted(name)}"
     if path == "$" and plain in _MISPLACED_FIELDS:
         return f"{text}: {_MISPLACED_FIELDS[plain]}"
@@ -233,7 +233,7 @@ def _unknown_field(path: str, name: str, schema: type[msgspec.Struct]) -> str:
     suggestion = others.get(plain, "")
     if path == "$" and re.split(r"[.[]", suggestion)[0] not in known:
         suggestion = ""
-    suggestion = suggestion or next(iter(get_close_matches(name.lower()[:_QUOTED_MAX], known, 1)), "")
+    suggestion = suggestion or next(iter(get_close_matches(name[:_QUOTED_MAX].lower(), known, 1)), "")
     return f"{text}: write `{suggestion}`" if suggestion else f"{text}, only {', '.join(known)}"
 
 
@@ -284,5 +284,6 @@ def explain_syntax_error(body: bytes, error: Exception) -> str:
         reason += r": in a text \ is written \\"
     elif reason == "invalid character" and body[at : at + 1] < b" ":
         reason += r": in a text a line end is written \n, a tab \t"
-    lines = body[:at].decode(errors="replace").split("\n")
-    return f"the body is not JSON: line {len(lines)}, column {len(lines[-1]) + 1}: {reason}"
+    line = body.count(b"\n", 0, at) + 1
+    column = len(body[body.rfind(b"\n", 0, at) + 1 : at].decode(errors="replace")) + 1
+    return f"the body is not JSON: line {line}, column {column}: {reason}"

@@ -227,6 +227,9 @@ class TestInput(Asked, frozen=True):
     name: Annotated[str, Meta(max_length=TEST_NAME_CHARACTERS_MAX)] = ""
     points: Annotated[float, Meta(ge=0, le=POINTS_MAX)] | UnsetType = UNSET
 
+    def __post_init__(self) -> None:
+        """Let other threads run between two tests: the decoder holds the GIL until it calls Python code."""
+
 
 class DataAsked(Asked, frozen=True):
     """A data file that is not text: its bytes in `base64`, or the `sha256` of an uploaded file."""

@@ -6,7 +6,7 @@ import msgspec
 
 from cluster.ids import Boot, NodeId, Role
 from cluster.wire.dialogues import DialogueState
-from cluster.wire.jobs import Compilation, Outcome, Piece, Program
+from cluster.wire.jobs import Compilation, Outcome, Piece, Program, Refusal
 from cluster.wire.messages import Datagram, Frame
 from cluster.wire.runtimes import Offer
 
@@ -133,6 +133,20 @@ class RunnerPreparing(msgspec.Struct, frozen=True):
     step: str
 
 
+class ProgramScan(msgspec.Struct, frozen=True):
+    """What a gateway derives from a program's sources. It takes long, so an adapter may do it beforehand.
+
+    Attributes:
+        completed: the program with its JDK and libraries, or why no worker can run it.
+        incomplete: it may need libraries, and no leader has reported what the workers have.
+        generation: that of the inventory which was used; the core repeats a scan of an earlier one.
+    """
+
+    completed: Program | Refusal
+    incomplete: bool
+    generation: int
+
+
 class RequestArrived(msgspec.Struct, frozen=True):
     """An HTTP client wants a program's outcome.
 
@@ -149,6 +163,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
         interactive: the client sends standard input while the program runs (D1).
         worker: see `wire.jobs.Job`.
         owner: the tenant whose caches the job uses (C5), if it is queued as another; None: `tenant`.
+        scan: None if the core is to scan the program itself.
     """
 
     request: int
@@ -165,6 +180,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
     interactive: bool = False
     worker: int = -1
     owner: str | None = None
+    scan: ProgramScan | None = None
 
 
 class InputArrived(msgspec.Struct, frozen=True):

@@ -38,6 +38,7 @@ from cluster.core.effects import (
     Steps,
     Stopped,
 )
+from cluster.core.events import ProgramScan
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.router import JobRouter
 from cluster.core.membership.membership import Membership
@@ -46,7 +47,7 @@ from cluster.core.quorum import Electorate, quorum_of
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
-from cluster.wire.jobs import Program, Reason, Refusal
+from cluster.wire.jobs import Program, Reason
 from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeFacts
 
 RESIGN_LINGER_PERIODS = 3
@@ -391,10 +392,10 @@ class NodeCore:
 
     # --- snapshot and invariants ----------------------------------------------------------------------
 
-    def unsupported(self, program: Program) -> Refusal | None:
-        """Return why no worker could run a program, or None if one can; nothing is sent."""
+    def scan(self, program: Program) -> ProgramScan | None:
+        """Return a gateway's scan of a program; nothing is sent or changed. Thread-safe."""
         client_requests = self.work.client_requests
-        return None if client_requests is None else client_requests.unsupported(program)
+        return None if client_requests is None else client_requests.scan(program)
 
     def snapshot(self, now: float) -> NodeSnapshot:
         """Everything that may be shown of this node at `now`."""

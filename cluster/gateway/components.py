@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +27,7 @@ from cluster.gateway.jobs.storage.thread import StoreThread
 from cluster.gateway.jobs.store_monitor import MonitoredStore
 from cluster.gateway.routes.dependencies import GatewayDependencies
 from cluster.gateway.routes.peer_logs import PeerLogs
+from cluster.gateway.server.offloader import SWITCH_INTERVAL_S, Offloader, run_in_thread
 
 PEER_LOGS_CONNECT_S = 2.0
 
@@ -63,14 +66,16 @@ def gateway_dependencies(
     cleaner = Cleaner(store, reactor, utc)
     opened.append(("cleaner", cleaner.stop))
     cleaner.start()
+    sys.setswitchinterval(SWITCH_INTERVAL_S)
+    offloader = Offloader(reactor, partial(run_in_thread, reactor))
     times = config.work.jobs_wait_s, config.gateway.jobs_s, config.work.deadline_s
     if isinstance(engine, SqliteEngine):
-        jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times)
+        jobs = Jobs(requests, store, reactor, utc, config.node, slots, *times, offloader=offloader)
         purges = PurgeWatcher(jobs, engine, reactor)
         opened.append(("purge watcher", purges.stop))
         purges.start()
     else:
-        jobs = shared_jobs = SharedJobs(requests, store, reactor, utc, slots, *times)
+        jobs = shared_jobs = SharedJobs(requests, store, reactor, utc, slots, *times, offloader=offloader)
         leases = Leases(store, engine, shared_jobs, reactor)
         opened.append(("leases", leases.stop))
         leases.start()

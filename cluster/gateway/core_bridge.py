@@ -11,12 +11,13 @@ import itertools
 from collections.abc import Callable
 
 import attrs
+import msgspec
 
-from twisted.internet.defer import CancelledError, Deferred
+from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.python.failure import Failure
 
 from cluster.core.effects import Answer, ShowDialogue, ShowProgress
-from cluster.core.events import Event, InputArrived, RequestAbandoned, RequestArrived
+from cluster.core.events import Event, InputArrived, ProgramScan, RequestAbandoned, RequestArrived
 from cluster.gateway.dialogue import Dialogue
 from cluster.wire.jobs import Outcome, Program, Refusal
 from cluster.wire.messages import Progressed
@@ -74,7 +75,7 @@ class CoreBridge:
     """The requests that wait for a response.
 
     Invariant: a number is in `_waiters` exactly while its Deferred has not fired; each fires once. Only a
-    request in `_waiters` may have an entry in `_watchers` or `_dialogues`.
+    request in `_waiters` may have an entry in `_scans`, `_watchers` or `_dialogues`.
     """
 
     def __init__(self, feed: Callable[[Event], None], new_job_id: Callable[[], str]) -> None:
@@ -86,6 +87,9 @@ class CoreBridge:
         self._waiters: dict[int, Deferred[JobResponse]] = {}
         self._watchers: dict[int, Callable[[Progressed], None]] = {}
         self._dialogues: dict[int, Dialogue] = {}
+        self._scans: dict[int, Deferred[ProgramScan | None]] = {}
+        self.scan: Callable[[Program, str], Deferred[ProgramScan | None]] = lambda *_request: succeed(None)
+        """Scans a tenant's program before the core gets it; None leaves that to the core."""
         self.late = 0
         """Number of responses that came when nobody waited for them any longer (W8)."""
 
@@ -103,30 +107,34 @@ class CoreBridge:
             self._watchers[number] = options.watch
         if options.dialogue is not None:
             self._dialogues[number] = options.dialogue
-        try:
-            self._feed(
-                RequestArrived(
-                    number,
-                    options.job_id or self.new_job_id(),
-                    program,
-                    options.read_cache,
-                    options.write_cache,
-                    options.tenant,
-                    options.share,
-                    progress=options.watch is not None,
-                    queue_s=options.queue_s,
-                    run_s=options.run_s,
-                    lease=options.lease,
-                    worker=options.worker,
-                    owner=options.owner,
-                    interactive=options.dialogue is not None,
-                )
-            )
-        except BaseException:
-            self._waiters.pop(number, None)
-            self._watchers.pop(number, None)
-            self._dialogues.pop(number, None)
-            raise
+        arrived = RequestArrived(
+            number,
+            options.job_id or self.new_job_id(),
+            program,
+            options.read_cache,
+            options.write_cache,
+            options.tenant,
+            options.share,
+            progress=options.watch is not None,
+            queue_s=options.queue_s,
+            run_s=options.run_s,
+            lease=options.lease,
+            worker=options.worker,
+            owner=options.owner,
+            interactive=options.dialogue is not None,
+        )
+
+        def feed(scan: ProgramScan | None) -> None:
+            del self._scans[number]
+            self._feed(msgspec.structs.replace(arrived, scan=scan))
+
+        def fail(failure: Failure) -> None:
+            self._scans.pop(number, None)
+            if self._forget(number):
+                waiter.errback(failure)
+
+        scanned = self._scans[number] = self.scan(program, options.owner or options.tenant)
+        scanned.addCallback(feed).addErrback(fail)
         return waiter
 
     def answered(self, effect: Answer) -> None:
@@ -153,7 +161,15 @@ class CoreBridge:
             )
 
     def _abandon(self, number: int) -> None:
+        if not self._forget(number):
+            return
+        if number in self._scans:  # the core does not have it yet
+            self._scans[number].cancel()
+        else:
+            self._feed(RequestAbandoned(number))
+
+    def _forget(self, number: int) -> bool:
+        """Remove a request; return whether it was waiting."""
         self._dialogues.pop(number, None)
         self._watchers.pop(number, None)
-        if self._waiters.pop(number, None) is not None:
-            self._feed(RequestAbandoned(number))
+        return self._waiters.pop(number, None) is not None

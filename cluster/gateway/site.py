@@ -136,12 +136,15 @@ class GatewaySite(NodeSite):
             read_cache=read, write_cache=write, tenant=caller.name or "", share=caller.share
         )
         response = await self._gateway.run(program, options)
-        return job_reply(response, self._hint(program, response))
+        return job_reply(response, await self._hint(request, program, response))
 
-    def _hint(self, program: Program, response: JobResponse) -> str:
+    async def _hint(self, request: Request, program: Program, response: JobResponse) -> str:
         result = response.result
         failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
-        if failed and (lost_line_ends := hint_for(program.sources[0].text)):
+        source = program.sources[0].text
+        if failed and (
+            lost_line_ends := await self._gateway.offload(request, len(source), lambda: hint_for(source))
+        ):
             return lost_line_ends
         hint = hint_of(response, self._dependencies.view)
         return f"Hint: {hint}\n" if hint else ""

@@ -276,8 +276,8 @@ def test_w15_what_no_worker_has_is_refused_at_once_and_can_be_asked_before() -> 
     (answer,) = answers(client_requests.request(event, 0.0))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is Reason.UNSUPPORTED
-    assert client_requests.unsupported(event.program) == answer.result
-    assert client_requests.unsupported(asking(1, "a", java=25).program) is None
+    assert client_requests.scan(event.program).completed == answer.result
+    assert not isinstance(client_requests.scan(asking(1, "a", java=25).program).completed, Refusal)
     assert client_requests.snapshot().offers == (J17, J25)
     client_requests.validate()
 
@@ -287,9 +287,9 @@ def test_w15_an_offer_counts_for_a_minute_after_it_was_last_told() -> None:
     client_requests.receive(4, Offers(EPOCH, (J17,)), 10.0)
     wanted = asking(1, "a", java=25).program
     client_requests.tick(9.0 + KEPT_S)
-    assert client_requests.unsupported(wanted) is None
+    assert not isinstance(client_requests.scan(wanted).completed, Refusal)
     client_requests.tick(10.0 + KEPT_S)
-    assert client_requests.unsupported(wanted) is not None
+    assert isinstance(client_requests.scan(wanted).completed, Refusal)
     client_requests.validate()
 
 

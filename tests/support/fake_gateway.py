@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 import attrs
 
 from treq.testing import StubTreq
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import Deferred, execute
 from twisted.internet.task import Clock
 from twisted.web.resource import IResource
 
@@ -33,6 +33,7 @@ from cluster.gateway.jobs.storage.thread import perform
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.dependencies import GatewayDependencies
 from cluster.gateway.routes.peer_logs import PeerLogs
+from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.site import gateway_resource
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
@@ -160,6 +161,7 @@ class Gateway:
         self.peer = client_of(node_resource(attrs.evolve(self.node_dependencies, view=lambda: a_view(me=1))))
         self.utc = lambda: 1_700_000_000.5 + self.clock.seconds()
         self.store = InlineStore(JobStore(SqliteEngine(Path(":memory:"), self.settings)))
+        self.in_thread = execute
         self.jobs = Jobs(
             self.requests,
             self.store,
@@ -169,6 +171,7 @@ class Gateway:
             lambda: self.view.slots,
             WorkSettings().jobs_wait_s,
             self.settings.jobs_s,
+            offloader=Offloader(self.clock, lambda work: self.in_thread(work)),
         )
         self.jobs.start()
         self.dependencies = GatewayDependencies(

@@ -7,7 +7,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any, TypeVar
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import Deferred, execute
 from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
@@ -18,6 +18,7 @@ from cluster.gateway.jobs.jobs import JobRequest, Jobs
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.stored_job import StoredJob
+from cluster.gateway.server.offloader import Offloader
 from cluster.wire.jobs import Outcome, Program, Refusal, Source
 from tests.support.deferreds import success_result_of
 from tests.support.fake_gateway import InlineStore, returned
@@ -48,7 +49,15 @@ class Scene:
         now = self.clock.seconds
         self.slots = slots
         self.jobs = Jobs(
-            self.requests, self.store, self.clock, now, 0, lambda: self.slots, 1000, SETTINGS.jobs_s
+            self.requests,
+            self.store,
+            self.clock,
+            now,
+            0,
+            lambda: self.slots,
+            1000,
+            SETTINGS.jobs_s,
+            offloader=Offloader(self.clock, execute),
         )
         self.jobs.on_response = lambda answered, s: self.ended.append((answered, s))
         self.jobs.start()

@@ -46,7 +46,7 @@ def program_bytes(program: Program) -> int:
         total += _files_bytes(program.support.sources, program.support.binaries)
     total += sum(map(len, program.contents))
     for given in program.inputs:
-        total += len(given.stdin) + sum(_utf8(arg) for arg in given.args)
+        total += len(given.stdin) + _utf8("".join(given.args))
     return total
 
 

@@ -50,7 +50,7 @@ LOGGED_MAX = 100
 
 _OK = range(200, 300)
 
-Describe = Callable[[StoredJob], bytes | None]
+Describe = Callable[[StoredJob], bytes | Deferred[bytes] | None]
 """Returns the callback body for an ended job; None if it came through another interface."""
 
 
@@ -199,7 +199,8 @@ class Callbacks:
         if (job := await jobs.get(call.job)) is None:
             return None
         await job.wait()  # the database may know a moment earlier than the job itself
-        body = next(filter(None, (describe(job) for describe in reversed(self.describe))), b"")
+        described = next(filter(None, (describe(job) for describe in reversed(self.describe))), b"")
+        body = described if isinstance(described, bytes) else await described
         message_id = f"msg_{job.id}_{int(job.created)}"  # an idempotency key can bring an expired id back
         signatures = self.signer.sign(job.tenant, message_id, jobs.now(), body)
         headers = {"Content-Type": "application/json", **signatures}

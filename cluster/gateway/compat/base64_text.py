@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import binascii
 
-_URL_SAFE = str.maketrans("-_", "+/")
+_URL_SAFE = bytes.maketrans(b"-_", b"+/")
 
 
 def from_base64(text: str) -> bytes:
@@ -13,4 +13,4 @@ def from_base64(text: str) -> bytes:
     Raises:
         ValueError: its number of characters is none that any data has.
     """
-    return binascii.a2b_base64(text.translate(_URL_SAFE).encode("ascii", "ignore").rstrip(b"=\n ") + b"==")
+    return binascii.a2b_base64(text.encode("ascii", "ignore").translate(_URL_SAFE).rstrip(b"=\n ") + b"==")

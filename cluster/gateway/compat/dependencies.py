@@ -10,6 +10,7 @@ from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.routes.dependencies import RouteDependencies
+from cluster.gateway.server.offloader import weigh_program
 from cluster.wire.jobs import Program
 from cluster.wire.runtimes import feature_release
 
@@ -27,7 +28,13 @@ class CompatDependencies(RouteDependencies):
         )
 
     async def run_for(self, program: Program, caller: Caller) -> JobResponse:
-        return await self.run(runnable(program, self.jobs.unsupported), self.options_for(caller))
+        return await self.run(await self.make_runnable(program, caller), self.options_for(caller))
+
+    async def make_runnable(self, program: Program, caller: Caller) -> Program:
+        """Have the offloader apply `support_files.runnable`."""
+        return await self.jobs.offloader.run(
+            weigh_program(program), caller.name or "", lambda: runnable(program, self.jobs.unsupported)
+        )
 
     @property
     def default_version(self) -> str:

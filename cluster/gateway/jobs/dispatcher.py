@@ -17,7 +17,7 @@ from collections.abc import Callable
 import attrs
 import msgspec
 
-from twisted.internet.defer import CancelledError
+from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
@@ -26,10 +26,11 @@ from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
-from cluster.gateway.jobs.storage.records import ClaimedJob
+from cluster.gateway.jobs.storage.records import ClaimedJob, JobSpec
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
+from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import MIB, WAIT_MAX_S
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
@@ -75,7 +76,7 @@ def longest_s(program: Program) -> float:
     return program.limits.compile_s + runs * program.limits.wall_s
 
 
-@attrs.frozen
+@attrs.define
 class _Sent:
     """A job that the core has.
 
@@ -88,8 +89,8 @@ class _Sent:
     job: StoredJob
     needs: str
     size: int
-    in_time: bool
     waited_s: float
+    in_time: bool = True
 
 
 @attrs.frozen
@@ -120,6 +121,7 @@ class Dispatcher:
         wait_s: float,
         job_of: Callable[[ClaimedJob], StoredJob],
         finish: Callable[[StoredJob, JobResponse, Callable[[], None]], None],
+        offloader: Offloader,
     ) -> None:
         """`writer` is for writes that must not be lost; `wait_s` is how long jobs may be queued.
 
@@ -134,6 +136,7 @@ class Dispatcher:
         self._wait_s = wait_s
         self._job_of = job_of
         self._finish = finish
+        self._offloader = offloader
         self._sent: dict[str, _Sent] = {}
         self._ending: set[str] = set()
         self._kinds: Counter[str] = Counter()
@@ -221,10 +224,7 @@ class Dispatcher:
         if claimed.record.id in self._sent:  # reclaimed under a new lease while it still runs here
             return
         job, spec = self._job_of(claimed), claimed.spec
-        run_s = 0.0 if spec is None else longest_s(spec.program) + SPARE_S
-        sent = self._sent[job.id] = _Sent(
-            job, claimed.needs, job.size, run_s <= RUN_MAX_S, max(0.0, self._utc() - job.created)
-        )
+        sent = self._sent[job.id] = _Sent(job, claimed.needs, job.size, max(0.0, self._utc() - job.created))
         self._kinds[claimed.needs] += 1
         self._bytes += sent.size
         if spec is None:
@@ -232,6 +232,16 @@ class Dispatcher:
             text = "the stored program is damaged: send it again"
             self._end(sent, JobResponse(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
             return
+        pending = self._offloader.run(
+            weigh_program(spec.program), job.tenant, lambda: longest_s(spec.program)
+        )
+        job.abandon = pending.cancel
+        pending.addCallback(lambda longest: self._submit(sent, spec, longest + SPARE_S)).addCallbacks(
+            lambda response: self._on_response(sent, response), lambda failure: self._abandoned(sent, failure)
+        )
+
+    def _submit(self, sent: _Sent, spec: JobSpec, run_s: float) -> Deferred[JobResponse]:
+        job, sent.in_time = sent.job, run_s <= RUN_MAX_S
         options = SubmitOptions(
             read_cache=spec.use_cache,
             write_cache=spec.keep,
@@ -244,11 +254,7 @@ class Dispatcher:
             run_s=min(run_s, RUN_MAX_S),
             lease=job.lease,
         )
-        pending = self._requests.submit(spec.program, options)
-        job.abandon = pending.cancel
-        pending.addCallbacks(
-            lambda response: self._on_response(sent, response), lambda failure: self._abandoned(sent, failure)
-        )
+        return self._requests.submit(spec.program, options)
 
     def _release(self, sent: _Sent) -> None:
         del self._sent[sent.job.id]

@@ -25,6 +25,7 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_store import STORE_UNAVAILABLE
+from cluster.core.events import ProgramScan
 from cluster.core.jobs.gateway.output_assembler import OutputAssembler
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import program_bytes
@@ -46,6 +47,7 @@ from cluster.gateway.jobs.storage.retries import RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.storage.uploads import require
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
+from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
@@ -120,6 +122,8 @@ class Jobs:
         wait_s: float,
         jobs_s: float,
         deadline_s: float = 60.0,
+        *,
+        offloader: Offloader,
     ) -> None:
         """`me` is this gateway's id; `utc` returns Unix time.
 
@@ -134,6 +138,7 @@ class Jobs:
         )
         """Runs all programs, also those of synchronous requests."""
         self.store = store
+        self.offloader = offloader
         self._clock = clock
         self.now = utc
         self._me = me
@@ -153,13 +158,26 @@ class Jobs:
             wait_s,
             self._prepare,
             self._finish,
+            offloader,
         )
         self.on_end: list[Callable[[StoredJob], None]] = []
         """Called with each stored job that has ended, also if it was accepted before a restart."""
         self.unsupported: Callable[[Program], Refusal | None] = lambda _program: None
-        """Returns why no worker could run a program, or None."""
+        """Returns why no worker could run a program, or None; for the offloader, as it scans the sources."""
         self.on_response: Callable[[JobResponse, float], None] = lambda _on_response, _seconds: None
         """Called with each job's response and the seconds since it was sent."""
+
+    def use_scanner(self, scan: Callable[[Program], ProgramScan | None]) -> None:
+        """Have the offloader scan programs before the core gets them; `scan` must be thread-safe."""
+
+        def unsupported(program: Program) -> Refusal | None:
+            found = scan(program)
+            return found.completed if found is not None and isinstance(found.completed, Refusal) else None
+
+        self.unsupported = unsupported
+        self.requests.core.scan = lambda program, tenant: self.offloader.run(
+            weigh_program(program), tenant, lambda: scan(program)
+        )
 
     def start(self) -> None:
         self._dispatcher.start()
@@ -184,8 +202,8 @@ class Jobs:
             KeyConflict: the key stands for another program, or for a job that was deleted.
             Unavailable: the store is full, the job would wait for too long, or it can't be stored.
         """
-        self.check(request)
-        added = self._add(request, self._dispatcher.ahead_max(), at_once=False)
+        new = await self.new_job(request, queued=True)
+        added = self._add(request, new, self._dispatcher.ahead_max(), at_once=False)
         try:
             return await shielded(added)
         except CancelledError:
@@ -198,13 +216,14 @@ class Jobs:
 
         A job that was refused is deleted, so that a retry starts a new one.
         """
-        return await shielded(self._add(request, math.inf, at_once=True))
+        new = await self.new_job(request, queued=False)
+        return await shielded(self._add(request, new, math.inf, at_once=True))
 
     def follow(self, request: JobRequest) -> StoredJob:
         """Give a job to the core at once and keep it in memory alone, until `delete`."""
         job = StoredJob(
             self.requests.core.new_job_id(),
-            digest_of(request.program),
+            "",  # only a job with a key needs its digest
             request.options.tenant,
             self.now(),
             program_bytes(request.program),
@@ -244,15 +263,20 @@ class Jobs:
 
     # --- for `batches` and callbacks ----------------------------------------------------------------------
 
-    def check(self, request: JobRequest) -> None:
-        """Raise `Unsupported` if no worker has what the program needs."""
-        if (refusal := self.unsupported(request.program)) is not None:
-            raise Unsupported(refusal)
+    async def new_job(self, request: JobRequest, *, queued: bool) -> NewJob:
+        """Return what the database keeps of a new job.
 
-    def new_job(self, request: JobRequest) -> NewJob:
-        """Return what the database keeps of a new job."""
+        Raises:
+            Unsupported: the job is to be `queued`, and no worker has what its program needs.
+        """
         program, options = request.program, request.options
-        digest = digest_of(program)
+
+        def check_and_digest() -> str:
+            if queued and (refusal := self.unsupported(program)) is not None:
+                raise Unsupported(refusal)
+            return digest_of(program)
+
+        digest = await self.offloader.run(weigh_program(program), options.tenant, check_and_digest)
         key = f"{options.tenant}\n{request.key}" if request.key else ""
         job_id = self.requests.core.new_job_id()
         if key:
@@ -311,9 +335,9 @@ class Jobs:
 
     # --- new jobs -----------------------------------------------------------------------------------------
 
-    def _add(self, request: JobRequest, ahead_max: float, *, at_once: bool) -> Deferred[StoredJob]:
-        new = self.new_job(request)
-
+    def _add(
+        self, request: JobRequest, new: NewJob, ahead_max: float, *, at_once: bool
+    ) -> Deferred[StoredJob]:
         def added(found: JobRecord | Rejection) -> StoredJob | Deferred[StoredJob]:
             record = require_accepted(found, new)
             if not record.whole:

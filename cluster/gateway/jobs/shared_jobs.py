@@ -12,6 +12,7 @@ from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.records import JobRecord, Ownership
 from cluster.gateway.jobs.storage.thread import AsyncStore
 from cluster.gateway.jobs.stored_job import StoredJob
+from cluster.gateway.server.offloader import Offloader
 from cluster.wire.jobs import Reason, Refusal
 
 ALL = -1
@@ -38,8 +39,12 @@ class SharedJobs(Jobs):
         wait_s: float,
         jobs_s: float,
         deadline_s: float = 60.0,
+        *,
+        offloader: Offloader,
     ) -> None:
-        super().__init__(requests, store, clock, utc, ALL, slots, wait_s, jobs_s, deadline_s)
+        super().__init__(
+            requests, store, clock, utc, ALL, slots, wait_s, jobs_s, deadline_s, offloader=offloader
+        )
 
     def update_ownership(self, owners: Mapping[str, Ownership]) -> None:
         """Abandon the jobs that this gateway no longer owns, and load the results of those that ended."""

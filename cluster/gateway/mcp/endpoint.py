@@ -97,7 +97,7 @@ class Mcp:
                 raise HttpProblem(HTTPStatus.FORBIDDEN, text)
             caller = self._dependencies.sender(request)
             body = body_of(request)
-            check_json_limits(body)
+            await self._dependencies.offload(request, len(body), lambda: check_json_limits(body))
             if self._bridge is None:
                 raise HttpProblem(HTTPStatus.NOT_IMPLEMENTED, MISSING)
         except HttpProblem as problem:

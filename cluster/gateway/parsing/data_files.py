@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Iterable
-from pathlib import PurePosixPath
+from itertools import pairwise
 
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
@@ -13,6 +13,9 @@ from cluster.wire.jobs import DataFile
 
 PAGE = 4096
 """Page size of the in-memory file system for files: each takes whole pages, and one more for its name."""
+
+PATH_MAX = 4096
+"""Characters of a path before it is normalized: Linux opens no longer one."""
 
 _NAME_BYTES_MAX = 255
 """Bytes of a file's or folder's own name that Linux allows."""
@@ -37,13 +40,13 @@ def data_files(named: Iterable[tuple[str, bytes]], tmp_bytes: int) -> tuple[Data
         if path in files:
             raise InvalidFiles(f"the file {name} is there twice")
         files[path] = data
-    for path in files:
-        for folder in PurePosixPath(path).parents:
-            if str(folder) in files:
-                raise InvalidFiles(f"{folder} can't be a file and the folder of {path}")
     found = tuple(DataFile(name, data) for name, data in sorted(files.items()))
     if (usage := total_disk_usage(found)) > tmp_bytes:
         raise InvalidFiles(f"the files take {usage} bytes: at most {tmp_bytes} are allowed")
+    # With the slash as the lowest character, a folder's files follow directly after the folder's own name.
+    for first, second in pairwise(sorted(files, key=lambda path: path.replace("/", "\0"))):
+        if second.startswith(f"{first}/"):
+            raise InvalidFiles(f"{first} can't be a file and the folder of {second}")
     return found
 
 
@@ -69,16 +72,16 @@ def normalize_path(name: str) -> str:
     if len(name) > FILE_NAME_CHARACTERS_MAX or not _DATA_NAME.fullmatch(name):
         raise InvalidFiles(f"{quoted(name)}: {_name_error(name)}")
     path = unicodedata.normalize("NFC", _CURRENT_DIRECTORY.sub("", name.replace("\\", "/")))
-    if any(len(part.encode()) > _NAME_BYTES_MAX for part in path.split("/")):
+    if max(map(len, path.encode().split(b"/"))) > _NAME_BYTES_MAX:
         raise InvalidFiles(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
     return path
 
 
 def _name_error(name: str) -> str:
     """Return what is wrong with a name, and what to do about it."""
-    last = re.split(r"[/\\]", name)[-1]
     if len(name) > FILE_NAME_CHARACTERS_MAX:
         return f"the name has more than {FILE_NAME_CHARACTERS_MAX} characters"
+    last = re.split(r"[/\\]", name)[-1]
     if not last.strip("."):
         return "this is the name of a folder, not of a file"
     if not _DATA_NAME.fullmatch(last):

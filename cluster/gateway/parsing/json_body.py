@@ -11,13 +11,17 @@ from typing import Any, TypeVar, overload
 
 import msgspec
 
+from cluster.api.schemas import BATCH_MAX
 from cluster.gateway.problems import HttpProblem
 
 DEPTH_MAX = 64
 VALUES_MAX = 200_000
 """Values of one program: twice as many as 100 tests with the most arguments have."""
-BATCH_VALUES_MAX = 750_000
-"""Values of a list of programs, which are decoded one at a time."""
+CONTAINERS_MAX = 750_000
+"""Lists and objects of a batch: over twice as many as 1,000 programs with 100 tests each have.
+
+Only the body's size limits its other values, because the programs are decoded one at a time.
+"""
 
 CHUNK_BYTES = 64 * 1024
 
@@ -25,6 +29,14 @@ _NOT_STRUCTURE = bytes(set(range(256)) - set(b'"[]{},'))
 _OPENING = b"[{"
 
 T = TypeVar("T")
+
+_Batch = msgspec.defstruct(
+    "_Batch",
+    [(f"program{number}", msgspec.Raw, None) for number in range(BATCH_MAX)],
+    array_like=True,
+    forbid_unknown_fields=True,
+)
+"""A list at whose first surplus element the decoder stops. It checks a `list`'s length only at its end."""
 
 
 class JsonLimitError(HttpProblem):
@@ -35,27 +47,47 @@ class JsonLimitError(HttpProblem):
 
 
 @overload
-def parse_json(data: bytes, type: type[T], *, strict: bool = ..., values_max: int = ...) -> T: ...
+def parse_json(data: bytes, type: type[T], *, strict: bool = ...) -> T: ...
 @overload
 def parse_json(data: bytes) -> Any: ...
-def parse_json(data: bytes, type: Any = Any, *, strict: bool = True, values_max: int = VALUES_MAX) -> Any:
+def parse_json(data: bytes, type: Any = Any, *, strict: bool = True) -> Any:
     """Decode UTF-8 as `msgspec.json.decode` does.
 
     Raises:
         JsonLimitError: see `check_json_limits`.
         msgspec.DecodeError, UnicodeDecodeError: the data is not JSON, or not of that type.
     """
-    check_json_limits(data, values_max)
+    check_json_limits(data)
     return msgspec.json.decode(data, type=type, strict=strict)
+
+
+def split_batch(data: bytes) -> list[msgspec.Raw]:
+    """Return the elements of a JSON list, undecoded.
+
+    Raises:
+        JsonLimitError: too deep, too many lists and objects, or not 1 to `BATCH_MAX` elements.
+        msgspec.DecodeError, UnicodeDecodeError: the data is not JSON.
+    """
+    check_json_limits(data, values_max=len(data))
+    sizes = f"1 to {BATCH_MAX} may be sent together"
+    try:
+        batch = msgspec.json.decode(data, type=_Batch)
+    except msgspec.ValidationError as error:
+        raise JsonLimitError(f"$: more than {BATCH_MAX} programs: {sizes}") from error
+    programs = [element for element in msgspec.structs.astuple(batch) if element is not None]
+    if not programs:
+        raise JsonLimitError(f"$: 0 programs: {sizes}")
+    return programs
 
 
 def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> None:
     """Check the limits in constant memory, for JSON that another library decodes. Syntax is left to it.
 
     Raises:
-        JsonLimitError: more than `DEPTH_MAX` levels, or more than `values_max` elements and members.
+        JsonLimitError: more than `DEPTH_MAX` levels, `values_max` elements and members, or
+            `CONTAINERS_MAX` lists and objects.
     """
-    depth = values = quotes = 0
+    depth = values = containers = quotes = 0
     escape = b""
     for start in range(0, len(data), CHUNK_BYTES):
         chunk = (escape + data[start : start + CHUNK_BYTES]).replace(b"\\\\", b"")
@@ -69,11 +101,15 @@ def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> None:
             if bracket in _OPENING:
                 depth += 1
                 values += 1
+                containers += 1
                 if depth > DEPTH_MAX:
                     raise JsonLimitError(f"the JSON is nested more than {DEPTH_MAX} levels deep")
             elif (depth := depth - 1) < 0:
                 return  # a syntax error, at which the decoder stops
         if values > values_max:
             raise JsonLimitError(f"the JSON has more than {values_max} values: send fewer in one request")
+        if containers > CONTAINERS_MAX:
+            text = f"the JSON has more than {CONTAINERS_MAX} lists and objects as values"
+            raise JsonLimitError(f"{text}: send fewer in one request")
         if quotes > 4 * values + 2:  # a member has two strings at most
             return  # a syntax error, too

@@ -12,7 +12,7 @@ COMMENT_HINT = f"the source came as one line, so that // makes a comment of all 
 TEXT_BLOCK_HINT = f'the source came as one line, and """ needs a line end behind it; {_REMEDY}'
 
 SOURCE_MAX = 64 * 1024
-"""Longest source that is scanned: the scan blocks the reactor."""
+"""Longest source that is scanned."""
 
 
 def hint_for(source: str) -> str:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from functools import partial
 from http import HTTPStatus
+from typing import Any, TypeVar
 
 import attrs
 from msgspec import UNSET
@@ -22,6 +23,9 @@ from cluster.gateway.parsing.run_request import decode_json, json_of, program_of
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.limits import Limits
+from cluster.wire.jobs import Program
+
+RunT = TypeVar("RunT", bound=RunRequest)
 
 
 @attrs.frozen
@@ -35,7 +39,8 @@ class ParsedRequest(JobRequest):
 class RequestParser:
     """Decodes requests; `limits` are for those that ask for none, `limits_max` bound what they ask for.
 
-    `refusal` returns why no callback may go to a URL, or an empty text.
+    `refusal` returns why no callback may go to a URL, or an empty text. For `offload` see
+    `RouteDependencies`.
     """
 
     _access: Access
@@ -43,48 +48,62 @@ class RequestParser:
     _limits: Limits
     _limits_max: Limits
     _refusal: Callable[[str], str]
+    _offload: Callable[[Request, int, Callable[[], Any]], Awaitable[Any]]
 
-    def read(self, request: Request) -> ParsedRequest:
+    async def read(self, request: Request) -> ParsedRequest:
         """Decode a request.
 
         Raises:
             HttpProblem: the sender may not send programs, or the request is wrong.
         """
         caller = sender_of(request, self._access)
-        return self._sent(
-            request, caller, read_request(body_of(request), *_kind_of(request)), _key_of(request)
-        )
+        body, kind = body_of(request), _kind_of(request)
+        asked, program = await self._decode(request, len(body), lambda: read_request(body, *kind))
+        return self._sent(request, caller, asked, program, _key_of(request))
 
-    def read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
+    async def read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
         """Decode the request in a WebSocket's first message; its sender's rate has counted it.
 
         Raises:
             HttpProblem: the request is wrong.
         """
-        return self._sent(request, caller, decode_json(body, RunRequest), "")
+        asked, program = await self._decode(request, len(body), lambda: decode_json(body, RunRequest))
+        return self._sent(request, caller, asked, program, "")
 
-    def read_job(self, request: Request) -> ParsedRequest | bytes:
+    async def read_job(self, request: Request) -> ParsedRequest | bytes:
         """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
 
         Raises:
             HttpProblem: as `read` does.
         """
         caller = sender_of(request, self._access)
-        body = json_of(body_of(request), *_kind_of(request))
+        sent, kind = body_of(request), _kind_of(request)
+        body: bytes = await self._offload(request, len(sent), lambda: json_of(sent, *kind))
         if body.lstrip(b" \t\r\n")[:1] == b"[":
             return body
-        return self._job(request, caller, decode_json(body, JobAsked), _key_of(request))
+        asked, program = await self._decode(request, len(body), lambda: decode_json(body, JobAsked))
+        return self._job(request, caller, asked, program, _key_of(request))
 
-    def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
+    async def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request.
 
         Raises:
             HttpProblem: as `read` does.
         """
-        asked = decode_json(body, BatchedJob)
-        return self._job(request, caller_of(request, self._access), asked, asked.idempotency_key)
+        asked, program = await self._decode(request, len(body), lambda: decode_json(body, BatchedJob))
+        return self._job(request, caller_of(request, self._access), asked, program, asked.idempotency_key)
 
-    def _job(self, request: Request, caller: Caller, asked: JobAsked, key: str) -> ParsedRequest:
+    async def _decode(self, request: Request, size: int, decode: Callable[[], RunT]) -> tuple[RunT, Program]:
+        def work() -> tuple[RunT, Program]:
+            asked = decode()
+            return asked, program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)
+
+        decoded: tuple[RunT, Program] = await self._offload(request, size, work)
+        return decoded
+
+    def _job(
+        self, request: Request, caller: Caller, asked: JobAsked, program: Program, key: str
+    ) -> ParsedRequest:
         if asked.callback_method != "PUT" and not asked.callback:
             text = "$.callback_method: there is no `callback`: add its URL, or leave this out"
             raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$.callback_method")
@@ -93,13 +112,14 @@ class RequestParser:
                 why = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
             raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"$.callback: {why}", path="$.callback")
         return attrs.evolve(
-            self._sent(request, caller, asked, key),
+            self._sent(request, caller, asked, program, key),
             callback=asked.callback,
             callback_method=asked.callback_method,
         )
 
-    def _sent(self, request: Request, caller: Caller, asked: RunRequest, key: str) -> ParsedRequest:
-        program = program_of(asked, self._limits, self._limits_max, self._settings.source_bytes)
+    def _sent(
+        self, request: Request, caller: Caller, asked: RunRequest, program: Program, key: str
+    ) -> ParsedRequest:
         read, write = parse_cache_control(request.getHeader("Cache-Control"))
         tenant = caller.name
         if tenant is None:

@@ -31,7 +31,7 @@ from cluster.gateway.problems import HttpProblem, Reply, encode_reply, invalid, 
 from cluster.gateway.routes.dependencies import RouteDependencies
 from cluster.gateway.routes.endpoint import RETRY_S, Endpoint, within_quota
 from cluster.gateway.server.requests import body_of, caller_of
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
 from cluster.wire.queries import QueryResult
 
 PENDING_MAX = 64
@@ -98,9 +98,15 @@ class AssistRoutes:
             raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
         if gateway.requests.pending > gateway.settings.pending_max // 2:
             raise Unavailable("this gateway is busy with programs: try again later", RETRY_S)
-        encoding = request.getHeader("Content-Encoding")
-        asked = decode_json(json_of(body, request.getHeader("Content-Type"), encoding), schema)
-        program = parse_query(asked, gateway.limits, gateway.limits_max, gateway.settings.source_bytes)
+        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+
+        def parse() -> tuple[DiagnosticsRequest, Program]:
+            asked = decode_json(json_of(body, *kind), schema)
+            return asked, parse_query(
+                asked, gateway.limits, gateway.limits_max, gateway.settings.source_bytes
+            )
+
+        asked, program = await gateway.offload(request, len(body), parse)
         options = SubmitOptions(
             read_cache=False, write_cache=False, tenant=caller.name or "", queue_s=QUEUE_S, run_s=RUN_S
         )

@@ -63,9 +63,9 @@ class ConnectRoute:
                 await _send_error(session, problem_document(refusal), refusal.headers.get("Retry-After"))
 
     async def _run(self, request: Request, session: SocketSession) -> JobResponse:
-        start = parse_start(await session.receive_first())
+        start = await session.parse_first(parse_start)
         caller = session.authenticate(start.token)
-        parsed = self._parser.read_message(request, caller, bytes(start.request))
+        parsed = await self._parser.read_message(request, caller, bytes(start.request))
         if parsed.program.unit_tests is None and (reason := check_interactive(parsed.program)):
             raise invalid("$", f"{reason}: use POST /v1/run")
         parsed = await self._complete(request, parsed)

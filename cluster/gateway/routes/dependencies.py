@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
+from typing import TypeVar
 
 import attrs
 
+from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import GatewaySettings
+from cluster.core.shared.sizes import outcome_bytes
 from cluster.gateway.auth.token_headers import authorization_of
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header
 from cluster.gateway.callbacks.delivery import Callbacks
@@ -21,6 +24,8 @@ from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.server.requests import address_of, caller_of, sender_of
 from cluster.limits import Limits
 from cluster.wire.jobs import Outcome, Program, Verdict
+
+T = TypeVar("T")
 
 
 @attrs.frozen
@@ -58,6 +63,10 @@ class RouteDependencies(GatewayDependencies):
         return await self.measure(
             lambda: self.jobs.requests.submit(program, options), interactive=interactive
         )
+
+    def offload(self, request: Request, size: int, work: Callable[[], T]) -> Deferred[T]:
+        """Run work on `size` bytes for a request; see `Offloader`."""
+        return self.jobs.offloader.run(size, self.holder(request), work)
 
     async def measure(
         self, start: Callable[[], Awaitable[JobResponse]], *, interactive: bool = False
@@ -99,6 +108,11 @@ class RouteDependencies(GatewayDependencies):
     def sender(self, request: Request) -> Caller:
         """`sender_of` for an optional API: the request counts towards the rate before it is parsed."""
         return sender_of(request, self.access, self.authorization)
+
+
+def weigh_response(response: JobResponse) -> int:
+    """Return the size of work on a response, for `offload`."""
+    return outcome_bytes(response.result) if isinstance(response.result, Outcome) else 0
 
 
 def _sum_phases(outcome: Outcome) -> float:

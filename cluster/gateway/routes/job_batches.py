@@ -14,12 +14,10 @@ from typing import Annotated
 
 import msgspec
 
-from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
 from cluster.api.schema_errors import explain_syntax_error
 from cluster.api.schemas import (
-    BATCH_MAX,
     LABEL,
     LABEL_CHARACTERS_MAX,
     BatchAnswer,
@@ -35,7 +33,7 @@ from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
 from cluster.gateway.jobs.storage.listing import START, Cursor, JobFilter, JobSummary
 from cluster.gateway.jobs.storage.records import JobRecord, NewJob
-from cluster.gateway.parsing.json_body import BATCH_VALUES_MAX, parse_json
+from cluster.gateway.parsing.json_body import split_batch
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply, problem_document, problem_of
 from cluster.gateway.routes.dependencies import RouteDependencies
@@ -46,9 +44,6 @@ from cluster.wire.jobs import Verdict
 
 PAGE = 100
 PAGE_MAX = 1000
-
-STEP_S = 0.005
-"""How long programs of a batch are decoded before other requests have their turn."""
 
 CURSOR = "^[A-Za-z0-9_-]{22}$"
 """Where a page ends, as clients get and send it: `listing.Cursor` in base64."""
@@ -75,7 +70,7 @@ class ManyJobRoutes:
     def __init__(
         self,
         dependencies: RouteDependencies,
-        read: Callable[[Request, bytes], ParsedRequest],
+        read: Callable[[Request, bytes], Awaitable[ParsedRequest]],
         complete: Complete,
     ) -> None:
         """`read` decodes one program of a batch, and `complete` adds its uploads."""
@@ -84,7 +79,7 @@ class ManyJobRoutes:
         self._read = read
         self._complete = complete
         self._access = dependencies.access
-        self._clock = dependencies.node.clock
+        self._offload = dependencies.offload
         self._open = not (dependencies.settings.tokens_file or dependencies.settings.allow_anonymous)
         """Whether everybody here may list all jobs: such a gateway listens on loopback alone."""
 
@@ -95,14 +90,10 @@ class ManyJobRoutes:
         if request.getHeader("Idempotency-Key") is not None:
             text = "Idempotency-Key: give each program of the list its own `idempotency_key`"
             raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
-        programs = _programs(body)
+        programs = await self._offload(request, len(body), lambda: _programs(body))
         responses: list[BatchAnswer | None] = []
         new: list[NewJob] = []
-        began = self._clock.seconds()
         for number, program in enumerate(programs):
-            if self._clock.seconds() - began > STEP_S:
-                await deferLater(self._clock, 0)
-                began = self._clock.seconds()
             try:
                 new.append(await self._new_job(request, program, number))
                 responses.append(None)
@@ -115,9 +106,8 @@ class ManyJobRoutes:
     async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
         if number:  # the first was counted with the request
             self._access.spend(caller_of(request, self._access))
-        asked = await self._complete(request, self._read(request, bytes(program)))
-        self._jobs.check(asked)
-        return self._jobs.new_job(asked)
+        asked = await self._complete(request, await self._read(request, bytes(program)))
+        return await self._jobs.new_job(asked, queued=True)
 
     # --- lists ----------------------------------------------------------------------------------------
 
@@ -165,13 +155,9 @@ class ManyJobRoutes:
 
 def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     try:
-        programs = parse_json(body, list[msgspec.Raw], values_max=BATCH_VALUES_MAX)
+        return split_batch(body)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
-    if not 1 <= len(programs) <= BATCH_MAX:
-        text = f"$: {len(programs)} programs: 1 to {BATCH_MAX} may be sent together"
-        raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$")
-    return programs
 
 
 def _batch_entry(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:

@@ -111,7 +111,7 @@ class JobRoutes:
 
     async def send_job(self, request: Request) -> Reply:
         """Accept a job, or a list of them, and respond at once."""
-        sent = self._reader.read_job(request)
+        sent = await self._reader.read_job(request)
         if isinstance(sent, bytes):
             return await self._many.send(request, sent)
         sent = await self._complete(request, sent)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 from collections.abc import AsyncIterator, Callable, Iterable
 from http import HTTPStatus
+from typing import TypeVar
 
 import attrs
 import msgspec
@@ -34,6 +35,8 @@ START_S = 10.0
 """Time for the first message, from the handshake."""
 _EVENT_BYTES = 200
 """Memory of a queued event beside its output."""
+
+T = TypeVar("T")
 
 Authorization = Callable[[Header], str | None]
 
@@ -116,6 +119,11 @@ class SocketSession:
                 timer.cancel()
         self.socket.message_bytes = MESSAGE_BYTES_MAX
         return message
+
+    async def parse_first(self, parse: Callable[[bytes], T]) -> T:
+        """Receive the first message, and have the offloader parse it."""
+        message = await self.receive_first()
+        return await self._dependencies.offload(self._request, len(message), lambda: parse(message))
 
     def authenticate(self, token: str = "") -> Caller:
         """Return the client, and count a program towards its rate; `token` replaces the handshake's.

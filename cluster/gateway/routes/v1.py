@@ -33,7 +33,12 @@ class Api:
         self._dependencies = dependencies
         access, settings, maximum = dependencies.access, dependencies.settings, dependencies.limits_max
         self._reader = RequestParser(
-            access, settings, dependencies.limits, maximum, dependencies.callbacks.refusal
+            access,
+            settings,
+            dependencies.limits,
+            maximum,
+            dependencies.callbacks.refusal,
+            dependencies.offload,
         )
         self._files = FileRoutes(dependencies.jobs, access, maximum, settings)
         self._job_routes = JobRoutes(dependencies, self._reader, self._files.complete)
@@ -58,7 +63,7 @@ class Api:
         With an `Idempotency-Key` the job is stored, and goes on when its client disconnects, as the key means
         that the client may come back. Without one a disconnect cancels the job.
         """
-        sent = await self._files.complete(request, self._reader.read(request))
+        sent = await self._files.complete(request, await self._reader.read(request))
         if preferred(request, JSON, EVENTS) == EVENTS:
             return await self._job_routes.run_streaming(request, attrs.evolve(sent, progress=True))
         if sent.key:

@@ -28,6 +28,7 @@ class TimeBudget:
         self._waiting: deque[Callable[[], None]] = deque()
         self._began = reactor.seconds()
         self._spent = 0.0
+        self._scheduled = False
 
     def __len__(self) -> int:
         return len(self._waiting)
@@ -38,27 +39,32 @@ class TimeBudget:
             self._begin()
         if self._waiting or self._spent >= TURN_S:
             self._waiting.append(work)
-            if len(self._waiting) == 1:
-                self._reactor.callLater(0, self._turn)
+            self._schedule()
         else:
             self._perform(work)
 
+    def _schedule(self) -> None:
+        if not self._scheduled:  # work may queue more work
+            self._scheduled = True
+            self._reactor.callLater(0, self._turn)
+
     def _turn(self) -> None:
+        self._scheduled = False
         self._begin()
         try:
             while self._waiting and self._spent < TURN_S:
                 self._perform(self._waiting.popleft())
         finally:
             if self._waiting:
-                self._reactor.callLater(0, self._turn)
+                self._schedule()
 
     def _begin(self) -> None:
         self._began = self._reactor.seconds()
         self._spent = 0.0
 
     def _perform(self, work: Callable[[], None]) -> None:
-        began = self._reactor.seconds()
+        began, spent = self._reactor.seconds(), self._spent
         try:
             work()
         finally:
-            self._spent += self._reactor.seconds() - began
+            self._spent = spent + self._reactor.seconds() - began  # which includes nested work

@@ -24,6 +24,7 @@ class Inventory:
     """The distinct offers of all workers.
 
     Until a leader reports any, nothing is refused, and jobs wait for a worker as they do without an offer.
+    No attribute is changed in place, so a shallow copy is a snapshot.
     """
 
     def __init__(self, default_java: int = 0) -> None:
@@ -48,7 +49,7 @@ class Inventory:
         """Take the offers that the present leader reports; those that it leaves out count for a while."""
         self.leader_lost(now)
         self._known_until = inf
-        self._until.update(dict.fromkeys(offers, inf))
+        self._until = self._until | dict.fromkeys(offers, inf)
         self._learn()
 
     def leader_lost(self, now: float) -> None:

@@ -7,6 +7,7 @@ once and shared (C4).
 
 from __future__ import annotations
 
+import copy
 from collections import Counter, OrderedDict
 
 import attrs
@@ -14,7 +15,7 @@ import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Answer, Effect, Effects, Level, Log, SendFrame, ShowProgress
-from cluster.core.events import ChannelId, InputArrived, RequestArrived
+from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived
 from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
 from cluster.core.jobs.gateway.cancellations import Cancellations
@@ -221,6 +222,8 @@ class Requests:
         self.java = ""
         """The workers' own JDKs, by gossip: part of each cache key while no leader reports more (C1)."""
         self._inventory = Inventory(default_java)
+        self._published = 0, copy.copy(self._inventory)
+        """The inventory's generation and a snapshot of it, which other threads may read."""
         self._epoch: Epoch = NO_EPOCH
         self._channel: ChannelId | None = None
         self._leader_features: frozenset[str] = frozenset()
@@ -242,7 +245,10 @@ class Requests:
 
     def request(self, event: RequestArrived, now: float) -> Effects:
         """Serve a client's request from the cache, from a run in flight, or from a job of its own."""
-        program = self._inventory.complete(event.program)
+        if event.scan is None or event.scan.generation != self._published[0]:
+            event = msgspec.structs.replace(event, scan=self.scan(event.program))
+        assert event.scan is not None
+        program = event.scan.completed
         if isinstance(program, Refusal):
             return self._refuse(event, program)
         if self._draining:
@@ -268,10 +274,11 @@ class Requests:
         """Take the input of an interactive request's client (D1)."""
         return self._dialogues.add_input(self._job_of.get(event.request, ""), event, now)
 
-    def unsupported(self, program: Program) -> Refusal | None:
-        """Return why no worker could run a program, or None; nothing is sent."""
-        completed = self._inventory.complete(program)
-        return completed if isinstance(completed, Refusal) else None
+    def scan(self, program: Program) -> ProgramScan:
+        """Complete a program; nothing is sent or changed. Thread-safe."""
+        generation, inventory = self._published
+        incomplete = not inventory.is_known and may_need_libraries(program)
+        return ProgramScan(inventory.complete(program), incomplete, generation)
 
     def _key(self, program: Program, owner: str, interactive: bool) -> CacheKey:
         """Return the cache key of a program whose JDK and libraries are filled in (C1, C5)."""
@@ -552,7 +559,7 @@ class Requests:
         self, event: RequestArrived, program: Program, key: CacheKey | None, now: float, deadline: float
     ) -> Effects:
         size = program_bytes(program)
-        incomplete = not self._inventory.is_known and may_need_libraries(program)
+        incomplete = not self._inventory.is_known and (event.scan or self.scan(program)).incomplete
         job = Job(
             event.job_id,
             self._me,
@@ -598,7 +605,8 @@ class Requests:
         return (*steps, *self._send_waiting(now))
 
     def _watch_offers(self) -> None:
-        """Set the timer for the offers that nobody reports any longer."""
+        """Publish the changed inventory, and set the timer for the offers that nobody reports any longer."""
+        self._published = self._published[0] + 1, copy.copy(self._inventory)
         lapse = self._inventory.next_lapse()
         if lapse is None:
             self._timers.clear(_OFFERS)

@@ -5,12 +5,15 @@ from __future__ import annotations
 import binascii
 from collections import OrderedDict
 from collections.abc import Iterable
+from functools import partial
 from http import HTTPStatus
+from threading import Lock
 
 import msgspec
 
 from twisted.web.server import Request
 
+from cluster.api.schemas import FILES_MAX
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.dependencies import CompatDependencies
@@ -18,8 +21,10 @@ from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.translate import JobeError
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
+from cluster.gateway.routes.dependencies import weigh_response
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.text_files import json_of
 
@@ -39,6 +44,8 @@ class Files:
     def __init__(self, bytes_max: int) -> None:
         self._files: OrderedDict[tuple[str | None, str], bytes] = OrderedDict()
         self._quota = Quota(bytes_max)
+        self._lock = Lock()
+        """`get` is also called in the thread of the offloader."""
 
     @property
     def held(self) -> int:
@@ -50,13 +57,18 @@ class Files:
     def get(self, tenant: str | None, file_id: str) -> bytes | None:
         """Return a file's contents, or None if this tenant has no such file, or no longer."""
         key = (tenant, file_id)
-        found = self._files.get(key)
-        if found is not None:
-            self._files.move_to_end(key)
+        with self._lock:
+            found = self._files.get(key)
+            if found is not None:
+                self._files.move_to_end(key)
         return found
 
     def put(self, tenant: str | None, file_id: str, data: bytes) -> bool:
         """Keep a file; return False when it is larger than the capacity that its tenant can have."""
+        with self._lock:
+            return self._put(tenant, file_id, data)
+
+    def _put(self, tenant: str | None, file_id: str, data: bytes) -> bool:
         key = (tenant, file_id)
         size = _size(key, data)
         if key in self._files:
@@ -110,8 +122,10 @@ class Jobe:
         ignored: list[str] = []
         try:
             caller = self._dependencies.sender(request)
-            program = jobe.program_of(
-                body_of(request),
+            body = body_of(request)
+            translate = partial(
+                jobe.program_of,
+                body,
                 self._dependencies.releases(),
                 self._dependencies.limits,
                 self._dependencies.limits_max,
@@ -119,9 +133,16 @@ class Jobe:
                 lambda file: self._files.get(caller.name, file),
                 ignored.append,
             )
+            size = len(body) + FILES_MAX * self._files.held  # it may list the largest file again and again
+            program = await self._dependencies.offload(request, size, translate)
             headers = self._dependencies.ignored.report(ignored)
             response = await self._dependencies.run_for(program, caller)
-            return encode_reply(jobe.result_of(response), headers=headers | cache_headers(response))
+            headers |= cache_headers(response)
+            return await self._dependencies.offload(
+                request,
+                weigh_response(response),
+                lambda: encode_large_reply(jobe.result_of(response), headers=headers),
+            )
         except jobe.Overload:
             return encode_reply(jobe.RunResult(None, jobe.SERVER_OVERLOAD))
         except JobeError as error:
@@ -139,17 +160,11 @@ class Jobe:
             return encode_reply(
                 "put: the file id must be 8 to 128 letters and digits", HTTPStatus.BAD_REQUEST
             )
+        body = body_of(request)
         try:
-            sent = parse_json(json_of(body_of(request)), _Upload)
-        except JsonLimitError as error:
-            return encode_reply(f"put: {error}", HTTPStatus.BAD_REQUEST)
-        except (msgspec.DecodeError, UnicodeDecodeError):
-            return encode_reply("put: missing file_contents parameter", HTTPStatus.BAD_REQUEST)
-        try:
-            data = binascii.a2b_base64(sent.file_contents, strict_mode=True)
-        except (binascii.Error, ValueError):
-            text = f"put: contents of file {file} are not valid base-64"
-            return encode_reply(text, HTTPStatus.BAD_REQUEST)
+            data = await self._dependencies.offload(request, len(body), lambda: _decode_upload(file, body))
+        except JobeError as error:
+            return encode_reply(error.text, error.status)
         if not self._files.put(caller.name, file, data):
             text = f"put: file {file} is larger than {self._dependencies.settings.compat.files_bytes} bytes"
             return encode_reply(text, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
@@ -168,6 +183,19 @@ class Jobe:
 
 class _Upload(msgspec.Struct):
     file_contents: str
+
+
+def _decode_upload(file: str, body: bytes) -> bytes:
+    try:
+        sent = parse_json(json_of(body), _Upload)
+    except JsonLimitError as error:
+        raise JobeError(f"put: {error}") from error
+    except (msgspec.DecodeError, UnicodeDecodeError) as error:
+        raise JobeError("put: missing file_contents parameter") from error
+    try:
+        return binascii.a2b_base64(sent.file_contents, strict_mode=True)
+    except (binascii.Error, ValueError) as error:
+        raise JobeError(f"put: contents of file {file} are not valid base-64") from error
 
 
 def _refused(problem: HttpProblem) -> Reply:

@@ -23,6 +23,7 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
+from cluster.gateway.server.body_stream import CHUNK_BYTES
 from cluster.gateway.suite_results import as_run
 from cluster.java_source import read_declarations
 from cluster.limits import Limits
@@ -361,4 +362,5 @@ def _clean(data: bytes) -> str:
     try:
         return data.decode()
     except UnicodeDecodeError:
-        return data.decode("latin-1").translate(_ESCAPED)
+        slices = (data[at : at + CHUNK_BYTES] for at in range(0, len(data), CHUNK_BYTES))
+        return "".join(part.decode("latin-1").translate(_ESCAPED) for part in slices)

@@ -29,6 +29,7 @@ from cluster.gateway.compat.judge0.about import (
 from cluster.gateway.compat.judge0.translate import KB, Submission, encoded
 from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.core_bridge import JobResponse
+from cluster.gateway.server.body_stream import CHUNK_BYTES
 from cluster.gateway.suite_results import as_run
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 
@@ -144,7 +145,7 @@ def document(
         "enable_network": False,
         "compiler_options": submission.compiler_options,
         "callback_url": submission.callback_url or None,
-        "additional_files": encoded(submission.additional_files),
+        "additional_files": encoded(submission.additional_files) if "additional_files" in fields else None,
         "status_id": status,
         "status": {"id": status, "description": STATUSES[status]},
         "exit_code": reported.exit_code,
@@ -160,7 +161,7 @@ def document(
     }
     for name in TEXTS:
         data = getattr(submission if name in _SENT else reported, name)
-        every[name] = encoded(data) if base64 else data
+        every[name] = encoded(data) if base64 and name in fields else data
     chosen = {name: every[name] for name in fields}
     for name, value in chosen.items():
         if isinstance(value, bytes):
@@ -253,13 +254,20 @@ def _written(run: Run, *, merged: bool) -> bytes:
 def _as_expected(outcome: Outcome, submission: Submission) -> bool:
     """Whether every run wrote what was expected, white space at the ends of lines and of the text aside."""
     expected, merged = submission.expected_output, submission.redirect_stderr_to_stdout
-    return expected is None or all(
-        _stripped(_written(run, merged=merged)) == _stripped(expected) for run in outcome.runs
-    )
+    if expected is None:
+        return True
+    wanted = _stripped(expected)
+    return all(_stripped(_written(run, merged=merged)) == wanted for run in outcome.runs)
 
 
 def _stripped(text: bytes) -> bytes:
-    return b"\n".join(line.rstrip() for line in text.split(b"\n")).rstrip()
+    blocks, start = [], 0
+    while start < len(text):  # in blocks, as there may be millions of lines
+        end = text.find(b"\n", start + CHUNK_BYTES)
+        end = len(text) if end < 0 else end
+        blocks.append(b"\n".join(map(bytes.rstrip, text[start:end].split(b"\n"))))
+        start = end + 1
+    return b"\n".join(blocks).rstrip()
 
 
 def _decimal(seconds: float | None) -> str | None:

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import contextlib
 import uuid
-from collections.abc import Awaitable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 
 import msgspec
 
+from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
+from cluster.api.schemas import URL_MAX
 from cluster.errors import Unavailable
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
@@ -26,7 +29,6 @@ from cluster.gateway.compat.judge0.parameters import Parameters, parameters_of
 from cluster.gateway.compat.judge0.results import NotText, Timestamps
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
-from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
@@ -34,12 +36,13 @@ from cluster.gateway.problems import TEXT, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.responses import cache_headers
+from cluster.gateway.server.large_json import encode_large_json, encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.limits import MIB
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal
 
 BATCH_BYTES = 32 * MIB
-"""Maximum bytes of the submissions that one response shows, as it is made in one step.
+"""Maximum bytes of the submissions that one response shows, as it is made in memory.
 
 The same submission may be in it twenty times.
 """
@@ -118,11 +121,11 @@ class Judge0:
         """Accept a submission; with `wait=true` return its result."""
         try:
             caller = self._sender(request)
-            given = _sent(request)
+            given, size = await self._read_parameters(request)
             fields = _fields(given)
             wait = _flag(given, "wait")
             encoded = _flag(given, "base64_encoded")
-            job = await self._open(given, encoded, caller, wait=wait)
+            job = await self._open(given, size, encoded, caller, wait=wait)
         except Refused as refused:
             return refused.reply
         except Rejected as rejected:
@@ -134,18 +137,17 @@ class Judge0:
         if _overloaded(job):
             return encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
         try:
-            document = self._document(job, fields, base64=encoded)
+            return await self._reply_with(job, fields, base64=encoded, status=HTTPStatus.CREATED)
         except NotText:
             error = judge0_results.NOT_TEXT.format(what="this submission")
             return encode_reply({"error": error, "token": token}, HTTPStatus.CREATED)
-        return encode_reply(document, HTTPStatus.CREATED, _headers([job]))
 
     async def create_batch(self, request: Request) -> Reply:
         """Accept up to twenty submissions, or none; the responses are in their order, errors included."""
         jobs: list[StoredJob] = []
         try:
             caller = self._sender(request)
-            given = _sent(request)
+            given, size = await self._read_parameters(request)
             encoded = _flag(given, "base64_encoded")
             responses: list[object] = []
             for number, one in enumerate(_batch(given.get("submissions"))):
@@ -153,7 +155,9 @@ class Judge0:
                     with _in_its_words():
                         self._dependencies.access.spend(caller)
                 try:
-                    job = await self._open(one if isinstance(one, dict) else {}, encoded, caller, wait=False)
+                    job = await self._open(
+                        one if isinstance(one, dict) else {}, size, encoded, caller, wait=False
+                    )
                 except Rejected as rejected:
                     responses.append(rejected.errors)
                 else:
@@ -180,12 +184,12 @@ class Judge0:
                 self._dependencies.access.read(caller)
             page = await self._own.page(caller.name, given)
             found = await _together(self._dependencies.jobs.get(job) for job in page.jobs)
-            document = self._documents([job for job in found if job is not None], fields, base64=base64)
+            jobs = [job for job in found if job is not None]
+            return await self._reply_with_all(jobs, fields, {"meta": page.meta}, base64=base64)
         except Refused as refused:
             return refused.reply
         except ValueError as error:
             return encode_reply({"error": str(error)}, HTTPStatus.BAD_REQUEST)
-        return encode_reply({"submissions": document, "meta": page.meta}, headers=_headers(found))
 
     async def show(self, request: Request, token: str) -> Reply:
         """Return the present state of a submission."""
@@ -193,8 +197,7 @@ class Judge0:
         try:
             fields = _fields(given)
             job = await self._find(request, token)
-            document = self._document(job, fields, base64=_flag(given, "base64_encoded"))
-            return encode_reply(document, headers=_headers([job]))
+            return await self._reply_with(job, fields, base64=_flag(given, "base64_encoded"))
         except Refused as refused:
             return refused.reply
         except NotText:
@@ -212,10 +215,9 @@ class Judge0:
             fields = _fields(given)
             caller = self._caller(request)
             jobs = await _together(self._known(token, caller) for token in _batch(tokens))
-            document = self._documents(jobs, fields, base64=base64)
+            return await self._reply_with_all(jobs, fields, {}, base64=base64)
         except Refused as refused:
             return refused.reply
-        return encode_reply({"submissions": document}, headers=_headers(jobs))
 
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
@@ -230,9 +232,9 @@ class Judge0:
                 f"submission cannot be deleted because its status is {state} ({judge0_info.STATUSES[state]})"
             )
             return encode_reply({"error": error}, HTTPStatus.BAD_REQUEST)
-        document = self._document(job, fields, base64=True)
+        reply = await self._reply_with(job, fields, base64=True)
         await self._dependencies.jobs.delete(job)
-        return encode_reply(document, headers=_headers([job]))
+        return reply
 
     async def authenticate(self, request: Request) -> Reply:
         """Return whether a token is good, which some clients ask first, with the token in the address."""
@@ -261,23 +263,41 @@ class Judge0:
         with _in_its_words():
             return self._dependencies.sender(request)
 
-    async def _open(self, given: Given, encoded: bool, caller: Caller, *, wait: bool) -> StoredJob:
+    async def _read_parameters(self, request: Request) -> tuple[Parameters, int]:
+        """Return the parameters of a request, and the size of its body."""
+        body = body_of(request)
+        parse = partial(parameters_of, request.args, request.getHeader("Content-Type"), body)
+        try:
+            return await self._dependencies.offload(request, len(body), parse), len(body)
+        except ValueError as error:
+            raise Refused({"error": str(error)}) from error
+
+    def _check_callback(self, url: object) -> str:
+        """Return why a callback URL is refused. This may log, so the offloader can't do it."""
+        text = url.strip()[: URL_MAX + 1] if isinstance(url, str) else "" if url is None else "no text"
+        return self._dependencies.callbacks.refusal(text) if text else ""
+
+    async def _open(self, given: Given, size: int, encoded: bool, caller: Caller, *, wait: bool) -> StoredJob:
         dependencies = self._dependencies
         ignored = [name for name in ("wait", "base64_encoded") if _is_misspelt(given.get(name))]
-        submission = judge0.submission_of(
+        refusal = self._check_callback(given.get("callback_url"))
+        translate = partial(
+            judge0.submission_of,
             given,
             encoded,
             dependencies.releases(),
             dependencies.limits,
             dependencies.limits_max,
             dependencies.settings.source_bytes,
-            dependencies.callbacks.refusal,
+            lambda _url: refusal,
             ignored.append,
         )
+        size += judge0.EXTRACT_BYTES if given.get("additional_files") else 0
+        submission = await dependencies.jobs.offloader.run(size, caller.name or "", translate)
         dependencies.ignored.log(ignored)
         note = _Note(msgspec.structs.replace(submission, program=Program(())), bounded_items(ignored))
-        program = runnable(submission.program, dependencies.jobs.unsupported)
-        is_asked = filesystem.FIELD in str(given.get("fields")).split(",")
+        program = await dependencies.make_runnable(submission.program, caller)
+        is_asked = filesystem.FIELD in str(given.get("fields"))[:FIELDS_CHARACTERS_MAX].split(",")
         request = JobRequest(
             filesystem.with_returned_files(program, is_asked=is_asked),
             dependencies.options_for(caller),
@@ -292,11 +312,12 @@ class Judge0:
         except Unsupported as error:
             raise Refused({"error": str(error)}, HTTPStatus.UNPROCESSABLE_ENTITY) from None
 
-    def _describe(self, job: StoredJob) -> bytes | None:
+    def _describe(self, job: StoredJob) -> Deferred[bytes] | None:
         """Return what a callback reports about a submission; None for a job of another interface."""
         if _note_of(job) is None:
             return None
-        return msgspec.json.encode(self._document(job, judge0_results.DEFAULT_FIELDS, base64=True))
+        build = self._prepare_document(job, judge0_results.DEFAULT_FIELDS, base64=True)
+        return self._dependencies.jobs.offloader.run(job.size, job.tenant, lambda: encode_large_json(build()))
 
     async def _known(self, token: str, caller: Caller) -> StoredJob | None:
         with _in_its_words():
@@ -323,11 +344,27 @@ class Judge0:
         known = self._dependencies
         return judge0_info.version_of(language, known.default_version, known.releases())
 
-    def _documents(
-        self, jobs: Sequence[StoredJob | None], fields: tuple[str, ...], *, base64: bool
-    ) -> list[dict[str, Any] | None]:
+    def _reply_with(
+        self, job: StoredJob, fields: tuple[str, ...], *, base64: bool, status: int = HTTPStatus.OK
+    ) -> Deferred[Reply]:
+        build, headers = self._prepare_document(job, fields, base64=base64), _headers([job])
+        return self._dependencies.jobs.offloader.run(
+            job.size, job.tenant, lambda: encode_large_reply(build(), status, headers)
+        )
+
+    async def _reply_with_all(
+        self, jobs: Sequence[StoredJob | None], fields: tuple[str, ...], more: Given, *, base64: bool
+    ) -> Reply:
+        builders = [job and self._prepare_document(job, fields, base64=base64) for job in jobs]
+        known, headers = [job for job in jobs if job is not None], _headers(jobs)
+
+        def encode() -> Reply:
+            documents = [None if build is None else build() for build in builders]
+            return encode_large_reply({"submissions": documents, **more}, headers=headers)
+
+        size, tenant = sum(job.size for job in known), known[0].tenant if known else ""
         try:
-            return [None if job is None else self._document(job, fields, base64=base64) for job in jobs]
+            return await self._dependencies.jobs.offloader.run(size, tenant, encode)
         except NotText as error:
             text = judge0_results.NOT_TEXT.format(what="one or more submissions")
             raise Refused({"error": text}) from error
@@ -335,22 +372,27 @@ class Judge0:
     def _count(self, job: StoredJob) -> None:
         note = _note_of(job)
         if note is not None and job.response is not None:
-            ended = judge0_results.ended_of(job.response, note.submission)
-            self._statistics.count(job.created, note.submission.language_id, ended.status)
+            translate = partial(judge0_results.ended_of, job.response, note.submission)
+            self._dependencies.jobs.offloader.run(job.size, job.tenant, translate).addCallback(
+                lambda ended: self._statistics.count(job.created, note.submission.language_id, ended.status)
+            )
 
-    def _document(self, job: StoredJob, fields: tuple[str, ...], *, base64: bool) -> dict[str, Any]:
+    def _prepare_document(
+        self, job: StoredJob, fields: tuple[str, ...], *, base64: bool
+    ) -> Callable[[], dict[str, Any]]:
+        """Return work for the offloader that builds the document of a submission as it is now."""
         note = _note_of(job)
         assert note is not None  # noqa: S101 (for the type checker: `_known` has looked)
-        ended = None if job.response is None else judge0_results.ended_of(job.response, note.submission)
-        return judge0_results.document(
-            _token(job),
-            note.submission,
-            ended,
-            Timestamps(job.created, job.ended),
-            fields,
-            base64=base64,
-            version=self._version(job, note.submission.language_id),
-        )
+        token, submission, response = _token(job), note.submission, job.response
+        times, version = Timestamps(job.created, job.ended), self._version(job, submission.language_id)
+
+        def build() -> dict[str, Any]:
+            ended = None if response is None else judge0_results.ended_of(response, submission)
+            return judge0_results.document(
+                token, submission, ended, times, fields, base64=base64, version=version
+            )
+
+        return build
 
 
 async def _together(found: Iterable[Awaitable[StoredJob | None]]) -> list[StoredJob | None]:
@@ -400,13 +442,6 @@ def _token(job: StoredJob) -> str:
 def _overloaded(job: StoredJob) -> bool:
     result = None if job.response is None else job.response.result
     return isinstance(result, Refusal) and result.reason in {Reason.OVERLOADED, Reason.STOPPING}
-
-
-def _sent(request: Request) -> Parameters:
-    try:
-        return parameters_of(request.args, request.getHeader("Content-Type"), body_of(request))
-    except ValueError as error:
-        raise Refused({"error": str(error)}) from error
 
 
 def _batch(given: object) -> list[Any]:

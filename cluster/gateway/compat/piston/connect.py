@@ -5,6 +5,7 @@ from __future__ import annotations
 import codecs
 import signal
 from collections.abc import Iterator
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 
@@ -17,7 +18,6 @@ from cluster.errors import Unavailable
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
-from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
@@ -55,7 +55,7 @@ class PistonSocket:
         """Run a program on a WebSocket, with input while it runs."""
         async with self._sessions.open(request) as session:
             try:
-                await self._run(session)
+                await self._run(request, session)
                 ending = COMPLETED
             except _Signalled as signalled:
                 await session.send(_exit(None, signalled.args[0]))
@@ -70,14 +70,15 @@ class PistonSocket:
                     ending = NOTIFIED_ERROR
             session.socket.close(*ending)
 
-    async def _run(self, session: SocketSession) -> None:
+    async def _run(self, request: Request, session: SocketSession) -> None:
         dependencies = self._dependencies
         message = await session.receive_first()
         caller = session.authenticate()
-        if piston.decode_object(message).get("type") != "init":
+        if not await dependencies.offload(request, len(message), partial(_is_init, message)):
             raise _Closed(*NOT_INITIALIZED)
         ignored: list[str] = []
-        program, version = piston.program_of(
+        translate = partial(
+            piston.program_of,
             message,
             dependencies.versions(),
             dependencies.default_version,
@@ -86,10 +87,11 @@ class PistonSocket:
             dependencies.settings.source_bytes,
             ignored.append,
         )
-        del message
+        program, version = await dependencies.offload(request, len(message), translate)
+        del message, translate
         dependencies.ignored.report([name for name in ignored if name != "type"])
         inputs = (msgspec.structs.replace(program.inputs[0], stdin=b""),)  # Piston ignores `stdin` here
-        program = runnable(msgspec.structs.replace(program, inputs=inputs), dependencies.jobs.unsupported)
+        program = await dependencies.make_runnable(msgspec.structs.replace(program, inputs=inputs), caller)
         await session.send({"type": "runtime", "language": piston.LANGUAGE, "version": version})
         await session.send({"type": "stage", "stage": "run"})
         output = _Output()
@@ -98,6 +100,10 @@ class PistonSocket:
         )
         for last in output.finish(response, version):
             await session.send(last)
+
+
+def _is_init(message: bytes) -> bool:
+    return piston.decode_object(message).get("type") == "init"
 
 
 def _handle(session: SocketSession, message: bytes) -> None:

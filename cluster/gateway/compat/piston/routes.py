@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import partial
 from http import HTTPStatus
 
 from twisted.web.server import Request
@@ -13,8 +14,10 @@ from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.connect import PistonSocket
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
+from cluster.gateway.routes.dependencies import weigh_response
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers, job_headers, status_of
+from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
@@ -69,8 +72,11 @@ class Piston:
 
     async def install(self, request: Request) -> Reply:
         """Respond as if a JDK was installed just now, if one that fits is there; none is ever installed."""
+        body, versions = body_of(request), self._dependencies.versions()
         try:
-            version = piston.package_of(body_of(request), self._dependencies.versions())
+            version = await self._dependencies.offload(
+                request, len(body), lambda: piston.package_of(body, versions)
+            )
         except PistonError as error:
             return encode_reply({"message": str(error)}, HTTPStatus.BAD_REQUEST)
         if version is None:
@@ -85,8 +91,10 @@ class Piston:
             caller = dependencies.sender(request)
             if not (request.getHeader("Content-Type") or "").lower().startswith(JSON):
                 return encode_reply({"message": "requests must be of type application/json"}, 415)
-            program, version = piston.program_of(
-                body_of(request),
+            body = body_of(request)
+            translate = partial(
+                piston.program_of,
+                body,
                 dependencies.versions(),
                 dependencies.default_version,
                 dependencies.limits,
@@ -94,6 +102,7 @@ class Piston:
                 dependencies.settings.source_bytes,
                 ignored.append,
             )
+            program, version = await dependencies.offload(request, len(body), translate)
             headers = dependencies.ignored.report(ignored)
             response = await dependencies.run_for(program, caller)
         except PistonError as error:
@@ -106,7 +115,12 @@ class Piston:
         if isinstance(result, Refusal) or result.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}:
             message = {"message": result.message or "the cluster could not run it: try again"}
             return encode_reply(message, status_of(result), job_headers(response))
-        return encode_reply(piston.execution_of(response, version), headers=headers | cache_headers(response))
+        headers |= cache_headers(response)
+        return await dependencies.offload(
+            request,
+            weigh_response(response),
+            lambda: encode_large_reply(piston.execution_of(response, version), headers=headers),
+        )
 
 
 def _refused(problem: HttpProblem) -> Reply:

@@ -18,7 +18,7 @@ from cluster.gateway.compat.submitted_files import as_text, size_error
 from cluster.gateway.compat.support_files import with_files
 from cluster.gateway.compat.versions import is_any, newest_matching, release_to_ask
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.parsing.data_files import InvalidFiles
+from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
@@ -280,8 +280,10 @@ def _files(files: list[dict[str, Any]]) -> tuple[Source, list[tuple[str, bytes]]
 def _below(name: str) -> str:
     """Return a file's name without what Piston drops: `/a.txt` and `./a.txt` are `a.txt`.
 
-    A name that leads out of the directory stays as it is, and is refused later.
+    A name that is too long or leads out of the directory stays as it is, and is refused later.
     """
+    if len(name) > PATH_MAX:
+        return name
     plain = posixpath.normpath(name.lstrip("/"))
     return name if plain.startswith("..") else plain
 

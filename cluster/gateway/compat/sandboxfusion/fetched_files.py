@@ -7,6 +7,7 @@ import posixpath
 from collections.abc import Iterable, Mapping
 
 from cluster.api.returned_files import BYTES_MAX, FILES_MAX, describe_omission, is_valid_name
+from cluster.gateway.parsing.data_files import PATH_MAX
 from cluster.wire.jobs import Outcome, ReturnFiles
 
 _WORKING_DIRECTORY = "/tmp/"  # noqa: S108 (inside the sandbox)
@@ -16,8 +17,12 @@ def resolve_names(names: Iterable[str]) -> dict[str, str]:
     """Return the relative path for each name that can be fetched, up to the limit on their number."""
     paths: dict[str, str] = {}
     for name in names:
+        if len(paths) == FILES_MAX:
+            break
+        if len(name) > PATH_MAX:
+            continue
         path = posixpath.normpath(posixpath.join(_WORKING_DIRECTORY, name)).removeprefix(_WORKING_DIRECTORY)
-        if len(paths) < FILES_MAX and is_valid_name(path):
+        if is_valid_name(path):
             paths[name] = path
     return paths
 

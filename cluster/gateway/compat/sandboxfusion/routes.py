@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import binascii
 from collections.abc import Iterable
+from functools import partial
 from http import HTTPStatus
 
 import attrs
@@ -24,10 +25,13 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest_s
 from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
+from cluster.gateway.routes.dependencies import weigh_response
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import cache_headers
 from cluster.gateway.semaphore import FairSemaphore
+from cluster.gateway.server.large_json import encode_large_reply
+from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.wire.jobs import Reason, Refusal, Verdict
 
@@ -75,13 +79,15 @@ class SandboxFusion:
             caller = sender_of(request, dependencies.access, self._authorization)
             wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
             body = body_of(request)
-            call = fusion.call_of(
+            translate = partial(
+                fusion.call_of,
                 body,
                 dependencies.limits,
                 dependencies.limits_max,
                 dependencies.settings.source_bytes,
                 ignored.append,
             )
+            call = await dependencies.offload(request, len(body), translate)
         except Unprocessable as error:
             return encode_reply({"detail": error.detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
         except HttpProblem as problem:
@@ -91,15 +97,16 @@ class SandboxFusion:
         async def run() -> JobResponse:
             return await dependencies.measure(lambda: self._perform(call, caller))
 
-        if not wait_s:
-            return _reply(await run(), call, ignored)
-        response = await self._kept.answer(
-            (caller.name or "", body), wait_s, lambda: Deferred.fromCoroutine(run())
+        key = caller.name or "", body
+        response = await (
+            self._kept.answer(key, wait_s, lambda: Deferred.fromCoroutine(run())) if wait_s else run()
         )
         if response is None:
             document = fusion.error_of("there is no result yet: send the same call again")
             return encode_reply(document, HTTPStatus.GATEWAY_TIMEOUT)
-        return _reply(response, call, ignored)
+        return await dependencies.offload(
+            request, weigh_response(response), partial(_reply, response, call, ignored)
+        )
 
     async def _perform(self, call: Call, caller: Caller) -> JobResponse:
         """Run a program when its turn comes."""
@@ -115,7 +122,10 @@ class SandboxFusion:
         options, clock = dependencies.options_for(caller), dependencies.node.clock
         until, faults = clock.seconds() + OUTAGE_S, 0
         while True:
-            run_s = min(longest_s(call.program) + SPARE_S, RUN_MAX_S)
+            longest = await dependencies.jobs.offloader.run(
+                weigh_program(call.program), options.tenant, partial(longest_s, call.program)
+            )
+            run_s = min(longest + SPARE_S, RUN_MAX_S)
             response = await core.submit(call.program, attrs.evolve(options, queue_s=QUEUE_S, run_s=run_s))
             result = response.result
             if isinstance(result, Refusal):
@@ -159,7 +169,7 @@ def _reply(response: JobResponse, call: Call, ignored: Iterable[str]) -> Reply:
         return encode_reply({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
     headers = cache_headers(response) | ignored_headers([*ignored, *fusion.skipped_classes(response)])
-    return encode_reply(
+    return encode_large_reply(
         fusion.answer_of(response, call.fetched),
         HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK,
         headers,

@@ -17,7 +17,7 @@ from cluster.core.events import RequestAbandoned
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Source, Verdict
-from tests.support.deferreds import failure_result_of
+from tests.support.deferreds import failure_result_of, success_result_of
 from tests.support.fake_gateway import Gateway, header, returned
 
 SENT = {"Content-Type": "application/json"}
@@ -249,7 +249,12 @@ def test_a_client_that_leaves_before_its_batch_is_stored_leaves_only_jobs_with_k
 
     gateway.store.do = later  # type: ignore[method-assign]
     program = Program((Source("", "class A {}"),))
-    new = [gateway.jobs.new_job(JobRequest(program, key=key, label=key)) for key in ("", "k")]
+    new = [
+        success_result_of(
+            Deferred.fromCoroutine(gateway.jobs.new_job(JobRequest(program, key=key, label=key), queued=True))
+        )
+        for key in ("", "k")
+    ]
     sent = Deferred.fromCoroutine(JobBatches(gateway.jobs).send(new))
     sent.cancel()
     failure_result_of(sent, CancelledError)

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from twisted.internet.defer import Deferred
+from twisted.internet.defer import Deferred, execute
 
 from cluster.core.events import RequestAbandoned
 from cluster.core.jobs.gateway.output_assembler import Restarted
@@ -20,6 +20,7 @@ from cluster.gateway.jobs.storage.retries import RETRY_S
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.stored_job import StoredJob
+from cluster.gateway.server.offloader import Offloader
 from cluster.wire.jobs import Outcome, Refusal, Verdict
 from tests.support.deferreds import assert_no_result, success_result_of
 from tests.support.fake_gateway import InlineStore, returned
@@ -62,7 +63,14 @@ class Shared(Scene):
         self.store = InlineStore(self.database)
         now = self.clock.seconds
         jobs = SharedJobs(
-            self.requests, self.store, self.clock, now, lambda: self.slots, 1000, SETTINGS.jobs_s
+            self.requests,
+            self.store,
+            self.clock,
+            now,
+            lambda: self.slots,
+            1000,
+            SETTINGS.jobs_s,
+            offloader=Offloader(self.clock, execute),
         )
         self.jobs = jobs
         jobs.start()

@@ -13,11 +13,12 @@ from cluster.api.assist import BODY_BYTES_MAX, COMPLETIONS, DIAGNOSTICS
 from cluster.api.schemas import ARGS_MAX, BATCH_MAX, TESTS_MAX
 from cluster.gateway.parsing import json_body
 from cluster.gateway.parsing.json_body import (
-    BATCH_VALUES_MAX,
+    CONTAINERS_MAX,
     DEPTH_MAX,
     VALUES_MAX,
     JsonLimitError,
     check_json_limits,
+    split_batch,
 )
 from cluster.limits import MIB
 from tests.support.tenant_routes import ROUTES, call, gateway_of_ann  # noqa: F401 (a fixture)
@@ -42,7 +43,7 @@ def test_every_route_refuses_deep_and_huge_json(gateway, route):
             assert (status, f"at most {BODY_BYTES_MAX}".encode() in body) == (413, True), name
             continue
         assert status in {400, 422}, name
-        assert (b"nested more than" if "deep" in name else b"values: send fewer") in body
+        assert (b"nested more than" if "deep" in name else b"more than") in body
 
 
 @pytest.mark.exhaustive
@@ -50,7 +51,7 @@ def test_every_route_refuses_deep_and_huge_json(gateway, route):
     ("path", "start", "item", "count", "end"),
     [
         ("/v1/jobs", b"[", b"1,", 8 * MIB - 2, b"1]"),
-        ("/v1/jobs", b"[", b"1,", BATCH_VALUES_MAX - 1, b"1]"),
+        ("/v1/jobs", b"[", b"[],", CONTAINERS_MAX, b"1]"),
         ("/api/v2/execute", b"[", b'{"a":1},', VALUES_MAX // 2 - 1, b"1]"),
         ("/api/v2/execute", b"[", b'{"a":{"a":{"a":{"a":1}}}},', VALUES_MAX // 5 - 1, b"1]"),
         ("/api/v2/execute", b"", b'"', 16 * MIB, b""),
@@ -71,10 +72,25 @@ def test_a_refusal_stays_under_the_memory_cap(gateway, path, start, item, count,
 
 def test_the_largest_real_requests_pass():
     check_json_limits(json.dumps({"tests": [{"args": ["a"] * ARGS_MAX}] * TESTS_MAX}).encode())
-    test = {"name": "a", "points": 1, "stdin": "1", "expected": "2"}
-    check_json_limits(json.dumps([{"tests": [test] * TESTS_MAX}] * BATCH_MAX).encode(), BATCH_VALUES_MAX)
     check_json_limits(json.dumps({"stdin": '[{\\",' * MIB}).encode())
     check_json_limits(b"[" * DEPTH_MAX + b"]" * DEPTH_MAX)
+
+
+@pytest.mark.parametrize("test", [{"name": "a", "points": 1, "args": ["1", "2"]}, {"args": ["a"] * 35}])
+def test_the_largest_batches_of_release_0_2_pass(test):
+    program = json.dumps(
+        {"source": "class A {}", "tests": [test] * TESTS_MAX}, separators=(",", ":")
+    ).encode()
+    body = b"[%b]" % b",".join([program] * BATCH_MAX)
+    assert len(body) < 16 * MIB
+    assert list(map(bytes, split_batch(body))) == [program] * BATCH_MAX
+
+
+def test_a_batch_keeps_its_null_elements_and_has_at_most_the_maximum():
+    assert list(map(bytes, split_batch(b"[null, 1]"))) == [b"null", b"1"]
+    for count in (0, BATCH_MAX + 1):
+        with pytest.raises(JsonLimitError, match="1 to 1000 may be sent together"):
+            split_batch(json.dumps([{}] * count).encode())
 
 
 def count_values(value):
