@@ -67,4 +67,4 @@ class TimeBudget:
         try:
             work()
         finally:
-            self._spent = spent + self._reactor.seconds() - began  # which includes nested work
+            self._spent = spent + (self._reactor.seconds() - began)  # which includes nested work
