@@ -35,6 +35,8 @@ _MAIN = re.compile(r"void(?<![\w$]void)\s++main\s*+\(")
 _PUBLIC = re.compile(r"public(?<![\w$]public)(?![\w$])")
 _JUNIT_IMPORT = re.compile(r"import(?<![\w$]import)\s++(?:static\s++)?(?:org\.junit|junit\.framework)\b")
 
+_STEP_TOKENS = 32_768
+
 _PACKAGE_MAX = 65_535
 """Characters of a package name: no class file can hold a longer one."""
 
@@ -91,12 +93,21 @@ def normalize(source: str) -> str:
 
 def strip_code(source: str) -> str:
     """Return the code of a source, with a space in place of each comment and each literal."""
-    return _COMMENT_OR_LITERAL.sub(" ", normalize(source))
+    return " ".join(_split(_COMMENT_OR_LITERAL, normalize(source)))
 
 
 def strip_comments(source: str) -> str:
     """Return the code and the literals of a source, separated by spaces."""
-    return " ".join(filter(None, _CAPTURED_LITERAL.split(normalize(source))))
+    return " ".join(filter(None, _split(_CAPTURED_LITERAL, normalize(source))))
+
+
+def _split(pattern: re.Pattern[str], text: str) -> list[str]:
+    """Split as `pattern.split` does, in steps: `re` holds the GIL for a whole call."""
+    parts: list[str] = []
+    while len(step := pattern.split(text, _STEP_TOKENS)) > _STEP_TOKENS * (1 + pattern.groups):
+        text = step.pop()
+        parts += step
+    return parts + step
 
 
 def scan_tokens(source: str) -> Iterator[Token]:

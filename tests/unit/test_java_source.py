@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from cluster import java_source
 from cluster.core.jobs.gateway.library_detector import (
     LibraryDetector,
     count_tests,
@@ -128,3 +129,11 @@ def test_comments_and_literals_change_no_decision(template, comment, literal):
 
 def test_a_class_name_in_a_string_mentions_its_library():
     assert LIBRARIES.of([Source("", 'Class.forName("org.h2.Driver")')]) == {"org.h2.": {"h2"}}
+
+
+@given(st.text("/*\"'\\\na ", max_size=40))
+def test_scanning_in_steps_gives_the_same_text(source):
+    whole = java_source.strip_code(source), java_source.strip_comments(source)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(java_source, "_STEP_TOKENS", 1)
+        assert (java_source.strip_code(source), java_source.strip_comments(source)) == whole

@@ -135,6 +135,7 @@ class Jobs:
             slots,
             deadline_s,
             lambda hashes: self._writer.do(lambda database: database.read_files(hashes)).addCallback(require),
+            offloader,
         )
         """Runs all programs, also those of synchronous requests."""
         self.store = store

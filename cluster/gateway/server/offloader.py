@@ -35,10 +35,14 @@ InThread = Callable[[Callable[[], T]], Deferred[T]]
 
 
 class Offloader:
-    """Decides where work runs. Work may use no state that the reactor changes, and must not log."""
+    """Decides where work runs. Work may use no state that the reactor changes, and must not log.
+
+    Attributes:
+        budget: runs small work on the reactor.
+    """
 
     def __init__(self, clock: IReactorTime, in_thread: InThread[object]) -> None:
-        self._budget = TimeBudget(clock)
+        self.budget = TimeBudget(clock)
         self._in_thread = in_thread
         self._turn = FairSemaphore(lambda: 1)
 
@@ -52,7 +56,7 @@ class Offloader:
             if not done.called:
                 maybeDeferred(work).chainDeferred(done)
 
-        self._budget.do(perform)
+        self.budget.do(perform)
         return done
 
     def wait_until_idle(self) -> Deferred[None]:

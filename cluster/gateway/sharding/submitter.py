@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import Counter, OrderedDict
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import TypeVar
 
 import attrs
@@ -25,6 +26,7 @@ from cluster.core.jobs.gateway.requests import patience_s
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions, ignore_cancellation
 from cluster.gateway.semaphore import ByteSemaphore
+from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.progress import JoinedProgress
 from cluster.gateway.sharding.shards import (
     first_failure,
@@ -73,11 +75,13 @@ class ShardingSubmitter:
         slots: Callable[[], int],
         deadline_s: float,
         contents: Contents,
+        offloader: Offloader,
     ) -> None:
         """`deadline_s` is how long a client waits for a program (`work.deadline_s`)."""
         self.core = core
         self.clock = clock
         self.contents = contents
+        self.offloader = offloader
         self.deadline_s = deadline_s
         self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
         self.uploads_in_use = Counter[str]()
@@ -93,39 +97,46 @@ class ShardingSubmitter:
     def submit(self, program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
         """Request a program's outcome; cancel the Deferred to abandon it (W9)."""
         divisible = is_divisible(program)
-        tests = self._split(program, options) if divisible else (range(len(program.inputs)),)
-        if len(tests) > 1 or program.uploads:
-            options = attrs.evolve(options, job_id=options.job_id or self.core.new_job_id())
-            submission = _Submission(self, program, tests, options)
-            done = submission.done
-            hashes = Counter({upload.sha256 for upload in program.uploads})
+        if divisible:
+            done = self._split(program, options).addCallback(self._begin, program, options)
+        else:
+            done = self._begin([_Shard(range(len(program.inputs)), program)], program, options)
+        if hashes := Counter({upload.sha256 for upload in program.uploads}):
             self.uploads_in_use += hashes
             done.addBoth(self._forget_uploads, hashes)
-            submission.begin()
-        else:
-            done = self.core.submit(program, options)
         if divisible or program.judging is not None:
             done.addCallback(lambda response: self._ended(program, options, response))
         return done
+
+    def _begin(self, shards: list[_Shard], program: Program, options: SubmitOptions) -> Deferred[JobResponse]:
+        if len(shards) == 1 and not program.uploads:
+            return self.core.submit(program, options)
+        options = attrs.evolve(options, job_id=options.job_id or self.core.new_job_id())
+        submission = _Submission(self, program, shards, options)
+        submission.begin()
+        return submission.done
 
     def _forget_uploads(self, result: T, hashes: Counter[str]) -> T:
         self.uploads_in_use -= hashes
         return result
 
-    def _split(self, program: Program, options: SubmitOptions) -> tuple[range, ...]:
+    def _split(self, program: Program, options: SubmitOptions) -> Deferred[list[_Shard]]:
         shares = options.read_cache or options.write_cache
         name = _sharding_key(program, options) if shares else 0
         shards = self._shard_counts.get(name, 0) if options.read_cache else 0
         if not shards:
             slots = options.shards_max or self.slots()
             shards = slots if self.core.pending < BUSY_FACTOR * slots else 1
-        tests = split_tests(program, shards)
-        if shares:
-            self._shard_counts[name] = len(tests)
-            self._shard_counts.move_to_end(name)
-            if len(self._shard_counts) > SHARD_COUNTS_MAX:
-                self._shard_counts.popitem(last=False)
-        return tests
+        work = partial(_make_shards, program, shards)
+        made = self.offloader.run(weigh_program(program), options.tenant, work)
+        return made.addCallback(self._remember_count, name) if shares else made
+
+    def _remember_count(self, shards: list[_Shard], name: int) -> list[_Shard]:
+        self._shard_counts[name] = len(shards)
+        self._shard_counts.move_to_end(name)
+        if len(self._shard_counts) > SHARD_COUNTS_MAX:
+            self._shard_counts.popitem(last=False)
+        return shards
 
     def _ended(self, program: Program, options: SubmitOptions, response: JobResponse) -> JobResponse:
         """Add the total points, and forget the shard count if the outcome is not cached (C2)."""
@@ -162,19 +173,22 @@ class _Shard:
     worker: int = -1
 
 
+def _make_shards(program: Program, count: int) -> list[_Shard]:
+    tests = split_tests(program, count)
+    return [_Shard(one, shard_program(program, one) if len(tests) > 1 else program) for one in tests]
+
+
 class _Submission:
     """A program whose shards are running; `done` fires once, with the merged response."""
 
     def __init__(
-        self, owner: ShardingSubmitter, program: Program, tests: Sequence[range], options: SubmitOptions
+        self, owner: ShardingSubmitter, program: Program, shards: list[_Shard], options: SubmitOptions
     ) -> None:
         self.done: Deferred[JobResponse] = Deferred(lambda _done: self._cancel())
         self._owner = owner
         self._program = program
         self._options = options
-        self._shards = [
-            _Shard(one, shard_program(program, one) if len(tests) > 1 else program) for one in tests
-        ]
+        self._shards = shards
         self._began = owner.clock.seconds()
         self._over = False
         watch = options.watch
@@ -183,8 +197,11 @@ class _Submission:
     def begin(self) -> None:
         """Send all shards, unless the first ones have decided the response already."""
         for shard in self._shards:
-            if not self._over and not shard.dropped:
-                self._send(shard)
+            self._owner.offloader.budget.do(partial(self._send_if_needed, shard))  # there may be a thousand
+
+    def _send_if_needed(self, shard: _Shard) -> None:
+        if not self._over and not shard.dropped:
+            self._send(shard)
 
     # --- shards -------------------------------------------------------------------------------------------
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import OrderedDict
+from collections.abc import Iterable
 
 import attrs
 import msgspec
@@ -20,6 +21,11 @@ VARYING_MAX = 4096
 
 _IDENTITY_HASH = re.compile(rb"@[0-9a-f]{5,8}\b(?![.@-]\w)")
 """The end of what `Object.toString` returns, but not a part of an email address."""
+_MATCH_BYTES = 16
+"""More than a match and its lookahead have."""
+_WINDOW_BYTES = 1024
+SEARCHED_BYTES_MAX = 512 * 1024
+"""Bounds the time for which the search in an outcome blocks the gateway."""
 
 
 def is_nondeterministic(outcome: Outcome) -> bool:
@@ -28,12 +34,28 @@ def is_nondeterministic(outcome: Outcome) -> bool:
     The classes show neither an uncaught stack overflow, whose depth depends on the JIT compiler, nor an
     implicit call of `Object.toString`.
     """
-    return varies(outcome) or any(
-        "StackOverflowError" in run.message
-        or any(_IDENTITY_HASH.search(text) for text in (run.stdout, run.stderr, run.value or b""))
-        or any(_IDENTITY_HASH.search(file.data) for file in run.files)
+    if varies(outcome) or any("StackOverflowError" in run.message for run in outcome.runs):
+        return True
+    return _may_have_identity_hash(
+        text
         for run in outcome.runs
+        for text in (run.stdout, run.stderr, run.value or b"", *(file.data for file in run.files))
     )
+
+
+def _may_have_identity_hash(texts: Iterable[bytes]) -> bool:
+    """Search the windows that begin with `@`; True, too, if they have more than `SEARCHED_BYTES_MAX`."""
+    searched = 0
+    for text in texts:
+        start = text.find(b"@")
+        while start >= 0:
+            end = min(start + _WINDOW_BYTES, len(text))
+            searched += end - start
+            found = _IDENTITY_HASH.search(text, start, end + _MATCH_BYTES)
+            if searched > SEARCHED_BYTES_MAX or (found is not None and found.start() < end):
+                return True
+            start = text.find(b"@", end)
+    return False
 
 
 def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:

@@ -16,14 +16,24 @@ from cluster.java_source import read_declarations, strip_code, strip_comments
 from cluster.wire.jobs import Helper, Input, Program, Source, Support, UnitTests
 from cluster.wire.runtimes import Library
 
-_FOREIGN = re.compile(
-    r"(?<![\w.$])(?:import\s+(?!(?:static\s+)?(?:javax?|jdk)\.)\w|(?:com|edu|io|net|org)\.[a-z]|javax?\.sql\.)"
+_FOREIGN = tuple(
+    re.compile(
+        rf"{start}(?<![\w.$]{start}){rest}"
+    )  # with the lookbehind first, a search takes ten times as long
+    for start, rest in (
+        ("import", r"\s++(?!(?:static\s+)?(?:javax?|jdk)\.)\w"),
+        ("java", r"x?\.sql\."),
+        *((root, r"\.[a-z]") for root in ("com", "edu", "io", "net", "org")),
+    )
 )
 _COMMON_PACKAGES = frozenset({"java.io", "java.lang", "java.util", "java.nio.file"})
 """Most programs mention these, and need no provider of their services."""
 
 
-_OLD_TESTS = re.compile(r"(?<![\w.$])(?:org\.junit\.(?!jupiter\.|platform\.|vintage\.)|junit\.framework\.)")
+_OLD_TESTS = re.compile(
+    r"junit\.(?:(?<=org\.junit\.)(?<![\w.$]org\.junit\.)(?!jupiter\.|platform\.|vintage\.)"
+    r"|(?<![\w.$]junit\.)framework\.)"
+)
 """Matches a name from JUnit 4 or 3."""
 _TESTS = re.compile(r"@(?:\w+Test|Test\w*)\b")
 _OLD_TEST_CASE = re.compile(r"TestCase(?<!\wTestCase)\b")
@@ -44,7 +54,7 @@ def may_need_libraries(program: Program) -> bool:
     helpers = (judging.checker, judging.interactor) if judging is not None else ()
     sources = [*program.sources, *(source for helper in helpers if helper for source in helper.sources)]
     return program.unit_tests is not None or any(
-        _FOREIGN.search(strip_comments(source.text)) for source in sources
+        form.search(text) for text in (strip_comments(source.text) for source in sources) for form in _FOREIGN
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import cProfile
 import json
 import unicodedata
 from typing import Any
@@ -139,3 +140,18 @@ def test_files_have_room_even_where_the_program_asks_for_less() -> None:
     assert program.limits.tmp_bytes == total_disk_usage(program.files) == 4 * PAGE
     with pytest.raises(InvalidFiles, match="are allowed"):
         data_files([("a", b"x" * PAGE)], 2 * PAGE - 1)
+
+
+def test_a_file_is_found_to_be_a_folder_although_other_names_sort_between():
+    with pytest.raises(InvalidFiles, match="a/b can't be a file and the folder of a/b/c/d"):
+        data_files([(name, b"") for name in ("a/b/c/d", "a/b.txt", "a/b c", "a/b")], HIGHEST.tmp_bytes)
+
+
+def test_the_calls_for_a_name_do_not_grow_with_its_depth():
+    def count_calls(depth):
+        files = [(f"{'a/' * depth}{number}", b"") for number in range(50)]
+        with cProfile.Profile() as profile:
+            data_files(files, HIGHEST.tmp_bytes)
+        return sum(entry.callcount for entry in profile.getstats())
+
+    assert count_calls(125) == count_calls(1)

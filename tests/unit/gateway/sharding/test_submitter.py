@@ -8,13 +8,14 @@ from itertools import count
 import msgspec
 import pytest
 
-from twisted.internet.defer import CancelledError, Deferred, fail, succeed
+from twisted.internet.defer import CancelledError, Deferred, execute, fail, succeed
 from twisted.internet.task import Clock
 
 from cluster.core.effects import Answer, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
+from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.sharding.shards import SHARD_BYTES_MAX, shard_id, shard_program, split_tests
 from cluster.gateway.sharding.submitter import BUSY_FACTOR, ShardingSubmitter
 from cluster.gateway.sharding.transfers import BATCH_BYTES
@@ -65,7 +66,9 @@ class Scene:
         self.clock = Clock()
         self.core = CoreBridge(self.events.append, lambda: f"{next(ids):032x}")
         self.files: dict[str, bytes] = {}
-        self.submissions = ShardingSubmitter(self.core, self.clock, lambda: slots, 60.0, self._contents)
+        self.submissions = ShardingSubmitter(
+            self.core, self.clock, lambda: slots, 60.0, self._contents, Offloader(self.clock, execute)
+        )
 
     def _contents(self, hashes: Sequence[str]) -> Deferred[Sequence[bytes]]:
         try:
