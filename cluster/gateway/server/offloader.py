@@ -45,6 +45,7 @@ class Offloader:
         self.budget = TimeBudget(clock)
         self._in_thread = in_thread
         self._turn = FairSemaphore(lambda: 1)
+        self._unfinished = 0
 
     def run(self, size: int, tenant: str, work: Callable[[], T]) -> Deferred[T]:
         """Return the result of work on `size` bytes. Cancelling drops work that has not begun."""
@@ -60,17 +61,23 @@ class Offloader:
         return done
 
     def wait_until_idle(self) -> Deferred[None]:
-        """Return a Deferred that fires when the work that was given so far is done."""
+        """Return a Deferred that fires when no work is left."""
         return self.run(0, "", lambda: None).addCallback(self._wait_for_thread)
 
     def _wait_for_thread(self, _result: None) -> Deferred[None] | None:
-        if not self._turn.held:
+        if not self._unfinished:
             return None
         return self._run_large("", lambda: None).addCallback(self._wait_for_thread)
+
+    def _count_finished(self, result: T) -> T:
+        self._unfinished -= 1
+        return result
 
     def _run_large(self, tenant: str, work: Callable[[], T]) -> Deferred[T]:
         turn = self._turn.acquire(tenant, 1)
         done: Deferred[T] = Deferred(lambda _done: None if turn.called else turn.cancel())
+        self._unfinished += 1
+        done.addBoth(self._count_finished)
 
         def finish(result: object) -> None:
             # The next work starts afterwards, so that the reactor handles one large result in a turn.

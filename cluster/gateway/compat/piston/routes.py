@@ -72,11 +72,8 @@ class Piston:
 
     async def install(self, request: Request) -> Reply:
         """Respond as if a JDK was installed just now, if one that fits is there; none is ever installed."""
-        body, versions = body_of(request), self._dependencies.versions()
         try:
-            version = await self._dependencies.offload(
-                request, len(body), lambda: piston.package_of(body, versions)
-            )
+            version = piston.package_of(body_of(request), self._dependencies.versions())
         except PistonError as error:
             return encode_reply({"message": str(error)}, HTTPStatus.BAD_REQUEST)
         if version is None:

@@ -36,7 +36,7 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from cluster.wire.messages import AttemptKey, Progressed
-from tests.support.deferreds import failure_result_of, success_result_of
+from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
 
 JOB = "0123456789abcdef0123456789abcdef"
 COMPILED = Compilation(seconds=0.1, main_class="A", entry="main")
@@ -116,7 +116,7 @@ def test_tests_are_shared_out_among_all_slots_and_come_back_in_order() -> None:
     ]
     assert {(shard.tenant, shard.share) for shard in scene.shards} == {("ann", 2)}
     for shard in reversed(scene.shards):
-        assert not answer.called
+        assert_no_result(answer)
         scene.end(shard, 4, 5)
     outcome = outcome_of(answer)
     assert [run.stdout for run in outcome.runs] == [b"%d" % number for number in range(7)]
@@ -201,7 +201,7 @@ def test_nothing_behind_the_first_failure_is_run() -> None:
     assert [one.stdin for one in second.program.inputs] == [b"3", b"4", b"5"]
     scene.end(second, 4)
     assert third not in scene.shards
-    assert not answer.called, "an earlier test may be wrong"
+    assert_no_result(answer)  # an earlier test may be wrong
     scene.end(first)
     outcome = outcome_of(answer)
     assert [run.stdout for run in outcome.runs] == [b"0", b"1", b"2", b"3", b"4"]

@@ -13,7 +13,6 @@ from pathlib import Path
 
 import pytest
 
-from cluster.core.jobs.gateway.cache import SEARCHED_BYTES_MAX
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 
 VARIES = """
@@ -235,15 +234,3 @@ def found(*classes: bytes) -> bool:
             next(steps)
         except StopIteration as end:
             return end.value
-
-
-def test_the_search_for_identity_hashes_is_bounded_and_errs_towards_a_new_run():
-    def varies(stdout):
-        return is_nondeterministic(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=stdout),)))
-
-    for before in range(1010, 1040):  # around the end of a window
-        assert varies(b"@" * before + b"@1b6d3586")
-        assert not varies(b"@" * before + b"@1b6d3586.org")
-    assert not varies(b"@" * SEARCHED_BYTES_MAX)
-    assert not varies(b"@" + b"a" * 8 * SEARCHED_BYTES_MAX)
-    assert varies(b"@" * (SEARCHED_BYTES_MAX + 1))

@@ -1,0 +1,1 @@
+"""The most expensive requests of each route, and how long they keep a gateway from serving others."""

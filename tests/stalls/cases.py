@@ -1,0 +1,553 @@
+"""The most expensive requests within the default limits, by route.
+
+A case gets a client with these members, and returns the status of the request that it is about:
+
+- `send(method, path, body, content_type, chunked=False)` returns status and body; a chunked body has its
+  framing already.
+- `talk(path, message)` sends a WebSocket's first message, reads all replies, and returns 101.
+- `restart_measurement()` ends a case's preparation.
+- `scale` divides all sizes.
+"""
+
+import base64
+import hashlib
+import io
+import json
+import zipfile
+from collections.abc import Callable
+from functools import partial
+from urllib.parse import quote
+
+import attrs
+
+from cluster.limits import MIB
+
+JOBE = "/jobe/index.php/restapi"
+BODY = 16 * MIB - 64 * 1024
+SOURCE = MIB - 1024
+OUTPUT = 8 * MIB
+LABEL = "stalls"
+BROKEN = "class Main { ? }"
+"""Does not compile, so that workers have little to do."""
+PRINTS = "PrintsBytes"
+"""The class name by which a fake worker recognizes `printing`."""
+
+
+@attrs.frozen
+class Case:
+    route: str
+    name: str
+    status: int
+    run: Callable
+
+
+CASES = []
+
+
+def case(route, name, status):
+    def add(run):
+        CASES.append(Case(route, name, status, run))
+        return run
+
+    return add
+
+
+def encode(value):
+    return json.dumps(value, separators=(",", ":"), ensure_ascii=False).encode()
+
+
+def post(client, path, value):
+    return client.send("POST", path, value if isinstance(value, bytes) else encode(value))
+
+
+def post_case(route, name, status, make, query=""):
+    """Add a case that posts the value which `make(scale)` returns."""
+    path = route.split()[1] + query
+    case(route, name, status)(lambda client: post(client, path, make(client.scale))[0])
+
+
+def fill(unit, size):
+    return unit * (size // len(unit.encode()))
+
+
+def to_base64(data):
+    return base64.b64encode(data).decode()
+
+
+def dense_source(scale, unit="''"):
+    """Return a source with the most tokens, which mentions libraries, so that every scanner reads it."""
+    return "// junit org.junit.Test java.sql.Date com.google.gson.Gson\n? " + fill(unit, SOURCE // scale)
+
+
+def deep_files(count, folders=125):
+    return {f"{'a/' * folders}{number}": "" for number in range(count)}
+
+
+def printing(unit, size=OUTPUT):
+    """Return a program that fills both streams with these bytes."""
+    values = ", ".join(f"(byte) {value}" for value in unit)
+    return (
+        f"public class Main {{ public static void main(String[] {PRINTS}) {{ byte[] unit = {{{values}}};"
+        f" byte[] all = new byte[{size}];"
+        " for (int i = 0; i < all.length; i++) all[i] = unit[i % unit.length];"
+        " System.out.write(all, 0, all.length); System.err.write(all, 0, all.length); } }"
+    )
+
+
+def make_zip(files):
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return data.getvalue()
+
+
+def many_fields(scale):
+    return {f"field{number}": 1 for number in range(199_000 // scale)}
+
+
+# --- native programs --------------------------------------------------------------------------------------
+
+
+def most_files(scale):
+    files = deep_files(2499 // scale, 5) | {"Main.java": BROKEN}
+    return {"files": files, "checker": {"files": files}, "tests": [{}]}
+
+
+def most_arguments(scale):
+    return {"source": BROKEN, "tests": [{"args": [f"{n:078}"] * 195} for n in range(1000 // scale)]}
+
+
+def most_sources(scale):
+    text = dense_source(scale * 3000)
+    return {"files": {f"{'a/' * 120}A{number}.java": text for number in range(2500 // scale)}}
+
+
+PROGRAMS = {
+    "2,499 files, 125 folders deep": (422, lambda s: {"source": BROKEN, "files": deep_files(2499 // s)}),
+    "2,500 files, also for a checker": (200, most_files),
+    "2,500 sources, 120 folders deep": (200, most_sources),
+    "1,000 tests, 195,000 arguments": (200, most_arguments),
+    "1 MiB of literals, 1,000 tests": (
+        200,
+        lambda s: {"source": dense_source(s), "tests": [{"stdin": str(n)} for n in range(1000 // s)]},
+    ),
+    "1 MiB of Unicode escapes": (200, lambda s: {"source": dense_source(s, "\\u0027")}),
+    "1 MiB of annotations": (200, lambda s: {"source": dense_source(s, "@Test "), "unit_tests": True}),
+    "16 MiB of source": (413, lambda s: {"source": fill("''", BODY // min(s, 8))}),
+    "16 MiB of base64": (
+        200,
+        lambda s: {"source": BROKEN, "files": {"a": {"base64": fill("QUFB", BODY // s)}}},
+    ),
+    "16 MiB of line ends, not JSON": (400, lambda s: b"{" + b"\n" * (BODY // s) + b"?"),
+    "a field name of 16 MiB": (422, lambda s: {fill("_", BODY // s): 1}),
+    "199,000 files, one invalid": (422, lambda s: {"files": many_fields(s)}),
+    "a jar with 65,000 entries": (
+        200,
+        lambda s: {
+            "source": BROKEN,
+            "jars": {
+                "a.jar": {"base64": to_base64(make_zip(dict.fromkeys(map(str, range(65_000 // s)), "")))}
+            },
+        },
+    ),
+}
+for _name, (_status, _make) in PROGRAMS.items():
+    post_case("POST /v1/run", _name, _status, _make)
+
+
+@case("POST /v1/run", "1,000 tests, 9,000 references to uploads", 200)
+def _most_uploads(client):
+    sha256 = upload(client, bytes(7 * MIB // client.scale))
+    client.restart_measurement()
+    test = {"stdin": {"sha256": [sha256] * 8}, "expected": {"sha256": sha256}}
+    return post(client, "/v1/run", {"source": BROKEN, "tests": [test] * (1000 // client.scale)})[0]
+
+
+for _name, _unit in (("invalid UTF-8", b"\xff"), ("`@`", b"@")):
+    post_case(
+        "POST /v1/run",
+        f"result: 16 MiB of {_name}",
+        200,
+        lambda s, unit=_unit: {"source": printing(unit), "limits": {"output_bytes": OUTPUT}},
+    )
+
+
+@case("POST /compileandrun", "1 MiB of literals", 400)
+def _bare_source(client):
+    return client.send("POST", "/compileandrun", dense_source(client.scale).encode(), "text/x-java-source")[0]
+
+
+@case("POST /compileandrun", "64 KiB of literals in one line", 400)
+def _one_line(client):
+    return client.send("POST", "/compileandrun", b"? " + b"''" * 32_000 + b"//}", "text/x-java-source")[0]
+
+
+@case("POST /v1/run", "a million chunks of one byte", 400)
+def _small_chunks(client):
+    return client.send("POST", "/v1/run", b"1\r\n \r\n" * (MIB // client.scale) + b"0\r\n\r\n", chunked=True)[
+        0
+    ]
+
+
+@case("GET /v1/connect", "2,499 files, 125 folders deep", 101)
+def _connect_files(client):
+    request = {"source": BROKEN, "files": deep_files(2499 // client.scale)}
+    return client.talk("/v1/connect", encode({"type": "start", "request": request}))
+
+
+@case("GET /v1/connect", "1 MiB of literals, 14 MiB of arguments", 101)
+def _connect_arguments(client):
+    request = {"source": dense_source(client.scale), "args": ["a" * 14_000] * (1000 // client.scale)}
+    return client.talk("/v1/connect", encode({"type": "start", "request": request}))
+
+
+post_case(
+    "POST /v1/diagnostics",
+    "1,900 files, 125 folders deep",
+    422,
+    lambda s: {"files": {"Main.java": BROKEN} | deep_files(1900 // s)},
+)
+post_case(
+    "POST /v1/diagnostics", "512 KiB of literals", 200, lambda s: {"files": {"A.java": dense_source(2 * s)}}
+)
+post_case(
+    "POST /v1/completions",
+    "260,000 lines",
+    422,
+    lambda s: {"files": {"A.java": "\n" * (260_000 // s)}, "file": "A.java", "line": 1, "column": 9},
+)
+
+
+def tool_call(arguments):
+    return {
+        "jsonrpc": "2.0",
+        "id": 1,
+        "method": "tools/call",
+        "params": {"name": "run_java", "arguments": arguments},
+    }
+
+
+post_case("POST /mcp", "1 MiB of literals", 200, lambda s: tool_call({"source": dense_source(s)}))
+post_case(
+    "POST /mcp",
+    "2,499 files, 125 folders deep",
+    200,
+    lambda s: tool_call({"source": BROKEN, "files": deep_files(2499 // s)}),
+)
+post_case("POST /mcp", "199,000 values", 200, lambda s: tool_call({"args": [[]] * (99_000 // s)}))
+post_case(
+    "POST /mcp", "result: 4 MiB of line ends", 200, lambda s: tool_call({"source": printing(b"\n", 2 * MIB)})
+)
+
+# --- jobs and uploads -------------------------------------------------------------------------------------
+
+
+def submit_jobs(make, client):
+    """Send jobs, let the gateway dispatch the first ones, and delete them."""
+    status, body = post(client, "/v1/jobs", make(client.scale))
+    if status == 202 and isinstance(sent := json.loads(body), list) and "job" in sent[0]:
+        client.send("GET", f"/v1/jobs/{sent[0]['job']}?wait=20")
+    client.send("DELETE", f"/v1/jobs?label={LABEL}")
+    return status
+
+
+def batch(count, program):
+    return [program | {"label": LABEL, "main_class": f"A{number}"} for number in range(count)]
+
+
+def batch_of_tests(test, tests, scale):
+    return batch(1000 // scale, {"source": BROKEN, "tests": [test] * tests})
+
+
+JOBS = {
+    "one job: 1,000 tests, 195,000 arguments": (202, lambda s: most_arguments(s) | {"label": LABEL}),
+    "10 jobs: 2,499 files, 125 folders deep": (
+        202,
+        lambda s: batch(10, {"source": BROKEN, "files": deep_files(2499 // s)}),
+    ),
+    "15 jobs: 1 MiB of literals": (
+        202,
+        lambda s: [
+            {"source": dense_source(s) + str(n), "unit_tests": True, "label": LABEL} for n in range(15)
+        ],
+    ),
+    "1,000 jobs: 100 tests with name, points, 2 arguments": (
+        202,
+        partial(batch_of_tests, {"name": "a", "points": 1, "args": ["1", "2"]}, 100),
+    ),
+    "1,000 jobs: 100 tests with 30 arguments": (202, partial(batch_of_tests, {"args": ["12"] * 30}, 100)),
+    "1,000 jobs: 700 empty tests": (202, lambda s: batch_of_tests({}, 700, s * min(s, 4))),
+    "8 million numbers": (422, lambda s: b"[" + b"1," * (BODY // 2 // s) + b"1]"),
+    "one job of 8 million numbers": (202, lambda s: b"[[" + b"1," * (BODY // 2 // s) + b"1]]"),
+}
+for _name, (_status, _make) in JOBS.items():
+    case("POST /v1/jobs", _name, _status)(partial(submit_jobs, _make))
+
+
+def list_jobs(method, query, client):
+    post(client, "/v1/jobs", batch(1000 // client.scale, {"source": BROKEN}))
+    client.restart_measurement()
+    status, _body = client.send(method, f"/v1/jobs?label={LABEL}{query}")
+    client.send("DELETE", f"/v1/jobs?label={LABEL}")
+    return status
+
+
+case("GET /v1/jobs", "1,000 jobs", 200)(partial(list_jobs, "GET", "&limit=1000"))
+case("DELETE /v1/jobs", "1,000 jobs", 200)(partial(list_jobs, "DELETE", ""))
+
+
+def read_job(method, end, client):
+    program = {"source": printing(b"\xff"), "limits": {"output_bytes": OUTPUT}, "progress": True}
+    job = json.loads(post(client, "/v1/jobs", program)[1])["job"]
+    client.send("GET", f"/v1/jobs/{job}?wait=60")
+    client.restart_measurement()
+    return client.send(method, f"/v1/jobs/{job}{end}")[0]
+
+
+for _method, _end in (("GET", ""), ("GET", "/events"), ("DELETE", "")):
+    case(f"{_method} /v1/jobs/<job>{_end}", "result: 16 MiB of invalid UTF-8", 200)(
+        partial(read_job, _method, _end)
+    )
+
+
+def upload(client, data):
+    sha256 = hashlib.sha256(data).hexdigest()
+    assert client.send("PUT", f"/v1/files/{sha256}", data)[0] in {200, 201}
+    return sha256
+
+
+@case("PUT /v1/files/<sha256>", "16 MiB", 200)
+def _put_file(client):
+    upload(client, bytes(BODY // client.scale))
+    return 200
+
+
+def use_file(method, client):
+    sha256 = upload(client, bytes(BODY // client.scale))
+    client.restart_measurement()
+    return client.send(method, f"/v1/files/{sha256}")[0]
+
+
+def use_files(method, client):
+    for number in range(1000 // client.scale):
+        upload(client, b"%d" % number)
+    client.restart_measurement()
+    return client.send(method, "/v1/files")[0]
+
+
+for _method in ("GET", "DELETE"):
+    case(f"{_method} /v1/files/<sha256>", "16 MiB", 200)(partial(use_file, _method))
+    case(f"{_method} /v1/files", "1,000 files", 200)(partial(use_files, _method))
+
+for _kind in ("summary", "verbose"):
+    case(f"GET /logs/{_kind}", "50,000 lines", 200)(
+        lambda client, kind=_kind: client.send("GET", f"/logs/{kind}?lines=50000")[0]
+    )
+case("GET /openapi.json", "the first request", 200)(lambda client: client.send("GET", "/openapi.json")[0])
+
+# --- drop-in interfaces -----------------------------------------------------------------------------------
+
+
+def jobe(source=BROKEN, **more):
+    return {"run_spec": {"language_id": "java", "sourcecode": source, **more}}
+
+
+def piston(source=BROKEN, *files, **more):
+    return {"language": "java", "version": "*", "files": [{"content": source}, *files], **more}
+
+
+def fusion(source=BROKEN, **more):
+    return {"language": "java", "code": source, **more}
+
+
+def judge0(source=BROKEN, **more):
+    return {"language_id": 62, "source_code": source, **more}
+
+
+def declarations(scale):
+    return dense_source(scale, "enum a{}")
+
+
+for _route, _wrap, _query, _status in (
+    (f"POST {JOBE}/runs", jobe, "", 200),
+    ("POST /api/v2/execute", piston, "", 200),
+    ("POST /run_code", fusion, "", 200),
+    ("POST /submissions", judge0, "?wait=true&base64_encoded=false", 201),
+):
+    post_case(_route, "1 MiB of literals", _status, lambda s, wrap=_wrap: wrap(dense_source(s)), _query)
+    post_case(_route, "1 MiB of declarations", _status, lambda s, wrap=_wrap: wrap(declarations(s)), _query)
+    post_case(_route, "199,000 unknown fields", _status, lambda s, wrap=_wrap: wrap(**many_fields(s)), _query)
+
+post_case(
+    f"POST {JOBE}/runs",
+    "128 KiB of arguments",
+    200,
+    lambda s: jobe(parameters={"runargs": ['""' * (65_000 // s)], "compileargs": ["-"] * (190_000 // s)}),
+)
+post_case(
+    f"POST {JOBE}/runs",
+    "result: 16 MiB of invalid UTF-8",
+    200,
+    lambda s: jobe(printing(b"\xff"), parameters={"streamsize": 9}),
+)
+
+
+def put_jobe_file(client, size):
+    body = encode({"file_contents": to_base64(b"\xff" * size)})
+    return client.send("PUT", f"{JOBE}/files/abcdefgh", body)[0]
+
+
+case(f"PUT {JOBE}/files/<file>", "16 MiB of base64", 204)(
+    lambda client: put_jobe_file(client, BODY * 3 // 4 // client.scale)
+)
+
+
+@case(f"POST {JOBE}/runs", "100 sources from one file of 600 kB", 413)
+def _jobe_files(client):
+    put_jobe_file(client, 600_000 // client.scale)
+    client.restart_measurement()
+    return post(client, f"{JOBE}/runs", jobe(file_list=[["abcdefgh", f"A{n}.java"] for n in range(100)]))[0]
+
+
+post_case(
+    "POST /api/v2/execute",
+    "16 MiB of base64 that is not ASCII",
+    200,
+    lambda s: piston(BROKEN, {"encoding": "base64", "content": fill("é-AAA", BODY // s)}),
+)
+post_case(
+    "POST /api/v2/execute",
+    "a file name of 16 MiB",
+    400,
+    lambda s: piston(BROKEN, {"name": fill("a/", BODY // s), "content": ""}),
+)
+post_case(
+    "POST /api/v2/execute",
+    "result: 4 MiB of control characters",
+    200,
+    lambda s: piston(printing(b"\1", 2 * MIB)),
+)
+post_case(
+    "POST /api/v2/packages",
+    "a version of 1 KiB",
+    200,
+    lambda s: {"language": "java", "version": "*-" + "1" * 900},
+)
+case("GET /api/v2/connect", "1 MiB of declarations, 199,000 fields", 101)(
+    lambda client: client.talk(
+        "/api/v2/connect",
+        encode(piston(declarations(client.scale), type="init", **many_fields(client.scale))),
+    )
+)
+post_case(
+    "POST /run_code",
+    "199,000 files to fetch",
+    200,
+    lambda s: fusion(fetch_files=[f"{'a/' * 35}{number}" for number in range(199_000 // s)]),
+)
+post_case(
+    "POST /run_code", "a name of 16 MiB to fetch", 200, lambda s: fusion(fetch_files=[fill("a/", BODY // s)])
+)
+post_case(
+    "POST /run_code", "result: 4 MiB of control characters", 200, lambda s: fusion(printing(b"\1", 2 * MIB))
+)
+
+
+def archive(scale):
+    files = {f"{'a/' * 120}{number}": bytes(100_000 // scale) for number in range(100)}
+    return to_base64(make_zip(files))
+
+
+def project(scale):
+    files = {"run": "java Main", "compile": "javac *.java", "Main.java": declarations(scale)}
+    return {"language_id": 89, "additional_files": to_base64(make_zip(files))}
+
+
+post_case(
+    "POST /submissions",
+    "a zip of 10 MB, 120 folders deep",
+    201,
+    lambda s: judge0(additional_files=archive(s)),
+)
+post_case("POST /submissions", "a small zip with 1 MiB of declarations", 201, project)
+post_case(
+    "POST /submissions",
+    "a zip with 65,000 entries",
+    422,
+    lambda s: judge0(additional_files=to_base64(make_zip(dict.fromkeys(map(str, range(65_000 // s)), "")))),
+)
+post_case(
+    "POST /submissions",
+    "result: 4 million lines to compare",
+    201,
+    lambda s: judge0(printing(b"\n", 4 * MIB), expected_output="\n" * (7 * MIB // s), max_file_size=4096),
+    "?wait=true",
+)
+post_case(
+    "POST /submissions/batch",
+    "20 small zips with 1 MiB of declarations",
+    201,
+    lambda s: {"submissions": [project(s)] * 20},
+)
+
+
+@case("POST /submissions", "a form with a million escapes", 201)
+def _form(client):
+    body = f"language_id=62&source_code={quote(BROKEN)}&stdin={'%0Aaaaa' * (1_000_000 // client.scale)}"
+    return client.send("POST", "/submissions", body.encode(), "application/x-www-form-urlencoded")[0]
+
+
+@case("POST /submissions", "a multipart form of 16 MiB of line ends", 201)
+def _multipart(client):
+    fields = judge0(expected_output="\r\n" * (BODY // 2 // client.scale))
+    parts = (
+        f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{value}\r\n'
+        for name, value in fields.items()
+    )
+    body = "".join(parts) + "--b--\r\n"
+    return client.send("POST", "/submissions", body.encode(), "multipart/form-data; boundary=b")[0]
+
+
+def read_submission(method, path, client):
+    text = "\1" * (MIB // client.scale)
+    submission = judge0(printing(b"\1", 4 * MIB), stdin=text, expected_output=text, max_file_size=4096)
+    token = json.loads(post(client, "/submissions?wait=true&fields=token", submission)[1])["token"]
+    client.restart_measurement()
+    return client.send(method, path.replace("<token>", token))[0]
+
+
+for _route, _query in (
+    ("GET /submissions/<token>", ""),
+    ("DELETE /submissions/<token>", ""),
+    ("GET /submissions/batch", "&tokens=<token>,<token>,<token>"),
+    ("GET /submissions", "&per_page=1&base64_encoded=true"),
+):
+    _method, _path = _route.split()
+    case(_route, "all fields, 10 MiB each", 200)(
+        partial(read_submission, _method, f"{_path}?fields=*{_query}")
+    )
+
+SAME_HANDLER = {
+    "POST /api/v2/piston/execute",
+    "POST /api/v2/piston/packages",
+    "GET /api/v2/piston/connect",
+}
+"""Other paths of Piston's routes above."""
+
+CONSTANT = {
+    "POST /authenticate",
+    "POST /authorize",
+    *(
+        f"GET {path}"
+        for paths in (
+            "/ /dashboard /pages/<name> /livez /readyz /metrics /cluster-info /v1/cluster /v1/runtimes",
+            f"/v1/stats /v1/callback-key {JOBE}/languages {JOBE}/files/<file> /v1/ping",
+            "/api/v2/runtimes /api/v2/piston/runtimes /api/v2/packages /api/v2/piston/packages",
+            "/languages /languages/all /languages/<language> /statuses /config_info /about /version",
+            "/isolate /license /workers /system_info /statistics",
+        )
+        for path in paths.split()
+    ),
+}
+"""Routes that read no body, and whose work does not depend on what a client sends or has sent."""

@@ -1,0 +1,178 @@
+"""No request holds the reactor for long: the cases of `tests.stalls`, counted in calls instead of time."""
+
+import http.client
+import io
+import sys
+from collections import deque
+from itertools import count
+from types import SimpleNamespace
+
+import attrs
+import pytest
+from wsproto import events
+
+from twisted.internet.defer import Deferred, execute
+
+from cluster import java_source
+from cluster.config import CacheSettings, CompatSettings, GatewaySettings, WorkSettings
+from cluster.config.tokens import Token
+from cluster.core.effects import Answer
+from cluster.core.events import RequestArrived
+from cluster.core.jobs.gateway.requests import Requests
+from cluster.gateway import problems
+from cluster.gateway.auth.tokens_and_rate_limits import digest_of
+from cluster.gateway.compat.judge0 import parameters, results
+from cluster.gateway.compat.routes import INTERFACES
+from cluster.gateway.jobs.storage.thread import perform
+from cluster.gateway.parsing import json_body
+from cluster.gateway.server import large_json
+from cluster.gateway.server.offloader import SMALL_BYTES
+from cluster.limits import MIB
+from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.queries import QueryResult
+from tests.stalls.cases import CASES, CONSTANT, PRINTS, SAME_HANDLER
+from tests.support.fake_gateway import Gateway, a_view
+from tests.support.http_connection import Connection
+from tests.support.web_socket import WebSocketClient, site_of
+
+CALL_S = 1e-6
+"""How far a call moves the fake clock, so that time budgets end."""
+CALLS_MAX = 100_000
+
+LINEAR = {
+    function.__code__
+    for function in (
+        json_body.check_json_limits,
+        java_source.normalize,
+        parameters.parameters_of,
+        results._stripped,
+        large_json._encode,
+    )
+}
+"""Functions that take long in few calls if an argument is large."""
+
+
+class CountingClient:
+    """A client for `tests.stalls.cases` that plays reactor, threads and workers of a gateway on fakes."""
+
+    scale = 16
+
+    def __init__(self):
+        compat = CompatSettings(interfaces=tuple(INTERFACES))
+        self.gateway = gateway = Gateway(GatewaySettings(compat=compat, mcp=True))
+        gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
+        gateway.access.replace([Token(name="ann", sha256=digest_of("ann"), rate=10_000, burst=10_000)])
+        self.core = Requests(WorkSettings(), gateway.settings, CacheSettings(), 0)
+        gateway.jobs.use_scanner(self.core.scan)
+        gateway.requests.new_job_id = map("{:032x}".format, count(1)).__next__
+        gateway.in_thread = self.defer
+        gateway.store.do = lambda work: self.defer(lambda: perform(gateway.store.database, [work])[0])
+        self.site = site_of(gateway)
+        self.threads = deque()
+        self.calls = self.most_calls = 0
+        self.large = set()
+
+    def defer(self, work):
+        self.threads.append((work, done := Deferred()))
+        return done
+
+    def count_call(self, frame, event, value):
+        if event in {"call", "c_call"}:
+            self.calls += 1
+            self.gateway.clock.rightNow += CALL_S
+        if event == "call" and frame.f_code in LINEAR:
+            texts = [one for one in frame.f_locals.values() if isinstance(one, str | bytes)]
+            if max(map(len, texts), default=0) > SMALL_BYTES:
+                self.large.add(frame.f_code.co_name)
+        elif event == "return" and frame.f_code is problems.encode_reply.__code__ and len(value.body) > MIB:
+            self.large.add("encode_reply")
+
+    def turn(self, function, *arguments):
+        self.calls = 0
+        sys.setprofile(self.count_call)
+        try:
+            function(*arguments)
+        finally:
+            sys.setprofile(None)
+        self.most_calls = max(self.most_calls, self.calls)
+
+    def settle(self):
+        gateway, clock = self.gateway, self.gateway.clock
+        while True:
+            if due := [call for call in clock.calls if call.getTime() <= clock.seconds()]:
+                self.turn(self.run_timers, due)
+            elif self.threads:
+                work, done = self.threads.popleft()
+                execute(work).addBoth(lambda result, done=done: self.turn(done.callback, result))
+            elif gateway.events:
+                if isinstance(event := gateway.events.pop(0), RequestArrived):
+                    self.turn(self.core.request, event, 0.0)
+                    self.core.abandon(event.request, 0.0)
+                    self.turn(
+                        gateway.requests.answered, Answer(event.request, event.job_id, run(event.program))
+                    )
+            else:
+                return
+
+    def run_timers(self, due):
+        for call in due:
+            if call.active():
+                self.gateway.clock.calls.remove(call)
+                call.called = 1
+                call.func(*call.args, **call.kw)
+
+    def feed(self, connection, data):
+        for start in range(0, len(data), 65_536):
+            self.turn(connection.protocol.dataReceived, data[start : start + 65_536])
+            self.settle()
+
+    def send(self, method, path, body=b"", content_type="application/json", *, chunked=False):
+        connection = Connection(self.site)
+        framing = "Transfer-Encoding: chunked" if chunked else f"Content-Length: {len(body)}"
+        headers = f"Authorization: Bearer ann\r\nContent-Type: {content_type}\r\n{framing}"
+        self.feed(
+            connection, f"{method} {path} HTTP/1.1\r\nHost: localhost\r\n{headers}\r\n\r\n".encode() + body
+        )
+        received = io.BytesIO(connection.transport.value())
+        connection.gone()
+        response = http.client.HTTPResponse(SimpleNamespace(makefile=lambda _mode: received))
+        response.begin()
+        return response.status, response.read()
+
+    def talk(self, path, message):
+        socket = WebSocketClient(self.gateway, self.site, path)
+        self.feed(socket.connection, socket.frames.send(events.TextMessage(message.decode())))
+        assert socket.take()
+        return socket.status
+
+    def restart_measurement(self):
+        """Go on counting: a preparation must not stall either."""
+
+
+def run(program):
+    if program.query is not None:
+        return Outcome(Verdict.OK, query=QueryResult())
+    if PRINTS not in program.sources[0].text:
+        return Outcome(Verdict.COMPILE_ERROR, compilation=Compilation(text="error"))
+    printed = Run(Verdict.OK, stdout=b"\1" * (MIB // 4), stderr=b"\1" * (MIB // 4), exit_code=0)
+    return Outcome(Verdict.OK, compilation=Compilation(entry="main"), runs=(printed,))
+
+
+@pytest.fixture
+def client(monkeypatch):
+    monkeypatch.setitem(sys.modules, "mcp", None)  # its SDK has a thread of its own
+    return CountingClient()
+
+
+def test_every_route_has_a_case_or_does_constant_work(client):
+    endpoints = client.gateway.resource.site.endpoints()
+    routes = {f"{method} {path.rstrip('/') or '/'}" for path, method, _endpoint in endpoints}
+    assert routes == {case.route for case in CASES} | SAME_HANDLER | CONSTANT
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case.route}: {case.name}")
+def test_the_most_expensive_requests_leave_the_reactor_only_short_turns(client, case):
+    status = case.run(client)
+    assert status in ({501} if case.route == "POST /mcp" else {case.status, 200})  # 200: within a limit here
+    assert not client.large
+    assert client.most_calls < CALLS_MAX
