@@ -215,6 +215,11 @@ class Channel(Protocol):
 
     def resumeProducing(self) -> None:
         """Resume sending: the transport's buffer has drained."""
+        if self.transport.transport.disconnecting and not self._closing:
+            # The peer has ended TLS. Twisted resumes a paused producer instead of closing, and then drops
+            # its writes, so that the connection would stay for ever.
+            self.abort("it closed the connection", "")
+            return
         self._paused = False
         self._clear_stall()
         self._moved()

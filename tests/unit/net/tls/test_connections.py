@@ -343,6 +343,16 @@ def test_a_peer_that_does_not_read_is_closed_in_time(net: Net, frames: int) -> N
     worker.channels.hang_up("enough")
 
 
+def test_a_channel_that_its_peer_closes_while_sending_is_paused_is_reported_as_closed(net: Net) -> None:
+    leader, worker = speaking(net)
+    channel = leader.channels._open[1]
+    channel.pauseProducing()
+    channel.transport.transport.loseConnection()  # as the TLS layer does on `close_notify`
+    channel.resumeProducing()
+    assert [closed.reason for closed in leader.of(ChannelClosed)] == ["it closed the connection"]
+    worker.channels.hang_up("enough")
+
+
 def test_a_peer_that_reads_slowly_is_kept(net: Net) -> None:
     leader, worker = speaking(net)
     channel = leader.channels._open[1]
