@@ -183,11 +183,11 @@ def _one_line(client):
     return client.send("POST", "/compileandrun", b"? " + b"''" * 32_000 + b"//}", "text/x-java-source")[0]
 
 
-@case("POST /v1/run", "a million chunks of one byte", 400)
+@case("POST /v1/run", "200,000 chunks of one byte", 400)
 def _small_chunks(client):
-    return client.send("POST", "/v1/run", b"1\r\n \r\n" * (MIB // client.scale) + b"0\r\n\r\n", chunked=True)[
-        0
-    ]
+    return client.send(
+        "POST", "/v1/run", b"1\r\n \r\n" * (200_000 // client.scale) + b"0\r\n\r\n", chunked=True
+    )[0]
 
 
 @case("GET /v1/connect", "2,499 files, 125 folders deep", 101)

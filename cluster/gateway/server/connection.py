@@ -75,6 +75,11 @@ OTHER = "other"
 _NO_URI = Request.uri
 """The `uri` of a request that is not handled yet."""
 
+READ_BYTES = 8 * 1024
+"""Bytes that are read from a connection in one turn of the reactor: they may be 1,400 chunks of a body."""
+BULK_READ_BYTES = 64 * 1024
+"""The same for data that is cheap to parse: a body of known length, or queued WebSocket frames."""
+
 LENGTH_LINE_MAX = 80
 """Maximum bytes of a `Content-Length` header with its name; Python's `int` refuses too many digits."""
 
@@ -183,6 +188,7 @@ class HttpConnection(HTTPChannel):
 
     def connectionMade(self) -> None:
         self.site.table.joined(self)
+        self._set_read_size(READ_BYTES)
         super().connectionMade()
 
     def connectionLost(self, reason: Failure) -> None:  # type: ignore[override]
@@ -211,6 +217,7 @@ class HttpConnection(HTTPChannel):
         # Nagle's algorithm would hold a second small message back until the client's delayed ACK, for 40 ms.
         if set_no_delay := getattr(self.transport, "setTcpNoDelay", None):
             set_no_delay(True)
+        self._set_read_size(BULK_READ_BYTES)
         self.upgraded.attach(protocol)
         if self._half_closed or self._dataBuffer:  # a client must wait for the handshake's response
             self.disconnect()
@@ -289,7 +296,12 @@ class HttpConnection(HTTPChannel):
     def allHeadersReceived(self) -> None:
         """Handle the end of the headers, unless the request was refused."""
         if not self._refused:
+            if self.length:
+                self._set_read_size(BULK_READ_BYTES)
             super().allHeadersReceived()
+
+    def _set_read_size(self, size: int) -> None:
+        cast(Any, self.transport).bufferSize = size
 
     def rawDataReceived(self, data: bytes) -> None:
         """Receive a piece of a body, or of the data that follows it."""
@@ -321,6 +333,7 @@ class HttpConnection(HTTPChannel):
         if self._refused:
             return
         self._stop_request_timer()
+        self._set_read_size(READ_BYTES)
         self._responding = True
         self.site.table.busy(self)
         # Data behind this request is buffered until the request's turn comes, as it is while one is handled.

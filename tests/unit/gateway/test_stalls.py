@@ -122,8 +122,9 @@ class CountingClient:
                 call.func(*call.args, **call.kw)
 
     def feed(self, connection, data):
-        for start in range(0, len(data), 65_536):
-            self.turn(connection.protocol.dataReceived, data[start : start + 65_536])
+        stream = io.BytesIO(data)
+        while piece := stream.read(connection.transport.bufferSize):
+            self.turn(connection.protocol.dataReceived, piece)
             self.settle()
 
     def send(self, method, path, body=b"", content_type="application/json", *, chunked=False):

@@ -38,7 +38,7 @@ def encode_archive(run: Run) -> str | None:
     if not files:
         return None
     buffer = io.BytesIO()
-    with zipfile.ZipFile(buffer, "w") as archive:  # not compressed, as that would block the reactor
+    with zipfile.ZipFile(buffer, "w") as archive:  # not compressed, which saves the gateway CPU time
         for name, data in files.items():
             entry = zipfile.ZipInfo(name)
             entry.external_attr = 0o644 << 16
