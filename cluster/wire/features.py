@@ -58,6 +58,9 @@ INTERACTIVE = "interactive"
 QUERIES = "queries"
 """Support for `Program.query`."""
 
+PROTECTED_TESTS = "protected-tests"
+"""Support for `UnitTests.protected` and `UnitTests.submitted`."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -75,6 +78,7 @@ FEATURES = (
     LARGE_INPUTS,
     RETURNED_FILES,
     QUERIES,
+    PROTECTED_TESTS,
 )
 """All features of this release."""
 
@@ -92,11 +96,11 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         default_java: the cluster's default JDK (`java.default`). A program for this one may also go to a
             leader of release 0.1.0, which gives it to any worker, as it gives all programs.
     """
-    options = program.options
+    options, tests = program.options, program.unit_tests
     needs = [ASSERTIONS] if options.assertions else []
     if any(getattr(options, name) for name in _JAVA_OPTIONS):
         needs.append(JAVA_OPTIONS)
-    if program.unit_tests is not None:
+    if tests is not None:
         needs.append(UNIT_TESTS)
     if program.judging is not None:
         needs.append(JUDGING)
@@ -112,6 +116,7 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         LARGE_INPUTS: has_large_input(program),
         QUERIES: program.query is not None,
         RETURNED_FILES: program.return_files is not None and not program.return_files.optional,
+        PROTECTED_TESTS: tests is not None and (tests.protected or tests.submitted is not None),
     }
     needs += [feature for feature, is_used in used.items() if is_used]
     asked = (options, *_options_of_helpers(program))

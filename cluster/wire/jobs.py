@@ -83,6 +83,8 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         properties: system properties as pairs of name and value, sorted by name, as with `java -D`.
         expected_class: the class that `java NAME` would start, for programs without `main_class`. If the
             program has this class, no other one starts. With or without it, `main` comes before `run()`.
+        assertions_off: the client has switched off the `assert` statements of unit tests. Otherwise its
+            gateway sets `assertions` for them.
     """
 
     assertions: bool = False
@@ -97,6 +99,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     properties: tuple[tuple[str, str], ...] = ()
     expected_class: str = ""
     thread_stack_bytes: int = 0
+    assertions_off: bool = False
 
 
 DEFAULT_OPTIONS = Options()
@@ -110,11 +113,21 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         sources, files: the tests' own files, which take the place of the program's with the same names. None
             at all: the program's own classes have the tests.
         classes: names of the classes whose tests are run; empty: all of `sources` that have some.
+        protected: no test runs if the program has a reason to be `Unverified`, and the tests' classes and
+            files are out of its reach. It needs `sources`.
+        allowed: APIs whose use is listed, but does not stop protected tests (`cluster.api.protection`).
+        trusted: classes and packages of jars and libraries whose use is no reason.
+        submitted: simple or qualified names of the top-level classes that the program is meant to provide.
+            Only these may hide a class of the JDK or a jar. None: not known.
     """
 
     sources: tuple[Source, ...] = ()
     files: tuple[DataFile, ...] = ()
     classes: tuple[str, ...] = ()
+    protected: bool = False
+    allowed: tuple[str, ...] = ()
+    trusted: tuple[str, ...] = ()
+    submitted: tuple[str, ...] | None = None
 
 
 class Comparison(enum.StrEnum):
@@ -342,6 +355,8 @@ DETERMINISTIC = frozenset({Verdict.OK, Verdict.WRONG_ANSWER, Verdict.COMPILE_ERR
 
 MOVED = "javacluster.package"
 """The code of the warning that a program was compiled in the package of its tests, and not in its own."""
+IGNORED_TEST = "javacluster.ignored_test"
+"""The code of the warning that JUnit does not run a method which is marked as a test."""
 
 
 class Diagnostic(msgspec.Struct, frozen=True):
@@ -400,6 +415,7 @@ class Run(msgspec.Struct, frozen=True):
         interleaving: sizes of the segments of stdout and stderr in the order in which they were written. They
             alternate and begin with stdout (`cluster.wire.interleaving`).
         score: the number that an ICPC output validator wrote to `score.txt`.
+        exited_early: the JVM ended with status 0, although the entry method had not returned.
         files, files_omitted: those that `Program.return_files` selects.
     """
 
@@ -424,6 +440,7 @@ class Run(msgspec.Struct, frozen=True):
     score: float | None = None
     files: tuple[DataFile, ...] = ()
     files_omitted: tuple[OmittedFile, ...] = ()
+    exited_early: bool = False
 
 
 class TestVerdict(enum.StrEnum):
@@ -479,6 +496,31 @@ class UnitTest(msgspec.Struct, frozen=True, omit_defaults=True):
     points_max: float = 0.0
 
 
+class UnverifiedKind(enum.StrEnum):
+    """The kinds of reasons; `cluster.api.protection` has their words."""
+
+    API = "api"
+    TEST_CLASS = "test_class"
+    HIDES = "hides"
+    DISPLACED = "displaced"
+    UNREADABLE = "unreadable"
+
+
+class Unverified(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A reason why a program could influence its unit tests other than by its results.
+
+    Attributes:
+        api: the class or member that it uses or hides, such as `java.lang.Class.forName`.
+        allowed: `UnitTests.allowed` covers it.
+    """
+
+    kind: UnverifiedKind
+    file: str
+    line: int
+    api: str
+    allowed: bool = False
+
+
 class Stream(enum.IntEnum):
     """The streams that a program writes to."""
 
@@ -516,6 +558,7 @@ class Outcome(msgspec.Struct, frozen=True):
         missing: hashes of uploads that the worker does not have: it ran nothing, and another job with their
             bytes is needed.
         query: the result of `Program.query`.
+        unverified: of a program with unit tests. None: it was not analyzed, as by an old node.
     """
 
     verdict: Verdict
@@ -529,6 +572,7 @@ class Outcome(msgspec.Struct, frozen=True):
     missing: tuple[str, ...] = ()
     points_max: float | None = None
     query: QueryResult | None = None
+    unverified: tuple[Unverified, ...] | None = None
 
 
 def describe_verdict(outcome: Outcome) -> str:

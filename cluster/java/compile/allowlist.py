@@ -4,7 +4,8 @@ A class file names the class through which a member is used, not the one that de
 cover what a class inherits: `GregorianCalendar.getInstance`, `ArrayList.parallelStream`.
 
 Before adding a class, read its source for clocks, random numbers, threads, weak references, reflection, and
-for `Set.of` or `Map.of` in what it returns.
+for `Set.of` or `Map.of` in what it returns. Protected unit tests allow these classes too: also apply the
+criteria of `cluster.java.unit_tests.safe_api`.
 """
 
 from __future__ import annotations
@@ -14,15 +15,30 @@ import re
 Rule = re.Pattern[bytes]
 """Matches the start of `name:descriptor` of each allowed field and method of a class."""
 
+Table = tuple[tuple[str, str, Rule], ...]
+"""Rows of a package, some of its classes, and their allowed members."""
+
 ALL: Rule = re.compile(b"")
 
 
-def _only(members: str) -> Rule:
+def only(members: str) -> Rule:
+    """Return the rule that allows these members."""
     return re.compile(_any_of(members).encode())
 
 
-def _except(members: str) -> Rule:
+def all_but(members: str) -> Rule:
+    """Return the rule that allows all other members."""
     return re.compile(f"(?!{_any_of(members)})".encode())
+
+
+def is_open(rule: Rule) -> bool:
+    """Return whether a rule allows members that it does not name, such as those of a subclass."""
+    return rule.match(b":") is not None
+
+
+def index(table: Table) -> dict[bytes, Rule]:
+    """Return the rule of each class, by internal name."""
+    return {f"{package}/{name}".encode(): rule for package, names, rule in table for name in names.split()}
 
 
 def _any_of(members: str) -> str:
@@ -30,13 +46,12 @@ def _any_of(members: str) -> str:
     return "|".join(member if ":" in member else f"{member}:" for member in members.split())
 
 
-_SEQUENTIAL = _except(r"parallel\w*")
+_SEQUENTIAL = all_but(r"parallel\w*")
 _UNSEEDED = r"<init>:\(\)"
-_NO_SYSTEM_CLOCK = _except(r"now:\((?!Ljava/time/Clock;)")
+_NO_SYSTEM_CLOCK = all_but(r"now:\((?!Ljava/time/Clock;)")
 _OBJECT = "Ljava/lang/Object;"
 
-_TABLE: tuple[tuple[str, str, Rule], ...] = (
-    # Package, classes, their allowed members.
+_TABLE: Table = (
     (
         "java/lang",
         """Appendable AutoCloseable Boolean Byte CharSequence Character Character$UnicodeBlock
@@ -46,36 +61,36 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
         ALL,
     ),
     # Identity hash codes depend on how long the JVM was warmed up.
-    ("java/lang", "Enum Object", _except("hashCode")),
-    ("java/lang", "Math StrictMath", _except("random")),
+    ("java/lang", "Enum Object", all_but("hashCode")),
+    ("java/lang", "Math StrictMath", all_but("random")),
     (
         "java/lang",
         "System",
-        _only("""in out err setIn setOut setErr arraycopy exit gc lineSeparator getenv getProperty
+        only("""in out err setIn setOut setErr arraycopy exit gc lineSeparator getenv getProperty
             setProperty"""),
     ),
-    ("java/lang", "Runtime", _only("getRuntime availableProcessors exit halt gc version")),
+    ("java/lang", "Runtime", only("getRuntime availableProcessors exit halt gc version")),
     (
         "java/lang",
         "Thread",
-        _only("currentThread getName getStackTrace interrupt interrupted isInterrupted onSpinWait sleep"),
+        only("currentThread getName getStackTrace interrupt interrupted isInterrupted onSpinWait sleep"),
     ),
     (
         "java/lang",
         "Class",
-        _only(r"""cast desiredAssertionStatus getCanonicalName getComponentType getEnumConstants getName
+        only(r"""cast desiredAssertionStatus getCanonicalName getComponentType getEnumConstants getName
             getResourceAsStream getSimpleName getSuperclass getTypeName is[A-Z]\w+ toString"""),
     ),
     ("java/lang/reflect", "Array", ALL),
     # The bootstrap methods that javac uses. Calling one directly needs a `Lookup`, which is not listed.
     ("java/lang/invoke", "LambdaMetafactory StringConcatFactory", ALL),
-    ("java/lang/invoke", "ConstantBootstraps", _only("invoke primitiveClass")),
-    ("java/lang/invoke", "SerializedLambda", _only(r"get\w+")),
+    ("java/lang/invoke", "ConstantBootstraps", only("invoke primitiveClass")),
+    ("java/lang/invoke", "SerializedLambda", only(r"get\w+")),
     ("java/lang/runtime", "ExactConversionsSupport ObjectMethods SwitchBootstraps", ALL),
-    ("java/lang", "Enum$EnumDesc constant/ClassDesc", _only("of")),
+    ("java/lang", "Enum$EnumDesc constant/ClassDesc", only("of")),
     ("java/math", "BigDecimal MathContext RoundingMode", ALL),
     # `isProbablePrime` draws random witnesses: with a low certainty, its result varies.
-    ("java/math", "BigInteger", _except(r"isProbablePrime parallel\w*")),
+    ("java/math", "BigInteger", all_but(r"isProbablePrime parallel\w*")),
     (
         "java/util",
         """AbstractMap AbstractMap$SimpleEntry AbstractMap$SimpleImmutableEntry Base64 Base64$Decoder
@@ -85,7 +100,7 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
         PrimitiveIterator PrimitiveIterator$OfDouble PrimitiveIterator$OfInt PrimitiveIterator$OfLong
         RandomAccess Scanner SequencedMap SortedMap Spliterator Spliterators StringJoiner StringTokenizer
         TreeMap regex/MatchResult regex/Matcher regex/Pattern zip/Adler32 zip/CRC32""",
-        _except("namedGroups"),
+        all_but("namedGroups"),
     ),
     (
         "java/util",
@@ -96,23 +111,23 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
         _SEQUENTIAL,
     ),
     # Each JVM iterates over immutable sets and maps in another order, unless they have at most one element.
-    ("java/util", "Set", _except(rf"parallel\w* copyOf of:\((?!({_OBJECT})?\))")),
-    ("java/util", "Map", _except(rf"copyOf ofEntries of:\((?!({_OBJECT}{_OBJECT})?\))")),
-    ("java/util/stream", "Collectors", _except("toUnmodifiableMap toUnmodifiableSet")),
+    ("java/util", "Set", all_but(rf"parallel\w* copyOf of:\((?!({_OBJECT})?\))")),
+    ("java/util", "Map", all_but(rf"copyOf ofEntries of:\((?!({_OBJECT}{_OBJECT})?\))")),
+    ("java/util/stream", "Collectors", all_but("toUnmodifiableMap toUnmodifiableSet")),
     (
         "java/util/stream",
         """Collector Collector$Characteristics DoubleStream$Builder IntStream$Builder LongStream$Builder
         Stream$Builder""",
         ALL,
     ),
-    ("java/util/stream", "Gatherers", _only("fold scan windowFixed windowSliding")),
-    ("java/util", "Collections", _except(r"shuffle:\(Ljava/util/List;\)")),
-    ("java/util", "Date Random SplittableRandom", _except(_UNSEEDED)),
-    ("java/util/random", "RandomGenerator", _only(r"next\w+ doubles ints longs")),
-    ("java/util", "UUID", _only(r"<init> compareTo equals fromString get\w+ nameUUIDFromBytes toString")),
-    ("java/util", "Calendar GregorianCalendar", _except(r"getInstance getAvailable\w+ <init>:\((?!III)")),
-    ("java/util", "Locale", _only("[A-Z_]+ <init> forLanguageTag getDefault of setDefault toString")),
-    ("java/util", "Properties", _only("<init> containsKey get getProperty load put setProperty size")),
+    ("java/util/stream", "Gatherers", only("fold scan windowFixed windowSliding")),
+    ("java/util", "Collections", all_but(r"shuffle:\(Ljava/util/List;\)")),
+    ("java/util", "Date Random SplittableRandom", all_but(_UNSEEDED)),
+    ("java/util/random", "RandomGenerator", only(r"next\w+ doubles ints longs")),
+    ("java/util", "UUID", only(r"<init> compareTo equals fromString get\w+ nameUUIDFromBytes toString")),
+    ("java/util", "Calendar GregorianCalendar", all_but(r"getInstance getAvailable\w+ <init>:\((?!III)")),
+    ("java/util", "Locale", only("[A-Z_]+ <init> forLanguageTag getDefault of setDefault toString")),
+    ("java/util", "Properties", only("<init> containsKey get getProperty load put setProperty size")),
     (
         "java/util/concurrent",
         """ArrayBlockingQueue BlockingQueue Callable ConcurrentLinkedDeque ConcurrentLinkedQueue ConcurrentMap
@@ -121,7 +136,7 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
         _SEQUENTIAL,
     ),
     # The bulk operations, whose first parameter is a threshold, run in parallel.
-    ("java/util/concurrent", "ConcurrentHashMap", _except(r"\w+:\(J")),
+    ("java/util/concurrent", "ConcurrentHashMap", all_but(r"\w+:\(J")),
     (
         "java/io",
         """BufferedInputStream BufferedOutputStream BufferedReader BufferedWriter ByteArrayInputStream
@@ -137,28 +152,28 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
     (
         "java/io",
         "File",
-        _only(r"""<init> can\w+ createNewFile delete exists get(Absolute|Canonical|Parent)\w* getName getPath
+        only(r"""<init> can\w+ createNewFile delete exists get(Absolute|Canonical|Parent)\w* getName getPath
             is[A-Z]\w+ length mkdirs? renameTo (pathS|s)eparator(Char)? toPath toString"""),
     ),
     (
         "java/nio/file",
         "Files",
-        _only(r"""copy createDirector(y|ies) createFile delete(IfExists)? exists is[A-Z]\w+ lines move
+        only(r"""copy createDirector(y|ies) createFile delete(IfExists)? exists is[A-Z]\w+ lines move
             newBuffered\w+ new(In|Out)putStream notExists readAll\w+ readString size write(String)?"""),
     ),
-    ("java/nio/file", "Path", _except("getFileSystem register")),
+    ("java/nio/file", "Path", all_but("getFileSystem register")),
     ("java/nio/file", "Paths StandardCopyOption StandardOpenOption", ALL),
-    ("java/nio", "Buffer ByteBuffer ByteOrder CharBuffer IntBuffer LongBuffer", _except(r"align\w+")),
-    ("java/nio/charset", "Charset StandardCharsets", _except("aliases")),
-    ("java/security", "MessageDigest", _only("digest getInstance isEqual reset update")),
+    ("java/nio", "Buffer ByteBuffer ByteOrder CharBuffer IntBuffer LongBuffer", all_but(r"align\w+")),
+    ("java/nio/charset", "Charset StandardCharsets", all_but("aliases")),
+    ("java/security", "MessageDigest", only("digest getInstance isEqual reset update")),
     (
         "java/text",
         """CharacterIterator Collator DecimalFormat DecimalFormatSymbols MessageFormat Normalizer
         Normalizer$Form NumberFormat StringCharacterIterator""",
-        _except("getAvailableLocales"),
+        all_but("getAvailableLocales"),
     ),
     # Not `parse`: the century of a two-digit year depends on today's date.
-    ("java/text", "DateFormat SimpleDateFormat", _only("<init> format")),
+    ("java/text", "DateFormat SimpleDateFormat", only("<init> format")),
     (
         "java/time",
         """DayOfWeek Duration Instant LocalDate LocalDateTime LocalTime Month MonthDay OffsetDateTime
@@ -166,8 +181,8 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
         format/TextStyle temporal/ChronoField temporal/ChronoUnit temporal/TemporalAdjusters""",
         _NO_SYSTEM_CLOCK,
     ),
-    ("java/time", "ZoneId ZoneOffset", _except("SHORT_IDS getAvailableZoneIds")),
-    ("java/time", "Clock", _only("fixed getZone instant millis offset")),
+    ("java/time", "ZoneId ZoneOffset", all_but("SHORT_IDS getAvailableZoneIds")),
+    ("java/time", "Clock", only("fixed getZone instant millis offset")),
     (
         "java/awt",
         """Point Polygon Rectangle geom/Line2D geom/Line2D$Double geom/Point2D geom/Point2D$Double
@@ -176,7 +191,7 @@ _TABLE: tuple[tuple[str, str, Rule], ...] = (
     ),
 )
 
-_RULES = {f"{package}/{name}".encode(): rule for package, names, rule in _TABLE for name in names.split()}
+_RULES = index(_TABLE)
 _FAMILIES = re.compile(
     rb"java/util/function/\w+"
     rb"|java/(io|lang|nio/file|security|text|time(/format)?|util(/regex|/concurrent)?)/\w*(Exception|Error)"

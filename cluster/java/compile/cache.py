@@ -152,6 +152,7 @@ class CompilationCache:
             + sum(map(len, (*answer.classes.values(), *answer.beside.values())))
         )
         messages = [found.message for found in answer.diagnostics] + [left.message for left in answer.omitted]
+        messages += [test.method for test in answer.declared] + [tie.name for tie in answer.ties]
         size += sum(len(message) + _ENTRY_BYTES for message in messages)
         if size > self._cache_bytes // 4:
             return

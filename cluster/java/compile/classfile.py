@@ -8,7 +8,7 @@ Machine Specification, chapter 4.
 from __future__ import annotations
 
 import struct
-from collections.abc import Generator
+from collections.abc import Generator, Iterable
 
 import attrs
 
@@ -25,6 +25,8 @@ _CLASS = 7
 _MEMBERS = frozenset({9, 10, 11})
 """Tags of references to fields, methods and interface methods."""
 _NAME_AND_TYPE = 12
+_METHOD_HANDLE = 15
+_INVOKE_DYNAMIC = 18
 _WIDE = frozenset({5, 6})
 """Tags of Long and Double constants, each of which takes two indices of the constant pool."""
 _CONSTANT_BYTES = {3: 4, 4: 4, 5: 8, 6: 8, 7: 2, 8: 2, 9: 4, 10: 4, 11: 4, 12: 4, 15: 3, 16: 2, 17: 4, 18: 4}
@@ -132,7 +134,9 @@ class Pool:
     def __init__(self) -> None:
         self.texts: dict[int, bytes] = {}
         self.classes: dict[int, int] = {}
-        self.members: list[tuple[int, int]] = []
+        self.members: dict[int, tuple[int, int]] = {}
+        self.handles: dict[int, int] = {}
+        self.call_sites: dict[int, int] = {}
         self.signatures: dict[int, tuple[int, int]] = {}
         self._decoded: dict[int, str] = {}
         self._names: dict[int, str] = {}
@@ -150,7 +154,11 @@ class Pool:
                 if tag == _CLASS:
                     self.classes[index] = struct.unpack(">H", body)[0]
                 elif tag in _MEMBERS:
-                    self.members.append(struct.unpack(">HH", body))
+                    self.members[index] = struct.unpack(">HH", body)
+                elif tag == _METHOD_HANDLE:
+                    self.handles[index] = struct.unpack(">xH", body)[0]
+                elif tag == _INVOKE_DYNAMIC:
+                    self.call_sites[index] = struct.unpack(">H2x", body)[0]
                 elif tag == _NAME_AND_TYPE:
                     self.signatures[index] = struct.unpack(">HH", body)
             else:
@@ -232,6 +240,22 @@ def beginning(reader: Reader, pool: Pool) -> Generator[None, None, tuple[int, in
     versions = reader.u2(), reader.u2()
     yield from pool.reading(reader)
     return versions
+
+
+def read_attributes(
+    reader: Reader, pool: Pool, wanted: Iterable[str]
+) -> Generator[None, None, list[tuple[str, Reader]]]:
+    """Read all attributes of a class, or of a field or a method; the result has those with these names."""
+    found = []
+    if reader.pauses():
+        yield
+    for _ in range(reader.u2()):
+        index, body = reader.u2(), reader.take(reader.u4())
+        if wanted and (name := pool.text(index)) in wanted:
+            found.append((name, Reader(body)))
+        if reader.pauses():
+            yield
+    return found
 
 
 def _method(reader: Reader, pool: Pool) -> Generator[None, None, Method | None]:

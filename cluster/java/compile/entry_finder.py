@@ -17,7 +17,7 @@ from twisted.internet.task import Cooperator
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
 from cluster.java.compile.nondeterminism import detect_nondeterminism
-from cluster.java.compile.tests_finder import finding
+from cluster.java.compile.tests_finder import TestClasses, finding
 from cluster.java.vm.protocol import Answer
 
 AT_ONCE = 16
@@ -50,7 +50,7 @@ class EntryFinder:
         if cached := answer.chosen.get(key):
             return cached
         steps = choosing(answer.classes.values(), wanted, files, answer.beside.values(), expected)
-        chosen: Entry | NoEntry = yield self._complete(answer, steps)
+        chosen: Entry | NoEntry = yield self.complete(answer, steps)
         if len(answer.chosen) >= CACHED_MAX:
             answer.chosen.clear()
         answer.chosen[key] = chosen
@@ -59,20 +59,20 @@ class EntryFinder:
     @inlineCallbacks
     def with_tests(
         self, answer: Answer, sources: Iterable[str]
-    ) -> Generator[Deferred[Any], Any, tuple[str, ...]]:
+    ) -> Generator[Deferred[Any], Any, TestClasses]:
         """Find the classes with unit tests like `tests_finder.finding`; none where a class can't be read.
 
         Sets `answer.varies`, too.
         """
         steps = finding(answer.classes.values(), sources, answer.beside.values())
         try:
-            found: tuple[str, ...] = yield self._complete(answer, steps)
+            found: TestClasses = yield self.complete(answer, steps)
         except MalformedClass:
-            return ()
+            return TestClasses()
         return found
 
     @inlineCallbacks
-    def _complete(self, answer: Answer, work: Generator[None, None, T]) -> Generator[Deferred[Any], Any, T]:
+    def complete(self, answer: Answer, work: Generator[None, None, T]) -> Generator[Deferred[Any], Any, T]:
         """Set `answer.varies` and finish `work`, in this reactor turn if the steps are few."""
         results: list[T] = []
 

@@ -12,12 +12,10 @@ from itertools import count
 
 from cluster.java.compile.allowlist import ALL, Rule, find_rule
 from cluster.java.compile.classfile import MalformedClass
-from cluster.java.compile.references import References, read_references
+from cluster.java.compile.references import CLASS_DESCRIPTOR, JDK_PACKAGES, References, read_references
 
 _STEP = 1024
 """Checks between two yields, about a millisecond."""
-_JDK = (b"java/", b"javax/", b"jdk/", b"sun/", b"com/sun/")
-"""Packages in which the JDK's class is loaded even if the program has one of the same name."""
 _RESOURCE_ERRORS = frozenset(
     b"java/lang/" + name
     for name in (b"StackOverflowError", b"OutOfMemoryError", b"VirtualMachineError", b"Error", b"Throwable")
@@ -25,8 +23,6 @@ _RESOURCE_ERRORS = frozenset(
 """A handler for these sees how far the program got, which depends on the JIT compiler and the collector."""
 _NONDETERMINISTIC_TEXT = re.compile(rb"finalize|/dev/?|(.*/)?urandom|.*dev/random", re.DOTALL)
 """The name of a finalizer, and paths of the random devices."""
-_CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
-"""Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
 
 def detect_nondeterminism(classes: Iterable[bytes]) -> Generator[None, None, bool]:
@@ -71,7 +67,7 @@ class _Scan:
         self._defined.add(references.name)
         yield min(references.caught & _RESOURCE_ERRORS, default=None)
         for text in references.texts:
-            if descriptor := _CLASS_DESCRIPTOR.fullmatch(text):
+            if descriptor := CLASS_DESCRIPTOR.fullmatch(text):
                 self._need(descriptor[1])
             yield text if _NONDETERMINISTIC_TEXT.fullmatch(text) else None
         for name in references.classes:
@@ -80,16 +76,16 @@ class _Scan:
         for name in references.supertypes - {b"java/lang/Object"}:  # javac names it as its members' class
             if rule := find_rule(name):
                 self._inherited_rules.add(rule)
-            yield name if rule is None and name.startswith(_JDK) else None
+            yield name if rule is None and name.startswith(JDK_PACKAGES) else None
         for owner, member in references.members:
             yield None if self._check_member(owner, member) else b"%b.%b" % (owner, member)
 
     def _need(self, name: bytes) -> None:
-        if not name.startswith((b"[", *_JDK)):
+        if not name.startswith((b"[", *JDK_PACKAGES)):
             self._needed.add(name)
 
     def _check_member(self, owner: bytes, member: bytes) -> bool:
-        if owner.startswith(_JDK):
+        if owner.startswith(JDK_PACKAGES):
             rule = find_rule(owner)
             return rule is not None and rule.match(member) is not None
         if not member.startswith(b"<init>:"):  # constructors are not inherited

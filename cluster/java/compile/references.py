@@ -12,6 +12,14 @@ from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginni
 
 TEXT_MAX = 512
 """Bytes that are kept of a text. Without a limit, many references to one long text take quadratic time."""
+JDK_PACKAGES = tuple(
+    b"%b/" % name
+    for name in b"""java javax jdk sun com/sun com/oracle netscape org/graalvm org/ietf org/jcp org/w3c
+        org/xml javacluster/internal javacluster/stubs""".split()
+)
+"""Packages in which the JDK's class, or ours, is loaded even if the program has one of the same name."""
+CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
+"""Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
 _STORE = rb"(?:[\x4b-\x4e]|\x3a.)"
 _LOAD = rb"(?:[\x2a-\x2d]|\x19.)"
@@ -71,7 +79,7 @@ def _read(reader: Reader, pool: Pool) -> Generator[None, None, References]:
             yield
     reader.take(2)
     found = References(classes[reader.u2()], set(), set(classes.values()), set(), set(), set(texts.values()))
-    for owner, signature in pool.members:
+    for owner, signature in pool.members.values():
         name, descriptor = pool.signatures[signature]
         found.members.add((classes[owner], b"%b:%b" % (texts[name], texts[descriptor])))
         if reader.pauses():

@@ -6,7 +6,7 @@ JUnit itself is a library that only the program's JVM loads. Annotations mark th
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Iterator, Mapping
+from collections.abc import Container, Generator, Iterable, Iterator, Mapping
 from contextlib import suppress
 
 import attrs
@@ -21,21 +21,51 @@ from cluster.java.compile.classfile import (
     Pool,
     Reader,
     beginning,
+    read_attributes,
 )
 
-_JUNIT = b"junit"
-"""Bytes that are in some class of each program with tests."""
 _TESTS = frozenset({"TestFactory", "TestTemplate", "Property", "Example"})
 """Annotations of libraries that mark a method as a test; all others that do are called `...Test`."""
 _NESTED = "org.junit.jupiter.api.Nested"
 _SUITES = frozenset({"org.junit.runner.RunWith", "org.junit.platform.suite.api.Suite"})
 _OLD_TEST = "junit.framework.TestCase"
+_OLD_MARK = "org.junit.Test"
+_JUPITER = "org.junit.jupiter."
+_TESTNG = "org.testng.annotations.Test"
+_BRIDGE = 0x0040
 _OLD_SUITE = ("suite", "()Ljunit/framework/Test;")
 _SUPERTYPES_MAX = 100
 """Maximum number of types followed from a class upwards."""
 _DEPTH_MAX = 20
 """Maximum depth of annotations in annotations."""
 _ARRAY, _ANNOTATION, _ENUM = b"[@e"
+
+
+@attrs.frozen
+class IgnoredTest:
+    """A method that is marked as a test, and that JUnit does not run."""
+
+    test_class: str
+    method: str
+    reason: str
+
+
+@attrs.frozen
+class TestClasses:
+    """What the class files say about unit tests; classes have their binary names.
+
+    Attributes:
+        names: the classes whose tests are to be run.
+        secret: all classes with tests and their superclasses, with everything in the same top-level classes.
+        supertypes: the superclass and the interfaces of each class.
+    """
+
+    __test__ = False
+
+    names: tuple[str, ...] = ()
+    ignored: tuple[IgnoredTest, ...] = ()
+    secret: frozenset[str] = frozenset()
+    supertypes: Mapping[str, tuple[str, ...]] = attrs.field(factory=dict)
 
 
 @attrs.frozen
@@ -67,8 +97,8 @@ class _Class:
 
 def finding(
     classes: Iterable[bytes], sources: Iterable[str] = (), beside: Iterable[bytes] = ()
-) -> Generator[None, None, tuple[str, ...]]:
-    """Find the names of the classes whose tests are to be run, in steps of about a millisecond.
+) -> Generator[None, None, TestClasses]:
+    """Find the classes whose tests are to be run, and the tests that JUnit ignores, in short steps.
 
     Suites count only where there is nothing else: they run tests of other classes again.
 
@@ -82,8 +112,6 @@ def finding(
         MalformedClass: one is no class file.
     """
     classes, beside, wanted = tuple(classes), tuple(beside), frozenset(sources)
-    if not any(_JUNIT in data for data in (*classes, *beside)):
-        return ()
     by_name: dict[str, _Class] = {}
     for data in classes:
         found = yield from _reading(data)
@@ -96,15 +124,36 @@ def finding(
             by_name.setdefault(found.name, found)
         yield
     program = _Program(by_name)
-    with_tests, suites = [], []
-    for found in own:
-        if _is_container(found) and (not wanted or _source(found) in wanted):
+    with_tests, suites, secret = [], [], set()
+    counting = [found for found in own if not wanted or _source(found) in wanted]
+    for found in counting:
+        if _is_container(found):
             if program.has_tests(found):
                 with_tests.append(found.name)
             elif program.is_suite(found):
                 suites.append(found.name)
         yield
-    return tuple(with_tests or suites)
+    reached = yield from program.find_reached(with_tests)
+    ignored: list[IgnoredTest] = []
+    for found in counting:
+        ignored += program.find_ignored(found, reached)
+        yield
+    of_tests = {found.name for found in counting}
+    for found in own:
+        is_fixture = found.name in reached and not found.own_flags & INTERFACE and found.name in of_tests
+        if is_fixture or program.declares_tests(found):
+            secret.add(_outermost(found.name))
+        yield
+    return TestClasses(
+        tuple(with_tests or suites),
+        tuple(ignored),
+        frozenset(found.name for found in own if _outermost(found.name) in secret),
+        {name: found.above for name, found in by_name.items()},
+    )
+
+
+def _outermost(name: str) -> str:
+    return name.partition("$")[0]
 
 
 def _source(found: _Class) -> str:
@@ -150,6 +199,49 @@ class _Program:
         }
         return any(map(self._marks_test, marks))
 
+    def declares_tests(self, found: _Class) -> bool:
+        """Whether a class has a method that is marked as a test, or is a test class of JUnit 3."""
+        marks = {mark for method in found.methods for mark in method.annotations}
+        return any(map(self._marks_test, marks)) or _OLD_TEST in self._above(found)
+
+    def find_reached(self, containers: Iterable[str]) -> Generator[None, None, set[str]]:
+        """Find the classes in which JUnit looks for the tests of these: supertypes and `@Nested` classes."""
+        names = list(containers)
+        reached = set(names)
+        for found in self._known(names):
+            new = {*found.above, *(inner.name for inner in self._nested.get(found.name, ()))} - reached
+            reached |= new
+            names += new
+            yield
+        return reached
+
+    def find_ignored(self, found: _Class, reached: Container[str]) -> Iterator[IgnoredTest]:
+        """Yield the marked methods of a class that JUnit does not run."""
+        for method in found.methods:
+            if method.flags & _BRIDGE:
+                continue
+            if _TESTNG in method.annotations or (_TESTNG in found.annotations and method.flags & PUBLIC):
+                yield IgnoredTest(found.name, method.name, "TestNG is not supported: use JUnit")
+            elif any(map(self._marks_test, method.annotations)):
+                is_reached = found.name in reached
+                reason = self._explain(found, method) if is_reached else _explain_class(found)
+                if reason:
+                    yield IgnoredTest(found.name, method.name, reason)
+
+    def _explain(self, found: _Class, method: _Method) -> str:
+        if _OLD_MARK in method.annotations:  # JUnit 4 itself refuses private and static tests
+            is_mixed = _OLD_TEST in self._above(found) and not _is_old_test(method)
+            is_run_by_name = is_mixed and not self.is_suite(found)
+            return "its class extends TestCase, so its name must begin with `test`" if is_run_by_name else ""
+        if not any(mark.startswith(_JUPITER) for mark in method.annotations):
+            return ""
+        if method.flags & (PRIVATE | STATIC):
+            return f"it must not be {'private' if method.flags & PRIVATE else 'static'}"
+        is_factory = f"{_JUPITER}api.TestFactory" in method.annotations
+        if method.descriptor.endswith(")V") == is_factory:
+            return "it must return its tests" if is_factory else "it must not return a value"
+        return ""
+
     def is_suite(self, found: _Class) -> bool:
         """Whether a class names others, whose tests it runs."""
         if any(_SUITES & each.annotations for each in self._known(self._above(found))):
@@ -179,9 +271,18 @@ class _Program:
                 own = self._by_name.get(name)
                 names += own.annotations - seen if own else ()
                 seen.update(names[len(seen) :])
-            others = (name.rpartition(".")[2] for name in names if name not in self._by_name)
+            foreign = (name for name in names if name not in self._by_name and name != _TESTNG)
+            others = (name.rpartition(".")[2] for name in foreign)
             self._marks[annotation] = any(name in _TESTS or name.endswith("Test") for name in others)
         return self._marks[annotation]
+
+
+def _explain_class(found: _Class) -> str:
+    if found.own_flags & (ABSTRACT | INTERFACE):
+        return "its class is abstract, and no test class extends it"
+    if found.own_flags & PRIVATE or found.outer == "":
+        return "its class is private or local"
+    return "an inner class needs @Nested, and so do the inner classes around it"
 
 
 def _is_old_test(method: _Method) -> bool:
@@ -199,16 +300,16 @@ def _reading(data: bytes) -> Generator[None, None, _Class]:
     above += [pool.class_name(reader.u2()) for _ in range(reader.u2())]
     for _ in range(reader.u2()):
         reader.take(6)
-        yield from _attributes(reader, pool, ())
+        yield from read_attributes(reader, pool, ())
     methods = []
     for _ in range(reader.u2()):
         flags, called, descriptor = reader.u2(), pool.text(reader.u2()), pool.text(reader.u2())
         marks = yield from _annotations(reader, pool)
-        if marks or called.startswith(("test", "suite")):
+        if marks or (flags & PUBLIC and called != "<init>") or called == "suite":
             methods.append(_Method(flags, called, descriptor, marks))
     outer, source, annotations = None, "", frozenset[str]()
     wanted = ("InnerClasses", "SourceFile", "RuntimeVisibleAnnotations")
-    for kind, body in (yield from _attributes(reader, pool, wanted)):
+    for kind, body in (yield from read_attributes(reader, pool, wanted)):
         if kind == "SourceFile":
             source = pool.text(body.u2())
         elif kind == "InnerClasses":
@@ -224,26 +325,10 @@ def _reading(data: bytes) -> Generator[None, None, _Class]:
     return _Class(name, own_flags, tuple(above), outer, source, annotations, tuple(methods))
 
 
-def _attributes(
-    reader: Reader, pool: Pool, wanted: Iterable[str]
-) -> Generator[None, None, list[tuple[str, Reader]]]:
-    """Read all attributes of a class, or of a field or a method; the result has those with these names."""
-    found = []
-    if reader.pauses():
-        yield
-    for _ in range(reader.u2()):
-        index, body = reader.u2(), reader.take(reader.u4())
-        if wanted and (name := pool.text(index)) in wanted:
-            found.append((name, Reader(body)))
-        if reader.pauses():
-            yield
-    return found
-
-
 def _annotations(reader: Reader, pool: Pool) -> Generator[None, None, frozenset[str]]:
     """Read the attributes of a method; the result has the names of its annotations."""
     found = set[str]()
-    for _, body in (yield from _attributes(reader, pool, ("RuntimeVisibleAnnotations",))):
+    for _, body in (yield from read_attributes(reader, pool, ("RuntimeVisibleAnnotations",))):
         found |= yield from _names(body, pool)
     return frozenset(found)
 

@@ -22,7 +22,7 @@ from cluster.java.host.startup_steps import in_thread
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.toolchain import Toolchain
 from cluster.java.uploads.jar_cache import JarCache
-from cluster.java.vm.flags import bounded_stack
+from cluster.java.vm.flags import CLASSES_BYTES, bounded_stack
 from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
 from cluster.java.vm.pool import RunnerPool
@@ -156,7 +156,8 @@ class JobRun:
         if extra := extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
         key = PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
-        return attrs.evolve(key, input_room=INPUT_MAX) if has_large_input(self.program) else key
+        is_large = has_large_input(self.program) or _has_large_copies(self.program)
+        return attrs.evolve(key, input_room=INPUT_MAX) if is_large else key
 
     def cancel(self) -> None:
         """Stop what is compiled or run now, and run nothing more."""
@@ -326,3 +327,11 @@ class JobRun:
             return self._run(task, key, number, *left, fresh=fresh or one_shot.killed_externally)
 
         return one_shot.run(task, remaining).addCallback(again)
+
+
+def _has_large_copies(program: Program) -> bool:
+    """Return whether the data files may not fit beside the classes, where protected tests copy them."""
+    tests = program.unit_tests
+    if tests is None or not tests.protected:
+        return False
+    return sum(len(file.data) for file in (*program.files, *tests.files)) > CLASSES_BYTES // 8

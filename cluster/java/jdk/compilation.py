@@ -43,6 +43,7 @@ _INTERNAL = {
         "java.base/jdk.internal.vm.annotation",
         "jdk.compiler/com.sun.tools.javac.api",
         "jdk.compiler/com.sun.tools.javac.code",
+        "jdk.compiler/com.sun.tools.javac.tree",
         "jdk.compiler/com.sun.tools.javac.util",
     ),
     IMAGE: (

@@ -59,6 +59,7 @@ class Ended(msgspec.Struct, frozen=True, tag_field="event", tag="ended"):
         test_class: the class of that.
         accompanied: threads that the tests started are still there.
         spoilt: the test left something behind with which no other test should run.
+        revoked: for a container that did not succeed, the numbers of its tests that had ended.
     """
 
     number: int
@@ -71,13 +72,18 @@ class Ended(msgspec.Struct, frozen=True, tag_field="event", tag="ended"):
     wall_s: float = 0.0
     accompanied: bool = False
     spoilt: bool = False
+    revoked: tuple[int, ...] = ()
+
+
+class ClassFinished(msgspec.Struct, frozen=True, tag_field="event", tag="closed"):
+    """A top-level test class has finished, with its `@AfterAll` methods: its results are final."""
 
 
 class RunFinished(msgspec.Struct, frozen=True, tag_field="event", tag="over"):
     """JUnit has run everything."""
 
 
-Event = Listed | Began | InvocationFinished | Ended | RunFinished
+Event = Listed | Began | InvocationFinished | Ended | ClassFinished | RunFinished
 _DECODER = msgspec.json.Decoder(Event)
 
 

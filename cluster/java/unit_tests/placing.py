@@ -13,9 +13,20 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import may_vary, with_binaries
+from cluster.java.unit_tests.ignored_tests import describe_ignored, warn_of_ignored
+from cluster.java.unit_tests.integrity import Analysis, analyze
 from cluster.java.unit_tests.precedence import Chosen, choose, place, without_foreign_services
-from cluster.java.vm.protocol import CRASHED, FAILED, CompilerOptions, Omission, first_error
-from cluster.wire.jobs import MOVED, Compilation, DataFile, Diagnostic, Outcome, UnitTests, Verdict
+from cluster.java.vm.protocol import CRASHED, FAILED, CompilerOptions, DeclaredTest, Omission, first_error
+from cluster.wire.jobs import (
+    MOVED,
+    Compilation,
+    DataFile,
+    Diagnostic,
+    Outcome,
+    UnitTests,
+    Unverified,
+    Verdict,
+)
 
 _NAMED_MAX = 10
 """Maximum number of classes that a message names."""
@@ -33,6 +44,9 @@ class Placed:
         omitted: what does not compile. Each such method is a stub that fails the test which calls it, and
             so are the constructors of a class that is omitted as a whole, unless it is not among `classes`.
         error: the first compile error, on one line; empty if there is none.
+        declared: the tests of `test_classes` according to their sources, and those of lost classes.
+        unverified: the reasons why the program could influence its tests.
+        secret: with protected tests, the internal names of the tests' classes.
     """
 
     classes: Mapping[str, bytes]
@@ -41,6 +55,9 @@ class Placed:
     left_out: tuple[str, ...] = ()
     omitted: tuple[Omission, ...] = ()
     error: str = ""
+    declared: tuple[DeclaredTest, ...] = ()
+    unverified: tuple[Unverified, ...] = ()
+    secret: tuple[str, ...] = ()
 
 
 @inlineCallbacks
@@ -57,8 +74,11 @@ def compiled_with_tests(
     if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
-    options = CompilerOptions(**asked, own=len(tests.sources), support=program.support)
-    compiled = yield work.compile((*tests.sources, *chosen.sources), options)
+    options = CompilerOptions(
+        **asked, own=len(tests.sources), support=program.support, submitted=tests.submitted
+    )
+    sources = (*tests.sources, *chosen.sources)
+    compiled = yield work.compile(sources, options)
     if isinstance(compiled, Outcome):
         return compiled
     compilation, answer = compiled
@@ -73,20 +93,40 @@ def compiled_with_tests(
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
     compilation, error = add_jar_hint(program, compilation, first_error(answer) if has_errors else "")
+    compilation = yield work.entry_finder.complete(
+        answer, warn_of_ignored(compilation, answer, found, sources)
+    )
     names = [name.replace("/", ".") for name in answer.classes]
-    wanted = tuple(_resolved(name, names) for name in tests.classes) or found
+    wanted = tuple(_resolved(name, names) for name in tests.classes) or found.names
     if unknown := [name for name, known in zip(tests.classes, wanted, strict=False) if not known]:
         why = f"the class `{unknown[0]}` is not among the compiled classes: {_some(names)}"
     elif not wanted:
         why = f"no class has unit tests (classes: {_some(names)}); write methods with `@Test`"
-        why = error or why  # such as a missing library
+        why = error or next(map(describe_ignored, found.ignored), why)  # such as a missing library
     else:
-        classes = {**answer.classes, **answer.beside}
-        files = with_binaries(program, chosen.files)
-        return compilation, Placed(classes, files, wanted, left_out, answer.omitted, error)
+        own, file_names = len(tests.sources), [source.name for source in sources]
+        steps = analyze(answer, found, file_names, own, trusted=tests.trusted, allowed=tests.allowed)
+        analysis: Analysis = yield work.entry_finder.complete(answer, steps)
+        dropped = analysis.unused if tests.protected else ()
+        classes = {name: data for name, data in answer.classes.items() if name not in dropped}
+        return compilation, Placed(
+            {**classes, **answer.beside},
+            with_binaries(program, chosen.files),
+            wanted,
+            left_out,
+            answer.omitted,
+            error,
+            tuple(test for test in answer.declared if not tests.classes or _is_within(test, wanted)),
+            analysis.reasons,
+            tuple(name for name, source in answer.origins.items() if source < own and tests.protected),
+        )
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)
     return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
+
+
+def _is_within(test: DeclaredTest, classes: tuple[str, ...]) -> bool:
+    return any(f"{test.test_class}$".startswith(f"{name}$") for name in classes)
 
 
 def _resolved(wanted: str, names: list[str]) -> str:

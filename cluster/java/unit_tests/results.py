@@ -3,12 +3,15 @@
 A test that ends its JVM costs only itself: another JVM runs those that are left. It is blamed at once only
 if nothing else can be the reason. If threads of earlier tests were still there, or the JVM was killed from
 outside, or earlier tests may have filled the memory, the test is run once more as the first of its JVM.
+
+A pass counts only if the test's class succeeds too. If classes may have checks after their tests, a pass
+is provisional until its class has finished, and the test runs again if its JVM ends before that.
 """
 
 from __future__ import annotations
 
 import signal
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
 import msgspec
@@ -16,6 +19,7 @@ import msgspec
 from cluster.api.points import points_of
 from cluster.java.unit_tests.events import (
     Began,
+    ClassFinished,
     Ended,
     Found,
     InvocationFinished,
@@ -23,6 +27,7 @@ from cluster.java.unit_tests.events import (
     RunFinished,
     decode,
 )
+from cluster.java.vm.protocol import DeclaredTest
 from cluster.limits import MIB
 from cluster.wire.jobs import Run, TestVerdict, UnitTest, Verdict
 
@@ -43,6 +48,9 @@ _ENDS = {
     Verdict.OUTPUT_LIMIT: TestVerdict.OUTPUT_LIMIT,
 }
 _FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED})
+_AFTER_TESTS = "its class failed after the tests: "
+_JUNIT4_FAILURE = "initializationError"
+"""The name of the test by which JUnit 4 reports that it can't run a class."""
 _UNLISTED = Found("", "", "")
 """Stands for each test that is not listed."""
 
@@ -65,13 +73,23 @@ class Results:
         cpu_s: CPU time that one test may use.
         jvm_cpu_s: CPU time that a JVM may use in all, as the kernel bounds it.
         output_bytes: how much standard output of all tests together is kept.
+        checks_later: whether a class may fail after its tests, as in `@AfterAll`.
 
     Attributes:
         stopped: the run that ended because the job was cancelled or its deadline passed; None else.
         overflowed: whether there are tests or failures that the results have no capacity for.
     """
 
-    def __init__(self, classes: Sequence[str], *, cpu_s: float, jvm_cpu_s: float, output_bytes: int) -> None:
+    def __init__(
+        self,
+        classes: Sequence[str],
+        *,
+        cpu_s: float,
+        jvm_cpu_s: float,
+        output_bytes: int,
+        checks_later: bool = False,
+    ) -> None:
+        self._checks_later = checks_later
         self._cpu_room = jvm_cpu_s - cpu_s
         self._output_room = output_bytes
         self._names_room = NAMES_MAX
@@ -88,8 +106,9 @@ class Results:
         """Expect what another JVM reports."""
         self._numbered: list[_Test] = []
         self._running: _Test | None = None
+        self._provisional: list[_Test] = []
         self._begun = 0
-        self._accompanied = self._parted = self._over = False
+        self._accompanied = self._parted = self._over = self._is_spent = False
 
     def arguments(self) -> tuple[str, ...]:
         """Return the driver's arguments for the next JVM; none if nothing is left to run."""
@@ -115,6 +134,9 @@ class Results:
                 self._running = None
             case Ended():
                 return self._end(self._cut(told, len(event)), cpu_s)
+            case ClassFinished():
+                self._provisional.clear()
+                self._parted = self._is_spent
             case RunFinished():
                 self._over = self._parted = True
         return not self._parted
@@ -158,18 +180,36 @@ class Results:
         self._running, self._accompanied = None, told.accompanied
         if 0 <= told.number < len(self._numbered):
             self._numbered[told.number].ended = told
-        elif len(self._besides) < TESTS_MAX:
+            if self._checks_later and told.verdict is TestVerdict.PASSED:
+                self._provisional.append(self._numbered[told.number])
+        elif not self._revoke(told) and len(self._besides) < TESTS_MAX:
             self._add_beside(told.test_class, told.verdict, told.message, told.trace)
-        self._parted = told.spoilt or cpu_s > self._cpu_room
+        self._is_spent = self._is_spent or told.spoilt or cpu_s > self._cpu_room
+        # Leaving after a provisional pass would settle nothing, and the next JVM would do the same.
+        self._parted = self._is_spent and not (self._provisional and told.verdict is TestVerdict.PASSED)
         return not self._parted
+
+    def _revoke(self, failure: Ended) -> bool:
+        """Give a container's failure to those of its tests that passed; return whether there is one."""
+        tests = [self._numbered[number] for number in failure.revoked if 0 <= number < len(self._numbered)]
+        passed = [test for test in tests if _has_passed(test)]
+        failure = msgspec.structs.replace(failure, message=_AFTER_TESTS + failure.message, revoked=())
+        size = len(msgspec.json.encode(failure))
+        for test in passed:
+            test.ended = self._cut(failure, size)
+        return bool(passed)
 
     def ended(self, run: Run) -> None:
         """Take the end of the JVM."""
         if run.verdict in _FINAL:
             self.stopped = run
-            return
-        if not self._parted:
+        elif not self._parted:
             self._judge(run)
+        for test in filter(_has_passed, self._provisional):
+            test.ended = None
+            test.stdout.clear()
+        if self.stopped is not None:
+            return
         if self._over:
             for test in self._left():
                 test.ended = _blame(test, TestVerdict.NOT_RUN, "JUnit did not run it")
@@ -187,12 +227,19 @@ class Results:
             self._judge_listing(verdict, message)
             return
         test = self._running or next(self._left(), None)
+        passed = list(filter(_has_passed, self._provisional))
+        is_after_tests = bool(passed) and (test is None or _top_level(test) != _top_level(passed[0]))
+        test = passed[0] if is_after_tests else test
         if test is None:
             return
         killed = run.verdict is Verdict.SIGNALLED and run.signal == signal.SIGKILL
         filled = verdict is TestVerdict.MEMORY_LIMIT and self._begun > 1
         if (killed or filled or self._accompanied) and not test.tried:
             test.tried = True
+            return
+        if is_after_tests:
+            for each in passed:
+                each.ended = _blame(each, verdict, _AFTER_TESTS + message)
             return
         if self._running is not None:
             self._keep(test, run.stdout)
@@ -224,9 +271,38 @@ class Results:
         else:
             self.overflowed = True
 
+    def add_missing(self, declared: Iterable[DeclaredTest], verdict: TestVerdict, message: str) -> None:
+        """Fail the declared tests that JUnit did not list, so that they count in the maximum of points.
+
+        A test gets the failure of its class, if there is one, or else this verdict. Without either, as with
+        an empty `message`, JUnit's list holds.
+        """
+        listed = {(test.found.test_class, test.found.name.partition("(")[0]) for test in self._tests.values()}
+        failures = {test.test_class: test for test in self._besides.values()}
+        failures |= {
+            test.found.test_class: _result(test)
+            for test in self._tests.values()
+            if test.found.name.startswith(_JUNIT4_FAILURE)
+        }
+        for each in declared:
+            failure = failures.get(each.test_class) or failures.get(each.test_class.partition("$")[0])
+            if (each.test_class, each.method) not in listed and (failure or message):
+                name = f"{each.method}()"
+                test = self._known(Found(each.test_class, name, name, each.tags))
+                cause = (failure.verdict, failure.message) if failure else (verdict, message)
+                test.ended = _blame(test, cause[0], cause[1][:_SHORT])
+
     def unit_tests(self) -> tuple[UnitTest, ...]:
         """Return a result for each test, in the order in which JUnit listed them."""
         return (*map(_result, self._tests.values()), *self._besides.values())
+
+
+def _has_passed(test: _Test) -> bool:
+    return test.ended is not None and test.ended.verdict is TestVerdict.PASSED
+
+
+def _top_level(test: _Test) -> str:
+    return test.found.test_class.partition("$")[0]
 
 
 def _blame(test: _Test, verdict: TestVerdict, message: str, wall_s: float = 0.0) -> Ended:

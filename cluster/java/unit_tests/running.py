@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Generator
 from typing import Any
 
@@ -14,6 +15,7 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import jars_of
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
+from cluster.java.unit_tests.protection import describe_refusal, seal_arguments
 from cluster.java.unit_tests.results import Results
 from cluster.java.vm.flags import START_CPU_S
 from cluster.java.vm.one_shot import Task
@@ -23,6 +25,9 @@ from cluster.wire.jobs import Compilation, Input, Options, Outcome, Source, Test
 DRIVER_S = 60.0
 """Seconds for compiling the driver, once for each JDK and set of libraries."""
 _RIGHT = frozenset({TestVerdict.PASSED, TestVerdict.SKIPPED})
+_LATER_CHECK = re.compile(rb"/(?:AfterAll|AfterClass|AfterParam|ClassRule|ExtendWith|RegisterExtension)")
+"""Matches a class file that may run code after the last test of a class. So may a class in a jar."""
+_NO_CODE = "does not compile: "
 _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
@@ -35,11 +40,33 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     compilation, placed = compiled
     if work.progress is not None:
         work.progress.compiled(compilation)
+    tests = work.program.unit_tests
+    if tests is not None and tests.protected and (refusal := describe_refusal(placed.unverified)):
+        return _refuse(work, compilation, placed, refusal)
     opening = yield _opening(work)
     if isinstance(opening, Outcome):
         return msgspec.structs.replace(opening, compilation=compilation)
     results = yield _results(work, placed, opening)
+    results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and _NO_CODE + placed.error)
     return outcome_of(compilation, placed, results)
+
+
+def _refuse(work: JobRun, compilation: Compilation, placed: Placed, message: str) -> Outcome:
+    """Return the outcome of protected tests that do not run: they count in the maximum, and earn nothing."""
+    results = _create_results(work, placed)
+    results.add_missing(placed.declared, TestVerdict.NOT_RUN, "the submission could influence its tests")
+    return msgspec.structs.replace(outcome_of(compilation, placed, results), message=message)
+
+
+def _create_results(work: JobRun, placed: Placed) -> Results:
+    checks_later = bool(jars_of(work.program)) or any(map(_LATER_CHECK.search, placed.classes.values()))
+    return Results(
+        placed.test_classes,
+        cpu_s=work.limits.cpu_s,
+        jvm_cpu_s=work.caps.cpu_s + START_CPU_S,
+        output_bytes=work.limits.output_bytes,
+        checks_later=checks_later,
+    )
 
 
 @inlineCallbacks
@@ -58,20 +85,16 @@ def _opening(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | bytes]:
 
 @inlineCallbacks
 def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred[Any], Any, Results]:
-    limits = work.limits
-    results = Results(
-        placed.test_classes,
-        cpu_s=limits.cpu_s,
-        jvm_cpu_s=work.caps.cpu_s + START_CPU_S,
-        output_bytes=limits.output_bytes,
-    )
+    limits, tests = work.limits, work.program.unit_tests
+    results = _create_results(work, placed)
+    sealing = seal_arguments(placed.secret, tests.files) if tests is not None and tests.protected else ()
     room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():
         run = yield work.run_tests(
             Task(
                 Entry("", "main"),
                 placed.classes,
-                Input(arguments),
+                Input((*sealing, *arguments)),
                 limits,
                 placed.files,
                 work.options,
@@ -92,7 +115,7 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Ou
     if results.overflowed:
         faults.append(f"only {len(tests)} tests fit into one result: split the tests over several requests")
     if placed.error:
-        faults.append(f"does not compile: {placed.error}")
+        faults.append(_NO_CODE + placed.error)
     message = "; ".join(filter(None, faults))
     # Not `compile_error`: clients take that to mean that no test ran, and the cache keeps it (C2).
     verdict = Verdict.TESTS_FAILED if message else Verdict.OK
@@ -101,11 +124,20 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Ou
         if verdict is Verdict.EXPIRED:
             done = sum(test.verdict is not TestVerdict.NOT_RUN for test in tests)
             message = f"stopped at the job's deadline after {done} of {len(tests)} tests"
-    return Outcome(verdict, message, compilation, unit_tests=tests, left_out=placed.left_out)
+    return Outcome(
+        verdict,
+        message,
+        compilation,
+        unit_tests=tests,
+        left_out=placed.left_out,
+        unverified=placed.unverified,
+    )
 
 
 def _describe_failures(tests: tuple[UnitTest, ...], placed: Placed) -> str:
     if not tests:
         return f"no unit tests were found in {', '.join(placed.test_classes) or 'the files'}"
+    if all(test.verdict is TestVerdict.SKIPPED for test in tests):
+        return f"no test ran: all {len(tests)} were skipped"
     failed = sum(test.verdict not in _RIGHT for test in tests)
     return f"{failed} of {len(tests)} tests failed" if failed else ""

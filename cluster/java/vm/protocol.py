@@ -53,6 +53,10 @@ class _Cursor:
         self._data = memoryview(data)
         self._at = 0
 
+    @property
+    def is_at_end(self) -> bool:
+        return self._at == len(self._data)
+
     def take(self, count: int) -> bytes:
         if count > len(self._data) - self._at:
             raise RemoteProtocolError("truncated")
@@ -98,10 +102,12 @@ class CompilerOptions(Options, frozen=True):
         own: how many of the sources, from the first one on, are the tests' own: what does not compile is left
             out then, and the rest is tested. Negative for a program without unit tests.
         support: files beside the sources.
+        submitted: see `UnitTests.submitted`.
     """
 
     own: int = _NO_TESTS
     support: Support | None = None
+    submitted: tuple[str, ...] | None = None
 
 
 @attrs.frozen
@@ -119,6 +125,25 @@ class Omission:
     message: str
 
 
+@attrs.frozen
+class DeclaredTest:
+    """A test method in the sources, whether it compiles or not; its class has its binary name."""
+
+    test_class: str
+    method: str
+    tags: tuple[str, ...]
+
+
+@attrs.frozen
+class Tie:
+    """A tie of the program to its tests that class files do not show; see `Entanglements.java`."""
+
+    kind: str
+    file: str
+    line: int
+    name: str
+
+
 @attrs.define
 class Answer:
     """Result of one compilation.
@@ -131,6 +156,7 @@ class Answer:
         omitted: what was left out to compile the rest, only with unit tests; the errors in it are among the
             diagnostics.
         replaced: names of sources that declare what the tests' own sources declare, too; those count.
+        origins, declared, ties: only with unit tests. `origins` has the number of each class's source.
         chosen: the program's entry point, by the main class that the client named; stored, so that it is
             searched for only once, however often the response is used.
         varies: whether chance or time may decide what the program does; None until that was looked up.
@@ -145,6 +171,9 @@ class Answer:
     omitted: tuple[Omission, ...] = ()
     replaced: tuple[str, ...] = ()
     beside: Mapping[str, bytes] = attrs.field(factory=dict)
+    origins: Mapping[str, int] = attrs.field(factory=dict)
+    declared: tuple[DeclaredTest, ...] = ()
+    ties: tuple[Tie, ...] = ()
     chosen: dict[str, Entry | NoEntry] = attrs.field(factory=dict, eq=False, repr=False)
     varies: bool | None = attrs.field(default=None, eq=False, repr=False)
 
@@ -171,10 +200,11 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = DE
         struct.pack(">II???", number, options.release, options.preview, options.parameters, options.werror)
     ]
     parts += [_names(options.libraries), _names([name for name in options.lint if name in LINTS])]
-    own, support = _NO_TESTS, None
+    own, support, submitted = _NO_TESTS, None, None
     if isinstance(options, CompilerOptions):
-        own, support = options.own, options.support
-    parts.append(struct.pack(">iI", own, len(sources)))
+        own, support, submitted = options.own, options.support, options.submitted
+    parts += [struct.pack(">i", own), struct.pack(">i", -1) if submitted is None else _names(submitted)]
+    parts.append(struct.pack(">I", len(sources)))
     parts.extend(map(_source, sources))
     beside = support or Support()
     parts.append(struct.pack(">I", len(beside.sources)))
@@ -207,7 +237,17 @@ def decode_answer(data: bytes) -> Answer:
     classes, beside = (
         {cursor.text(): cursor.take(cursor.number()) for _ in range(cursor.number())} for _ in range(2)
     )
-    return Answer(number, status, crash, diagnostics, text, classes, omitted, replaced, beside)
+    answer = Answer(number, status, crash, diagnostics, text, classes, omitted, replaced, beside)
+    if not cursor.is_at_end:
+        answer.origins = {cursor.text(): cursor.number() for _ in range(cursor.number())}
+        answer.declared = tuple(
+            DeclaredTest(cursor.text(), cursor.text(), tuple(cursor.text().split()))
+            for _ in range(cursor.number())
+        )
+        answer.ties = tuple(
+            Tie(cursor.text(), cursor.text(), cursor.number(), cursor.text()) for _ in range(cursor.number())
+        )
+    return answer
 
 
 def _diagnostic(cursor: _Cursor) -> Diagnostic:

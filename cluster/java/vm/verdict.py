@@ -107,7 +107,7 @@ def judge(evidence: Evidence, limits: Limits) -> Run:
             return Run(Verdict.MEMORY_LIMIT, "native", _memory(limits), exit_code=code)
         return Run(Verdict.RUNTIME_ERROR, message=_exited(code), exit_code=code)
     value = outcome.payload if outcome is not None and kind == "V" else None
-    return Run(Verdict.OK, value=value, exit_code=code)
+    return Run(Verdict.OK, value=value, exit_code=code, exited_early=kind not in {"V", "D"})
 
 
 def own_exit_code(run: Run) -> int | None:

@@ -80,7 +80,7 @@ class Inventory:
 
         The JDK is the default one, and the libraries are those whose packages the sources mention, and those
         that run its unit tests. Its checker and its interactor run on the same worker, with libraries of
-        their own.
+        their own. Unit tests check `assert` statements by default.
         """
         asked = program.options
         java = asked.java or self.default_java
@@ -91,7 +91,10 @@ class Inventory:
         libraries = self._mentioned(asked.libraries, sources, java, program)
         if tests is not None and self._until:
             libraries = self._with_runners(libraries, sources)
-        options = msgspec.structs.replace(asked, java=java, libraries=tuple(sorted(libraries)))
+        assertions = asked.assertions or (tests is not None and not asked.assertions_off)
+        options = msgspec.structs.replace(
+            asked, java=java, libraries=tuple(sorted(libraries)), assertions=assertions
+        )
         judging = self._with_libraries(program.judging, java) if program.judging is not None else None
         if self._until and not self._covering(options):
             return refusals.unsupported(options, self.offers, by_default=not asked.java)

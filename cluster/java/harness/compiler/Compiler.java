@@ -26,10 +26,12 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticListener;
 import javax.tools.FileObject;
@@ -60,6 +62,7 @@ public final class Compiler {
     private static final int CLASSES_BYTES_MAX = 24 << 20;
     private static final int DIAGNOSTICS_MAX = 100;
     private static final int MESSAGE_MAX = 4096;
+    private static final int NAME_MAX = 256;
     private static final int TEXT_MAX = 64 << 10;
     private static final int SUMMARY_MAX = 64;
     private static final long STACK_BYTES = 4L << 20;
@@ -144,7 +147,7 @@ public final class Compiler {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(request));
         int number = in.readInt();
         Options options = Options.read(in);
-        int own = in.readInt();
+        Roles roles = Roles.read(in);
         List<String[]> texts = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
             texts.add(new String[] {text(in), text(in)});
@@ -153,12 +156,12 @@ public final class Compiler {
         try {
             support = Support.read(in);
         } catch (Support.Damaged damaged) {
-            return new Compilation(texts, own, Support.NONE).refuse(damaged.getMessage()).encode(number);
+            return new Compilation(texts, roles, Support.NONE).refuse(damaged.getMessage()).encode(number);
         }
         Kind kind = kind(options, support);
-        Compilation compilation = compiled(kind, texts, own, support);
-        if (own != NO_TESTS) {
-            compilation = testable(kind, texts, own, compilation);
+        Compilation compilation = compiled(kind, texts, roles, support);
+        if (roles.own != NO_TESTS) {
+            compilation = testable(kind, texts, roles, compilation);
         }
         if (!kind.warm.kept()) {
             kind.renew();
@@ -166,14 +169,14 @@ public final class Compiler {
         return compilation.encode(number);
     }
 
-    private static Compilation compiled(Kind kind, List<String[]> texts, int own, Support support) {
+    private static Compilation compiled(Kind kind, List<String[]> texts, Roles roles, Support support) {
         boolean seen = kind.warm.seen();
         long began = System.nanoTime();
-        Compilation compilation = new Compilation(texts, own, support);
+        Compilation compilation = new Compilation(texts, roles, support);
         compilation.perform(kind);
         if (compilation.status != SUCCEEDED && seen && System.nanoTime() - began < AGAIN_MAX_NS) {
             kind.renew();
-            compilation = new Compilation(texts, own, support);
+            compilation = new Compilation(texts, roles, support);
             compilation.perform(kind);
         }
         return compilation;
@@ -183,13 +186,18 @@ public final class Compiler {
      * Compiles a program with unit tests again, until the tests' own sources go first and all that does not compile is
      * left out, or nothing more can be. The messages are those from before anything was left out.
      */
-    private static Compilation testable(Kind kind, List<String[]> sent, int own, Compilation first)
+    private static Compilation testable(Kind kind, List<String[]> sent, Roles roles, Compilation first)
             throws IOException {
         List<String[]> texts = new ArrayList<>(sent);
         Omissions omissions = new Omissions(texts, numbers -> kind.parser(texts, numbers));
         Compilation last = first;
         boolean complete = true;
+        DeclaredTests declared = first.precedence == null ? new DeclaredTests() : first.precedence.tests();
+        Set<Entanglements.Tie> ties = new LinkedHashSet<>();
         for (int round = 0; ; round++) {
+            if (last.precedence != null) {
+                ties.addAll(last.precedence.displaced());
+            }
             boolean hidden;
             boolean again;
             try {
@@ -207,7 +215,7 @@ public final class Compiler {
             }
             complete &= hidden;
             kind.renew();
-            last = new Compilation(texts, own, first.support);
+            last = new Compilation(texts, roles, first.support);
             omissions.misnamed().forEach(last::letNameDiffer);
             if (!complete) {
                 last.sources.add(new StubError());
@@ -223,6 +231,11 @@ public final class Compiler {
         first.status = last.status == SUCCEEDED || first == last ? last.status : FAILED;
         first.outputs = last.outputs;
         first.omissions = omissions;
+        first.declared = declared.list();
+        if (last.entanglements != null) {
+            ties.addAll(last.entanglements.ties());
+        }
+        first.ties = ties;
         return first;
     }
 
@@ -328,7 +341,7 @@ public final class Compiler {
             if (!next.cold()) {
                 return false;
             }
-            files.owner = new Compilation(List.of(), NO_TESTS, known);
+            files.owner = new Compilation(List.of(), Roles.NONE, known);
             next.prime(new BoundedWriter(), files);
             return true;
         }
@@ -354,6 +367,26 @@ public final class Compiler {
         return text.length() <= most ? text : text.substring(0, most);
     }
 
+    /**
+     * Which sources are whose.
+     *
+     * @param own how many sources, from the first one on, are the unit tests' own, or {@link #NO_TESTS}
+     * @param submitted names of the classes that the program is meant to provide; null if they are not known
+     */
+    private record Roles(int own, Set<String> submitted) {
+        static final Roles NONE = new Roles(NO_TESTS, null);
+
+        static Roles read(DataInputStream in) throws IOException {
+            int own = in.readInt();
+            int count = in.readInt();
+            Set<String> submitted = count < 0 ? null : new LinkedHashSet<>();
+            for (; count > 0; count--) {
+                submitted.add(text(in));
+            }
+            return new Roles(own, submitted);
+        }
+    }
+
     /** One compilation: its sources, and everything that came of it. */
     private static final class Compilation implements DiagnosticListener<JavaFileObject> {
         private final List<Source> sources = new ArrayList<>();
@@ -370,22 +403,24 @@ public final class Compiler {
         /** Why javac does not take the options. */
         private String refusal = "";
         private Context context;
-        private final int own;
+        private final Roles roles;
 
         /** How many of the sources came with the request. */
         private final int sent;
         private final Support support;
         private Precedence precedence;
+        private Entanglements entanglements;
         private Omissions omissions;
+        private List<DeclaredTests.Test> declared = List.of();
+        private Collection<Entanglements.Tie> ties = List.of();
         private byte status;
 
         /**
          * @param texts pairs of name and text
-         * @param own how many of them are the unit tests' own, or {@link #NO_TESTS}
          * @param support files beside them
          */
-        Compilation(List<String[]> texts, int own, Support support) {
-            this.own = own;
+        Compilation(List<String[]> texts, Roles roles, Support support) {
+            this.roles = roles;
             this.sent = texts.size();
             this.support = support;
             for (byte[] content : support.classes().values()) {
@@ -468,10 +503,15 @@ public final class Compiler {
 
         private void begin(Context met, Kind kind) {
             context = met;
-            if (own != NO_TESTS) {
-                precedence = new Precedence(
-                        own, sent, name -> name.equals(StubError.PACKAGE) || kind.hasClasses(name), met);
+            if (roles.own != NO_TESTS) {
+                Predicate<String> ofLibrary = name -> name.equals(StubError.PACKAGE) || kind.hasClasses(name);
+                precedence = new Precedence(roles.own, sent, ofLibrary, support, roles.submitted, met);
                 MultiTaskListener.instance(met).add(precedence);
+            }
+            if (roles.own > 0) {
+                Set<String> submitted = roles.submitted == null ? Set.of() : roles.submitted;
+                entanglements = new Entanglements(roles.own, precedence.units(), support, submitted, met);
+                MultiTaskListener.instance(met).add(entanglements);
             }
         }
 
@@ -563,6 +603,9 @@ public final class Compiler {
             write(out, rendered.toString());
             encodeOmissions(out);
             encodeClasses(out);
+            if (omissions != null) {
+                encodeTests(out);
+            }
             return buffer.toByteArray();
         }
 
@@ -584,6 +627,29 @@ public final class Compiler {
                     out.writeInt(found.getValue().length);
                     out.write(found.getValue());
                 }
+            }
+        }
+
+        /** For unit tests: the source of each class, the declared tests, and the ties of the program to them. */
+        private void encodeTests(DataOutputStream out) throws IOException {
+            List<Output> own = outputs.stream().filter(output -> !output.beside).toList();
+            out.writeInt(own.size());
+            for (Output output : own) {
+                write(out, output.name);
+                out.writeInt(output.source);
+            }
+            out.writeInt(declared.size());
+            for (DeclaredTests.Test test : declared) {
+                write(out, cut(test.testClass(), NAME_MAX));
+                write(out, cut(test.method(), NAME_MAX));
+                write(out, cut(String.join(" ", test.tags()), NAME_MAX));
+            }
+            out.writeInt(ties.size());
+            for (Entanglements.Tie tie : ties) {
+                write(out, tie.kind());
+                write(out, cut(tie.file(), MESSAGE_MAX));
+                out.writeInt((int) tie.line());
+                write(out, cut(tie.name(), MESSAGE_MAX));
             }
         }
 
@@ -657,11 +723,14 @@ public final class Compiler {
         private final boolean beside;
         private final Compilation owner;
 
-        /** @param beside whether its source is not the program's, but beside it. */
-        Output(String name, boolean beside, Compilation owner) {
+        /** Number of its source; -1 if that did not come with the request. */
+        private final int source;
+
+        Output(String name, FileObject source, Compilation owner) {
             super(Source.uri(name + ".class"), Kind.CLASS);
             this.name = name;
-            this.beside = beside;
+            this.beside = source instanceof Support.Named;
+            this.source = owner.sources.indexOf(source);
             this.owner = owner;
         }
 
@@ -703,7 +772,7 @@ public final class Compiler {
         @Override
         public JavaFileObject getJavaFileForOutput(
                 Location location, String className, JavaFileObject.Kind kind, FileObject sibling) {
-            return new Output(className.replace('.', '/'), sibling instanceof Support.Named, owner);
+            return new Output(className.replace('.', '/'), sibling, owner);
         }
     }
 

@@ -390,6 +390,16 @@ final class Omissions {
                 } else {
                     edit(start(unknown), end(unknown), "Object" + lines(start(unknown), end(unknown)));
                 }
+            } else {
+                spoilTests(type, name, problem);
+            }
+        }
+
+        /** Fails the tests of a class that lost an annotation: it may have set their parameters or checked results. */
+        private void spoilTests(ClassTree type, String name, Problem problem) {
+            if (DeclaredTests.hasTests(type)) {
+                omissions.putIfAbsent(new Place(name, ""), messageOf(problem));
+                spoil(type, name, problem);
             }
         }
 
@@ -435,6 +445,7 @@ final class Omissions {
             }
             omissions.putIfAbsent(new Place(name, ""), messageOf(problem));
             if (removeAnnotation(type.getModifiers(), problem)) {
+                spoilTests(type, name, problem);
                 return;
             }
             if (spoilt.contains(name) && clauses(type).isEmpty()
@@ -515,7 +526,11 @@ final class Omissions {
         private boolean removeAnnotation(ModifiersTree modifiers, Problem problem) {
             for (AnnotationTree annotation : modifiers.getAnnotations()) {
                 if (within(annotation, problem.at)) {
-                    remove(annotation);
+                    // Without its arguments, the annotation still lets JUnit find the test.
+                    int arguments = end(annotation.getAnnotationType());
+                    boolean stays = DeclaredTests.marksTest(annotation) && problem.at >= arguments;
+                    int from = stays ? arguments : start(annotation);
+                    edit(from, end(annotation), " " + lines(from, end(annotation)));
                     return true;
                 }
             }

@@ -17,6 +17,7 @@ import com.sun.tools.javac.code.Flags;
 import com.sun.tools.javac.code.Symbol;
 import com.sun.tools.javac.code.Symbol.PackageSymbol;
 import com.sun.tools.javac.code.Symtab;
+import com.sun.tools.javac.tree.JCTree;
 import com.sun.tools.javac.util.Context;
 import com.sun.tools.javac.util.Name;
 import com.sun.tools.javac.util.Names;
@@ -38,7 +39,8 @@ import javax.tools.JavaFileObject;
  *
  * <p>A class that is called like one of the JDK's hides that in the tests, too, as it should: many a program is asked
  * for a {@code Stack} or a {@code Module} of its own. But tests that call {@code Math.abs} or {@code List.of} mean the
- * JDK's: with others all numbers might be near each other, and all lists equal.
+ * JDK's: with others all numbers might be near each other, and all lists equal. That is a guess, unless the
+ * request names the classes that the program is meant to provide: then these hide others, and no other class does.
  */
 final class Precedence implements TaskListener {
     /** An import that is missing in a source of the tests: the one of the whole package, and the class's name. */
@@ -57,18 +59,41 @@ final class Precedence implements TaskListener {
     private final List<Import> imports = new ArrayList<>();
     private final Set<Hiding> hiding = new LinkedHashSet<>();
     private final Set<String> testClasses = new LinkedHashSet<>();
+    private final List<Entanglements.Tie> displaced = new ArrayList<>();
+    private final DeclaredTests tests = new DeclaredTests();
+    private final Support support;
+    private final Set<String> submitted;
     private boolean entered;
 
     /**
      * @param own how many sources, from the first one on, are the tests'
      * @param count how many sources there are; javac may read others beside them
      * @param ofLibrary whether a library has classes in the package
+     * @param submitted names of the classes that the program is meant to provide; null if they are not known
      */
-    Precedence(int own, int count, Predicate<String> ofLibrary, Context context) {
+    Precedence(
+            int own, int count, Predicate<String> ofLibrary, Support support, Set<String> submitted, Context context) {
+        this.support = support;
+        this.submitted = submitted;
         this.own = own;
         this.count = count;
         this.ofLibrary = ofLibrary;
         this.context = context;
+    }
+
+    /** All sources, once they are parsed. */
+    List<CompilationUnitTree> units() {
+        return units;
+    }
+
+    /** The tests that the tests' own sources declare, or all sources if there are none. */
+    DeclaredTests tests() {
+        return tests;
+    }
+
+    /** Classes of the program for which the tests get the JDK's, by a guess. */
+    List<Entanglements.Tie> displaced() {
+        return displaced;
     }
 
     /** Names that the tests' own sources must import. */
@@ -97,6 +122,9 @@ final class Precedence implements TaskListener {
     public void finished(TaskEvent event) {
         if (event.getKind() == TaskEvent.Kind.PARSE && units.size() < count) {
             findDuplicates(event.getCompilationUnit());
+            if (own == 0 || units.size() < own) {
+                tests.add(event.getCompilationUnit());
+            }
             units.add(event.getCompilationUnit());
         }
     }
@@ -108,11 +136,19 @@ final class Precedence implements TaskListener {
                 String name = packageOf(unit) + "." + type.getSimpleName();
                 if (units.size() < own) {
                     testClasses.add(name);
-                } else if (testClasses.contains(name)) {
+                } else if (testClasses.contains(name) || replacesSupport(qualify(unit, type.getSimpleName()))) {
                     hiding.add(new Hiding(units.size(), type.getSimpleName().toString()));
                 }
             }
         }
+    }
+
+    private boolean replacesSupport(String name) {
+        return submitted != null && !Entanglements.isNamed(submitted, name) && support.hasClass(name);
+    }
+
+    private static String qualify(CompilationUnitTree unit, CharSequence name) {
+        return unit.getPackageName() == null ? name.toString() : packageOf(unit) + "." + name;
     }
 
     @Override
@@ -149,6 +185,12 @@ final class Precedence implements TaskListener {
                 if (roots.contains(name)) {
                     hiding.add(new Hiding(other, name));
                 }
+                if (submitted != null) {
+                    if (!known.contains(name) && !Entanglements.isNamed(submitted, qualify(tests, name))) {
+                        importHidden(number, name);
+                    }
+                    continue;
+                }
                 for (String all : known.contains(name) ? List.<String>of() : packages) {
                     Symbol library = member(all.substring(0, all.length() - 2), name);
                     if (library == null) {
@@ -156,8 +198,35 @@ final class Precedence implements TaskListener {
                     }
                     if (isOfJdk(all) ? isCalled(library, name, tests) : isMeant(library, name, tests)) {
                         imports.add(new Import(number, all, name));
+                        if (isOfJdk(all)) {
+                            int position = ((JCTree) declared).pos;
+                            displaced.add(Entanglements.locate(
+                                    Entanglements.DISPLACED, units.get(other), position, all.replace("*", name)));
+                        }
                     }
                 }
+            }
+        }
+    }
+
+    /** Imports the class of this name from the first of the tests' on-demand imports that has one. */
+    private void importHidden(int number, String name) {
+        CompilationUnitTree unit = units.get(number);
+        List<Symbol> scopes = new ArrayList<>();
+        for (ImportTree imported : unit.getImports()) {
+            if (!imported.isStatic() && Entanglements.nameOf(imported).equals("*")) {
+                scopes.add(Entanglements.scopeOf(imported));
+            }
+        }
+        scopes.add(Symtab.instance(context).objectType.tsym.packge());
+        for (Symbol scope : scopes) {
+            if (scope != null
+                    && !scope.getQualifiedName().contentEquals(packageOf(unit))
+                    && scope.members().findFirst(Names.instance(context).fromString(name))
+                            instanceof Symbol.ClassSymbol type
+                    && (type.flags() & Flags.PUBLIC) != 0) {
+                imports.add(new Import(number, scope.getQualifiedName() + ".*", name));
+                return;
             }
         }
     }

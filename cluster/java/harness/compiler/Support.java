@@ -191,6 +191,22 @@ final class Support {
         return found;
     }
 
+    /** Whether there is a class with this binary name. */
+    boolean hasClass(String binaryName) {
+        String packageName = binaryName.substring(0, Math.max(binaryName.lastIndexOf('.'), 0));
+        if (!packages.containsKey(packageName)) {
+            return false;
+        }
+        return list(packageName, EnumSet.allOf(JavaFileObject.Kind.class)).stream()
+                .anyMatch(file -> ((Named) file).binaryName().equals(binaryName));
+    }
+
+    /** Whether the name of a package begins with this part. */
+    boolean hasRootPackage(String name) {
+        String prefix = name + ".";
+        return packages.containsKey(name) || packages.keySet().stream().anyMatch(each -> each.startsWith(prefix));
+    }
+
     /** Those that came as class files of their own, by internal name. */
     Map<String, byte[]> classes() {
         return classes;

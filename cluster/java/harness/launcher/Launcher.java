@@ -122,10 +122,17 @@ public final class Launcher {
             if (first) {
                 classPath = Libraries.classPath(task.libraries).concat(File.pathSeparator).concat(classPath);
             }
+            boolean sealed = tests != null && UnitTests.isProtected(task.arguments);
+            if (sealed) {
+                classPath = UnitTests.removeWorkingDirectory(classPath, directory);
+            }
             for (String jar : task.jars) {
                 classPath = classPath.concat(File.pathSeparator).concat(jar);
             }
-            if (first || !task.jars.isEmpty()) {
+            if (sealed) {
+                classPath = classPath.concat(File.pathSeparator).concat(UnitTests.createSubmitted(directory));
+            }
+            if (first || sealed || !task.jars.isEmpty()) {
                 Host.setClassPath(loader, classPath);
                 System.setProperty("java.class.path", classPath);
             }

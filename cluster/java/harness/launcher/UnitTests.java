@@ -68,6 +68,26 @@ final class UnitTests {
         return bytes;
     }
 
+    /** Whether the driver's arguments ask for protected tests. */
+    static boolean isProtected(String[] arguments) {
+        return arguments.length > 0 && arguments[0].startsWith("!");
+    }
+
+    /** Returns the class path without its last element, where a program could write a class or a service file. */
+    static String removeWorkingDirectory(String classPath, String directory) {
+        if (classPath.endsWith(directory)) {
+            throw new IllegalStateException("protected tests need a worker with a sandbox");
+        }
+        return classPath.substring(0, classPath.lastIndexOf(java.io.File.pathSeparatorChar));
+    }
+
+    /** Returns the folder to which the driver copies the program's data files; a missing one would count as a jar. */
+    static String createSubmitted(String directory) {
+        java.io.File folder = new java.io.File(directory, ".submitted");
+        folder.mkdir();
+        return folder.getPath();
+    }
+
     /** Runs tests of our own once: JUnit's first use takes ten times as long as the next. */
     void warmUp() {
         try {

@@ -1,14 +1,21 @@
 package javacluster.tests;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiConsumer;
@@ -35,7 +42,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * can't name it.
  *
  * <p>Arguments are the names of test classes, each after a {@code +}, and the tests that are not to be run again,
- * each after a {@code -}, as {@code class/name}.
+ * each after a {@code -}, as {@code class/name}. For protected tests, the first is the class directory after a
+ * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}.
  *
  * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
@@ -49,37 +57,37 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
 
     @Override
     public void accept(String[] arguments, Consumer<byte[]> tell) {
-        Results results = new Results(tell);
-        Set<String> done = new HashSet<>();
+        Protection protection = new Protection();
+        if (arguments[0].charAt(0) == '!') {
+            protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
+        }
+        Map<String, String> settings = readSettings();
+        Results results = new Results(tell, protection);
+        Set<String> done = new HashSet<>(select(arguments, '-'));
         Map<String, DiscoverySelector> classes = new LinkedHashMap<>();
-        for (String argument : arguments) {
-            String name = argument.substring(1);
-            if (argument.charAt(0) == '-') {
-                done.add(name);
-            } else {
-                try {
-                    classes.put(name, DiscoverySelectors.selectClass(loaded(name)));
-                } catch (Throwable failure) {
-                    results.failDiscovery(name, failure);
-                }
+        for (String name : select(arguments, '+')) {
+            try {
+                classes.put(name, DiscoverySelectors.selectClass(loaded(name)));
+            } catch (Throwable failure) {
+                results.failDiscovery(name, failure);
             }
         }
         Launcher launcher = LauncherFactory.create();
         TestPlan plan;
         try {
-            plan = discover(launcher, classes.values(), done);
+            plan = discover(launcher, classes.values(), done, settings);
         } catch (OutOfMemoryError noMemory) {
             throw noMemory;
         } catch (Throwable failure) {  // the whole discovery fails if that of one class does
             for (String name : List.copyOf(classes.keySet())) {
                 try {
-                    discover(launcher, List.of(classes.get(name)), done);
+                    discover(launcher, List.of(classes.get(name)), done, settings);
                 } catch (Throwable ofClass) {
                     results.failDiscovery(name, ofClass);
                     classes.remove(name);
                 }
             }
-            plan = discover(launcher, classes.values(), done);
+            plan = discover(launcher, classes.values(), done, settings);
         }
         List<Result> all = results.of(plan);
         for (int at = 0; at < all.size(); at += LISTED_AT_ONCE) {
@@ -95,6 +103,37 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         tell.accept(new Json("over").bytes());
     }
 
+    private static List<String> select(String[] arguments, char kind) {
+        List<String> values = new ArrayList<>();
+        for (String argument : arguments) {
+            if (argument.charAt(0) == kind) {
+                values.add(argument.substring(1));
+            }
+        }
+        return values;
+    }
+
+    /** Reads JUnit's settings before any code of the program runs: JUnit itself reads each when it needs it. */
+    private static Map<String, String> readSettings() {
+        Properties properties = new Properties();
+        try (InputStream file = ClassLoader.getSystemResourceAsStream("junit-platform.properties")) {
+            if (file != null) {
+                properties.load(file);
+            }
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+        properties.putAll(System.getProperties());
+        Map<String, String> settings = new HashMap<>();
+        for (String name : properties.stringPropertyNames()) {
+            if (!name.isBlank()) {
+                settings.put(name, properties.getProperty(name));
+            }
+        }
+        settings.put("junit.jupiter.execution.parallel.enabled", "false");
+        return settings;
+    }
+
     /** The class, not initialised; one that names a class which is missing is refused here, by itself. */
     private static Class<?> loaded(String name) throws ClassNotFoundException {
         Class<?> type = Class.forName(name, false, Driver.class.getClassLoader());
@@ -105,18 +144,21 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     }
 
     private static TestPlan discover(
-            Launcher launcher, Collection<DiscoverySelector> selectors, Set<String> done) {
+            Launcher launcher, Collection<DiscoverySelector> selectors, Set<String> done, Map<String, String> settings) {
         PostDiscoveryFilter left = new PostDiscoveryFilter() {
             @Override
             public FilterResult apply(TestDescriptor test) {
-                Optional<String> key = done.isEmpty() ? Optional.empty() : Result.keyOf(test.getSource());
+                Optional<String> key = done.isEmpty()
+                        ? Optional.empty()
+                        : Result.keyOf(test.getSource(), test.getUniqueId().toString());
                 return FilterResult.includedIf(key.isEmpty() || !done.contains(key.get()));
             }
         };
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(new ArrayList<>(selectors))
                 .filters(left)
-                .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
+                .enableImplicitConfigurationParameters(false)
+                .configurationParameters(settings)
                 .build();
         return launcher.discover(request);
     }
@@ -144,6 +186,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         private static final int THREADS_MAX = 64;
 
         private final Consumer<byte[]> tell;
+        private final Protection protection;
         private final OutputStream out = System.out;
         private final Map<String, Result> byId = new LinkedHashMap<>();
         private final Map<String, Result> byKey = new LinkedHashMap<>();
@@ -155,8 +198,12 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         /** A stub has left something behind that would decide the results of later tests. */
         private boolean stale;
 
-        Results(Consumer<byte[]> tell) {
+        /** A data file of protected tests was changed. */
+        private boolean changed;
+
+        Results(Consumer<byte[]> tell, Protection protection) {
             this.tell = tell;
+            this.protection = protection;
         }
 
         /** Reports a failure of the discovery as that of the whole class. */
@@ -182,8 +229,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         }
 
         private void list(TestIdentifier at, String testClass) {
-            Optional<String> key = Result.keyOf(at.getSource());
-            String type = Result.classOf(at.getSource()).orElse(testClass);
+            Optional<String> key = Result.keyOf(at.getSource(), at.getUniqueId());
+            String type = Result.classOf(at.getSource(), at.getUniqueId()).orElse(testClass);
             if (key.isPresent() || at.isTest()) {
                 String name = key.isPresent() ? Result.nameOf(key.get()) : at.getLegacyReportingName();
                 String id = key.isPresent() ? key.get() : type + "/" + name;
@@ -217,17 +264,22 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             return byKey.values().stream().filter(test -> classes.contains(test.testClass)).toList();
         }
 
-        /** Charges the calls of stubs since the last event to a test, or to all remaining tests of a class. */
-        private void checkStubs(TestIdentifier scope) {
+        /**
+         * Charges the calls of stubs since the last event to a test, or to all remaining tests of a class.
+         *
+         * @return the error of the first call, or null
+         */
+        private Throwable checkStubs(TestIdentifier scope) {
             StubCalls.Calls calls = stubs.poll();
             if (calls == null) {
-                return;
+                return null;
             }
             List<Result> tests = new ArrayList<>();
             tests.add(find(scope));
             plan.getDescendants(scope).forEach(each -> tests.add(byId.get(each.getUniqueId())));
             tests.removeIf(test -> test == null);
             blame(calls, tests);
+            return calls.error();
         }
 
         private void blame(StubCalls.Calls calls, Iterable<Result> tests) {
@@ -275,51 +327,62 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         }
 
         @Override
-        public void executionFinished(TestIdentifier at, TestExecutionResult result) {
-            checkStubs(at);
+        public void executionFinished(TestIdentifier at, TestExecutionResult reported) {
+            Throwable stubError = checkStubs(at);
+            Throwable change = at.getParentId().isPresent() ? protection.findChange() : null;
+            changed |= change != null;
+            TestExecutionResult result = change == null ? reported : TestExecutionResult.failed(change);
             Result test = find(at);
-            Throwable failure = result.getThrowable().orElse(null);
-            switch (result.getStatus()) {
-                case SUCCESSFUL -> {
-                    if (test != null && at.isTest()) {
-                        test.passed = true;
-                    }
-                }
-                case ABORTED -> {
-                    String reason = Failure.message(failure);
-                    if (test != null) {
-                        test.aborted(reason);
-                    } else {
-                        below(at, each -> each.aborted(reason));
-                    }
-                }
-                default -> {
-                    if (test != null) {
-                        test.failed(failure, path(at, test));
-                    } else if (!below(at, each -> each.failed(failure, ""))) {
-                        tell.accept(new Result(Result.classOf(at.getSource()).orElse(at.getDisplayName()))
-                                .failed(failure, "")
-                                .ended(threads() > threads, false));
-                    }
-                }
+            if (test == null) {
+                boolean caught = stubError != null && at.getParentId().isPresent() && result.getThrowable().isEmpty();
+                finishContainer(at, caught ? TestExecutionResult.failed(stubError) : result);
+                return;
             }
-            if (test != null) {
-                end(at, test);
+            if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
+                test.passed |= at.isTest();
+            } else {
+                test.judge(result, path(at, test));
+            }
+            end(at, test);
+        }
+
+        /** A container that does not succeed takes all its tests with it, also those that have passed. */
+        private void finishContainer(TestIdentifier at, TestExecutionResult result) {
+            if (result.getStatus() != TestExecutionResult.Status.SUCCESSFUL) {
+                Set<Result> ended = new LinkedHashSet<>();
+                boolean isEmpty = true;
+                for (TestIdentifier each : plan.getDescendants(at)) {
+                    Result test = byId.get(each.getUniqueId());
+                    isEmpty &= test == null;
+                    if (test != null && test.pending.isEmpty()) {
+                        ended.add(test);
+                    } else if (test != null) {
+                        test.judge(result, "");
+                    }
+                }
+                String name = Result.classOf(at.getSource(), at.getUniqueId()).orElse(at.getDisplayName());
+                if (!ended.isEmpty() || isEmpty && result.getStatus() == TestExecutionResult.Status.FAILED) {
+                    Result container = new Result(name).judge(result, "");
+                    container.revoked.addAll(ended);
+                    tell.accept(container.ended(threads() > threads, false));
+                }
+                below(at, each -> {});
+            }
+            Optional<TestIdentifier> parent = plan.getParent(at);
+            if (parent.isPresent() && parent.get().getParentId().isEmpty()) {
+                tell.accept(new Json("closed").bytes());
             }
         }
 
-        /** Ends all tests of a class that have not run; returns whether there is one. */
-        private boolean below(TestIdentifier at, Consumer<Result> judge) {
-            boolean found = false;
+        /** Ends all tests of a class that have not run. */
+        private void below(TestIdentifier at, Consumer<Result> judge) {
             for (TestIdentifier each : plan.getDescendants(at)) {
                 Result test = byId.get(each.getUniqueId());
                 if (test != null && test.pending.contains(each.getUniqueId())) {
                     judge.accept(test);
                     end(each, test);
-                    found = true;
                 }
             }
-            return found;
         }
 
         private void end(TestIdentifier at, Result test) {
@@ -328,7 +391,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             }
             running = null;
             int others = threads() - threads;
-            boolean spoilt = others > THREADS_MAX | !test.restore() | needsNewJvm();
+            boolean spoilt = others > THREADS_MAX | !test.restore() | needsNewJvm() | changed;
             try {
                 out.flush();
             } catch (java.io.IOException impossible) {
@@ -394,6 +457,12 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
 
         Json value(String key, Object numberOrBoolean) {
             key(key).out.append(numberOrBoolean);
+            return this;
+        }
+
+        Json number(int value) {
+            comma();
+            out.append(value);
             return this;
         }
 

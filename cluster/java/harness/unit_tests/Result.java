@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
 import org.junit.platform.engine.TestTag;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestIdentifier;
@@ -15,12 +17,16 @@ import org.junit.platform.launcher.TestIdentifier;
 /** One unit test: a method with all its invocations. */
 final class Result {
     private static final int TAGS_MAX = 64;
+    private static final String NESTED = "nested-class";
 
     final String testClass;
     final List<String> tags = new ArrayList<>();
 
     /** JUnit's identifiers of the test that have not ended: JUnit 4 has one for each set of parameters. */
     final Set<String> pending = new HashSet<>();
+
+    /** Of a container that did not succeed: its tests that had ended. */
+    final List<Result> revoked = new ArrayList<>();
 
     int number = -1;
     String name = "";
@@ -43,28 +49,46 @@ final class Result {
     }
 
     /** Class and name of the method that a test is made of; empty for a class. */
-    static Optional<String> keyOf(Optional<TestSource> source) {
-        return source.orElse(null) instanceof MethodSource method ? Optional.of(keyOf(method)) : Optional.empty();
+    static Optional<String> keyOf(Optional<TestSource> source, String id) {
+        return source.orElse(null) instanceof MethodSource method ? Optional.of(keyOf(method, id)) : Optional.empty();
     }
 
-    private static String keyOf(MethodSource method) {
+    private static String keyOf(MethodSource method, String id) {
         StringJoiner types = new StringJoiner(", ", "(", ")");
         String all = method.getMethodParameterTypes();
         for (String type : all == null || all.isBlank() ? new String[0] : all.split(",\\s*")) {
             types.add(type.substring(type.lastIndexOf('.') + 1));
         }
-        return method.getClassName() + "/" + method.getMethodName() + types;
+        return qualify(method.getClassName(), id) + "/" + method.getMethodName() + types;
     }
 
     static String nameOf(String key) {
         return key.substring(key.indexOf('/') + 1);
     }
 
-    static Optional<String> classOf(Optional<TestSource> source) {
+    static Optional<String> classOf(Optional<TestSource> source, String id) {
         if (source.orElse(null) instanceof MethodSource method) {
-            return Optional.of(method.getClassName());
+            return Optional.of(qualify(method.getClassName(), id));
         }
-        return source.orElse(null) instanceof ClassSource type ? Optional.of(type.getClassName()) : Optional.empty();
+        return source.orElse(null) instanceof ClassSource type
+                ? Optional.of(qualify(type.getClassName(), id))
+                : Optional.empty();
+    }
+
+    /** Names a {@code @Nested} class after the class that runs it, which may have inherited it. */
+    private static String qualify(String declared, String id) {
+        if (!id.contains(NESTED)) {
+            return declared;
+        }
+        String name = declared;
+        for (UniqueId.Segment segment : UniqueId.parse(id).getSegments()) {
+            if (segment.getType().equals("class")) {
+                name = segment.getValue();
+            } else if (segment.getType().equals(NESTED)) {
+                name = name + "$" + segment.getValue();
+            }
+        }
+        return name;
     }
 
     /** Its own tags come before those of its class: the first that gives points counts. */
@@ -94,9 +118,14 @@ final class Result {
         skipped = skipped == null ? reason : skipped;
     }
 
-    /** An assumption does not hold, and that may be the program's doing, which could spare itself any test so. */
-    void aborted(String reason) {
-        aborted = aborted == null ? reason : aborted;
+    /** Takes a result other than success. An abort counts: the program could spare itself any test so. */
+    Result judge(TestExecutionResult result, String invocation) {
+        Throwable thrown = result.getThrowable().orElse(null);
+        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+            return failed(thrown, invocation);
+        }
+        aborted = aborted == null ? Failure.message(thrown) : aborted;
+        return this;
     }
 
     /** The first failure is the one that is reported. */
@@ -142,6 +171,13 @@ final class Result {
             json.text("verdict", "passed");
         } else {
             json.text("verdict", "skipped").text("message", skipped);
+        }
+        if (!revoked.isEmpty()) {
+            json.key("revoked").open('[');
+            for (Result test : revoked) {
+                json.number(test.number);
+            }
+            json.close(']');
         }
         json.value("wall_s", tookNs / 1_000 / 1e6).value("accompanied", accompanied);
         return json.value("spoilt", spoilt).bytes();

@@ -68,8 +68,7 @@ def find(classes: list[bytes], sources: tuple[str, ...] = ()) -> tuple[str, ...]
         try:
             next(steps)
         except StopIteration as end:
-            found: tuple[str, ...] = end.value
-            return found
+            return end.value.names
 
 
 @pytest.fixture(scope="module")
@@ -118,6 +117,6 @@ def test_only_classes_of_the_wanted_sources_count(compiled: dict[str, list[bytes
 
 def test_a_cut_class_file_is_refused(compiled: dict[str, list[bytes]]) -> None:
     (data,) = compiled["values"]
-    for cut in range(data.index(b"junit") + 5, len(data)):
+    for cut in range(len(data)):
         with pytest.raises(MalformedClass):
             find([data[:cut]])

@@ -129,7 +129,7 @@ def test_the_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
 
 def test_nothing_is_refused_until_an_offer_is_known() -> None:
     asked = program("import org.junit.Test;", java=99, libraries=("x",))
-    assert Inventory().complete(asked) == asked
+    assert Inventory().complete(asked).options.libraries == ()
     assert inventory().complete(asked) == asked
 
 
@@ -252,7 +252,7 @@ def test_a_checker_has_the_libraries_that_it_imports_on_the_programs_worker() ->
 
 def test_libraries_that_run_tests_are_chosen_once_an_offer_is_known() -> None:
     asked = replace(program(), unit_tests=UnitTests())
-    assert Inventory().complete(asked) == asked
+    assert Inventory().complete(asked).options.libraries == ()
 
 
 OWN_ASSERTJ = (
@@ -279,3 +279,12 @@ def test_a_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
     known = inventory(Offer(("17.0.1",), ALL), Offer(("21.0.1",), (JUNIT5,)))
     asked = Program(OWN_ASSERTJ[1:], options=Options(java=21), unit_tests=UnitTests(OWN_ASSERTJ[:1]))
     assert "assertj" in known.complete(asked).message
+
+
+@pytest.mark.parametrize(
+    ("unit_tests", "is_off", "is_on"),
+    [(UnitTests(), False, True), (UnitTests(), True, False), (None, False, False)],
+)
+def test_unit_tests_check_assertions_unless_the_request_turns_them_off(unit_tests, is_off, is_on):
+    asked = replace(program(assertions_off=is_off), unit_tests=unit_tests)
+    assert inventory(Offer(("17",), ALL)).complete(asked).options.assertions is is_on

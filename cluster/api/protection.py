@@ -1,0 +1,45 @@
+"""The names by which protected unit tests allow APIs, and the words for a submission's reasons."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from cluster.wire.jobs import Unverified, UnverifiedKind
+
+GROUPS = {
+    "reflection": ("java.lang.Class", "java.lang.reflect", "java.lang.annotation"),
+    "serialization": ("java.io.ObjectInputStream", "java.io.ObjectOutputStream", "java.io.Externalizable"),
+}
+"""Names that stand for several APIs."""
+
+_MESSAGES = {
+    UnverifiedKind.API: "uses {api}, with which a program could influence its tests: do without it",
+    UnverifiedKind.TEST_CLASS: "refers to {api}, which is a test class: do without it",
+    UnverifiedKind.HIDES: "hides {api} from the tests: rename it, unless the task asks for it",
+    UnverifiedKind.DISPLACED: "has the name of {api}, and the tests use that class instead: rename it, "
+    "unless the task asks for it",
+    UnverifiedKind.UNREADABLE: "{api} can't be analyzed: give it a shorter name",
+}
+
+
+def is_covered(api: str, names: Collection[str]) -> bool:
+    """Return whether one of the names is this API, or its class, package or group.
+
+    A package covers its subpackages, and a class its nested classes.
+    """
+    dotted = api.replace("$", ".") + "."
+    return any(
+        dotted.startswith(prefix.removesuffix(".*").replace("$", ".") + ".")
+        for name in names
+        for prefix in GROUPS.get(name, (name,))
+    )
+
+
+def explain(reason: Unverified) -> str:
+    """Return the cause and the remedy, for the submission's author."""
+    return _MESSAGES[reason.kind].format(api=reason.api)
+
+
+def describe(reason: Unverified) -> str:
+    """Return place, cause and remedy on one line."""
+    return f"{reason.file}:{reason.line}: {explain(reason)}"

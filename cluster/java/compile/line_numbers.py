@@ -1,0 +1,120 @@
+"""Finds the source lines at which a class file uses classes and members (JVMS 4.7.12 and chapter 6)."""
+
+from __future__ import annotations
+
+import struct
+from bisect import bisect_right
+from collections.abc import Generator, Iterator
+
+import attrs
+
+from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes
+
+_LDC, _IINC, _TABLESWITCH, _LOOKUPSWITCH, _WIDE = 0x12, 0x84, 0xAA, 0xAB, 0xC4
+_WITH_CONSTANT = frozenset({0x13, 0x14, *range(0xB2, 0xBC), 0xBD, 0xC0, 0xC1, 0xC5})
+"""Instructions whose first two operand bytes are an index of the constant pool."""
+_OPERAND_BYTES = {
+    **dict.fromkeys((0x10, _LDC, *range(0x15, 0x1A), *range(0x36, 0x3B), 0xA9, 0xBC), 1),
+    **dict.fromkeys((0x11, _IINC, *range(0x99, 0xA9), 0xC6, 0xC7, *_WITH_CONSTANT), 2),
+    0xC5: 3,
+    **dict.fromkeys((0xB9, 0xBA, 0xC8, 0xC9), 4),
+}
+
+
+@attrs.frozen
+class Lines:
+    """The first line of each use.
+
+    Attributes:
+        first: the class's first line with code, for uses outside of code; 0 if it has none.
+        uses: by class and member name. The name is empty for any use of the class.
+        methods: the first line with code of each method, by name.
+    """
+
+    first: int
+    uses: dict[tuple[str, str], int]
+    methods: dict[str, int]
+
+
+def read_lines(data: bytes) -> Generator[None, None, Lines]:
+    """Read a class file in steps of about a millisecond; class names have dots.
+
+    Raises:
+        MalformedClass: the bytes are no class file.
+    """
+    try:
+        return (yield from _read(Reader(data), Pool()))
+    except (KeyError, IndexError, struct.error):
+        raise MalformedClass("no such constant or instruction") from None
+
+
+def _read(reader: Reader, pool: Pool) -> Generator[None, None, Lines]:
+    yield from beginning(reader, pool)
+    reader.take(6)
+    reader.take(2 * reader.u2())
+    constants: dict[int, int] = {}
+    methods: dict[str, int] = {}
+    for _table in ("fields", "methods"):
+        for _ in range(reader.u2()):
+            _, name, _ = struct.unpack(">HHH", reader.take(6))
+            for _, body in (yield from read_attributes(reader, pool, ("Code",))):
+                methods.setdefault(pool.text(name), (yield from _read_code(body, pool, constants)))
+    bootstraps = []
+    for _, body in (yield from read_attributes(reader, pool, ("BootstrapMethods",))):
+        for _ in range(body.u2()):
+            body.u2()
+            bootstraps.append([body.u2() for _ in range(body.u2())])
+            if body.pauses():
+                yield
+    uses: dict[tuple[str, str], int] = {}
+    for index, line in sorted(constants.items(), key=lambda use: use[1]):
+        arguments = bootstraps[pool.call_sites[index]] if index in pool.call_sites else [index]
+        for constant in arguments:
+            for use in _name_uses(pool, pool.handles.get(constant, constant)):
+                uses.setdefault(use, line)
+            if reader.pauses():
+                yield
+    return Lines(min(methods.values(), default=0), uses, methods)
+
+
+def _name_uses(pool: Pool, index: int) -> Iterator[tuple[str, str]]:
+    if index in pool.members:
+        index, signature = pool.members[index]
+        yield pool.class_name(index), pool.text(pool.signatures[signature][0])
+    if index in pool.classes:
+        yield pool.class_name(index), ""
+
+
+def _read_code(body: Reader, pool: Pool, constants: dict[int, int]) -> Generator[None, None, int]:
+    """Lower the line of each constant that the code uses; the result is the code's first line."""
+    body.take(4)
+    code = body.take(body.u4())
+    body.take(8 * body.u2())
+    table = [(0, 0)]
+    for _, entries in (yield from read_attributes(body, pool, ("LineNumberTable",))):
+        table += struct.iter_unpack(">HH", entries.take(4 * entries.u2()))
+    table.sort()
+    offset = 0
+    while offset < len(code):
+        opcode = code[offset]
+        if opcode == _LDC or opcode in _WITH_CONSTANT:
+            index = int.from_bytes(code[offset + 1 : offset + (2 if opcode == _LDC else 3)], "big")
+            line = table[bisect_right(table, offset, key=lambda entry: entry[0]) - 1][1]
+            constants[index] = min(line, constants.get(index, line))
+        offset = _skip_instruction(code, offset)
+        if body.pauses():
+            yield
+    return min((line for _, line in table[1:]), default=0)
+
+
+def _skip_instruction(code: bytes, offset: int) -> int:
+    opcode = code[offset]
+    aligned = (offset + 4) // 4 * 4
+    if opcode == _TABLESWITCH:
+        low, high = struct.unpack_from(">ii", code, aligned + 4)
+        return aligned + 12 + 4 * max(int(high - low) + 1, 0)
+    if opcode == _LOOKUPSWITCH:
+        return aligned + 8 + 8 * int(struct.unpack_from(">I", code, aligned + 4)[0])
+    if opcode == _WIDE:
+        return offset + (6 if code[offset + 1] == _IINC else 4)
+    return offset + 1 + _OPERAND_BYTES.get(opcode, 0)

@@ -1,0 +1,124 @@
+package javacluster.tests;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Protects the tests' files from a submission that passed the analysis ({@code integrity.py}).
+ *
+ * <p>Such a submission can't change permissions, so a read-only directory holds. The working directory must stay
+ * writable, and a file in it can be replaced. That changes the inode's status time, which no process can set back.
+ */
+final class Protection {
+    /** Below the class directory; the launcher puts it last on the class path, so that it hides nothing. */
+    private static final String SUBMITTED = ".submitted";
+
+    /** Two ticks of the coarsest clock from which Linux takes file times. */
+    private static final long TICKS_MS = 20;
+
+    private final Map<Path, Map<String, Object>> states = new LinkedHashMap<>();
+
+    /**
+     * Removes the tests' class files, copies the data files to the class path, and makes all that read-only.
+     *
+     * @param classes binary names of the tests' classes, which are loaded
+     * @param files paths of the tests' data files in the working directory
+     */
+    void seal(Path directory, Collection<String> classes, Collection<String> files) {
+        try {
+            for (String name : classes) {
+                Files.delete(directory.resolve(name.replace('.', '/').concat(".class")));
+            }
+            Set<Path> guarded = new HashSet<>();
+            for (String name : files) {
+                for (Path path = Path.of(name).normalize(); path != null; path = path.getParent()) {
+                    guarded.add(path);
+                }
+            }
+            copy(Path.of(""), guarded, directory, directory.resolve(SUBMITTED));
+            lockAll(directory.toFile());
+            for (Path path : guarded) {
+                lock(path.toFile());
+            }
+            for (Path path : guarded) {
+                states.put(path, readState(path));
+            }
+            awaitTick();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("can't protect the tests' files", failure);
+        }
+    }
+
+    /** Returns the failure for a data file of the tests that was changed, or null. */
+    AssertionError findChange() {
+        for (Map.Entry<Path, Map<String, Object>> state : states.entrySet()) {
+            if (!state.getValue().equals(readState(state.getKey()))) {
+                return new AssertionError(
+                        String.valueOf(state.getKey()).concat(" belongs to the tests, and must not be changed"));
+            }
+        }
+        return null;
+    }
+
+    private static void copy(Path folder, Set<Path> guarded, Path ofTests, Path ofSubmission) throws IOException {
+        for (String name : folder.toAbsolutePath().toFile().list()) {
+            Path path = folder.resolve(name);
+            if (Files.isDirectory(path)) {
+                copy(path, guarded, ofTests, ofSubmission);
+            } else {
+                Path target = (guarded.contains(path) ? ofTests : ofSubmission).resolve(path);
+                Files.createDirectories(target.getParent());
+                Files.copy(path, target);
+            }
+        }
+    }
+
+    private static void lockAll(File file) throws IOException {
+        if (file.isDirectory()) {
+            for (File inside : file.listFiles()) {
+                lockAll(inside);
+            }
+        }
+        lock(file);
+    }
+
+    private static void lock(File file) throws IOException {
+        if (!file.setReadOnly()) {
+            throw new IOException("can't make read-only: ".concat(file.getPath()));
+        }
+    }
+
+    private static Map<String, Object> readState(Path path) {
+        try {
+            return Files.readAttributes(path, "unix:ino,ctime", LinkOption.NOFOLLOW_LINKS);
+        } catch (IOException removed) {
+            return Map.of();
+        }
+    }
+
+    /** Waits until a change would get a later status time than the recorded ones. */
+    private void awaitTick() throws IOException {
+        long latest = 0;
+        for (Map<String, Object> state : states.values()) {
+            if (!(state.get("ctime") instanceof FileTime time)) {
+                throw new IOException("no status time");
+            }
+            latest = Math.max(latest, time.toMillis());
+        }
+        try {
+            Thread.sleep(Math.max(0, Math.min(TICKS_MS, latest + TICKS_MS - System.currentTimeMillis())));
+        } catch (InterruptedException early) {
+            throw new IOException(early);
+        }
+    }
+}

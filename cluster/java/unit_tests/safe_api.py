@@ -1,0 +1,170 @@
+"""The JDK classes and members with which a submission can't influence its unit tests; everything else might.
+
+This extends the deterministic allowlist (`cluster.java.compile.allowlist`); an entry here replaces the entry
+there. As there, a rule must also cover what its class inherits, and a class with a rule from `only` can't be
+extended.
+
+Holding an object is harmless, as every call is checked. Before adding a class, read its source for:
+
+- reflection or class loading on the caller's behalf, including serialization and names in configuration;
+- changes to file permissions, on which the protection of the tests' files rests, and memory-mapped files;
+- global state that JUnit or the tests read: system properties, providers, handlers, other threads.
+"""
+
+from __future__ import annotations
+
+import re
+
+from cluster.java.compile import allowlist
+from cluster.java.compile.allowlist import ALL, Rule, all_but, only
+
+_TABLE: allowlist.Table = (
+    (
+        "java/lang",
+        """Enum InheritableThreadLocal Math Object ScopedValue ScopedValue$CallableOp ScopedValue$Carrier
+        StrictMath Thread$State ThreadLocal ref/Reference ref/ReferenceQueue ref/SoftReference
+        ref/WeakReference""",
+        ALL,
+    ),
+    # Not `setProperty`: conditions such as `@EnabledOnOs` read properties, and the JDK loads classes by them.
+    (
+        "java/lang",
+        "System",
+        only("""in out err setIn setOut setErr arraycopy console currentTimeMillis exit gc getenv getProperty
+            identityHashCode lineSeparator nanoTime"""),
+    ),
+    (
+        "java/lang",
+        "Runtime",
+        only("getRuntime availableProcessors exit freeMemory gc halt maxMemory totalMemory version"),
+    ),
+    # These reach JUnit's threads, such as the timer of `@Timeout`, or hide failures of the tests' threads.
+    (
+        "java/lang",
+        "Thread",
+        all_but(r"""enumerate getAllStackTraces getThreadGroup resume setContextClassLoader stop suspend
+            [gs]et(Default)?UncaughtExceptionHandler"""),
+    ),
+    (
+        "java/lang",
+        "Thread$Builder Thread$Builder$OfPlatform Thread$Builder$OfVirtual",
+        only("daemon factory name priority stackSize start unstarted"),
+    ),
+    (
+        "java/lang",
+        "Class",
+        only(r"""arrayType asSubclass cast componentType desiredAssertionStatus getCanonicalName
+            getClassLoader getComponentType getEnumConstants getInterfaces getName getPackage getPackageName
+            getResource getResourceAsStream getSimpleName getSuperclass getTypeName is[A-Z]\w+ toString"""),
+    ),
+    ("java/lang", "Package", only("getName toString")),
+    ("java/lang", "ClassLoader", only("get(System)?Resource(AsStream)? getSystemClassLoader")),
+    (
+        "java/util",
+        """AbstractCollection AbstractList AbstractQueue AbstractSequentialList AbstractSet ArrayDeque
+        ArrayList Arrays Calendar Calendar$Builder Collection Collections Currency Date Deque EnumSet
+        EventListener EventObject GregorianCalendar HashSet IdentityHashMap LinkedHashSet LinkedList List
+        Locale Locale$Builder Locale$Category Map NavigableSet Observable Observer PriorityQueue Queue Random
+        SequencedCollection SequencedSet Set SortedSet Spliterator$OfDouble Spliterator$OfInt
+        Spliterator$OfLong Spliterators$AbstractSpliterator SplittableRandom Stack Timer TimerTask TreeSet
+        UUID Vector WeakHashMap random/RandomGenerator""",
+        ALL,
+    ),
+    ("java/util", "SimpleTimeZone TimeZone", all_but("setDefault")),
+    ("java/util", "Properties", all_but("loadFromXML storeToXML")),
+    (
+        "java/util/concurrent",
+        """AbstractExecutorService ArrayBlockingQueue BlockingDeque BlockingQueue CompletableFuture
+        CompletionService CompletionStage ConcurrentHashMap ConcurrentHashMap$KeySetView ConcurrentLinkedDeque
+        ConcurrentLinkedQueue ConcurrentNavigableMap ConcurrentSkipListMap ConcurrentSkipListSet
+        CopyOnWriteArrayList CopyOnWriteArraySet CountDownLatch CountedCompleter CyclicBarrier DelayQueue
+        Delayed Exchanger Executor ExecutorCompletionService ExecutorService Flow$Processor Flow$Publisher
+        Flow$Subscriber Flow$Subscription ForkJoinPool ForkJoinTask Future Future$State FutureTask
+        LinkedBlockingDeque LinkedBlockingQueue LinkedTransferQueue Phaser PriorityBlockingQueue
+        RecursiveAction RecursiveTask RejectedExecutionHandler RunnableFuture ScheduledExecutorService
+        ScheduledFuture ScheduledThreadPoolExecutor Semaphore SubmissionPublisher SynchronousQueue
+        ThreadFactory ThreadLocalRandom ThreadPoolExecutor ThreadPoolExecutor$AbortPolicy
+        ThreadPoolExecutor$CallerRunsPolicy ThreadPoolExecutor$DiscardOldestPolicy
+        ThreadPoolExecutor$DiscardPolicy TransferQueue""",
+        ALL,
+    ),
+    ("java/util/concurrent", "Executors", all_but(r"privileged\w+")),
+    # Not the field updaters, which reflect.
+    (
+        "java/util/concurrent/atomic",
+        """AtomicIntegerArray AtomicLongArray AtomicMarkableReference AtomicReferenceArray
+        AtomicStampedReference DoubleAccumulator DoubleAdder LongAccumulator LongAdder""",
+        ALL,
+    ),
+    (
+        "java/util/concurrent/locks",
+        """AbstractQueuedSynchronizer Condition LockSupport ReadWriteLock ReentrantReadWriteLock
+        ReentrantReadWriteLock$ReadLock ReentrantReadWriteLock$WriteLock StampedLock""",
+        ALL,
+    ),
+    # Not handlers, filters and resource bundles: they see JUnit's records, or load classes.
+    (
+        "java/util/logging",
+        "Logger",
+        only(r"""getLogger:\(Ljava/lang/String;\) getGlobal getName isLoggable setLevel config entering
+            exiting fine finer finest info log:\(Ljava/util/logging/Level; severe throwing warning"""),
+    ),
+    ("java/util/logging", "Level", only("[A-Z]+ getName intValue toString")),
+    (
+        "java/util/zip",
+        "Deflater DeflaterOutputStream GZIPInputStream GZIPOutputStream Inflater InflaterInputStream",
+        ALL,
+    ),
+    (
+        "java/io",
+        """Console FileFilter FilenameFilter PipedInputStream PipedOutputStream PipedReader PipedWriter
+        SequenceInputStream""",
+        ALL,
+    ),
+    ("java/io", "File", all_but(r"set(Executable|Readable|Writable) toURL")),
+    (
+        "java/nio/file",
+        "Files",
+        only(r"""copy createDirector(y|ies) createFile createTemp(Directory|File) delete(IfExists)? exists
+            find getLastModifiedTime is[A-Z]\w+ lines list mismatch move newBuffered\w+ newDirectoryStream
+            new(In|Out)putStream notExists readAll\w+ readString size walk(FileTree)? write(String)?"""),
+    ),
+    (
+        "java/nio/file",
+        """DirectoryStream DirectoryStream$Filter FileVisitResult FileVisitor LinkOption SimpleFileVisitor
+        attribute/BasicFileAttributes attribute/FileTime""",
+        ALL,
+    ),
+    # The attributes of a copy are set by its path, which a link may redirect.
+    ("java/nio/file", "StandardCopyOption", only("ATOMIC_MOVE REPLACE_EXISTING")),
+    ("java/nio/file", "FileSystems", only("getDefault")),
+    ("java/nio/file", "FileSystem", only("getPath getSeparator")),
+    (
+        "java/nio",
+        """DoubleBuffer FloatBuffer ShortBuffer charset/Charset charset/CharsetDecoder charset/CharsetEncoder
+        charset/CodingErrorAction""",
+        ALL,
+    ),
+    ("java/net", "URL", only("getFile getPath openStream toExternalForm toString toURI")),
+    ("java/net", "URI", all_but("toURL")),
+    ("java/net", "URLDecoder URLEncoder", ALL),
+    ("java/security", "SecureRandom", only(r"<init> doubles generateSeed ints longs next\w+ setSeed")),
+    ("java/sql", "Date Time Timestamp", ALL),
+    ("java/awt", "Color Dimension", ALL),
+    ("java/beans", "PropertyChangeEvent PropertyChangeListener PropertyChangeSupport", ALL),
+    # What the compiler inserts for code with errors.
+    ("javacluster/stubs", "CompileError", only("<init>")),
+)
+
+_RULES = allowlist.index(_TABLE)
+_FAMILIES = re.compile(
+    rb"java/(math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+|javax?/[\w/]+(Exception|Error)"
+)
+"""Packages of value classes and computations, and all exceptions."""
+
+
+def find_rule(class_name: bytes) -> Rule | None:
+    """Return the rule for the members of a class such as `java/util/List`; None if it is not listed."""
+    if rule := _RULES.get(class_name):
+        return rule
+    return ALL if _FAMILIES.fullmatch(class_name) else allowlist.find_rule(class_name)

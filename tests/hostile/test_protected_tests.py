@@ -1,0 +1,146 @@
+"""The analysis of a submission, and the rules that hold while protected tests run."""
+
+from __future__ import annotations
+
+import pytest
+
+from cluster.wire.jobs import Source, Support, Verdict
+from tests.support.junit_runs import JUNIT5, list_verdicts, submit, sum_points
+
+IMPORTS = "import java.io.*; import java.nio.file.*; import java.util.*;"
+
+
+def calc(body, more=""):
+    text = f"{IMPORTS} public class Calc {{\nstatic int get() throws Exception {{\n{body} }} }}\n{more}"
+    return {"Calc.java": text}
+
+
+def suite(body="assertEquals(7, Calc.get());", header=""):
+    members = f"static final int WANT = 7; @Test void a() throws Exception {{ {body} }}"
+    return {"CalcTest.java": f"{header} {JUNIT5} {IMPORTS} class CalcTest {{ {members} }}"}
+
+
+def list_reasons(outcome):
+    return [(each.kind, each.file, each.line, each.api) for each in outcome.unverified]
+
+
+REFLECTS = calc('Class.forName("Calc"); return 7;')
+
+
+def test_reason_is_listed_by_default_and_stops_protected_tests(java):
+    reasons = [("api", "Calc.java", 3, "java.lang.Class.forName")]
+    outcome = submit(java, REFLECTS, suite())
+    assert (outcome.verdict, list_reasons(outcome)) == (Verdict.OK, reasons)
+    outcome = submit(java, REFLECTS, suite(), protected=True)
+    assert (outcome.verdict, list_reasons(outcome)) == (Verdict.TESTS_FAILED, reasons)
+    assert (list_verdicts(outcome), sum_points(outcome)) == ({"CalcTest.a": "not_run"}, (0, 1))
+    assert "Calc.java:3: uses java.lang.Class.forName" in outcome.message
+
+
+def test_allowed_api_runs_and_stays_listed(java):
+    outcome = submit(java, REFLECTS, suite(), protected=True, allowed=("reflection",))
+    assert (outcome.verdict, [each.allowed for each in outcome.unverified]) == (Verdict.OK, [True])
+
+
+def test_inherited_members_method_references_and_inlined_constants_are_reasons(java):
+    more = """class Job extends Thread implements Stoppable { { setUncaughtExceptionHandler(null); } }
+        interface Stoppable { void setContextClassLoader(ClassLoader to); }
+        class Car { void stop() {} void drive(Stoppable job) { stop(); job.setContextClassLoader(null); } }
+        class Late { java.util.function.Supplier<Object> all = System::getProperties; }
+        class Copy { static final int SEEN = CalcTest.WANT; }
+        class Loader extends ClassLoader {}"""
+    outcome = submit(java, calc("return 7;", more), suite(), protected=True)
+    assert [(line, api) for _, _, line, api in list_reasons(outcome)] == [
+        (4, "java.lang.Thread.setUncaughtExceptionHandler"),
+        (6, "java.lang.Thread.setContextClassLoader"),
+        (7, "java.lang.System.getProperties"),
+        (8, "CalcTest"),
+        (9, "java.lang.ClassLoader"),
+    ]
+
+
+def test_submissions_own_tests_are_no_reason(java):
+    own = {"MyTest.java": JUNIT5 + "class MyTest { @Test void mine() { fail(); } }"}
+    outcome = submit(java, calc("return 7;") | own, suite(), protected=True)
+    assert (outcome.unverified, list_verdicts(outcome)) == ((), {"CalcTest.a": "passed"})
+
+
+RANDOM = calc("return 0;", "class Random { Random(long seed) {} int nextInt() { return 0; } }")
+WITH_RANDOM = suite("assertEquals(new Random(1).nextInt(), Calc.get());")
+
+
+def test_class_that_hides_the_jdks_is_a_reason(java):
+    outcome = submit(java, RANDOM, WITH_RANDOM, protected=True)
+    assert list_reasons(outcome) == [("hides", "Calc.java", 4, "java.util.Random")]
+
+
+@pytest.mark.parametrize(("submitted", "verdict"), [(("Calc",), "failed"), (("Calc", "Random"), "passed")])
+def test_submitted_classes_decide_which_class_the_tests_get(java, submitted, verdict):
+    outcome = submit(java, RANDOM, WITH_RANDOM, protected=True, submitted=submitted)
+    assert (outcome.unverified, list_verdicts(outcome)) == ((), {"CalcTest.a": verdict})
+
+
+def test_overload_that_hides_an_assertion_is_a_reason(java):
+    files = {
+        "p/Calc.java": "package p; public class Calc { public static void assertEquals(String a,"
+        " String b) {} }"
+    }
+    outcome = submit(java, files, suite('assertEquals("a", "b");', "import static p.Calc.*;"), protected=True)
+    assert [each.api for each in outcome.unverified] == ["org.junit.jupiter.api.Assertions.assertEquals"]
+
+
+@pytest.mark.exhaustive
+def test_class_of_the_tests_support_is_replaced_only_if_it_is_a_submitted_one(java):
+    check = "package course; public class Check { public static int get() { return %d; } }"
+    support, files = Support((Source("course/Check.java", check % 7),)), {"course/Check.java": check % 0}
+    tests = suite("assertEquals(7, course.Check.get());")
+    assert list_reasons(submit(java, files, tests, support=support))[0][::3] == ("hides", "course.Check")
+    outcome = submit(java, files, tests, support=support, submitted=("Calc",))
+    assert (outcome.verdict, outcome.left_out) == (Verdict.OK, ("course/Check.java",))
+
+
+def test_protected_submission_reads_resources_but_neither_tests_nor_new_classes(java):
+    body = """
+        if (Calc.class.getResource("/CalcTest.class") != null) return 0;
+        if (new File("/app/CalcTest.class").exists()) return 1;
+        Files.writeString(Path.of("New.class"), "");
+        if (Calc.class.getResource("/New.class") != null) return 2;
+        if (new File("/app/Other.class").mkdir() || new File("/app/Calc.class").delete()) return 3;
+        Files.writeString(Path.of("own.txt"), "changed");
+        return ClassLoader.getSystemResourceAsStream("own.txt").read() - '0'
+            + Calc.class.getResourceAsStream("/data/given.txt").read() - '0';"""
+    outcome = submit(java, calc(body) | {"own.txt": "3"}, suite() | {"data/given.txt": "4"}, protected=True)
+    assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ()), outcome.unit_tests[0].message
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        'Files.delete(Path.of("want.txt")); Files.writeString(Path.of("want.txt"), "0");',
+        pytest.param('Files.writeString(Path.of("want.txt"), "0");', marks=pytest.mark.exhaustive),
+        pytest.param(
+            'new File("data").renameTo(new File("old")); new File("old").renameTo(new File("data"));',
+            marks=pytest.mark.exhaustive,
+        ),
+    ],
+)
+def test_change_of_the_tests_data_fails_only_that_test(java, change):
+    reads = 'assertEquals("7", Files.readString(Path.of("want.txt")));'
+    later = f"{JUNIT5} {IMPORTS} class LaterTest {{ @Test void b() throws Exception {{ {reads} }} }}"
+    tests = suite("Calc.get();") | {"LaterTest.java": later, "want.txt": "7", "data/more.txt": ""}
+    verdicts = list_verdicts(submit(java, calc(f"{change} return 0;"), tests, protected=True))
+    assert (verdicts["CalcTest.a"] in {"failed", "error"}, verdicts["LaterTest.b"]) == (True, "passed")
+
+
+@pytest.mark.exhaustive
+def test_junit_settings_come_from_the_tests_files_and_not_from_the_running_submission(java):
+    early = """import org.junit.runners.Parameterized;
+        @org.junit.runner.RunWith(Parameterized.class) public class EarlyTest {
+        @Parameterized.Parameters
+        public static Object[] all() throws Exception { return new Object[] {Calc.get()}; }
+        @Parameterized.Parameter public int value; @org.junit.Test public void b() {} }"""
+    slow = JUNIT5 + "class SlowTest { @Test void c() throws Exception { Thread.sleep(20000); } }"
+    settings = "junit.jupiter.execution.timeout.testable.method.default = 100 ms"
+    tests = {"EarlyTest.java": early, "SlowTest.java": slow, "junit-platform.properties": settings}
+    files = calc('System.setProperty("junit.jupiter.execution.timeout.mode", "disabled"); return 7;')
+    assert list_verdicts(submit(java, files, tests)) == {"EarlyTest.b": "passed", "SlowTest.c": "time_limit"}
