@@ -1,22 +1,15 @@
-"""The drill's pure parts: what a seed decides, what counts as a violation, the logs, the timeline."""
+"""What the audit of a drill counts as a violation, the programs that it checks, and its timeline."""
 
 from __future__ import annotations
 
-import itertools
-from collections.abc import Sequence
-from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
 
 from cluster.tools.drill import history, timeline
-from cluster.tools.drill.audit import Audit, Outage, audit_requests
+from cluster.tools.drill.audit import Outage, audit_requests
 from cluster.tools.drill.load import Attempt, Request, program
-from cluster.tools.drill.schedule import CUTS, GATEWAYS, TWO_PEERS, WEIGHTS, Kind, Targets, faults, partition
-
-NOTHING = history.History((), (), ())
-OFFSET = 1000.0
-"""UTC minus the monotonic clock in these tests."""
+from tests.support.drill import OFFSET, judged
 
 
 def correct(
@@ -34,74 +27,6 @@ def refused(
 
 def broken(gateway: int = 0, begin: float = 9.0, end: float = 9.5) -> Attempt:
     return Attempt(gateway, begin, end, 0, "ConnectionResetError")
-
-
-def judged(*requests: Request, outages: Sequence[Outage] = (), logs: history.History = NOTHING) -> Audit:
-    return audit_requests(requests, outages, logs, OFFSET)
-
-
-# --- the schedule ----------------------------------------------------------------------------------
-
-
-def test_a_seed_decides_the_whole_schedule() -> None:
-    first, again, other = (
-        list(itertools.islice(faults(seed, peers=5, gateways=2, cuts=True), 40)) for seed in (7, 7, 8)
-    )
-    assert first == again != other
-    assert [fault.number for fault in first] == list(range(1, 41))
-
-
-def test_every_fault_kind_occurs_in_each_round() -> None:
-    deal = sum(times for _, times in WEIGHTS)
-    dealt = itertools.islice(faults(3, peers=5, gateways=2, cuts=True, shared=True, database=True), deal)
-    assert {fault.kind for fault in dealt} == set(Kind)
-
-
-def test_a_gateway_loses_its_disk_only_where_another_one_has_its_jobs() -> None:
-    kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=True), 100)}
-    assert kinds == set(Kind) - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
-
-
-def test_small_cluster_keeps_a_quorum_and_a_gateway() -> None:
-    deal = faults(3, peers=3, gateways=1, cuts=True)
-    kinds = {fault.kind for fault in itertools.islice(deal, 100)}
-    assert kinds == set(Kind) - TWO_PEERS - GATEWAYS - {Kind.RESTART_DATABASE}
-
-
-def test_no_partitions_without_network_namespaces() -> None:
-    kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=False), 100)}
-    assert kinds == set(Kind) - CUTS - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
-
-
-NODES = range(7)
-HIT = Targets(leader=2, follower=4, gateway=6)
-
-
-@pytest.mark.parametrize("kind", sorted(CUTS))
-def test_partition_drops_only_links_of_affected_nodes(kind: Kind) -> None:
-    affected, links = partition(kind, HIT, NODES)
-    assert links
-    assert all(len({sender, receiver} & affected) in {1, 2} for sender, receiver in links)
-    assert all(sender != receiver for sender, receiver in links)
-    if kind is not Kind.CUT_LINK:
-        assert all((sender in affected) != (receiver in affected) for sender, receiver in links)
-
-
-def test_one_way_partition_keeps_the_reverse_link() -> None:
-    others = {node for node in NODES if node != HIT.leader}
-    assert partition(Kind.MUTE_LEADER, HIT, NODES)[1] == {(HIT.leader, node) for node in others}
-    assert partition(Kind.DEAF_LEADER, HIT, NODES)[1] == {(node, HIT.leader) for node in others}
-    both = partition(Kind.CUT_LEADER, HIT, NODES)[1]
-    assert both == {pair for node in others for pair in ((HIT.leader, node), (node, HIT.leader))}
-
-
-def test_a_split_leaves_a_majority_with_a_gateway() -> None:
-    affected, links = partition(Kind.SPLIT, HIT, NODES)
-    assert affected == {2, 4, 6}
-    assert len(links) == 2 * 3 * 4
-
-
-# --- the audit -----------------------------------------------------------------------------------
 
 
 def test_correct_responses_are_no_violation() -> None:
@@ -208,60 +133,9 @@ def test_gateway_outage_explains_a_rerun() -> None:
         assert len(account.violations) == violations
 
 
-# --- the load --------------------------------------------------------------------------------------
-
-
 def test_programs_and_their_results_are_distinct() -> None:
     programs = [program(1, number) for number in range(50)]
     assert len({source for source, _ in programs}) == len({answer for _, answer in programs}) == 50
-
-
-# --- the history -----------------------------------------------------------------------------------
-
-
-@pytest.mark.parametrize(("verdict", "reruns"), [("missing_uploads", 0), ("internal_error", 1), ("ok", 1)])
-def test_asking_for_an_upload_is_no_run(verdict: str, reruns: int) -> None:
-    running = "running job 0123abcd, attempt 1, epoch 1"
-    lines = [(1.0, 1, running), (1.1, 1, f"finished job 0123abcd: {verdict}"), (1.2, 1, running)]
-    found = history.parse(lines)
-    assert (len(found.reruns()), found.runs[-1].at) == (reruns, 1.2)
-
-
-def test_leaders_and_runs_are_parsed_from_logs(tmp_path: Path) -> None:
-    log = tmp_path / "log"
-    log.mkdir()
-    (log / "verbose.log").write_text(
-        "2026-01-01T00:00:01.000Z 3: leading epoch 4\n"
-        "2026-01-01T00:00:01.500Z 3: -> 2 Gossip job leading epoch\n"
-        "2026-01-01T00:00:02.000Z 3: job 0123abcd assigned to node 2, attempt 1, epoch 4\n"
-        "2026-01-01T00:00:05.000Z 3: no longer leading epoch 4: stopping\n"
-        "half a line"
-    )
-    (log / "verbose.log.1").write_text(
-        "2026-01-01T00:00:00.500Z 3: running job 0123abcd, attempt 1, epoch 3\n"
-    )
-    found = history.read([tmp_path])
-    assert [(r.node, r.epoch, r.end and r.end - r.begin) for r in found.terms] == [(3, 4, 4.0)]
-    assert [(a.job, a.node) for a in found.assigned] == [("0123abcd", 3)]
-    assert [(run.job, run.node) for run in found.runs] == [("0123abcd", 3)]
-    assert found.reruns() == []
-
-
-def test_runs_of_one_job_are_paired_in_assignment_order() -> None:
-    sent = ((3, 30.0, (2, 1)), (1, 40.0, (1, 1)), (2, 20.0, (1, 2)))
-    runs = tuple(history.Start("aa", node, at, assignment) for node, at, assignment in sent)
-    pairs = history.History((), (), runs).reruns()
-    assert [(first.node, second.node) for first, second in pairs] == [(1, 2), (2, 3)]
-
-
-def test_paused_worker_may_run_a_stale_assignment() -> None:
-    late = history.Start("aa", 1, OFFSET + 15, (3, 1))
-    logs = history.History((), (), (late, history.Start("aa", 2, OFFSET + 12, (3, 2))))
-    assert judged(outages=[Outage(1, "SIGSTOP", 10.0, 15.0)], logs=logs).violations == ()
-    assert judged(outages=[Outage(2, "SIGSTOP", 10.0, 15.0)], logs=logs).violations
-
-
-# --- the timeline -----------------------------------------------------------------------------------
 
 
 def test_timeline_is_well_formed_and_complete() -> None:

@@ -1,0 +1,53 @@
+"""Leaders and runs, as read from the nodes' logs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from cluster.tools.drill import history
+from cluster.tools.drill.audit import Outage
+from tests.support.drill import OFFSET, judged
+
+
+@pytest.mark.parametrize(("verdict", "reruns"), [("missing_uploads", 0), ("internal_error", 1), ("ok", 1)])
+def test_asking_for_an_upload_is_no_run(verdict: str, reruns: int) -> None:
+    running = "running job 0123abcd, attempt 1, epoch 1"
+    lines = [(1.0, 1, running), (1.1, 1, f"finished job 0123abcd: {verdict}"), (1.2, 1, running)]
+    found = history.parse(lines)
+    assert (len(found.reruns()), found.runs[-1].at) == (reruns, 1.2)
+
+
+def test_leaders_and_runs_are_parsed_from_logs(tmp_path: Path) -> None:
+    log = tmp_path / "log"
+    log.mkdir()
+    (log / "verbose.log").write_text(
+        "2026-01-01T00:00:01.000Z 3: leading epoch 4\n"
+        "2026-01-01T00:00:01.500Z 3: -> 2 Gossip job leading epoch\n"
+        "2026-01-01T00:00:02.000Z 3: job 0123abcd assigned to node 2, attempt 1, epoch 4\n"
+        "2026-01-01T00:00:05.000Z 3: no longer leading epoch 4: stopping\n"
+        "half a line"
+    )
+    (log / "verbose.log.1").write_text(
+        "2026-01-01T00:00:00.500Z 3: running job 0123abcd, attempt 1, epoch 3\n"
+    )
+    found = history.read([tmp_path])
+    assert [(r.node, r.epoch, r.end and r.end - r.begin) for r in found.terms] == [(3, 4, 4.0)]
+    assert [(a.job, a.node) for a in found.assigned] == [("0123abcd", 3)]
+    assert [(run.job, run.node) for run in found.runs] == [("0123abcd", 3)]
+    assert found.reruns() == []
+
+
+def test_runs_of_one_job_are_paired_in_assignment_order() -> None:
+    sent = ((3, 30.0, (2, 1)), (1, 40.0, (1, 1)), (2, 20.0, (1, 2)))
+    runs = tuple(history.Start("aa", node, at, assignment) for node, at, assignment in sent)
+    pairs = history.History((), (), runs).reruns()
+    assert [(first.node, second.node) for first, second in pairs] == [(1, 2), (2, 3)]
+
+
+def test_paused_worker_may_run_a_stale_assignment() -> None:
+    late = history.Start("aa", 1, OFFSET + 15, (3, 1))
+    logs = history.History((), (), (late, history.Start("aa", 2, OFFSET + 12, (3, 2))))
+    assert judged(outages=[Outage(1, "SIGSTOP", 10.0, 15.0)], logs=logs).violations == ()
+    assert judged(outages=[Outage(2, "SIGSTOP", 10.0, 15.0)], logs=logs).violations

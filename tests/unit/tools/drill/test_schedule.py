@@ -1,0 +1,67 @@
+"""The faults that a seed decides."""
+
+from __future__ import annotations
+
+import itertools
+
+import pytest
+
+from cluster.tools.drill.schedule import CUTS, GATEWAYS, TWO_PEERS, WEIGHTS, Kind, Targets, faults, partition
+
+
+def test_a_seed_decides_the_whole_schedule() -> None:
+    first, again, other = (
+        list(itertools.islice(faults(seed, peers=5, gateways=2, cuts=True), 40)) for seed in (7, 7, 8)
+    )
+    assert first == again != other
+    assert [fault.number for fault in first] == list(range(1, 41))
+
+
+def test_every_fault_kind_occurs_in_each_round() -> None:
+    deal = sum(times for _, times in WEIGHTS)
+    dealt = itertools.islice(faults(3, peers=5, gateways=2, cuts=True, shared=True, database=True), deal)
+    assert {fault.kind for fault in dealt} == set(Kind)
+
+
+def test_a_gateway_loses_its_disk_only_where_another_one_has_its_jobs() -> None:
+    kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=True), 100)}
+    assert kinds == set(Kind) - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
+
+
+def test_small_cluster_keeps_a_quorum_and_a_gateway() -> None:
+    deal = faults(3, peers=3, gateways=1, cuts=True)
+    kinds = {fault.kind for fault in itertools.islice(deal, 100)}
+    assert kinds == set(Kind) - TWO_PEERS - GATEWAYS - {Kind.RESTART_DATABASE}
+
+
+def test_no_partitions_without_network_namespaces() -> None:
+    kinds = {fault.kind for fault in itertools.islice(faults(3, peers=5, gateways=2, cuts=False), 100)}
+    assert kinds == set(Kind) - CUTS - {Kind.LOSE_GATEWAY, Kind.RESTART_DATABASE}
+
+
+NODES = range(7)
+HIT = Targets(leader=2, follower=4, gateway=6)
+
+
+@pytest.mark.parametrize("kind", sorted(CUTS))
+def test_partition_drops_only_links_of_affected_nodes(kind: Kind) -> None:
+    affected, links = partition(kind, HIT, NODES)
+    assert links
+    assert all(len({sender, receiver} & affected) in {1, 2} for sender, receiver in links)
+    assert all(sender != receiver for sender, receiver in links)
+    if kind is not Kind.CUT_LINK:
+        assert all((sender in affected) != (receiver in affected) for sender, receiver in links)
+
+
+def test_one_way_partition_keeps_the_reverse_link() -> None:
+    others = {node for node in NODES if node != HIT.leader}
+    assert partition(Kind.MUTE_LEADER, HIT, NODES)[1] == {(HIT.leader, node) for node in others}
+    assert partition(Kind.DEAF_LEADER, HIT, NODES)[1] == {(node, HIT.leader) for node in others}
+    both = partition(Kind.CUT_LEADER, HIT, NODES)[1]
+    assert both == {pair for node in others for pair in ((HIT.leader, node), (node, HIT.leader))}
+
+
+def test_a_split_leaves_a_majority_with_a_gateway() -> None:
+    affected, links = partition(Kind.SPLIT, HIT, NODES)
+    assert affected == {2, 4, 6}
+    assert len(links) == 2 * 3 * 4
