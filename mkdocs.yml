@@ -60,6 +60,7 @@ nav:
       - For teachers: teach/index.md
       - Grade a course: teach/course.md
       - Use an existing assignment: teach/assignments.md
+      - Protected tests: teach/protected-tests.md
       - Run a contest: teach/contest.md
       - Runnable code on a course page: teach/embed.md
   - Operate:
@@ -108,6 +109,7 @@ nav:
       - Failure model: internals/failure-model.md
       - Queues, fairness and overload: internals/work.md
       - Compiling and running: internals/java-engine.md
+      - The harness: internals/harness.md
       - Grading: internals/grading.md
       - Sandbox: internals/sandbox.md
       - Attacks: internals/attacks.md
