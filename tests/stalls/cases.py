@@ -103,7 +103,7 @@ def make_zip(files):
 
 
 def many_fields(scale):
-    return {f"field{number}": 1 for number in range(199_000 // scale)}
+    return {f"{number:060}": "é" for number in range(199_000 // scale)}
 
 
 # --- native programs --------------------------------------------------------------------------------------
@@ -141,7 +141,8 @@ PROGRAMS = {
     ),
     "16 MiB of line ends, not JSON": (400, lambda s: b"{" + b"\n" * (BODY // s) + b"?"),
     "a field name of 16 MiB": (422, lambda s: {fill("_", BODY // s): 1}),
-    "199,000 files, one invalid": (422, lambda s: {"files": many_fields(s)}),
+    "199,000 files": (422, lambda s: {"files": many_fields(s)}),
+    "49,000 files, the last one invalid": (422, lambda s: {"files": deep_files(49_000 // s, 120) | {"b": 1}}),
     "a jar with 65,000 entries": (
         200,
         lambda s: {
@@ -235,7 +236,7 @@ post_case(
     200,
     lambda s: tool_call({"source": BROKEN, "files": deep_files(2499 // s)}),
 )
-post_case("POST /mcp", "199,000 values", 200, lambda s: tool_call({"args": [[]] * (99_000 // s)}))
+post_case("POST /mcp", "99,000 lists", 200, lambda s: tool_call({"args": [[]] * (99_000 // s)}))
 post_case(
     "POST /mcp", "result: 4 MiB of line ends", 200, lambda s: tool_call({"source": printing(b"\n", 2 * MIB)})
 )
@@ -272,9 +273,11 @@ JOBS = {
             {"source": dense_source(s) + str(n), "unit_tests": True, "label": LABEL} for n in range(15)
         ],
     ),
-    "1,000 jobs: 100 tests with name, points, 2 arguments": (
+    "1,000 jobs: 100 tests with all fields": (
         202,
-        partial(batch_of_tests, {"name": "a", "points": 1, "args": ["1", "2"]}, 100),
+        partial(
+            batch_of_tests, {"name": "a", "points": 1, "args": ["1", "2"], "stdin": "1", "expected": "2"}, 100
+        ),
     ),
     "1,000 jobs: 100 tests with 30 arguments": (202, partial(batch_of_tests, {"args": ["12"] * 30}, 100)),
     "1,000 jobs: 700 empty tests": (202, lambda s: batch_of_tests({}, 700, s * min(s, 4))),
@@ -440,6 +443,7 @@ case("GET /api/v2/connect", "1 MiB of declarations, 199,000 fields", 101)(
         encode(piston(declarations(client.scale), type="init", **many_fields(client.scale))),
     )
 )
+post_case("POST /run_code", "199,000 files", 200, lambda s: fusion(files=dict.fromkeys(many_fields(s))))
 post_case(
     "POST /run_code",
     "199,000 files to fetch",

@@ -17,6 +17,8 @@ from cluster.gateway.problems import HttpProblem
 DEPTH_MAX = 64
 VALUES_MAX = 200_000
 """Values of one program: twice as many as 100 tests with the most arguments have."""
+MEMBERS_MAX = 50_000
+"""Members of objects in a native request, whose schema allows fewer than 30,000."""
 CONTAINERS_MAX = 750_000
 """Lists and objects of a batch: over twice as many as 1,000 programs with 100 tests each have.
 
@@ -24,8 +26,10 @@ Only the body's size limits its other values, because the programs are decoded o
 """
 
 CHUNK_BYTES = 64 * 1024
+STEP_MEMBERS = 20_000
+"""A document without a schema that has more members is decoded in steps."""
 
-_NOT_STRUCTURE = bytes(set(range(256)) - set(b'"[]{},'))
+_NOT_STRUCTURE = bytes(set(range(256)) - set(b'"[]{},:'))
 _OPENING = b"[{"
 
 T = TypeVar("T")
@@ -47,18 +51,40 @@ class JsonLimitError(HttpProblem):
 
 
 @overload
-def parse_json(data: bytes, type: type[T], *, strict: bool = ...) -> T: ...
+def parse_json(data: bytes, type: type[T], *, members_max: int = ...) -> T: ...
 @overload
 def parse_json(data: bytes) -> Any: ...
-def parse_json(data: bytes, type: Any = Any, *, strict: bool = True) -> Any:
+def parse_json(data: bytes, type: Any = Any, *, members_max: int = VALUES_MAX) -> Any:
     """Decode UTF-8 as `msgspec.json.decode` does.
 
     Raises:
-        JsonLimitError: see `check_json_limits`.
+        JsonLimitError: see `check_json_limits`; or the objects have more than `members_max` members.
         msgspec.DecodeError, UnicodeDecodeError: the data is not JSON, or not of that type.
     """
-    check_json_limits(data)
-    return msgspec.json.decode(data, type=type, strict=strict)
+    members = check_json_limits(data)
+    if members > members_max:
+        raise JsonLimitError(f"the JSON has more than {members_max} named values: send fewer in one request")
+    if type is Any and members > STEP_MEMBERS:
+        return _decode_in_steps(msgspec.json.decode(data, type=msgspec.Raw))
+    return msgspec.json.decode(data, type=type)
+
+
+class _Name(str):
+    """A member's name. The decoder calls Python code to make one, and so lets other threads have the GIL."""
+
+    __slots__ = ()
+
+
+def _decode_in_steps(value: msgspec.Raw) -> Any:
+    first = memoryview(value)[0]
+    if len(value) <= CHUNK_BYTES or first not in _OPENING:
+        return msgspec.json.decode(value)
+    if first == ord("["):
+        return [_decode_in_steps(element) for element in msgspec.json.decode(value, type=list[msgspec.Raw])]
+    members = msgspec.json.decode(
+        value, type=dict[_Name, msgspec.Raw], dec_hook=lambda kind, name: kind(name)
+    )
+    return {str(name): _decode_in_steps(member) for name, member in members.items()}
 
 
 def split_batch(data: bytes) -> list[msgspec.Raw]:
@@ -80,14 +106,17 @@ def split_batch(data: bytes) -> list[msgspec.Raw]:
     return programs
 
 
-def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> None:
+def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> int:
     """Check the limits in constant memory, for JSON that another library decodes. Syntax is left to it.
+
+    Returns:
+        The number of members of all objects.
 
     Raises:
         JsonLimitError: more than `DEPTH_MAX` levels, `values_max` elements and members, or
             `CONTAINERS_MAX` lists and objects.
     """
-    depth = values = containers = quotes = 0
+    depth = values = containers = members = quotes = 0
     escape = b""
     for start in range(0, len(data), CHUNK_BYTES):
         chunk = (escape + data[start : start + CHUNK_BYTES]).replace(b"\\\\", b"")
@@ -95,8 +124,9 @@ def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> None:
         parts = chunk.replace(b'\\"', b"").translate(None, _NOT_STRUCTURE).split(b'"')
         structure = b"".join(parts[quotes % 2 :: 2])
         quotes += len(parts) - 1
-        brackets = structure.replace(b",", b"")
-        values += len(structure) - len(brackets)
+        brackets = structure.translate(None, b",:")
+        values += structure.count(b",")
+        members += structure.count(b":")
         for bracket in brackets:
             if bracket in _OPENING:
                 depth += 1
@@ -105,11 +135,12 @@ def check_json_limits(data: bytes, values_max: int = VALUES_MAX) -> None:
                 if depth > DEPTH_MAX:
                     raise JsonLimitError(f"the JSON is nested more than {DEPTH_MAX} levels deep")
             elif (depth := depth - 1) < 0:
-                return  # a syntax error, at which the decoder stops
+                return min(members, values)  # a syntax error, at which the decoder stops
         if values > values_max:
             raise JsonLimitError(f"the JSON has more than {values_max} values: send fewer in one request")
         if containers > CONTAINERS_MAX:
             text = f"the JSON has more than {CONTAINERS_MAX} lists and objects as values"
             raise JsonLimitError(f"{text}: send fewer in one request")
         if quotes > 4 * values + 2:  # a member has two strings at most
-            return  # a syntax error, too
+            break  # a syntax error, too
+    return min(members, values)

@@ -16,7 +16,7 @@ from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
-from cluster.gateway.parsing.json_body import parse_json
+from cluster.gateway.parsing.json_body import MEMBERS_MAX, parse_json
 from cluster.gateway.parsing.program_files import program_files
 from cluster.gateway.parsing.return_files_request import parse_return_files
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
@@ -62,7 +62,7 @@ def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
         HttpProblem: 400 if it is not JSON; 422 if it breaks the schema or the limits of `json_body`.
     """
     try:
-        return parse_json(body, schema)
+        return parse_json(body, schema, members_max=MEMBERS_MAX)
     except msgspec.ValidationError as error:
         raise invalid(*explain_validation_error(error, body, schema)) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:

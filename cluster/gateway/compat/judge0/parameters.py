@@ -9,13 +9,14 @@ import re
 from collections.abc import Mapping, Sequence
 from io import BytesIO
 from typing import IO, Any
+from urllib.parse import unquote_to_bytes
 
 import msgspec
 from werkzeug.exceptions import RequestEntityTooLarge
 from werkzeug.formparser import FormDataParser
 from werkzeug.http import parse_options_header
 
-from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
+from cluster.gateway.parsing.json_body import CHUNK_BYTES, JsonLimitError, parse_json
 from cluster.gateway.parsing.source_request import FORMS
 from cluster.text_files import json_of
 
@@ -26,7 +27,7 @@ PARTS_MAX = 1000
 """Fields of a form: those of twenty submissions, and more."""
 
 ESCAPES_MAX = 2**20
-"""Escaped bytes (`%0A`) of a form: they are decoded in one step."""
+"""Escaped bytes (`%0A`) of a form."""
 URL_ENCODED = "application/x-www-form-urlencoded"
 TOO_LONG = f"a form has at most {PARTS_MAX} fields and {ESCAPES_MAX} escaped bytes: send JSON"
 
@@ -58,14 +59,10 @@ def _form(body: bytes, kind: str, options: dict[str, str]) -> Parameters:
     """Return a form's fields; that of a file is its text, as with `curl -F source_code=@Main.java`."""
     if kind == URL_ENCODED and (body.count(b"&") >= PARTS_MAX or body.count(b"%") > ESCAPES_MAX):
         raise ValueError(TOO_LONG)
-    parser = FormDataParser(_in_memory, max_form_memory_size=None, max_form_parts=PARTS_MAX, silent=False)
     try:
-        _stream, fields, files = parser.parse(BytesIO(body), kind, len(body), options)
+        lists = _url_encoded(body) if kind == URL_ENCODED else _multipart(body, kind, options)
     except (ValueError, RequestEntityTooLarge) as error:
         raise ValueError(NO_JSON) from error
-    lists = {name: list(values) for name, values in fields.lists()}
-    for name, uploads in files.lists():
-        lists.setdefault(name, []).extend(_text(upload.read()) for upload in uploads)
     batch = {one[1]: texts for name, texts in lists.items() if (one := _IN_BATCH.fullmatch(name))}
     found: Parameters = {name: texts[-1] for name, texts in lists.items()}
     if batch:
@@ -74,6 +71,35 @@ def _form(body: bytes, kind: str, options: dict[str, str]) -> Parameters:
         rows = zip(*batch.values(), strict=True)
         found["submissions"] = [dict(zip(batch, row, strict=True)) for row in rows]
     return found
+
+
+def _url_encoded(body: bytes) -> dict[str, list[str]]:
+    body.decode()  # refuses unescaped bytes that are not UTF-8
+    lists: dict[str, list[str]] = {}
+    for field in filter(None, body.split(b"&")):
+        name, _, value = field.partition(b"=")
+        lists.setdefault(_unquote(name), []).append(_unquote(value))
+    return lists
+
+
+def _unquote(data: bytes) -> str:
+    """Decode as Werkzeug does, but in slices: one call for a million escapes would hold the GIL too long."""
+    parts, start = [], 0
+    while start < len(data):
+        end = data.find(b"%", start + CHUNK_BYTES)
+        end = len(data) if end < 0 else end
+        parts.append(unquote_to_bytes(data[start:end].replace(b"+", b" ")))
+        start = end
+    return b"".join(parts).decode(errors="werkzeug.url_quote")
+
+
+def _multipart(body: bytes, kind: str, options: dict[str, str]) -> dict[str, list[str]]:
+    parser = FormDataParser(_in_memory, max_form_memory_size=None, max_form_parts=PARTS_MAX, silent=False)
+    _stream, fields, files = parser.parse(BytesIO(body), kind, len(body), options)
+    lists = {name: list(values) for name, values in fields.lists()}
+    for name, uploads in files.lists():
+        lists.setdefault(name, []).extend(_text(upload.read()) for upload in uploads)
+    return lists
 
 
 def _in_memory(*_about: object, **_more: object) -> IO[bytes]:

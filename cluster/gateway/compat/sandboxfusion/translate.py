@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import binascii
 import re
+from collections.abc import Iterable
 from typing import Any
 
 import msgspec
@@ -134,7 +135,7 @@ def call_of(
     Raises:
         Unprocessable: the request is refused.
     """
-    asked = _decoded(body)
+    asked, names = _decoded(body)
     if asked.language not in LANGUAGES:
         raise Unprocessable(
             f"Input should be {' or '.join(map(repr, LANGUAGES))}: this sandbox runs Java alone",
@@ -173,15 +174,17 @@ def call_of(
     )
     if words := size_error(program, source_bytes):
         raise Unprocessable(words, "code")
-    report_unknown(parse_json(json_of(body), dict[str, msgspec.Raw]), RunCode.__struct_fields__, ignored)
+    report_unknown(names, RunCode.__struct_fields__, ignored)
     if any(name not in fetched for name in asked.fetch_files):
         ignored("fetch_files")
     return Call(program, _memory(asked, maximum), fetched)
 
 
-def _decoded(body: bytes) -> RunCode:
+def _decoded(body: bytes) -> tuple[RunCode, Iterable[str]]:
+    """Return a request, and the names of all its fields."""
     try:
-        return parse_json(json_of(body), RunCode, strict=False)
+        document = parse_json(json_of(body))
+        return msgspec.convert(document, RunCode, strict=False), document
     except msgspec.ValidationError as error:
         text = str(error)
         place = _PLACE.search(text)

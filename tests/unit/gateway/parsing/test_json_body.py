@@ -18,6 +18,7 @@ from cluster.gateway.parsing.json_body import (
     VALUES_MAX,
     JsonLimitError,
     check_json_limits,
+    parse_json,
     split_batch,
 )
 from cluster.limits import MIB
@@ -76,7 +77,10 @@ def test_the_largest_real_requests_pass():
     check_json_limits(b"[" * DEPTH_MAX + b"]" * DEPTH_MAX)
 
 
-@pytest.mark.parametrize("test", [{"name": "a", "points": 1, "args": ["1", "2"]}, {"args": ["a"] * 35}])
+@pytest.mark.parametrize(
+    "test",
+    [{"name": "a", "points": 1, "args": ["1", "2"], "stdin": "1", "expected": "2"}, {"args": ["a"] * 35}],
+)
 def test_the_largest_batches_of_release_0_2_pass(test):
     program = json.dumps(
         {"source": "class A {}", "tests": [test] * TESTS_MAX}, separators=(",", ":")
@@ -104,6 +108,14 @@ TEXTS = st.text('\\"[]{},aé\n', max_size=8)
 DOCUMENTS = st.recursive(
     TEXTS | st.none(), lambda inner: st.lists(inner) | st.dictionaries(TEXTS, inner), max_leaves=12
 )
+
+
+@given(DOCUMENTS, st.sampled_from([None, 1]))
+def test_decoding_in_steps_gives_the_same_value(document, indent):
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(json_body, "CHUNK_BYTES", 2)
+        patch.setattr(json_body, "STEP_MEMBERS", 0)
+        assert parse_json(b" " + json.dumps({"a": document}, indent=indent).encode()) == {"a": document}
 
 
 @given(st.lists(DOCUMENTS, max_size=4), st.integers(1, 9))
