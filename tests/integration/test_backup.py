@@ -60,6 +60,12 @@ def test_sqlite(tmp_path):
         assert "the gateway is running" in cluster.command("restore", file).err
 
     def restore():
+        damaged = tmp_path / "damaged.sqlite"
+        damaged.write_bytes(Path(file).read_bytes().replace(DATA, DATA.upper()))
+        refused = cluster.command("restore", str(damaged))
+        assert refused.code != 0
+        assert "1 damaged upload" in refused.err
+        assert "left out" in cluster.command("restore", "--skip-damaged", str(damaged)).err
         ran = javacluster("restore", "--config", str(cluster.directory / "node-0/node.yml"), file)
         assert ran.code == 0, ran.err
 
