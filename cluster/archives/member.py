@@ -16,7 +16,6 @@ from cluster.limits import MIB
 DEPTH_MAX = 256
 """Components of a member's path."""
 
-
 PATH_MAX = 4096
 """Characters of a member's path."""
 

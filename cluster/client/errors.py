@@ -8,14 +8,7 @@ from http import HTTPStatus
 import msgspec
 
 from cluster.api.schemas import Problem, ProgramResult
-from cluster.errors import (
-    RETRYABLE,
-    ClusterError,
-    Refused,
-    Rejected,
-    RemoteProtocolError,
-    Unavailable,
-)
+from cluster.errors import RETRYABLE, ClusterError, Refused, Rejected, RemoteProtocolError, Unavailable
 
 __all__ = ["RETRYABLE", "Refused", "Rejected"]  # they are in `cluster.errors`, as grading handles them too
 

@@ -14,7 +14,6 @@ from cluster.errors import JobError
 
 T = TypeVar("T")
 
-
 UPLOAD_ROUNDS = 3
 """How often jars are uploaded for one request: after a failover, the next gateway may lack them."""
 

@@ -44,7 +44,6 @@ ARCHIVES_MAX = 20
 ARCHIVES_BYTES_MAX = 256 * MIB
 """Bytes of these zip files together: all are in memory while a submission is read."""
 
-
 SIMULTANEOUS_S = 60
 """Modification times this close come from one copy or extraction, and give no order."""
 

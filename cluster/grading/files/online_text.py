@@ -13,7 +13,6 @@ _LINES = frozenset({"br", "div", "p", "pre", "li", "tr", "h1", "h2", "h3"})
 
 _HIDDEN = frozenset({"title", "style", "script"})
 
-
 _TAG = re.compile(
     r"""
       <!--.*?(?:-->|\Z)

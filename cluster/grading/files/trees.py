@@ -22,7 +22,6 @@ from cluster.limits import MIB
 ENTRIES_MAX = 200_000
 """Files of one folder or zip file."""
 
-
 INNER_MAX = 64 * MIB
 """Bytes of a zip file inside another one."""
 

@@ -18,7 +18,6 @@ JUNIT_JAR = re.compile(
 )
 """File names of JUnit itself, which always comes from the cluster. Add-ons such as JUnitParams do not."""
 
-
 PLAIN = "plain folder"
 
 

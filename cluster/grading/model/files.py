@@ -16,7 +16,6 @@ from cluster.text_files import NotText, text_of
 FILE_MAX = 24 * MIB
 """Bytes of one file that are read: no gateway takes larger requests."""
 
-
 _SHOWN_MAX = 200
 """Characters of a path that a message shows."""
 
@@ -31,6 +30,7 @@ class Entry:
 
     Attributes:
         name: its place in its tree, with slashes, in Unicode's composed form.
+        member: the file itself, which is the same under any name.
     """
 
     name: str
@@ -66,11 +66,6 @@ class Entry:
             return next(self.member.stream(count), b"")
         except ArchiveError:
             return b""
-
-    @property
-    def identity(self) -> object:
-        """Equal for the same file under any name."""
-        return self.member
 
     def named(self, name: str) -> Entry:
         """Return the same file with another name."""

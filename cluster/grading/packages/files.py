@@ -19,7 +19,6 @@ from cluster.grading.model.files import File
 ARCHIVES = (".zip", ".kpp")
 TIME_LIMIT_FILE = ".timelimit"
 
-
 LINK_DEPTH_MAX = 8
 """Symbolic links in a zip file that may lead to each other."""
 

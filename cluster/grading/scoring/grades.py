@@ -13,13 +13,7 @@ from cluster.grading.model.assignment import Assignment, Environment
 from cluster.grading.model.problem import Judgement
 from cluster.grading.model.submission import Submission
 from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
-from cluster.grading.scoring.rubric import (
-    VISIBLE,
-    Item,
-    Rubric,
-    index_results,
-    patterns_of,
-)
+from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
 from cluster.java_releases import is_release_hint
 from cluster.java_source import read_declarations
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import secrets
 import sqlite3
 import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Protocol
 
 import msgspec
 
-from cluster.errors import (
-    StorageError,
-)
+from cluster.errors import StorageError
 from cluster.grading.scoring.responses import RunResult
 
 UNUSED_RUNS_MAX = 20
@@ -37,9 +37,7 @@ class Kept(Protocol):
         round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
     """
 
-    @property
-    def round(self) -> str:
-        """The name of this round."""
+    round: str
 
     def finish(self) -> None:
         """Begin another round."""
@@ -85,7 +83,7 @@ class Store:
     def __init__(self, path: Path, *, again: bool = False) -> None:
         self._path = path
         self._new = 0
-        try:
+        with self._translate_errors():
             # One thread uses it at a time: the one that takes the steps of the grading.
             self._file = sqlite3.connect(path, LOCK_TIMEOUT_S, check_same_thread=False)
             self._file.executescript(_TABLES)
@@ -96,35 +94,27 @@ class Store:
             row = self._file.execute("SELECT name FROM round").fetchone()
             self.round: str = row[0] if row else self._begin()
             self._file.commit()
-        except sqlite3.Error as error:
-            raise self._storage_error(error) from error
 
     def get(self, key: str) -> RunResult | None:
         """Return the cached result of a request, by its hash."""
-        try:
+        with self._translate_errors():
             row = self._file.execute("SELECT answer FROM answers WHERE key = ?", (key,)).fetchone()
             self._file.execute("UPDATE answers SET used = ? WHERE key = ?", (self._number, key))
             return None if row is None else msgspec.json.decode(zlib.decompress(row[0]), type=RunResult)
-        except (sqlite3.Error, zlib.error, msgspec.DecodeError) as error:
-            raise self._storage_error(error) from error
 
     def put(self, key: str, result: RunResult) -> None:
         """Cache a result."""
         self._new += 1
         data = zlib.compress(msgspec.json.encode(result))
-        try:
+        with self._translate_errors():
             self._file.execute("INSERT OR REPLACE INTO answers VALUES (?, ?, ?)", (key, data, self._number))
             if self._new % COMMIT_INTERVAL == 0:
                 self._file.commit()
-        except sqlite3.Error as error:
-            raise self._storage_error(error) from error
 
     def finish(self) -> None:
         """Begin a new round, so that requests without a cached result get new jobs."""
-        try:
+        with self._translate_errors():
             self.round = self._begin()
-        except sqlite3.Error as error:
-            raise self._storage_error(error) from error
 
     def _begin(self) -> str:
         name = secrets.token_hex(8)
@@ -134,17 +124,18 @@ class Store:
 
     def close(self) -> None:
         """Evict unused results, and close the file."""
-        try:
+        with self._translate_errors():
             self._file.execute("DELETE FROM answers WHERE used <= ?", (self._number - UNUSED_RUNS_MAX,))
             self._file.commit()
             self._file.close()
-        except sqlite3.Error as error:
-            raise self._storage_error(error) from error
 
-    def _storage_error(self, error: Exception) -> StorageError:
-        if isinstance(error, sqlite3.Error) and getattr(error, "sqlite_errorname", "") == "SQLITE_BUSY":
-            folder = self._path.parent
-            return StorageError(
-                f"another `javacluster grade` writes to {folder}: wait for it, or use `--results`"
-            )
-        return StorageError(f"{self._path}: {error}: delete this file; then all tests run again")
+    @contextmanager
+    def _translate_errors(self) -> Iterator[None]:
+        try:
+            yield
+        except (sqlite3.Error, zlib.error, msgspec.DecodeError) as error:
+            message = f"{self._path}: {error}: delete this file; then all tests run again"
+            if getattr(error, "sqlite_errorname", "") == "SQLITE_BUSY":
+                folder = self._path.parent
+                message = f"another `javacluster grade` writes to {folder}: wait for it, or use `--results`"
+            raise StorageError(message) from error

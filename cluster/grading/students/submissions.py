@@ -55,7 +55,6 @@ _COLLECTIONS = frozenset(
 )
 """Names of folders that hold submissions, and identify no student."""
 
-
 _LATE = re.compile(
     r"(?<![^\W\d_])(late|resubmi\w+|nachgereicht|nachz\w+|verspätet)(?![^\W\d_])", re.IGNORECASE
 )
@@ -111,11 +110,11 @@ def find_submissions(
 
 
 def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
-    assigned = {file.identity for each in submissions for file in each.files}
+    assigned = {file.member for each in submissions for file in each.files}
     names = [
         file.name
         for file in without_generated(tree)
-        if file.identity not in assigned and not is_superseded(file.name)
+        if file.member not in assigned and not is_superseded(file.name)
     ]
     more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
     return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []

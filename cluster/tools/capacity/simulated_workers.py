@@ -18,8 +18,6 @@ from pathlib import Path
 from random import SystemRandom
 from typing import Any
 
-from msgspec import structs
-
 from cluster.config import NodeConfig
 from cluster.core.events import ChannelOpened, DatagramArrived, Event, FrameArrived
 from cluster.core.jobs.handshake import Handshake
@@ -118,7 +116,7 @@ class WorkerGroup:
 
 
 class SimulatedWorker:
-    """A worker on the network that runs nothing, and answers every job with the same outcome for each run."""
+    """A worker on the network that runs nothing, and answers every job with the same outcome."""
 
     def __init__(self, config: NodeConfig, reactor: Any, group: WorkerGroup) -> None:
         """Read the durable record and raise its boot; no port is opened before `start`."""
@@ -214,16 +212,10 @@ class SimulatedWorker:
             draining=False,
         )
 
-    def _outcome_of(self, runs: int) -> Outcome:
-        return self.outcome if runs == 1 else structs.replace(self.outcome, runs=runs * self.outcome.runs)
-
     def _handle_frame(self, channel: int, frame: Frame) -> None:
         match frame:
             case Assign(epoch=epoch, attempt=attempt, job=job):
-                finished = Finished(
-                    AttemptKey(job.id, epoch, attempt), self._outcome_of(len(job.program.inputs))
-                )
-                self._channels.send(channel, finished)
+                self._channels.send(channel, Finished(AttemptKey(job.id, epoch, attempt), self.outcome))
             case Ping(nonce=nonce):
                 self._channels.send(channel, Pong(nonce))
             case _:
