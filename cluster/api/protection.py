@@ -18,7 +18,7 @@ _MESSAGES = {
     UnverifiedKind.HIDES: "hides {api} from the tests: rename it, unless the task asks for it",
     UnverifiedKind.DISPLACED: "has the name of {api}, and the tests use that class instead: rename it, "
     "unless the task asks for it",
-    UnverifiedKind.UNREADABLE: "{api} can't be analyzed: give it a shorter name",
+    UnverifiedKind.UNREADABLE: "{api} can't be analyzed: its name, size or annotations exceed a limit",
 }
 
 

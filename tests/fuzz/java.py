@@ -10,10 +10,13 @@ from cluster.api.comparisons import STANDARDS, parse_icpc_flags
 from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
+from cluster.java.compile.line_numbers import read_lines
 from cluster.java.compile.nondeterminism import detect_nondeterminism
+from cluster.java.compile.tests_finder import TestClasses, finding
 from cluster.java.judging.standards import MalformedAnswer, find_difference
+from cluster.java.unit_tests.integrity import analyze
 from cluster.java.vm.output import Demultiplexer
-from cluster.java.vm.protocol import AnswerBuffer, Record, RecordReader, decode_answer
+from cluster.java.vm.protocol import Answer, AnswerBuffer, Record, RecordReader, decode_answer
 from cluster.java.vm.verdict import Evidence, judge
 from cluster.limits import Limits
 from cluster.wire.jobs import Stream, Verdict
@@ -29,6 +32,7 @@ def class_file(data: bytes) -> None:
     require(
         sum(1 for _step in detect_nondeterminism([data])) <= 1 + len(data), "the scan for nondeterminism ends"
     )
+    _analyze(data)
     try:
         found = parse(data)
     except MalformedClass:
@@ -43,6 +47,28 @@ def class_file(data: bytes) -> None:
         else:
             require(chosen.message, "or why there is none")
             require(len(chosen.message) < 4 * len(data) + 1000, "in some words")
+
+
+def _analyze(data: bytes) -> None:
+    """Analyze the class file as a submission, and find its tests and lines."""
+    with suppress(MalformedClass):
+        finish(read_lines(data))
+    try:
+        found = finish(finding([data]))
+    except MalformedClass:
+        found = TestClasses()
+    compiled = Answer(1, 0, "", (), "", {"A": data}, origins={"A": 1})
+    analysis = finish(analyze(compiled, found, ["ATest.java", "A.java"], 1))
+    require(found.supertypes or analysis.reasons, "a class that can't be read is a reason")
+
+
+def finish(steps):
+    """Return the result of a generator of steps."""
+    while True:
+        try:
+            next(steps)
+        except StopIteration as end:
+            return end.value
 
 
 def _plain(found: ClassFile) -> None:

@@ -84,6 +84,8 @@ def analyze(
     submitted, unused = _find_submitted(answer, found, own)
     scan = _Scan(answer, found, submitted, trusted)
     uses: dict[str, _Use] = {}
+    if submitted and not found.supertypes:  # a class could not be read, so the test classes are not known
+        uses[""] = _Use(submitted[0], "a class", "", UnverifiedKind.UNREADABLE)
     for name in submitted:
         try:
             scan.add(name, (yield from read_references(answer.classes[name])))

@@ -5,7 +5,17 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.features import JUDGING, RUNTIMES, SUPPORT_FILES, needs_of
-from cluster.wire.jobs import Helper, Judging, Options, Program, ReturnFiles, Source, Support, Upload
+from cluster.wire.jobs import (
+    Helper,
+    Judging,
+    Options,
+    Program,
+    ReturnFiles,
+    Source,
+    Support,
+    UnitTests,
+    Upload,
+)
 
 
 def test_a_worker_has_the_jdk_and_the_libraries_of_a_checker_too() -> None:
@@ -37,3 +47,9 @@ def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> Non
 )
 def test_a_field_that_old_workers_would_ignore_needs_a_feature(fields, feature):
     assert feature in needs_of(Program((), **fields))
+
+
+@pytest.mark.parametrize("fields", [{"protected": True}, {"submitted": ()}])
+def test_protected_tests_need_a_feature(fields):
+    assert "protected-tests" in needs_of(Program((), unit_tests=UnitTests(**fields)))
+    assert "protected-tests" not in needs_of(Program((), unit_tests=UnitTests()))

@@ -18,6 +18,7 @@ from cluster.java.unit_tests.events import Ended, Found, Listed, RunFinished, de
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.results import LEAST_OUTPUT, TESTS_MAX, Results
 from cluster.java.unit_tests.running import outcome_of
+from cluster.java.vm.protocol import DeclaredTest
 from cluster.limits import FRAME_MAX
 from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, UnitTest, Verdict
 
@@ -31,9 +32,11 @@ OVER = Run(Verdict.SIGNALLED, signal=SIGKILL)
 class Scene:
     """Plays JUnit's part: runs the tests that the arguments leave, until one ends its JVM."""
 
-    def __init__(self, *tests: str, classes: Sequence[str] = ("A",)) -> None:
+    def __init__(self, *tests: str, classes: Sequence[str] = ("A",), checks_later: bool = False) -> None:
         self.tests = [tuple(test.split("/")) for test in tests]
-        self.results = Results(classes, cpu_s=1.0, jvm_cpu_s=10.0, output_bytes=9000)
+        self.results = Results(
+            classes, cpu_s=1.0, jvm_cpu_s=10.0, output_bytes=9000, checks_later=checks_later
+        )
         self.jvms: list[list[str]] = []
 
     def tell(self, event: str, stdout: bytes = b"", cpu_s: float = 0.1, **fields: Any) -> bool:
@@ -256,3 +259,54 @@ def test_drop_in_interfaces_show_a_compile_error_that_no_test_reached():
         Outcome(Verdict.TESTS_FAILED, "does not compile: A.java:1: no", unit_tests=(passed,))
     ).runs
     assert (run.exit_code, run.stderr) == (1, b"does not compile: A.java:1: no\n")
+
+
+def pass_all(scene, **fields):
+    """Begin the next JVM, and let all its tests pass; return whether it is to go on."""
+    left = scene.enter()
+    scene.list(left)
+    for number, test in enumerate(left):
+        scene.tell("began", number=number)
+        goes_on = scene.tell("ended", number=number, test_class=test[0], verdict="passed", **fields)
+    return goes_on
+
+
+def test_failed_container_revokes_the_points_of_its_tests():
+    scene = Scene("A/a", "A/b")
+    pass_all(scene)
+    scene.tell("ended", number=-1, test_class="A", verdict="failed", message="no", revoked=[1, 7])
+    assert [(test.points, test.points_max, test.message) for test in scene.results.unit_tests()] == [
+        (1, 1, ""),
+        (0, 1, "its class failed after the tests: no"),
+    ]
+
+
+def test_provisional_pass_is_rerun_if_its_jvm_ends_before_its_class():
+    scene = Scene("A/a", "A/b", "A/c", checks_later=True)
+    scene.run(b=EXITED)
+    assert scene.enter() == ["A/a", "A/c"]
+
+
+def test_exit_after_the_last_test_of_a_class_fails_its_provisional_passes():
+    scene = Scene("A/a", "A/b", checks_later=True)
+    pass_all(scene)
+    scene.results.ended(EXITED)
+    assert scene.verdicts == {"a": "crashed", "b": "crashed"}
+
+
+def test_spoilt_jvm_with_a_provisional_pass_is_left_when_its_class_has_finished():
+    scene = Scene("A/a", checks_later=True)
+    assert pass_all(scene, spoilt=True)
+    assert not scene.tell("closed")
+    scene.results.ended(OVER)
+    assert scene.verdicts == {"a": "passed"}
+
+
+def test_declared_tests_that_junit_did_not_list_count_only_after_a_failure():
+    scene = Scene("A/a")
+    scene.run()
+    declared = [DeclaredTest("A", "a", ()), DeclaredTest("A", "b", ("points=3",))]
+    scene.results.add_missing(declared, TestVerdict.COMPILE_ERROR, "")
+    assert scene.verdicts == {"a": "passed"}
+    scene.results.add_missing(declared, TestVerdict.COMPILE_ERROR, "does not compile")
+    assert [(test.points, test.points_max) for test in scene.results.unit_tests()] == [(1, 1), (0, 3)]
