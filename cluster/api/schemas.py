@@ -17,7 +17,7 @@ from cluster.api import returned_files
 from cluster.api.comparisons import FLAGS_MAX, STANDARDS
 from cluster.api.jars import JARS_MAX
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
-from cluster.wire.jobs import LINTS, Comparison, Diagnostic, OmittedFile, TestVerdict, Verdict
+from cluster.wire.jobs import LINTS, Comparison, Diagnostic, OmittedFile, TestVerdict, UnverifiedKind, Verdict
 
 FILES_MAX = 100
 """Files of one program in the drop-in interfaces and in `javacluster run`."""
@@ -50,6 +50,8 @@ POINTS_MAX = 1_000_000
 """Points that one test may be worth."""
 CLASSES_MAX = 200
 """Test classes that a request may name."""
+API_NAMES_MAX = 1000
+"""Names in each of `protected`, `trusted` and `submitted_classes` of unit tests."""
 PROPERTIES_MAX = 64
 """System properties of one program."""
 PROPERTY_NAME_MAX = 200
@@ -184,13 +186,13 @@ class JavaAsked(Asked, frozen=True):
             program.
         lint: warnings, as with `javac -Xlint`: `all`, names, or names with a hyphen to exclude them.
         parameters: keep the names of parameters for reflection, as with `javac -parameters`.
-        assertions: check `assert` statements, as with `java -ea`.
+        assertions: check `assert` statements, as with `java -ea`. By default only unit tests do.
         werror: a warning fails the compilation, as with `javac -Werror`.
         properties: system properties by name, as with `java -D`. Of the JDK's own properties,
             `user.language`, `user.country` and `user.timezone` can be set.
     """
 
-    assertions: bool = False
+    assertions: bool | UnsetType = UNSET
     version: JavaVersion | UnsetType = UNSET
     release: JavaVersion | UnsetType = UNSET
     preview: bool = False
@@ -299,6 +301,20 @@ FilePatterns = Annotated[
     Meta(min_length=1, max_length=returned_files.PATTERNS_MAX, examples=[["out/*.png"]]),
 ]
 
+_IDENTIFIER = rf"[^\u0000-#%-/:-@\[-^`{{-\u00a0{_SPACES}]+"
+CLASS_NAME = rf"^{_IDENTIFIER}(\.{_IDENTIFIER})*$"
+API_NAME = rf"^{_IDENTIFIER}(\.{_IDENTIFIER})*(\.\*)?$"
+"""The name of a package, a class, a member or a group (`cluster.api.protection`)."""
+# The patterns are published, and not matched by the decoder: `protection_request` says what is wrong.
+ApiNames = Annotated[
+    tuple[Annotated[str, Meta(max_length=255, extra_json_schema={"pattern": API_NAME})], ...],
+    Meta(max_length=API_NAMES_MAX),
+]
+ClassNames = Annotated[
+    tuple[Annotated[str, Meta(max_length=255, extra_json_schema={"pattern": CLASS_NAME})], ...],
+    Meta(max_length=API_NAMES_MAX),
+]
+
 
 class UnitTestsAsked(Asked, frozen=True):
     """JUnit tests for the program.
@@ -307,12 +323,22 @@ class UnitTestsAsked(Asked, frozen=True):
         files: test classes and their data. They replace files of the program with the same name. Without
             them, the program's own classes have the tests.
         classes: the test classes to run; by default all.
+        protected: run no test if the program could influence its tests; needs `files`. Instead of `true`, a
+            list names what the task needs in addition: packages, classes, members, `reflection` or
+            `serialization`.
+        trusted: classes and packages of jars and libraries that the program may use without a reason in
+            `unverified`.
+        submitted_classes: the top-level classes that the program is meant to provide; needs `files`. Only
+            these may hide a class of the JDK or of a jar from the tests.
     """
 
     files: Files | UnsetType = UNSET
     classes: Annotated[
         tuple[Annotated[str, Meta(min_length=1, max_length=1000)], ...], Meta(max_length=CLASSES_MAX)
     ] = ()
+    protected: bool | ApiNames = False
+    trusted: ApiNames = ()
+    submitted_classes: ClassNames | UnsetType = UNSET
 
 
 class RunRequest(Asked, frozen=True):
@@ -508,6 +534,24 @@ class UnitTestResult(msgspec.Struct, frozen=True, kw_only=True, rename={"test_cl
     points_max: float
 
 
+class UnverifiedReason(msgspec.Struct, frozen=True, kw_only=True):
+    """A way in which the program could influence its unit tests other than by its results.
+
+    Attributes:
+        file, line: the first place in the program; `line` is 0 if unknown.
+        api: the class or member that it uses or hides, such as `java.lang.Class.forName`.
+        message: cause and remedy, for the program's author.
+        allowed: the list in `unit_tests.protected` covers it, so it does not stop the tests.
+    """
+
+    kind: UnverifiedKind
+    file: str
+    line: int
+    api: str
+    message: str
+    allowed: bool
+
+
 class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     """The result of a program.
 
@@ -527,6 +571,8 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         points, points_max: points of all tests, and the points that are possible; present if tests have
             points. `points` is null if a checker failed.
         left_out: files of the program that were ignored, because the tests or a library have them.
+        unverified: how the program could have influenced its unit tests; empty if the analysis found no way.
+            Absent if there was no analysis: without unit tests, or with a node of release 0.3.0 or earlier.
         unit_tests: one result for each test method; present if there are unit tests.
     """
 
@@ -543,6 +589,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     points: float | UnsetType | None = UNSET
     points_max: float | UnsetType = UNSET
     left_out: tuple[str, ...] | UnsetType = UNSET
+    unverified: tuple[UnverifiedReason, ...] | UnsetType = UNSET
     runs: tuple[RunResult, ...] = ()
     unit_tests: tuple[UnitTestResult, ...] | UnsetType = UNSET
 

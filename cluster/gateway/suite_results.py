@@ -7,6 +7,8 @@ from collections.abc import Iterable
 import msgspec
 from msgspec import UNSET, UnsetType
 
+from cluster.api.protection import explain
+from cluster.api.schemas import UnverifiedReason
 from cluster.wire.jobs import Outcome, Refusal, Run, TestVerdict, UnitTest, Verdict
 
 
@@ -26,6 +28,16 @@ def points_of(outcome: Outcome) -> tuple[float | UnsetType | None, float | Unset
     known = [points for points in earned if points is not None]
     is_known = len(known) == len(earned) and (outcome.runs or outcome.verdict is not Verdict.CHECKER_ERROR)
     return (sum(known) if is_known else None), worth
+
+
+def list_reasons(outcome: Outcome) -> tuple[UnverifiedReason, ...] | UnsetType:
+    """Return how the program could have influenced its unit tests; unset if it was not analyzed."""
+    if outcome.unverified is None:
+        return UNSET
+    return tuple(
+        UnverifiedReason(**msgspec.structs.asdict(reason), message=explain(reason))
+        for reason in outcome.unverified
+    )
 
 
 def as_run(result: Outcome | Refusal) -> Outcome | Refusal:

@@ -37,8 +37,9 @@ def outcome_bytes(outcome: Outcome) -> int:
 def program_bytes(program: Program) -> int:
     """Approximate size of a program in memory and on the wire."""
     total = OVERHEAD + _files_bytes(program.sources, program.files)
-    if program.unit_tests is not None:
-        total += _files_bytes(program.unit_tests.sources, program.unit_tests.files)
+    if (tests := program.unit_tests) is not None:
+        total += _files_bytes(tests.sources, tests.files)
+        total += _utf8("".join((*tests.allowed, *tests.trusted, *(tests.submitted or ()))))
     if program.judging is not None:
         total += sum(len(case.expected or b"") + _utf8(case.name) for case in program.judging.cases)
         for helper in (program.judging.checker, program.judging.interactor):

@@ -113,8 +113,11 @@ def digest_of(program: Program) -> str:
     """Return a hash of a program, from which the id of a job with a key is made.
 
     Newer fields count only where they differ from their defaults: a client that retries its request while the
-    gateway is updated gets the same job.
+    gateway is updated gets the same job. `assertions_off` does not count, because the request that sets it
+    was stored without it up to release 0.3.0.
     """
+    options = msgspec.structs.replace(program.options, assertions_off=False)
+    program = msgspec.structs.replace(program, options=options)
     fields = {name: getattr(program, name) for name in _FIRST_FIELDS}
     for name, default in _NEWER_FIELDS:
         if (value := getattr(program, name)) != default:

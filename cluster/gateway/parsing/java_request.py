@@ -43,7 +43,7 @@ def options_of(
             raise invalid(f"{where}.java.preview", text)
         java = release
     return Options(
-        assertions=requested.assertions,
+        assertions=requested.assertions is True,
         java=java,
         libraries=tuple(sorted({name.lower() for name in libraries})),
         release=release,

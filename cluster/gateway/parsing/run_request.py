@@ -118,7 +118,10 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         inline_jars,
         return_files=parse_return_files(request, len(tests.inputs)),
     )
-    return detect_unit_tests(program)
+    program = detect_unit_tests(program)
+    if program.unit_tests is not None and request.java.assertions is False:
+        return msgspec.structs.replace(program, options=msgspec.structs.replace(options, assertions_off=True))
+    return program
 
 
 def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:

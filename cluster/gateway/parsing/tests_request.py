@@ -19,6 +19,7 @@ from cluster.api.schemas import (
 from cluster.gateway.parsing.compare_request import parse_comparison
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.program_files import data_of, from_base64, program_files, sources_of
+from cluster.gateway.parsing.protection_request import parse_protection
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
@@ -204,8 +205,9 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     requested = request.unit_tests
     if isinstance(requested, bool):
         return Tests(unit_tests=UnitTests())
+    tests = msgspec.structs.replace(parse_protection(requested), classes=requested.classes)
     if isinstance(requested.files, UnsetType):
-        return Tests(unit_tests=UnitTests(classes=requested.classes))
+        return Tests(unit_tests=tests)
     where = "$.unit_tests"
     sources = sources_of(requested.files, where)
     if not sources:
@@ -213,7 +215,9 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
         raise invalid(f"{where}.files", text)
     data = data_of(requested.files, maximum.tmp_bytes, where)
     uploads = tuple(Upload(UploadTarget.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
-    return Tests(unit_tests=UnitTests(sources, data.files, requested.classes), uploads=uploads)
+    return Tests(
+        unit_tests=msgspec.structs.replace(tests, sources=sources, files=data.files), uploads=uploads
+    )
 
 
 def source_bytes(tests: Tests) -> int:

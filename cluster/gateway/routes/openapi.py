@@ -583,6 +583,8 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
     for name in ("UnitTestsAsked", "DiagnosticsRequest", "CompletionsRequest"):
         files = components[name]["properties"]["files"]
         files |= {"not": _ONLY_DATA, "patternProperties": {_SOURCE: {"type": "string"}}}
+    unprotected = {"properties": {"protected": {"const": False}}, "not": {"required": ["submitted_classes"]}}
+    components["UnitTestsAsked"]["anyOf"] = [{"required": ["files"]}, unprotected]
     without = [{"not": {"required": [name]}} for name in ("relative", "absolute")]
     tokens = {"properties": {"mode": {"const": Comparison.TOKENS}}}
     compare = components["CompareAsked"]

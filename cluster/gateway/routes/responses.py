@@ -42,7 +42,7 @@ from cluster.gateway.server.body_stream import (
     unit_test_result,
     with_runs,
 )
-from cluster.gateway.suite_results import points_of, tests_text
+from cluster.gateway.suite_results import list_reasons, points_of, tests_text
 from cluster.java_releases import find_newer_feature, format_hint
 from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
 from cluster.wire.runtimes import feature_release
@@ -276,6 +276,7 @@ def _program_result(response: JobResponse, result: Outcome, view: View, *, runs:
         points=points,
         points_max=points_max,
         left_out=result.left_out or UNSET,
+        unverified=list_reasons(result),
         runs=tuple(_run(run) for run in result.runs) if runs else (),
         unit_tests=(tuple(map(unit_test_result, result.unit_tests)) if runs else ())
         if result.unit_tests

@@ -10,7 +10,7 @@ import pytest
 from cluster.gateway.compat.jobe.translate import result_of as jobes_result_of
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.responses import job_reply, json_reply
-from cluster.wire.jobs import Outcome, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Outcome, Run, TestVerdict, UnitTest, Unverified, UnverifiedKind, Verdict
 
 RIGHT = Run(Verdict.OK, name="a", points=2.0, points_max=2.0)
 WRONG = Run(Verdict.WRONG_ANSWER, message="line 1: expected 9, got 8", points=0.0, points_max=3.0)
@@ -82,3 +82,22 @@ def test_interfaces_without_unit_tests_get_them_as_text() -> None:
     reply = job_reply(answered)
     assert (reply.status, reply.body.decode()) == (400, text)
     assert jobes_result_of(answered).stdout == text
+
+
+def test_unverified_tells_no_reason_from_no_analysis() -> None:
+    assert "unverified" not in told(Outcome(Verdict.OK, unit_tests=(PASSED,)))
+    assert told(Outcome(Verdict.OK, unit_tests=(PASSED,), unverified=()))["unverified"] == []
+
+
+def test_a_reason_has_its_place_and_its_remedy() -> None:
+    reason = Unverified(UnverifiedKind.TEST_CLASS, "A.java", 3, "ATest")
+    assert told(Outcome(Verdict.OK, unit_tests=(PASSED,), unverified=(reason,)))["unverified"] == [
+        {
+            "kind": "test_class",
+            "file": "A.java",
+            "line": 3,
+            "api": "ATest",
+            "message": "refers to ATest, which is a test class: do without it",
+            "allowed": False,
+        }
+    ]

@@ -16,7 +16,7 @@ import msgspec
 
 from cluster.core.shared.sizes import outcome_bytes, program_bytes
 from cluster.errors import StorageError
-from cluster.wire.features import needs_of
+from cluster.wire.features import PROTECTED_TESTS, needs_of
 from cluster.wire.jobs import Outcome, Program
 
 CHECK_BYTES = 4
@@ -40,6 +40,16 @@ class JobSpec(msgspec.Struct, frozen=True):
     keep: bool = True
     progress: bool = False
     slots: int = 0
+
+
+class _ProtectedSpec(msgspec.Struct, frozen=True):
+    """The stored form of a job with protected tests.
+
+    A gateway of release 0.3.0 would skip the fields that it does not know, and run the tests unprotected. It
+    can't decode this form, and fails the job.
+    """
+
+    protected: JobSpec
 
 
 class StoredResult(msgspec.Struct, frozen=True):
@@ -210,3 +220,20 @@ def unpack(data: bytes, kind: type[T]) -> T:
         return msgspec.msgpack.decode(memoryview(data)[CHECK_BYTES:], type=kind)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise StorageError(f"its stored bytes can't be read ({error})") from error
+
+
+def pack_spec(spec: JobSpec) -> bytes:
+    """Encode a job so that only a gateway that can protect its tests reads it."""
+    return pack(_ProtectedSpec(spec) if PROTECTED_TESTS in needs_of(spec.program) else spec)
+
+
+def unpack_spec(data: bytes) -> JobSpec:
+    """Decode a job.
+
+    Raises:
+        StorageError: the bytes are damaged.
+    """
+    try:
+        return unpack(data, JobSpec)
+    except StorageError:
+        return unpack(data, _ProtectedSpec).protected

@@ -32,8 +32,10 @@ from cluster.gateway.jobs.storage.records import (
     StoredResult,
     Totals,
     pack,
+    pack_spec,
     size_of,
     unpack,
+    unpack_spec,
 )
 from cluster.limits import MIB
 
@@ -127,7 +129,7 @@ class JobStore:
             " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) RETURNING seq",
             (*identity, job.needs, turn, size, job.created, int(not at_once), job.label),
         ).fetchone()[0]
-        self._execute("INSERT INTO orders VALUES (?, ?)", (seq, pack(job.spec)))
+        self._execute("INSERT INTO orders VALUES (?, ?)", (seq, pack_spec(job.spec)))
         uploads.pin(self._execute, seq, (upload.sha256 for upload in job.spec.program.uploads))
         if job.note:
             self._execute("INSERT INTO notes VALUES (?, ?)", (seq, job.note))
@@ -353,7 +355,7 @@ class JobStore:
     def _load_spec(self, seq: int) -> JobSpec | None:
         data = self._load_blob("orders", seq)
         try:
-            return unpack(data or b"", JobSpec)
+            return unpack_spec(data or b"")
         except StorageError:
             return None
 

@@ -299,9 +299,17 @@ TESTS = [{"stdin": "2", "expected": "4"}]
         ({"tests": TESTS, "compare": {"mode": "tokens"}}, "5ca5b61b8b90c27b"),
         ({"tests": TESTS, "checker": {"source": "class C {}"}}, "9b0653867bfa1923"),
         ({"unit_tests": True}, "3e599611b5f3237a"),
+        ({"unit_tests": True, "java": {"assertions": False}}, "3e599611b5f3237a"),
+        (
+            {
+                "unit_tests": {"files": {"T.java": "class T {}"}, "classes": ["T"]},
+                "java": {"assertions": False, "release": 11},
+            },
+            "706b5cca32a9b96c",
+        ),
     ],
 )
 def test_a_request_with_tests_has_the_same_digest_in_every_release(fields, digest) -> None:
-    """Its retry after an update would otherwise get 409. The values are 0.2.1's."""
+    """Its retry after an update would otherwise get 409. The values are those of 0.2.1 and 0.3.0."""
     request = msgspec.convert({"source": "class A {}", **fields}, RunRequest)
     assert digest_of(program_of(request, Limits(), Limits(), MIB)).startswith(digest)

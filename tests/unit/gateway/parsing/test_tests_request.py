@@ -151,6 +151,13 @@ CONTRADICTIONS = [
     ({"unit_tests": {"files": {"d": "x"}}}, "$.unit_tests.files", "none of these files is a source"),
     ({"unit_tests": {"files": {"T.java": 1}}}, '$.unit_tests.files["T.java"]', "the file's text"),
     ({"unit_tests": {"source": "x"}}, "$.unit_tests", "only files, classes"),
+    ({"unit_tests": {"protected": True}}, "$.unit_tests.protected", "to `unit_tests.files`"),
+    ({"unit_tests": {"protected": []}}, "$.unit_tests.protected", "to `unit_tests.files`"),
+    ({"unit_tests": {"submitted_classes": []}}, "$.unit_tests.submitted_classes", "to `unit_tests.files`"),
+    ({"unit_tests": {"protected": "yes"}}, "$.unit_tests.protected", "must be true or false or"),
+    ({"unit_tests": {"trusted": ["a"] * 1001}}, "$.unit_tests.trusted", "more than 1000 entries"),
+    ({"unit_tests": {"trusted": ["gson.jar "]}}, "$.unit_tests.trusted[0]", "no name of a class or"),
+    ({"protected": True}, "$", "write `unit_tests.protected`"),
     ({"checker": {}}, "$.checker", "at least one of `source` and `files`"),
     (
         {"checker": {"source": "x", "java": {"version": "17+"}}},
@@ -192,6 +199,8 @@ def test_the_description_refuses_contradictions_too(asked: dict[str, Any]) -> No
         {"tests": [{}], "interactor": {"files": {"I.java": "x", "data": "1"}}},
         {"unit_tests": True},
         {"unit_tests": {"files": {"ATest.java": "x", "data.csv": "1"}, "classes": ["ATest"]}},
+        {"unit_tests": {"files": {"ATest.java": "x"}, "protected": ["a.*"], "submitted_classes": ["A"]}},
+        {"unit_tests": {"protected": False, "trusted": ["com.google.gson"]}},
     ],
 )
 def test_the_description_and_the_gateway_take_the_same(asked: dict[str, Any]) -> None:
@@ -203,3 +212,20 @@ def test_all_sources_of_a_request_count() -> None:
     with pytest.raises(HttpProblem) as caught:
         read(unit_tests={"files": {"T.java": "x" * 995}})
     assert caught.value.status == 413
+
+
+@pytest.mark.parametrize(
+    ("fields", "options"),
+    [
+        ({"unit_tests": True}, Options()),
+        ({"unit_tests": True, "java": {"assertions": True}}, Options(assertions=True)),
+        ({"unit_tests": True, "java": {"assertions": False}}, Options(assertions_off=True)),
+        (
+            {"source": "import org.junit.*; class T { @Test void t() {} }", "java": {"assertions": False}},
+            Options(assertions_off=True),
+        ),
+        ({"java": {"assertions": False}}, Options()),
+    ],
+)
+def test_only_an_explicit_false_turns_off_the_assertions_of_unit_tests(fields, options) -> None:
+    assert read(**fields).options == options

@@ -18,11 +18,13 @@ from cluster.gateway.jobs.storage.records import (
     JobRecord,
     JobSpec,
     Rejection,
+    pack_spec,
+    unpack,
 )
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
 from cluster.gateway.jobs.storage.thread import perform
-from cluster.wire.jobs import Program, Source, Upload
+from cluster.wire.jobs import Program, Source, UnitTests, Upload
 from tests.support.job_store import SETTINGS, add, claim, ended, ending, hash_of, job
 from tests.support.postgres import needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
@@ -256,3 +258,18 @@ def test_corrupt_program_is_detected(jobs: JobStore) -> None:
     jobs.engine.execute("UPDATE orders SET data = substr(data, 1, 20) WHERE job = 1")
     with jobs.transaction():
         assert [due.spec is None for due in jobs.claim(2, 10_000, {})] == [True, False]
+
+
+@pytest.mark.parametrize("tests", [UnitTests(protected=True), UnitTests(submitted=())])
+def test_a_protected_job_is_stored_so_that_only_this_release_runs_it(jobs: JobStore, tests) -> None:
+    spec = JobSpec(Program((Source("", "x"),), unit_tests=tests))
+    add(jobs, attrs.evolve(job("a"), spec=spec))
+    with jobs.transaction():
+        assert [claimed.spec for claimed in jobs.claim(1, 10**9, {})] == [spec]
+    with pytest.raises(StorageError, match="missing required field `program`"):
+        unpack(pack_spec(spec), JobSpec)  # as release 0.3.0 does
+
+
+def test_an_unprotected_job_is_stored_as_in_earlier_releases() -> None:
+    spec = JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(trusted=("course",))))
+    assert unpack(pack_spec(spec), JobSpec) == spec
