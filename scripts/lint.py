@@ -90,9 +90,9 @@ def _compile(files: Sequence[Path]) -> Iterator[str]:
 def _compile_with_libraries(
     jdk: Jdk, group: Sequence[Path], work: Path, files: Sequence[Path]
 ) -> Iterator[str]:
-    javac = (jdk.javac, *(f"-J{flag}" for flag in QUICK), *_XLINT, "-proc:none", "-encoding", "UTF-8")
+    javac = (str(jdk.javac), *(f"-J{flag}" for flag in QUICK), *_XLINT, "-proc:none", "-encoding", "UTF-8")
     class_path = os.pathsep.join(map(str, distribution_jars()))
-    paths = ("-cp", class_path, "-sourcepath", group[0].parent, "-d", work / "other")
+    paths = ("-cp", class_path, "-sourcepath", str(group[0].parent), "-d", str(work / "other"))
     done = subprocess.run(
         [*javac, *paths, *group], capture_output=True, text=True, check=False, env={"LC_ALL": "C.UTF-8"}
     )
