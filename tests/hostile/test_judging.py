@@ -8,8 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from cluster.java.uploads.store import scoped_key
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
+    ANONYMOUS,
     Comparison,
     Helper,
     Input,
@@ -158,6 +160,6 @@ def test_uploads_are_sent_once(node: JavaDriver, tmp_path_factory: pytest.TempPa
     for each in (sent, program):
         assert node.outcome(each).verdict is Verdict.OK
     kept: Path = next(tmp_path_factory.getbasetemp().glob("state*/uploads"))
-    assert [path.name for path in kept.iterdir()] == [upload.sha256]
+    assert [path.name for path in kept.iterdir()] == [scoped_key(upload.sha256, ANONYMOUS)]
     shutil.rmtree(kept)
     assert node.outcome(program).missing == (upload.sha256,)
