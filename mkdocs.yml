@@ -120,6 +120,7 @@ nav:
           - The Java engine: internals/benchmarks/java.md
           - JDKs and libraries: internals/benchmarks/jdks.md
           - Jars in requests: internals/benchmarks/jars.md
+          - Expensive requests: internals/benchmarks/stalls.md
           - Interactive programs: internals/benchmarks/dialogues.md
           - Diagnostics and completion: internals/benchmarks/assist.md
           - CPU-bound programs: internals/benchmarks/compute.md

@@ -199,7 +199,8 @@ class Callbacks:
         if (job := await jobs.get(call.job)) is None:
             return None
         await job.wait()  # the database may know a moment earlier than the job itself
-        described = next(filter(None, (describe(job) for describe in reversed(self.describe))), b"")
+        descriptions = (describe(job) for describe in reversed(self.describe))
+        described = next((one for one in descriptions if one is not None), b"")
         body = described if isinstance(described, bytes) else await described
         message_id = f"msg_{job.id}_{int(job.created)}"  # an idempotency key can bring an expired id back
         signatures = self.signer.sign(job.tenant, message_id, jobs.now(), body)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 from collections import deque
 from typing import Protocol as Seam
+from typing import cast
 
 from twisted.internet.interfaces import IDelayedCall, IHandshakeListener, IPushProducer, IReactorTime
 from twisted.internet.protocol import Protocol, connectionDone
@@ -215,7 +216,7 @@ class Channel(Protocol):
 
     def resumeProducing(self) -> None:
         """Resume sending: the transport's buffer has drained."""
-        if self.transport.transport.disconnecting and not self._closing:
+        if cast(Connection, self.transport.transport).disconnecting and not self._closing:
             # The peer has ended TLS. Twisted resumes a paused producer instead of closing, and then drops
             # its writes, so that the connection would stay for ever.
             self.abort("it closed the connection", "")

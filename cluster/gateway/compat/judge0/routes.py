@@ -355,7 +355,9 @@ class Judge0:
     async def _reply_with_all(
         self, jobs: Sequence[StoredJob | None], fields: tuple[str, ...], more: Given, *, base64: bool
     ) -> Reply:
-        builders = [job and self._prepare_document(job, fields, base64=base64) for job in jobs]
+        builders = [
+            None if job is None else self._prepare_document(job, fields, base64=base64) for job in jobs
+        ]
         known, headers = [job for job in jobs if job is not None], _headers(jobs)
 
         def encode() -> Reply:
