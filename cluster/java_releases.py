@@ -193,8 +193,3 @@ def format_hint(feature: Feature, jdk: int, available: Iterable[int]) -> str:
         f"{fact} This cluster has no such JDK: use Java {jdk} features only, or ask its operator to add one "
         f"(`javacluster install-jdk {lts}`)."
     )
-
-
-def is_release_hint(hint: str) -> bool:
-    """Whether a result's hint is one of `format_hint`."""
-    return " needs Java " in hint

@@ -102,6 +102,7 @@ interface ProgramResult {
   verdict: string;
   message: string;
   hint?: string;
+  library_hint?: string;
   cached: boolean;
   java: string | null;
   compilation: { diagnostics: Diagnostic[]; text: string; entry: string } | null;

@@ -565,8 +565,9 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
         queue_s: time from the gateway's request until the worker started.
         java: version of the JDK, such as `21.0.5`; null if unknown.
         compilation: null if the program was not compiled.
-        hint: cause and remedy; present if the program needs a newer Java, uses something that a library
-            lacks, or fails on `System.console()`.
+        hint: cause and remedy; present if the program needs a newer Java, or fails on `System.console()`.
+        library_hint: names the library and its version, if a compile error is about something that it lacks.
+            `message` ends with it too.
         runs: one result for each input.
         points, points_max: points of all tests, and the points that are possible; present if tests have
             points. `points` is null if a checker failed.
@@ -586,6 +587,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     java: str | None = None
     compilation: CompilationResult | None = None
     hint: str | UnsetType = UNSET
+    library_hint: str | UnsetType = UNSET
     points: float | UnsetType | None = UNSET
     points_max: float | UnsetType = UNSET
     left_out: tuple[str, ...] | UnsetType = UNSET

@@ -237,7 +237,7 @@ def run(
     else:
         _show(result, forms.sources if len(form.texts) == 1 else [])
         compiler_text = result.compilation.text if result.compilation else ""
-        if hint := result.hint or unread_build_hint(forms.files, files, compiler_text):
+        if hint := result.hint or result.library_hint or unread_build_hint(forms.files, files, compiler_text):
             click.echo(f"hint: {hint}", err=True)
     if save_folder is not None:
         save_files(result, save_folder)

@@ -147,6 +147,8 @@ class GatewaySite(NodeSite):
         ):
             return lost_line_ends
         hint = hint_of(response, self._dependencies.view)
+        if not hint and isinstance(response.result, Outcome) and response.result.compilation is not None:
+            hint = response.result.compilation.hint
         return f"Hint: {hint}\n" if hint else ""
 
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:

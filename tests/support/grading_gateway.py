@@ -135,7 +135,11 @@ class GradingGateway:
         if "needs Java 21" in text:
             return {"job": "x", "verdict": "compile_error", "hint": "This needs Java 21."}
         if "needs Mockito 5" in text:
-            return {"job": "x", "verdict": "compile_error", "hint": "This cluster has Mockito 2.23.0."}
+            return {
+                "job": "x",
+                "verdict": "compile_error",
+                "library_hint": "This cluster has Mockito 2.23.0.",
+            }
         if "does not compile" in text:
             compilation = {"text": "Bank.java:1: error: no"}
             return {"job": "x", "verdict": "compile_error", "compilation": compilation}

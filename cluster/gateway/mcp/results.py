@@ -230,7 +230,7 @@ def _compile_summary(result: ProgramResult, compiler: str) -> str:
 
 
 def _compiler_advice(result: ProgramResult, compiler: str) -> list[str]:
-    hint = [result.hint] if result.hint else []
+    hint = [each for each in (result.hint, result.library_hint) if isinstance(each, str) and each][:1]
     return _advice(_NOT_JAVA, compiler)[:1] or hint or _advice(_COMPILER_ADVICE, compiler)
 
 

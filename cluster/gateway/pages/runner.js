@@ -316,7 +316,7 @@ export class Runner extends EventTarget {
       this.#inputUnavailable && verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
     this.#message.textContent = [
       evident ? "" : capitalize(result.message),
-      result.hint || explainFailure(result, this.#workspace.project.files),
+      result.hint || result.library_hint || explainFailure(result, this.#workspace.project.files),
       noInput && "Typing into a running program is not available here. Use “Arguments and input”.",
     ]
       .filter(Boolean)

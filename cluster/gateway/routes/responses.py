@@ -217,9 +217,9 @@ def large_outcome(response: JobResponse | None) -> Outcome | None:
 
 
 def hint_of(response: JobResponse, view: View) -> str:
-    """Return the hint for a program that needs a newer Java or library, or an empty string.
+    """Return the hint for a program that needs a newer Java, or an empty string.
 
-    The former is never stored with a result, because the remedy changes with the cluster's JDKs.
+    It is never stored with a result, because the remedy changes with the cluster's JDKs.
     """
     compilation = response.result.compilation if isinstance(response.result, Outcome) else None
     if compilation is None or not compilation.text:
@@ -227,7 +227,7 @@ def hint_of(response: JobResponse, view: View) -> str:
     jdk = feature_release(compilation.java)
     feature = find_newer_feature(compilation.text, jdk) if jdk else None
     if feature is None:
-        return compilation.hint
+        return ""
     return format_hint(feature, jdk, map(feature_release, view().jdks()) if view else ())
 
 
@@ -254,10 +254,12 @@ def result_of(response: JobResponse, view: View = None, *, runs: bool = True) ->
 def _program_result(response: JobResponse, result: Outcome, view: View, *, runs: bool) -> ProgramResult:
     compilation = result.compilation
     points, points_max = points_of(result)
+    # Not in `hint`: the `grade` of release 0.3.0 takes that to mean a wrong JDK, and gives no grade.
+    library_hint = compilation.hint if compilation else ""
     return ProgramResult(
         job=response.job,
         verdict=result.verdict,
-        message=result.message,
+        message=f"{result.message} ({library_hint})" if library_hint else result.message,
         cached=response.cached,
         age_s=response.age_s,
         worker=result.worker if result.worker >= 0 else None,
@@ -273,6 +275,7 @@ def _program_result(response: JobResponse, result: Outcome, view: View, *, runs:
             entry=compilation.entry,
         ),
         hint=hint_of(response, view) or _explain_failure(result) or UNSET,
+        library_hint=library_hint or UNSET,
         points=points,
         points_max=points_max,
         left_out=result.left_out or UNSET,

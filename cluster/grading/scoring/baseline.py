@@ -171,7 +171,7 @@ def _check_solution_compiles(results: Sequence[RunResult]) -> None:
         ]
         if failures or result.verdict == "compile_error":
             lines = text.splitlines()[:_COMPILER_LINES] or failures[:1] or [result.message]
-            lines += filter(None, [result.hint])
+            lines += filter(None, [result.hint, result.library_hint])
             raise ConfigError(
                 "the tests do not compile or link with the solution, so nothing is graded:", *lines
             )

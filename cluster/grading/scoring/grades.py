@@ -14,7 +14,6 @@ from cluster.grading.model.problem import Judgement
 from cluster.grading.model.submission import Submission
 from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
 from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
-from cluster.java_releases import is_release_hint
 from cluster.java_source import read_declarations
 
 PASSED = frozenset({"ok", "passed"})
@@ -160,11 +159,13 @@ def grade_submission(
 ) -> Grade:
     """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
     grade = score(rubric, submission, results, notes)
-    if hint := max((result.hint for result in results if result.hint), key=is_release_hint, default=""):
+    if hint := next(filter(None, (result.hint for result in results)), ""):
         is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
-        if is_release_hint(hint) and not is_declared and grade.points != grade.points_max:
+        if not is_declared and grade.points != grade.points_max:
             trouble = f"{hint} Set `java` in assignment.yml to the version that your course uses"
             return attrs.evolve(grade, points=None, tests=(), trouble=trouble)
+        grade = attrs.evolve(grade, notes=(*grade.notes, hint))
+    elif hint := next(filter(None, (result.library_hint for result in results)), ""):
         grade = attrs.evolve(grade, notes=(*grade.notes, hint))
     if environment.unresolved and grade.points != grade.points_max:
         packages = find_foreign_packages(rubric.assignment, grade.compiler)

@@ -89,6 +89,7 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     unit_tests: tuple[UnitResult, ...] = ()
     left_out: tuple[str, ...] = ()
     hint: str = ""
+    library_hint: str = ""
 
     @property
     def unfinished(self) -> str:

@@ -51,10 +51,12 @@ def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
     assert describe_missing_default(21, (Offer(),)) == ""
 
 
-def test_a_workers_hint_about_a_library_is_passed_on(gateway):
+def test_library_hint_stays_out_of_the_field_that_old_graders_take_for_a_wrong_jdk(gateway):
     sent = gateway.send(
         "POST", "/v1/run", data=b'{"source":"a"}', headers={"Content-Type": "application/json"}
     )
     compilation = Compilation(text="M.java:1: error: cannot find symbol", java="17.0.9", hint="JUnit 5.9.2")
     gateway.answer(Outcome(Verdict.COMPILE_ERROR, "cannot find symbol", compilation))
-    assert json.loads(gateway.result(sent)[1])["hint"] == "JUnit 5.9.2"
+    result = json.loads(gateway.result(sent)[1])
+    assert (result["library_hint"], "hint" in result) == ("JUnit 5.9.2", False)
+    assert result["message"] == "cannot find symbol (JUnit 5.9.2)"
