@@ -18,7 +18,7 @@ from cluster.errors import ClusterError
 from tests.integration.live import HELLO, Answer, Live, eventually
 from tests.support.jars import make_jar
 from tests.support.prepared import java_settings
-from tests.support.releases import FIRST, SECOND, source_of
+from tests.support.releases import FIRST, RELEASES, SECOND, source_of
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
@@ -54,7 +54,7 @@ def start_old(cluster: Live, release: str) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.fixture(scope="module", params=[FIRST, SECOND])
+@pytest.fixture(scope="module", params=RELEASES.values(), ids=list(RELEASES))
 def release(request):
     return request.param
 
@@ -135,7 +135,7 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: s
                 assert "the leader's release does not support assertions" in answer.text
             else:
                 assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
-            if leader == OLD:
+            if leader == OLD and release in {FIRST, SECOND}:
                 assert "the leader's release does not support interactive" in talk(cluster)
                 assert re.search(
                     "the leader's release does not support .*jars", read_from_jar(cluster, label)

@@ -9,10 +9,14 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-FIRST = "20cbbc4"
-"""The commit that was released as 0.1.0."""
-SECOND = "d8ed58d0"
-"""The commit that was released as 0.2.1."""
+RELEASES = {
+    "0.1.0": "20cbbc4",
+    "0.2.1": "d8ed58d0",
+    "0.3.0": "7eccd745",
+}
+"""The commit of each release, oldest first. A new line adds a release to all compatibility tests."""
+FIRST = RELEASES["0.1.0"]
+SECOND = RELEASES["0.2.1"]
 
 
 def source_of(commit: str = FIRST) -> Path:
@@ -24,7 +28,9 @@ def source_of(commit: str = FIRST) -> Path:
         if not tree.exists():
             archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=False)
             if archive.returncode:
-                pytest.skip(f"needs the history with {commit}: git fetch --unshallow")
+                pytest.skip(
+                    f"needs the history with {commit}: git fetch --unshallow", allow_module_level=True
+                )
             made = tree.with_suffix(".part")
             made.mkdir(exist_ok=True)
             subprocess.run(["tar", "-x", "-C", str(made)], input=archive.stdout, check=True)

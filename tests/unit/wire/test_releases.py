@@ -1,4 +1,4 @@
-"""This release and the first one read each other ("Old and new nodes" in docs/internals/protocol.md)."""
+"""This release and earlier ones read each other ("Old and new nodes" in docs/internals/protocol.md)."""
 
 from __future__ import annotations
 
@@ -17,16 +17,25 @@ from cluster.wire.features import FEATURES, needs_of
 from cluster.wire.jobs import Options
 from cluster.wire.messages import Feed, Offers
 from tests.support.messages import DATAGRAMS, FRAMES, JOB
-from tests.support.releases import source_of
+from tests.support.releases import RELEASES, source_of
 
 RECORDED = json.loads((Path(__file__).parent / "recorded" / "release-0.1.0.json").read_text())
 """One of each message and of each value of its enumerations: its bytes in release 0.1.0, and its fields."""
 
-NEW_KINDS = (
-    Feed,
-    Offers,
-)
-"""Messages that came later; each is sent only to a node that told the feature (V3)."""
+NEW_KINDS = {
+    "0.1.0": (Feed, Offers),
+    "0.2.1": (Feed,),
+}
+"""Messages that came after a release; each is sent only to a node that told the feature (V3)."""
+
+WRITES = """
+import msgspec
+from cluster.wire import codec
+from tests.support.messages import DATAGRAMS, FRAMES
+for kind, messages in (("datagram", DATAGRAMS), ("frame", FRAMES)):
+    for message in messages:
+        print(kind, getattr(codec, f"encode_{kind}")(message).hex(), msgspec.json.encode(message).decode())
+"""
 
 READS = """
 import json, sys
@@ -64,14 +73,41 @@ def test_a_message_of_the_first_release_is_read(decode: Any, row: dict[str, Any]
     assert known(fields_of(decode(bytes.fromhex(row["bytes"]))), row["fields"]) == row["fields"]
 
 
-def test_the_first_release_reads_each_message_of_this_one() -> None:
+def run_in_release(version: str, script: str, stdin: str = "") -> list[str]:
+    source = source_of(RELEASES[version])
+    done = subprocess.run(
+        [sys.executable, "-c", script],
+        input=stdin,
+        cwd=source,
+        env={"PYTHONPATH": str(source)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout.splitlines()
+
+
+@pytest.mark.parametrize("version", RELEASES)
+def test_this_release_reads_each_message_of_an_earlier_one(version: str) -> None:
+    lines = run_in_release(version, WRITES)
+    assert lines
+    for line in lines:
+        kind, data, text = line.split(" ", 2)
+        decode = codec.decode_datagram if kind == "datagram" else codec.decode_frame
+        theirs = json.loads(text)
+        assert known(fields_of(decode(bytes.fromhex(data))), theirs) == theirs
+
+
+@pytest.mark.parametrize("version", RELEASES)
+def test_an_earlier_release_reads_each_message_of_this_one(version: str) -> None:
     """Some messages have all fields set that were added since then; new kinds are never sent to it."""
     options = Options(True, 21, ("junit5",), 17, True, ("all",), True, 1 << 20)
     program = replace(JOB.program, options=options)
     new = replace(JOB, program=program, needs=needs_of(program))
     frames = [replace(frame, job=new) if hasattr(frame, "job") else frame for frame in FRAMES[:6]]
     frames = [replace(frame, features=FEATURES) if hasattr(frame, "features") else frame for frame in frames]
-    known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS)]
+    known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS.get(version, ()))]
     messages = [*DATAGRAMS, *known_kinds, *(frame for frame in frames if frame not in FRAMES)]
     assert len(messages) > len(DATAGRAMS) + len(known_kinds)
     lines = [
@@ -80,15 +116,5 @@ def test_the_first_release_reads_each_message_of_this_one() -> None:
         else f"frame {codec.encode_frame(message).hex()}"
         for message in messages
     ]
-    done = subprocess.run(
-        [sys.executable, "-c", READS],
-        input="\n".join(lines),
-        cwd=source_of(),
-        env={"PYTHONPATH": str(source_of())},
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 0, done.stderr
-    read = [json.loads(line) for line in done.stdout.splitlines()]
+    read = [json.loads(line) for line in run_in_release(version, READS, "\n".join(lines))]
     assert read == [known(fields_of(message), theirs) for message, theirs in zip(messages, read, strict=True)]
