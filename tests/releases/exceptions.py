@@ -1,0 +1,79 @@
+"""The only differences from earlier releases that the compatibility tests accept.
+
+Add a row only if the earlier result was wrong. If it was right, fix the product.
+"""
+
+import re
+
+import attrs
+
+
+@attrs.frozen
+class Failure:
+    """One line of a failure; `case` is a page, an old test, or `surface`."""
+
+    case: str
+    line: str
+
+
+@attrs.frozen
+class Correction:
+    """A failure that is expected in these releases; `line` is a regular expression."""
+
+    releases: tuple[str, ...]
+    case: str
+    line: str
+    wrong_result: str
+
+    def explains(self, failure):
+        return failure.case == self.case and re.search(self.line, failure.line) is not None
+
+
+STATUSES = "test_statuses.py::test_every_endpoint_right_and_wrong"
+JUDGE0_VERSION = "Judge0's version was 1.13.1, in which its clients do not find language 91."
+
+CORRECTIONS = (
+    Correction(
+        ("0.1.0",),
+        "test_commands.py::test_status_is_plain_in_a_pipe",
+        r"^assert \['id', 'role', 'state', 'status', 'epoch', 'pid', 'slots', 'java', 'libraries'\] ==",
+        "`status` did not show the nodes' JDKs and libraries. The earlier columns keep their places.",
+    ),
+    Correction(
+        ("0.1.0",),
+        "test_drop_in.py::test_judge0s_own_client_gets_judge0s_statuses",
+        r"^assert '1.14.0' == '1.13.1'",
+        JUDGE0_VERSION,
+    ),
+    Correction(("0.1.0",), STATUSES, r"^/version : 200 instead of 200; \[\]; 1.14.0$", JUDGE0_VERSION),
+    Correction(
+        ("0.1.0",),
+        STATUSES,
+        r"^/compileandrun .* class A \{: 400 instead of 400; \[\]; A.java:1"
+        r"|^(A.java:1: error: reached end of file while parsing|class A \{|\^|1 error)$",
+        "A compile error in `class A` was reported in Main.java, a file that the request did not have.",
+    ),
+    Correction(
+        ("0.1.0",),
+        STATUSES,
+        r"^/v1/run .* \{\}: 422 instead of 422; \[\]; .*at least one of `source` and `files`",
+        "The error asked for exactly one of `source` and `files`, but a request may now have both.",
+    ),
+    Correction(
+        ("0.1.0",),
+        STATUSES,
+        r"^/v1/jobs -H Authorization: Bearer \S+: 200 instead of 405",
+        "`GET /v1/jobs` was refused; it now lists the jobs.",
+    ),
+)
+
+
+def compare_failures(version, cases, failures, corrections=CORRECTIONS):
+    """Return the failures that no row explains, and the rows for these cases that explain no failure."""
+    rows = [row for row in corrections if version in row.releases and row.case.partition("[")[0] in cases]
+    unexplained = [failure for failure in failures if not any(row.explains(failure) for row in rows)]
+    unused = [row for row in rows if not any(map(row.explains, failures))]
+    return [
+        *(f"{version} {failure.case}: {failure.line}" for failure in unexplained),
+        *(f"{version} {row.case} no longer fails with {row.line!r}: remove the exception" for row in unused),
+    ]

@@ -1,0 +1,137 @@
+"""Runs the examples in a release's documentation on a running cluster."""
+
+import itertools
+import os
+import re
+import shutil
+import subprocess
+import sys
+from functools import cache
+from pathlib import Path
+
+from tests.documentation.blocks import blocks_of, missing
+from tests.releases.exceptions import Failure
+from tests.support.releases import RELEASES, ROOT, source_of
+
+RUN_S = 900
+STOPS_NODES = re.compile(r"(javacluster|make) (kill|down)")
+USES_CLIENT = re.compile(r"cluster\.client|examples/\w+\.py|javacluster (run|grade|runtimes)\b")
+REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
+END = "=== end of block ==="
+
+PRELUDE = r"""
+set -euo pipefail
+javacluster() {
+  case "$1" in
+    up) if [ $# != 1 ]; then PYTHONPATH=$TODAY command javacluster "$@"; fi ;;
+    run | grade | runtimes) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
+    *) PYTHONPATH=$TODAY command javacluster "$@" ;;
+  esac
+}
+.venv/bin/javacluster() { javacluster "$@"; }
+make() { [ "$1" = up ] && PYTHONPATH=$TODAY command javacluster up --example examples/Hello.java; }
+curl() { command curl $curl_options "$@"; }
+"""
+
+
+@cache
+def read_pages(version):
+    """Map each page with examples to its steps, up to the first that stops a node.
+
+    A step is a block to run and the output that the page shows for it.
+    """
+    tree = source_of(RELEASES[version])
+    pages = {}
+    for page in [tree / "README.md", *sorted(tree.glob("docs/**/*.md"))]:
+        blocks = [block for block in blocks_of(page.read_text(encoding="utf-8")) if block.mark]
+        steps = [
+            (block, after.text if after and after.mark == "prints" else "")
+            for block, after in itertools.pairwise([*blocks, None])
+            if block.mark == "run"
+        ]
+        if steps := list(itertools.takewhile(lambda step: not STOPS_NODES.search(step[0].text), steps)):
+            pages[page.relative_to(tree).as_posix()] = steps
+    return pages
+
+
+def select_pages(version):
+    """Return the pages whose steps are in no earlier release."""
+    earlier = list(RELEASES)[: list(RELEASES).index(version)]
+    seen = [_texts(steps) for release in earlier for steps in read_pages(release).values()]
+    return [page for page, steps in read_pages(version).items() if _texts(steps) not in seen]
+
+
+def select_client_pages(version):
+    """Return the pages that use the Python client or the commands that send programs."""
+    pages = read_pages(version)
+    return [page for page in pages if any(USES_CLIENT.search(block.text) for block, _ in pages[page])]
+
+
+def _texts(steps):
+    return [(block.text, printed) for block, printed in steps]
+
+
+def run_page(version, page, cluster, work, *, old_client=False):
+    """Run a page's steps in `work`; return their failures, and the output."""
+    source, steps = source_of(RELEASES[version]), read_pages(version)[page]
+    case = f"old client: {page}" if old_client else page
+    shutil.copytree(source / "examples", work / "examples")
+    script = PRELUDE + "\n".join(_make_script(steps)).replace(":8888", f":{cluster.http_port}")
+    environment = {
+        **os.environ,
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+        "JAVACLUSTER_DIRECTORY": str(cluster.directory),
+        "TODAY": str(ROOT),
+        "PYTHONPATH": str(source if old_client else ROOT),
+        # An old command is another machine's, so it does not read the cluster's directory.
+        "CLIENT_OPTIONS": f"--gateway http://127.0.0.1:{cluster.http_port}" if old_client else "",
+    }
+    try:
+        with (work / "output").open("w") as log:
+            done = subprocess.run(
+                ["bash", "-c", script],
+                cwd=work,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=subprocess.STDOUT,
+                timeout=RUN_S,
+                check=False,
+            )
+    finally:
+        _restore_settings(cluster, re.findall(r"""--set ['"]?([\w.]+)=""", script))
+    output = (work / "output").read_text(encoding="utf-8", errors="replace")
+    parts = output.split(END)
+    failures = [
+        Failure(case, f"not printed: {line.strip()}")
+        for (_, printed), part in zip(steps, parts[:-1], strict=False)
+        for line in _find_missing(printed.replace(":8888", f":{cluster.http_port}"), part)
+    ]
+    if len(parts) <= len(steps):
+        failures.append(Failure(case, f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}"))
+    return failures, output
+
+
+def _make_script(steps):
+    for block, printed in steps:
+        yield f"curl_options={'' if REFUSED.search(printed) else '--fail-with-body'}"
+        yield (
+            f"python - <<'END-OF-PYTHON'\n{block.text}\nEND-OF-PYTHON"
+            if block.language == "python"
+            else block.text
+        )
+        yield f"echo; echo '{END}'"
+
+
+def _find_missing(printed, output):
+    """Yield every missing line, so that an exception for one line does not hide the next."""
+    lines = printed.splitlines()
+    while line := missing("\n".join(lines), output):
+        yield line
+        lines.remove(line)
+
+
+def _restore_settings(cluster, keys):
+    if keys:
+        done = cluster.command("up", *(f"--set={key}={cluster.settings.get(key, '')}" for key in keys))
+        assert done.code == 0, done.err
