@@ -32,6 +32,8 @@ class CompatSettings(Section, frozen=True):
     interfaces: tuple[Literal["jobe", "piston", "judge0", "sandboxfusion"], ...] = ()
     cache: bool = False
     """Whether results may come from the result cache; the other systems run a program each time."""
+    protected_tests: bool = False
+    """Whether the tests of every `junit` call of SandboxFusion are protected."""
     files_bytes: Bytes = 64 * MIB
     """Bytes of uploaded files (Jobe) that are kept; beyond that the least recently used one is deleted."""
     callback_allow: tuple[str, ...] = ()

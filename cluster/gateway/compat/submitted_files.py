@@ -77,7 +77,8 @@ def support_of(files: Iterable[DataFile]) -> Support | None:
 def size_error(program: Program, source_bytes: int) -> str:
     """Why a program is too large; empty when it is not."""
     beside = program.support.sources if program.support is not None else ()
-    if (size := sum(len(source.text.encode()) for source in (*program.sources, *beside))) > source_bytes:
+    sources = (*program.sources, *beside, *(program.unit_tests.sources if program.unit_tests else ()))
+    if (size := sum(len(source.text.encode()) for source in sources)) > source_bytes:
         return f"{size} bytes of source: at most {source_bytes} are allowed"
     if (size := program_bytes(program)) > PROGRAM_MAX:
         return f"{size} bytes of program, files and input: at most {PROGRAM_MAX} are allowed"

@@ -113,6 +113,7 @@ __javacluster_newer_settings:
   - limits_max.wall_s
   - gateway.anonymous_rate
   - gateway.assist_rate
+  - gateway.compat.protected_tests
   - gateway.cors_origins
   - gateway.jobs_store_file
   - gateway.local_only

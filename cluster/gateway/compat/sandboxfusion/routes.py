@@ -86,6 +86,7 @@ class SandboxFusion:
                 dependencies.limits_max,
                 dependencies.settings.source_bytes,
                 ignored.append,
+                protected=dependencies.settings.compat.protected_tests,
             )
             call = await dependencies.offload(request, len(body), translate)
         except Unprocessable as error:
@@ -168,9 +169,9 @@ def _reply(response: JobResponse, call: Call, ignored: Iterable[str]) -> Reply:
     if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
         return encode_reply({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
-    headers = cache_headers(response) | ignored_headers([*ignored, *fusion.skipped_classes(response)])
+    headers = cache_headers(response) | ignored_headers([*ignored, *fusion.skipped_classes(response, call)])
     return encode_large_reply(
-        fusion.answer_of(response, call.fetched),
+        fusion.answer_of(response, call),
         HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK,
         headers,
     )

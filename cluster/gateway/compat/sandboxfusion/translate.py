@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import binascii
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 import msgspec
@@ -12,6 +12,7 @@ import msgspec
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.output import printed_output
+from cluster.gateway.compat.sandboxfusion import junit
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
 from cluster.gateway.compat.sandboxfusion.fetched_files import (
     describe_omissions,
@@ -65,8 +66,8 @@ _KILLED = -9
 _BINARIES = (".jar", ".class")
 _PLACE = re.compile(r" - at `(?:key in )?\$(.*)`$", re.DOTALL)
 _MISSING = re.compile(r"Object missing required field `(.*)`", re.DOTALL)
-_TEST_CLASS = re.compile(r"(?:^|[.$])Test|Tests?(?:$|\$)")
-"""Matches the classes that JUnit's console launcher runs by default, and those nested in them."""
+_SPLIT = "protected tests need the solution in `code` and the tests in `files`"
+_EARLY_EXIT = "main did not return: the program exited with status 0, so later checks did not run"
 
 
 class Unprocessable(Exception):
@@ -92,6 +93,7 @@ class RunCode(msgspec.Struct, frozen=True, kw_only=True):
     stdin: str | None = None
     files: dict[str, str | None] = {}
     fetch_files: list[str] = []
+    protected: bool = False
 
 
 class CommandResult(msgspec.Struct, frozen=True, kw_only=True):
@@ -119,18 +121,29 @@ class Call(msgspec.Struct, frozen=True):
     """A program, and the memory that it may have if that in its limits is not enough.
 
     Nearly all programs need little, and a worker has virtual machines with the default memory waiting.
-    `fetched` has the path of each file to return, by its name in the request.
+    `fetched` has the path of each file to return, by its name in the request. `test_classes` are known not to
+    be the solution's. `fault` says why unit tests fail whatever their results.
     """
 
     program: Program
     memory_bytes: int
     fetched: dict[str, str] = {}
+    test_classes: frozenset[str] = frozenset()
+    fault: str = ""
 
 
 def call_of(
-    body: bytes, default: Limits, maximum: Limits, source_bytes: int, ignored: Ignored = lambda _field: None
+    body: bytes,
+    default: Limits,
+    maximum: Limits,
+    source_bytes: int,
+    ignored: Ignored = lambda _field: None,
+    *,
+    protected: bool = False,
 ) -> Call:
     """Return what a request asks for; limits above `maximum` are clamped to it.
+
+    With `protected`, unit tests are protected even if the request does not ask for that.
 
     Raises:
         Unprocessable: the request is refused.
@@ -147,8 +160,12 @@ def call_of(
         raise Unprocessable(f"{len(stdin)} bytes: at most {STDIN_MAX} are allowed", "stdin")
     limits = _limits(asked, default, maximum)
     tested = asked.language == JUNIT
+    if asked.protected and not tested:
+        raise Unprocessable(f"only unit tests can be protected: use the language {JUNIT!r}", "protected")
+    protected = tested and (protected or asked.protected)
+    replaced = "" if protected else _name_code(asked, source_bytes)
     try:
-        contents = sort_contents(_files(asked, source_bytes), limits)
+        contents = sort_contents(_files(asked, replaced), limits)
     except InvalidFiles as error:
         raise Unprocessable(str(error), "files") from error
     # Unit tests are compiled with all sources that lie beside them, a program with those that it mentions.
@@ -172,12 +189,46 @@ def call_of(
         support=support if support != Support() else None,
         return_files=request_files(fetched),
     )
+    if protected:
+        program = _protect(program, asked.code, contents.sources)
     if words := size_error(program, source_bytes):
         raise Unprocessable(words, "code")
     report_unknown(names, RunCode.__struct_fields__, ignored)
     if any(name not in fetched for name in asked.fetch_files):
         ignored("fetch_files")
-    return Call(program, _memory(asked, maximum), fetched)
+    if not tested:
+        return Call(program, _memory(asked, maximum), fetched)
+    test_classes = junit.find_test_classes(contents.sources if protected else compiled)
+    fault = _check_replaced(asked, replaced)
+    return Call(program, _memory(asked, maximum), test_classes=test_classes, fault=fault)
+
+
+def _protect(program: Program, code: str, sources: Sequence[Source]) -> Program:
+    """Return the program with `code` as the submission, and all other files as its protected tests."""
+    if not code:
+        raise Unprocessable(f"{_SPLIT}: `code` is empty", "code")
+    if not any(junit.mentions_junit(source.text) for source in sources):
+        raise Unprocessable(f"{_SPLIT}: no source in `files` uses JUnit", "files")
+    binaries = program.support.binaries if program.support is not None else ()
+    return msgspec.structs.replace(
+        program,
+        sources=(Source("", code),),
+        files=(),
+        unit_tests=UnitTests(tuple(sources), program.files, protected=True),
+        support=Support(binaries=binaries) if binaries else None,
+    )
+
+
+def _check_replaced(asked: RunCode, name: str) -> str:
+    """Return a fault if `code` holds a solution, and takes the place of a file with other tests."""
+    try:
+        text = binascii.a2b_base64(asked.files.get(name) or "").decode(errors="replace")
+    except ValueError:
+        return ""
+    is_displaced = name and text.strip() != asked.code.strip() and junit.mentions_junit(text)
+    if is_displaced and not junit.find_test_classes([Source("", asked.code)]):
+        return f"`code` replaces the tests in {name}: rename its public class"
+    return ""
 
 
 def _decoded(body: bytes) -> tuple[RunCode, Iterable[str]]:
@@ -196,13 +247,17 @@ def _decoded(body: bytes) -> tuple[RunCode, Iterable[str]]:
         raise Unprocessable(f"JSON decode error: {error}", kind="json_invalid") from error
 
 
-def _files(asked: RunCode, source_bytes: int) -> list[tuple[str, bytes]]:
-    """Return the files but for one with the name of the program's own, which takes its place there."""
+def _name_code(asked: RunCode, source_bytes: int) -> str:
+    """Return the name of the file that SandboxFusion writes `code` to; empty without code."""
     public = read_declarations(asked.code[:source_bytes]).public if asked.language == JUNIT else ""
-    own = f"{public or MAIN}.java" if asked.code else ""
+    return f"{public or MAIN}.java" if asked.code else ""
+
+
+def _files(asked: RunCode, replaced: str) -> list[tuple[str, bytes]]:
+    """Return the files, except the one that `code` replaces."""
     found: list[tuple[str, bytes]] = []
     for name, content in asked.files.items():
-        if content is None or name == own:
+        if content is None or name == replaced:
             continue
         if len(found) > FILES_MAX:
             raise Unprocessable(f"more than {FILES_MAX} files", "files")
@@ -259,7 +314,7 @@ def second_try(call: Call, outcome: Outcome, maximum: Limits, *, alone: bool) ->
 
 def _limited(call: Call, **changes: Any) -> Call:
     limits = msgspec.structs.replace(call.program.limits, **changes)
-    return Call(msgspec.structs.replace(call.program, limits=limits), call.memory_bytes, call.fetched)
+    return msgspec.structs.replace(call, program=msgspec.structs.replace(call.program, limits=limits))
 
 
 def error_of(message: str) -> Answer:
@@ -267,34 +322,46 @@ def error_of(message: str) -> Answer:
     return Answer(status=SANDBOX_ERROR, message=message)
 
 
-def answer_of(response: JobResponse, fetched: dict[str, str] | None = None) -> Answer:
-    """Translate a response into SandboxFusion's; for `fetched` see `Call`."""
+def answer_of(response: JobResponse, call: Call) -> Answer:
+    """Translate the response to a call into SandboxFusion's."""
     result = response.result
     if isinstance(result, Refusal):
         return error_of(result.message)
     compiled, ran = _compiled(result), None
     if compiled is None:
         return error_of(result.message or result.verdict.value)
+    counted, fault = junit.select_tests(result.unit_tests, call.test_classes), ""
     if compiled.status == FINISHED and compiled.return_code == 0:
-        ran = _tested(result) if result.unit_tests else _ran(result)
+        tests = call.program.unit_tests
+        if tests is not None and (counted or result.verdict is Verdict.TESTS_FAILED):
+            fault = call.fault or junit.find_fault(result, counted, protected=tests.protected)
+        ran = _tested(counted, has_fault=bool(fault)) if counted or fault else _ran(result)
         if ran is None:
             return error_of(result.message or result.verdict.value)
     last = ran or compiled
     good = last.status == FINISHED and last.return_code == 0
+    remarks = (
+        _EARLY_EXIT if any(run.exited_early for run in result.runs) else "",
+        fault,
+        junit.describe_reasons(result),
+        junit.describe_names(result, counted),
+        _output_limit_message(result, counted),
+        describe_omissions(result),
+    )
     return Answer(
         status=SUCCESS if good else FAILED,
-        message="; ".join(filter(None, (_output_limit_message(result), describe_omissions(result)))),
+        message="; ".join(filter(None, remarks)),
         compile_result=compiled,
         run_result=ran,
         executor_pod_name=str(result.worker) if result.worker >= 0 else None,
-        files=encode_files(result, fetched or {}),
+        files=encode_files(result, call.fetched),
     )
 
 
-def _output_limit_message(outcome: Outcome) -> str:
+def _output_limit_message(outcome: Outcome, tests: Sequence[UnitTest]) -> str:
     """Return the message about too much output, which SandboxFusion's statuses can only call a timeout."""
     messages = [run.message for run in outcome.runs if run.verdict is Verdict.OUTPUT_LIMIT]
-    messages += [test.message for test in _select_tests(outcome) if test.verdict is TestVerdict.OUTPUT_LIMIT]
+    messages += [test.message for test in tests if test.verdict is TestVerdict.OUTPUT_LIMIT]
     return f"output limit exceeded: {messages[0]}".removesuffix(": ") if messages else ""
 
 
@@ -347,31 +414,23 @@ def _code(run: Run) -> int:
     return -run.signal if run.signal else _KILLED
 
 
-def _select_tests(outcome: Outcome) -> tuple[UnitTest, ...]:
-    """Return the tests that the console launcher would run; all if it would find none, and pass."""
-    tests = outcome.unit_tests
-    if not any(_TEST_CLASS.search(test.test_class) for test in tests):
-        return tests
-    return tuple(test for test in tests if not test.test_class or _TEST_CLASS.search(test.test_class))
-
-
-def _tested(outcome: Outcome) -> CommandResult:
+def _tested(tests: Sequence[UnitTest], *, has_fault: bool) -> CommandResult:
     """Return the result of unit tests as that of JUnit's console launcher."""
-    tests = _select_tests(outcome)
     seconds = sum(test.wall_s for test in tests)
     late = any(test.verdict in {TestVerdict.TIME_LIMIT, TestVerdict.OUTPUT_LIMIT} for test in tests)
     return CommandResult(
         status=TIME_LIMIT if late else FINISHED,
         execution_time=seconds,
-        return_code=None if late else int(any(map(has_failed, tests))),
+        return_code=None if late else int(has_fault or any(map(has_failed, tests))),
         stdout=console_text(tests, seconds),
         stderr="",
     )
 
 
-def skipped_classes(response: JobResponse) -> list[str]:
+def skipped_classes(response: JobResponse, call: Call) -> list[str]:
     """Return the test classes that do not count because of their names."""
     if isinstance(response.result, Refusal):
         return []
-    counted = {test.test_class for test in _select_tests(response.result)}
-    return [test.test_class for test in response.result.unit_tests if test.test_class not in counted]
+    tests = response.result.unit_tests
+    counted = {test.test_class for test in junit.select_tests(tests, call.test_classes)}
+    return [test.test_class for test in tests if test.test_class not in counted]

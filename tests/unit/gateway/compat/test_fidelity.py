@@ -97,7 +97,8 @@ def test_junit_mode_counts_the_classes_that_the_console_launcher_runs(gateway, p
         UnitTest("Checks", "b()", "b", TestVerdict.FAILED),
     )
     outcome = Outcome(Verdict.TESTS_FAILED, compilation=Compilation(), unit_tests=tests)
-    _, response, body = exchange(gateway, fusion(language="junit"), outcome)
+    code = "package p; class SumTest {}" if "." in passing else "class TestSum {}"
+    _, response, body = exchange(gateway, fusion(language="junit", code=code), outcome)
     assert (body["status"], header(response, "X-Ignored")) == (status, ignored)
 
 
