@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from cluster.wire.jobs import Unverified, UnverifiedKind
+from cluster.api.schemas import ProgramResult
+from cluster.wire.jobs import TestVerdict, Unverified, UnverifiedKind, Verdict
 
 GROUPS = {
     "reflection": ("java.lang.Class", "java.lang.reflect", "java.lang.annotation"),
@@ -43,3 +44,13 @@ def explain(reason: Unverified) -> str:
 def describe(reason: Unverified) -> str:
     """Return place, cause and remedy on one line."""
     return f"{reason.file}:{reason.line}: {explain(reason)}"
+
+
+def list_refusals(result: ProgramResult) -> list[str]:
+    """Return a line for each reason why protected tests did not run; none if tests ran."""
+    has_run = any(test.verdict is not TestVerdict.NOT_RUN for test in result.unit_tests or ())
+    if has_run or result.verdict is not Verdict.TESTS_FAILED:
+        return []
+    return [
+        f"{each.file}:{each.line}: {each.message}" for each in result.unverified or () if not each.allowed
+    ]

@@ -55,14 +55,30 @@ class ProgramForms:
         sources: the sources among them.
     """
 
-    def __init__(self, given: Sequence[Path], jars: Sequence[Path], coordinates: Sequence[str]) -> None:
-        """Read the sources; `jars` and `coordinates` are those of the options.
+    def __init__(
+        self,
+        given: Sequence[Path],
+        jars: Sequence[Path],
+        coordinates: Sequence[str],
+        tests: Sequence[Path] = (),
+    ) -> None:
+        """Read the sources; `jars` and `coordinates` are those of the options, and `tests` are left out.
 
         Raises:
             JobError: there is no source, or one can't be read.
         """
         self._given, self._jars, self._coordinates = given, jars, coordinates
-        self.files = files_of(given)
+        self._tests = set(map(os.path.realpath, tests))
+        self.files = [file for file in files_of(given) if os.path.realpath(file) not in self._tests]
+        if tests and not self.files:
+            raise JobError("all files are protected tests: also name the program")
+        trusted = set(map(os.path.realpath, jars))
+        if tests and (
+            own := [jar for jar in select_jars(self.files) if os.path.realpath(jar) not in trusted]
+        ):
+            raise JobError(
+                f"{own[0]}: a jar could manipulate protected tests: if you trust it, add it with --jar"
+            )
         self.sources = sources_of(self.files, given)
         self._texts = read_sources(self.sources)
         self._by_file = dict(zip(self.sources, self._texts.values(), strict=True))
@@ -89,7 +105,8 @@ class ProgramForms:
 
     def _build_complete(self) -> Form:
         """Return the form with all additions. Its jars are data files too, which name the same uploads."""
-        needed = find_sources(self._named, self._by_file)
+        found = find_sources(self._named, self._by_file)
+        needed = {file: text for file, text in found.items() if os.path.realpath(file) not in self._tests}
         texts = self._add_sources(needed)
         jars = select_jars(self.files)
         class_path = build_class_path([*self._jars, *jars], self._coordinates, self._given)

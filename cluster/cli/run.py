@@ -17,6 +17,7 @@ import click
 import msgspec
 
 from cluster import client
+from cluster.api.protection import list_refusals
 from cluster.api.schemas import (
     STDIN_MAX,
     LimitsAsked,
@@ -29,6 +30,7 @@ from cluster.cli.class_path import run_with_uploads, unread_build_hint
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.program_forms import Form, ProgramForms
+from cluster.cli.protected_tests import read_protected_tests
 from cluster.cli.returned_files import build_request_fields, save_files
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import TestVerdict, Verdict
@@ -133,7 +135,11 @@ def _parse_properties(
 )
 @click.option("--werror", is_flag=True, help="Treat compiler warnings as errors, as `javac -Werror` does.")
 @click.option("--parameters", is_flag=True, help="Keep the names of parameters, as `javac -parameters` does.")
-@click.option("--assertions", is_flag=True, help="Check `assert` statements, as `java -ea` does.")
+@click.option(
+    "--assertions/--no-assertions",
+    default=None,
+    help="Check `assert` statements, as `java -ea` does.  [default: only in unit tests]",
+)
 @click.option(
     "-D",
     "properties",
@@ -141,6 +147,30 @@ def _parse_properties(
     callback=_parse_properties,
     metavar="NAME=VALUE",
     help="Set a system property, as `java -D` does.",
+)
+@click.option(
+    "--protected",
+    "test_paths",
+    multiple=True,
+    type=click.Path(path_type=Path, exists=True),
+    help="File or folder with JUnit tests to run, unless the program could manipulate them.",
+)
+@click.option(
+    "--allow",
+    "allowed",
+    multiple=True,
+    metavar="API",
+    help="With --protected, allow an API, such as reflection.",
+)
+@click.option(
+    "--trust", "trusted", multiple=True, metavar="PACKAGE", help="With --protected, trust a package of a jar."
+)
+@click.option(
+    "--submitted-class",
+    "submitted",
+    multiple=True,
+    metavar="NAME",
+    help="With --protected, a class that the task asks for; it may hide one of the JDK.",
 )
 @click.option(
     "--save-files",
@@ -181,6 +211,10 @@ def run(
     as_json: bool,
     save_folder: Path | None,
     save_patterns: tuple[str, ...],
+    test_paths: tuple[Path, ...],
+    allowed: tuple[str, ...],
+    trusted: tuple[str, ...],
+    submitted: tuple[str, ...],
     **java: Any,
 ) -> None:
     """Compile and run Java source files on the cluster.
@@ -199,23 +233,28 @@ def run(
     the gateway refuses the request, and 75 if the cluster is unavailable. After Ctrl-C in a terminal, it is
     130.
     """
-    forms = ProgramForms(files, jars, coordinates)
+    tests = read_protected_tests(test_paths, allowed, trusted, submitted)
+    forms = ProgramForms(files, (*tests.jars, *jars), coordinates, tests.files)
     common = {
         "main_class": main_class,
         "args": ctx.meta.get("rest", ()),
         "limits": limits,
         **build_request_fields(save_folder, save_patterns),
+        **({"unit_tests": tests.fields} if tests.fields else {}),
     }
     java["lint"] = [name for text in java["lint"] for name in text.split(",")]
     # Only the given options are sent: a gateway of an earlier release rejects fields that it does not know.
-    if options := {name: value for name, value in java.items() if value or value == ""}:
+    options = {name: value for name, value in java.items() if value or value == ""}
+    if java["assertions"] is False:
+        options["assertions"] = False
+    if options:
         common["java"] = options
     if libraries:
         common["libraries"] = libraries
     common["stdin_base64"] = base64.b64encode(_read_stdin(stdin)).decode()
 
     def attempt(where: str, token: str | None, form: Form) -> ProgramResult:
-        request = {**form.fields, **common, **({} if main_class else form.start)}
+        request = {**form.fields, **common, **({} if main_class or tests.fields else form.start)}
         if "unit_tests" in request:  # the gateway refuses arguments and input for them, even empty ones
             request = {name: value for name, value in request.items() if value}
         if stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty():
@@ -235,7 +274,7 @@ def run(
     if as_json:
         click.echo(msgspec.json.format(msgspec.json.encode(result)))
     else:
-        _show(result, forms.sources if len(form.texts) == 1 else [])
+        _show(result, forms.sources if len(form.texts) == 1 and not tests.fields else [])
         compiler_text = result.compilation.text if result.compilation else ""
         if hint := result.hint or result.library_hint or unread_build_hint(forms.files, files, compiler_text):
             click.echo(f"hint: {hint}", err=True)
@@ -370,6 +409,11 @@ def _show(result: ProgramResult, sources: list[Path]) -> None:
             click.echo(("null" if one.value is None else one.value).encode())
     if compilation is not None and compilation.text:
         click.echo(_restore_file_name(compilation.text, sources), err=True, nl=False)
+    if refusals := list_refusals(result):
+        click.echo(
+            "\n".join((*refusals, f"{result.verdict}: the tests are protected, and did not run")), err=True
+        )
+        return
     for failure in _list_failed_tests(result):
         click.echo(failure, err=True)
     for warning in _list_warnings(result):
@@ -395,9 +439,12 @@ def _list_failed_tests(result: ProgramResult) -> Iterator[str]:
 
 
 def _list_warnings(result: ProgramResult) -> Iterator[str]:
-    """Yield the input that was ignored and the output that was truncated, unless the verdict says so."""
+    """Yield ignored input, allowed APIs, and output that was truncated unless the verdict says so."""
     if result.left_out:
         yield f"ignored, because the tests or a library have them: {', '.join(result.left_out)}"
+    for reason in result.unverified or ():
+        if reason.allowed:
+            yield f"{reason.file}:{reason.line}: the result is unverified, because of {reason.api}"
     for run in result.runs:
         for name in ("stdout", "stderr", "value"):
             if getattr(run, f"{name}_truncated") and run.verdict is not Verdict.OUTPUT_LIMIT:

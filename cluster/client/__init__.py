@@ -25,6 +25,7 @@ from cluster.api.schemas import (
     RunResult,
     TestInput,
     UnitTestsAsked,
+    UnverifiedReason,
     Uploaded,
 )
 from cluster.client.blocking import (
@@ -87,6 +88,7 @@ __all__ = (
     "TestInput",
     "Unfinished",
     "UnitTestsAsked",
+    "UnverifiedReason",
     "Uploaded",
     "Verdict",
     "Waiting",

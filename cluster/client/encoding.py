@@ -40,7 +40,7 @@ KEY_BYTES = 16
 
 
 _JAVA_OPTIONS = frozenset(JavaAsked.__struct_fields__) - {"version"}
-_KEYWORDS = _JAVA_OPTIONS.union(BatchedJob.__struct_fields__)
+_KEYWORDS = _JAVA_OPTIONS.union(BatchedJob.__struct_fields__, {"protected"})
 """The schema decides what is sent; `ProgramParts` only adds the static types."""
 
 
@@ -87,6 +87,7 @@ class ProgramParts(TypedDict, total=False):
     Attributes:
         files: sources and data files by relative name, as text or bytes.
         jars: paths of jars in class path order; each is uploaded once.
+        protected: sets this field of `unit_tests`.
         java: the JDK, such as `21`, or a `JavaAsked`.
         callback: the URL that is notified when the job ends; only for `submit` and `submit_all`.
         callback_method: the HTTP method of that notification; by default `PUT`.
@@ -103,6 +104,7 @@ class ProgramParts(TypedDict, total=False):
     interactor: HelperAsked
     stop: Literal["first_failure"]
     unit_tests: bool | UnitTestsAsked
+    protected: bool | Sequence[str]
     limits: LimitsAsked
     libraries: Sequence[str]
     jars: Jars
@@ -169,6 +171,9 @@ def _build_request(keywords: Mapping[str, Any]) -> dict[str, Any]:
         fields["stdin"] = fields["stdin"].encode()
     if not fields.get("jars"):  # gateways of earlier releases reject the field
         fields.pop("jars", None)
+    if (protected := fields.pop("protected", False)) is not False:
+        tests = _encode_value("unit_tests", fields.get("unit_tests"))
+        fields["unit_tests"] = (tests if isinstance(tests, dict) else {}) | {"protected": protected}
     options = {name: fields.pop(name) for name in keywords if name in _JAVA_OPTIONS}
     if options or "java" in fields:
         java = _encode_value("java", fields.get("java", {}))

@@ -45,6 +45,20 @@ def test_a_long_list_of_junit_4_failures_has_the_values_and_scrolls_by_itself(pa
 
 
 @pytest.mark.exhaustive
+def test_ignored_tests_are_named_and_reasons_are_not(page: Playground):
+    tests = "@Test void runs() { Sum.of(); } @Test private void hidden() { }"
+    page.load(
+        {
+            "Sum.java": "class Sum { static void of() { Sum.class.getMethods(); } }",
+            "SumTest.java": f"import org.junit.jupiter.api.*; class SumTest {{ {tests} }}",
+        }
+    )
+    assert page.run("Test") == "1 of 1 test passed"
+    (line,) = page.text("#message").splitlines()
+    assert line.startswith("The test SumTest.hidden does not run")
+
+
+@pytest.mark.exhaustive
 def test_windows_and_missing_dependencies_are_explained(page: Playground):
     page.load_main("new java.awt.Frame();")
     assert page.run() == "Runtime error"

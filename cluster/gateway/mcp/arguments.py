@@ -134,14 +134,24 @@ class RunJUnit(Common, frozen=True, kw_only=True):
         ]
         | UnsetType
     ) = UNSET
+    protected: Annotated[
+        bool,
+        Meta(
+            description="Run `test_files` only if the program can't manipulate them, as by reflection. For "
+            "programs that you do not trust."
+        ),
+    ] = False
 
     def request(self) -> dict[str, Any]:
         files, tests = self.files, {} if isinstance(self.test_files, UnsetType) else self.test_files
         if not _sources(files | tests):
             raise JobError(f"there are no Java files: {_SHAPE}")
+        if self.protected and not (_sources(files) and _sources(tests)):
+            raise JobError(f"protected tests must be separate from the program: {_SHAPE}")
         if not _sources(files):  # tests that bring all they need
             files, tests = files | tests, {}
-        return {**super().request(), "files": files, "unit_tests": {"files": tests} if tests else True}
+        unit_tests = {"files": tests, **({"protected": True} if self.protected else {})}
+        return {**super().request(), "files": files, "unit_tests": unit_tests if tests else True}
 
     def texts(self) -> Texts:
         """Return the sources of program and tests, to quote lines of them."""

@@ -10,12 +10,13 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta
 
+from cluster.api.protection import list_refusals
 from cluster.api.schemas import ProgramResult, RunResult, Runtimes, UnitTestResult
 from cluster.gateway.mcp.returned_files import FileAnswer, format_files
 from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, find_location
 from cluster.java_source import strip_code
 from cluster.limits import MIB
-from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
+from cluster.wire.jobs import IGNORED_TEST, OR_NAME_IT, Diagnostic, TestVerdict, Verdict
 
 STDOUT_MAX = 6000
 STDERR_MAX = 4000
@@ -337,7 +338,9 @@ def format_junit_result(result: ProgramResult, sources: Mapping[str, str]) -> JU
     """Return the result of `run_junit`; `sources` are the sender's texts by file name."""
     tests = () if isinstance(result.unit_tests, msgspec.UnsetType) else result.unit_tests
     compiler = _compiler_text(result)
-    if tests:
+    if refusals := list_refusals(result):
+        summary, tests = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX])), ()
+    elif tests:
         passed = sum(test.verdict is TestVerdict.PASSED for test in tests)
         summary = f"{passed} of {len(tests)} tests passed."
         if len(tests) > TESTS_MAX:
@@ -347,6 +350,7 @@ def format_junit_result(result: ProgramResult, sources: Mapping[str, str]) -> JU
             summary = _sentences(summary, left_out, *_compiler_advice(result, compiler))
         if any(test.verdict is TestVerdict.TIME_LIMIT for test in tests):
             summary += " For a test that ran too long, look for a loop that does not end, or pass `time_s`."
+        summary = "\n".join((summary, *_list_test_warnings(result)))
     elif result.verdict is Verdict.COMPILE_ERROR:
         summary = _compile_summary(result, compiler)
     else:
@@ -359,6 +363,17 @@ def format_junit_result(result: ProgramResult, sources: Mapping[str, str]) -> JU
         compiler=compiler if _errors(result) else "",
         java=result.java or "",
     )
+
+
+def _list_test_warnings(result: ProgramResult) -> list[str]:
+    """Return the tests that JUnit ignored, and the reasons without their remedy: here they are no error."""
+    diagnostics = result.compilation.diagnostics if result.compilation else ()
+    ignored = [each for each in diagnostics if each.code == IGNORED_TEST][:TESTS_MAX]
+    lines = [f"{each.file}:{each.line}: {each.message}" for each in ignored]
+    if uses := [f"{each.api} ({each.file}:{each.line})" for each in result.unverified or ()]:
+        named = truncate_middle(", ".join(uses), MESSAGE_MAX)
+        lines.append(f"If you do not trust the program: it could have influenced its tests through {named}.")
+    return lines
 
 
 def _tests_text(result: ProgramResult, sources: Mapping[str, str]) -> str:

@@ -35,6 +35,16 @@ function explainFailure({ compilation, runs }, files) {
 /** @param {string} text */
 const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
+const IGNORED_SHOWN = 3;
+
+/** Name the tests that JUnit passed over: the list of results lacks them.
+ * @type {(diagnostics: Diagnostic[]) => string[]} */
+function listIgnoredTests(diagnostics) {
+  const ignored = diagnostics.filter(({ code }) => code === "javacluster.ignored_test");
+  const lines = ignored.slice(0, IGNORED_SHOWN).map(({ message }) => capitalize(message));
+  return ignored.length > IGNORED_SHOWN ? [...lines, "Further tests do not run either."] : lines;
+}
+
 /** @param {Diagnostic} diagnostic */
 const isError = ({ severity }) => severity === "error";
 
@@ -316,6 +326,7 @@ export class Runner extends EventTarget {
       this.#inputUnavailable && verdict !== "ok" && /NoSuchElement|readLine/.test(run?.stderr ?? "");
     this.#message.textContent = [
       evident ? "" : capitalize(result.message),
+      ...(tests.length ? listIgnoredTests(diagnostics) : []),
       result.hint || result.library_hint || explainFailure(result, this.#workspace.project.files),
       noInput && "Typing into a running program is not available here. Use “Arguments and input”.",
     ]

@@ -221,3 +221,25 @@ def test_a_foreign_response_is_reported() -> None:
         decode_response(Response(200, {}, b"<html>"), ProgramResult)
     assert error_detail(Response(400, {}, b"plain text\nmore")) == "plain text"
     assert [parse_retry_after(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
+
+
+@pytest.mark.parametrize(
+    ("parts", "fields"),
+    [
+        (
+            {"unit_tests": UnitTestsAsked(), "java": JavaAsked(), "protected": False},
+            {"unit_tests": {}, "java": {}},
+        ),
+        ({"unit_tests": UnitTestsAsked(protected=())}, {"unit_tests": {"protected": []}}),
+        ({"unit_tests": UnitTestsAsked(submitted_classes=())}, {"unit_tests": {"submitted_classes": []}}),
+        (
+            {"unit_tests": UnitTestsAsked(files={"T.java": "t"}), "protected": ["reflection"]},
+            {"unit_tests": {"files": {"T.java": "t"}, "protected": ["reflection"]}},
+        ),
+        ({"unit_tests": True, "protected": True}, {"unit_tests": {"protected": True}}),
+        ({"java": JavaAsked(assertions=False)}, {"java": {"assertions": False}}),
+        ({"assertions": False}, {"java": {"assertions": False}}),
+    ],
+)
+def test_protection_and_assertions_are_sent_exactly_if_they_are_given(parts, fields):
+    assert json.loads(encode_request("a", parts)) == {"source": "a", **fields}

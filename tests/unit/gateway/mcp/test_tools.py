@@ -19,6 +19,7 @@ from cluster.api.schemas import (
     Runtime,
     Runtimes,
     UnitTestResult,
+    UnverifiedReason,
 )
 from cluster.errors import JobError
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, plain, read
@@ -31,7 +32,7 @@ from cluster.gateway.mcp.results import (
 from cluster.gateway.mcp.stack_traces import find_location
 from cluster.gateway.mcp.tools import RUN_TOOLS, schema_of
 from cluster.limits import HIGHEST, MIB, Limits
-from cluster.wire.jobs import OR_NAME_IT, Diagnostic, TestVerdict, Verdict
+from cluster.wire.jobs import IGNORED_TEST, OR_NAME_IT, Diagnostic, TestVerdict, UnverifiedKind, Verdict
 
 SOURCE = "class Main {\n  static int f(int n) {\n    return 1 / n;\n  }\n}\n"
 TRACE = (
@@ -313,6 +314,44 @@ def test_unit_tests_that_fail_come_first_with_their_line() -> None:
         "    at SumTest.java:2, in SumTest.adds: `assertEquals(5, Sum.of(2, 3));`",
     ]
     check(answer)
+
+
+def test_protection_needs_separate_tests() -> None:
+    files, tests = {"Sum.java": "a"}, {"SumTest.java": "b"}
+    request = read({"files": files, "test_files": tests, "protected": True}, RunJUnit).request()
+    assert request["unit_tests"] == {"files": tests, "protected": True}
+    for arguments in ({"files": files | tests}, {"files": {"data": ""}, "test_files": tests}):
+        with pytest.raises(JobError, match="separate from the program"):
+            read({**arguments, "protected": True}, RunJUnit).request()
+
+
+REASON = UnverifiedReason(
+    kind=UnverifiedKind.API, file="Sum.java", line=3, api="a.B", message="do without it", allowed=False
+)
+
+
+def test_reasons_that_stop_protected_tests_replace_their_list() -> None:
+    tests = (a_test("adds", TestVerdict.NOT_RUN),)
+    result = ProgramResult(job="j", verdict=Verdict.TESTS_FAILED, unit_tests=tests, unverified=(REASON,))
+    answer = format_junit_result(result, {})
+    assert answer.text() == "The tests are protected, and did not run:\nSum.java:3: do without it"
+    check(answer)
+
+
+def test_ignored_tests_and_reasons_follow_the_number_of_passed_tests() -> None:
+    ignored = Diagnostic("SumTest.java", 2, 1, "warning", IGNORED_TEST, "the test b does not run")
+    result = ProgramResult(
+        job="j",
+        verdict=Verdict.OK,
+        compilation=CompilationResult((ignored,), "warning", 0.1, "", ""),
+        unit_tests=(a_test("adds", TestVerdict.PASSED),),
+        unverified=(REASON,),
+    )
+    assert format_junit_result(result, {}).summary.splitlines() == [
+        "1 of 1 tests passed.",
+        "SumTest.java:2: the test b does not run",
+        "If you do not trust the program: it could have influenced its tests through a.B (Sum.java:3).",
+    ]
 
 
 def test_tests_that_need_a_library_say_where_libraries_are_listed() -> None:
