@@ -51,7 +51,7 @@ def find_fault(outcome: Outcome, counted: Sequence[UnitTest], *, protected: bool
     if protected and outcome.unverified != ():
         return "the tests are protected, and did not run"
     if protected and outcome.left_out:
-        return f"the tests have classes of the same names as `code`: {_join(outcome.left_out)}"
+        return "`code` declares a class that `files` have too, so the tests did not get it"
     if aborted := sum(test.verdict is TestVerdict.ABORTED for test in counted):
         return f"{aborted} of {len(counted)} tests were aborted"
     if all(test.verdict is TestVerdict.SKIPPED for test in counted):
@@ -78,6 +78,6 @@ def describe_names(outcome: Outcome, counted: Sequence[UnitTest]) -> str:
 
 
 def _join(texts: Iterable[str], separator: str = ", ") -> str:
-    distinct = list(dict.fromkeys(map(str.strip, texts)))
+    distinct = list(dict.fromkeys(texts))
     more = [f"and {len(distinct) - _NAMED_MAX} more"] if len(distinct) > _NAMED_MAX else []
     return separator.join((*distinct[:_NAMED_MAX], *more))

@@ -405,7 +405,7 @@ def test_with_protection_code_is_the_submission_and_files_are_the_tests(setting,
         ("passed", {}, "Success", ""),
         ("not_run", {"unverified": (REASON,)}, "Failed", "did not run; unverified: Calc.java:4: uses"),
         ("passed", {"unverified": None}, "Failed", "protected"),
-        ("passed", {"left_out": (" (Calc)",)}, "Failed", "same names as `code`: (Calc)"),
+        ("passed", {"left_out": ("",)}, "Failed", "a class that `files` have too"),
     ],
 )
 def test_protected_tests_succeed_only_for_a_verified_submission(gateway, verdict, outcome, status, words):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from unittest.mock import patch
@@ -19,7 +21,6 @@ from cluster.gateway.jobs.storage.records import (
     JobSpec,
     Rejection,
     pack_spec,
-    unpack,
 )
 from cluster.gateway.jobs.storage.sqlite import SqliteEngine
 from cluster.gateway.jobs.storage.store import JobStore
@@ -28,6 +29,7 @@ from cluster.wire.jobs import Program, Source, UnitTests, Upload
 from tests.support.job_store import SETTINGS, add, claim, ended, ending, hash_of, job
 from tests.support.postgres import needed
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.releases import RELEASES, source_of
 
 
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=[pytest.mark.exhaustive, needed])])
@@ -261,15 +263,20 @@ def test_corrupt_program_is_detected(jobs: JobStore) -> None:
 
 
 @pytest.mark.parametrize("tests", [UnitTests(protected=True), UnitTests(submitted=())])
-def test_a_protected_job_is_stored_so_that_only_this_release_runs_it(jobs: JobStore, tests) -> None:
+def test_a_protected_job_keeps_its_protection(jobs: JobStore, tests) -> None:
     spec = JobSpec(Program((Source("", "x"),), unit_tests=tests))
     add(jobs, attrs.evolve(job("a"), spec=spec))
     with jobs.transaction():
         assert [claimed.spec for claimed in jobs.claim(1, 10**9, {})] == [spec]
-    with pytest.raises(StorageError, match="missing required field `program`"):
-        unpack(pack_spec(spec), JobSpec)  # as release 0.3.0 does
 
 
-def test_an_unprotected_job_is_stored_as_in_earlier_releases() -> None:
-    spec = JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(trusted=("course",))))
-    assert unpack(pack_spec(spec), JobSpec) == spec
+READS_SPEC = """import sys; from cluster.gateway.jobs.storage.records import JobSpec, unpack
+unpack(sys.stdin.buffer.read(), JobSpec)"""
+
+
+@pytest.mark.parametrize("protected", [True, False])
+def test_release_0_3_0_reads_a_job_unless_it_is_protected(protected) -> None:
+    spec = JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(protected=protected, trusted=("a",))))
+    command, source = [sys.executable, "-c", READS_SPEC], source_of(RELEASES["0.3.0"])
+    done = subprocess.run(command, cwd=source, input=pack_spec(spec), capture_output=True, check=False)
+    assert (bool(done.returncode), b"StorageError" in done.stderr) == (protected, protected)
