@@ -134,7 +134,12 @@ def program_of(
     given = " ".join(_option_text(parameters.get(name)) for name in ("compileargs", "interpreterargs"))
     options, limits = read_options(given, options, limits, maximum, ignored)
     name = _source_name(spec)
-    files, support = _files(name, text, [(other, data) for other, data in named if other != name], limits)
+    others = [(other, data) for other, data in named if other != name]
+    size = len(text.encode()) + sum(len(data) for other, data in others if is_source_name(other))
+    if size > source_bytes:  # before the files are decoded
+        words = f"{size} bytes of source: at most {source_bytes} are allowed"
+        raise JobeError(words, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+    files, support = _files(name, text, others, limits)
     stdin = str(spec.get("input") or "").encode()
     if len(stdin) > STDIN_MAX:
         raise JobeError(f"The input has {len(stdin)} bytes: at most {STDIN_MAX} are allowed")

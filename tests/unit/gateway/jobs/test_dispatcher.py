@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from unittest.mock import patch
 
 import pytest
@@ -162,7 +163,7 @@ def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
 
 @pytest.mark.parametrize("uploaded", [True, False])
 def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> None:
-    scene, name = Scene(), "a" * 64
+    scene, name = Scene(), hashlib.sha256(b"data").hexdigest()
     if uploaded:
         scene.store.do(lambda database: database.put_file("", name, b"data", 0))
     program = Program((Source("", "class A {}"),), uploads=(Upload("stdin", name, size=4),))
@@ -175,7 +176,7 @@ def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> No
     if uploaded:
         assert scene.events[-1].program.contents == (b"data",)
     else:
-        assert "send it again" in job.response.result.message
+        assert "upload it again" in job.response.result.message
 
 
 def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:
