@@ -129,7 +129,7 @@ def test_the_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
 
 def test_nothing_is_refused_until_an_offer_is_known() -> None:
     asked = program("import org.junit.Test;", java=99, libraries=("x",))
-    assert Inventory().complete(asked).options.libraries == ()
+    assert Inventory().complete(asked) == asked
     assert inventory().complete(asked) == asked
 
 
