@@ -24,6 +24,7 @@ class Correction:
     case: str
     line: str
     wrong_result: str
+    needs_several_jdks: bool = False
 
     def explains(self, failure):
         return failure.case == self.case and re.search(self.line, failure.line) is not None
@@ -54,7 +55,7 @@ CORRECTIONS = (
         "A compile error in `class A` was reported in Main.java, a file that the request did not have.",
     ),
     Correction(
-        ("0.1.0",),
+        ("0.1.0", "0.2.1"),
         STATUSES,
         r"^/v1/run .* \{\}: 422 instead of 422; \[\]; .*at least one of `source` and `files`",
         "The error asked for exactly one of `source` and `files`, but a request may now have both.",
@@ -65,12 +66,26 @@ CORRECTIONS = (
         r"^/v1/jobs -H Authorization: Bearer \S+: 200 instead of 405",
         "`GET /v1/jobs` was refused; it now lists the jobs.",
     ),
+    Correction(
+        ("0.2.1",),
+        STATUSES,
+        r"^/v1/files/\w+ .* -X DELETE: 200 instead of 405",
+        "`DELETE /v1/files/SHA256` was refused; it now deletes the upload.",
+    ),
+    Correction(
+        ("0.2.1",),
+        "test_drop_in.py::test_judge0s_own_client_gets_judge0s_statuses",
+        r"^assert \[62, 91, 89(, 10\d\d)+\] == \[62, 91, 89\]",
+        "Judge0's languages did not offer each of the host's JDKs. The earlier numbers stay.",
+        needs_several_jdks=True,
+    ),
 )
 
 
-def compare_failures(version, cases, failures, corrections=CORRECTIONS):
+def compare_failures(version, cases, failures, corrections=CORRECTIONS, *, several_jdks=False):
     """Return the failures that no row explains, and the rows for these cases that explain no failure."""
     rows = [row for row in corrections if version in row.releases and row.case.partition("[")[0] in cases]
+    rows = [row for row in rows if several_jdks or not row.needs_several_jdks]
     unexplained = [failure for failure in failures if not any(row.explains(failure) for row in rows)]
     unused = [row for row in rows if not any(map(row.explains, failures))]
     return [

@@ -1,5 +1,6 @@
 """The examples, tests and clients of earlier releases work with today's cluster."""
 
+import json
 import subprocess
 import sys
 
@@ -58,8 +59,8 @@ def list_cases(select):
     return [(version, case) for version in RELEASES for case in select(version)]
 
 
-def check(version, cases, failures, output):
-    if differences := compare_failures(version, cases, failures):
+def check(version, cases, failures, output, *, several_jdks=False):
+    if differences := compare_failures(version, cases, failures, several_jdks=several_jdks):
         print(output)
         pytest.fail("\n".join(differences), pytrace=False)
 
@@ -104,5 +105,6 @@ def test_black_box_tests_of_the_release_pass(cluster, clear_gateway, version, tm
     clear_gateway("tests", version)
     tests = select_tests(version)
     failures, output = run_tests(source_of(RELEASES[version]), tests, cluster, tmp_path)
-    print(output)
-    check(version, [test.rpartition("/")[2] for test in tests], failures, "")
+    runtimes = json.loads(cluster.request("GET", "/v1/runtimes").text)["runtimes"]
+    jdks = {runtime["version"].partition(".")[0] for runtime in runtimes}
+    check(version, [test.rpartition("/")[2] for test in tests], failures, output, several_jdks=len(jdks) > 1)
