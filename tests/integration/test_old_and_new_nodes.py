@@ -15,6 +15,7 @@ import yaml
 
 from cluster.client import Client, Retry
 from cluster.errors import ClusterError
+from cluster.java.host.libraries import install_advice
 from tests.integration.live import HELLO, Answer, Live, eventually
 from tests.support.jars import make_jar
 from tests.support.prepared import java_settings
@@ -32,6 +33,8 @@ CHECKED = """public class Checked {{ public static void main(String[] a) {{
 RESOURCE = """public class Resource { public static void main(String[] a) throws Exception {
     Resource.class.getResourceAsStream("/label.txt").transferTo(System.out); System.out.flush();
 } }"""
+REFLECTING = "class Sum {{ static int of() {{ return Sum.class.getMethods().length; }} }} // {}"
+SUM_TEST = "import org.junit.jupiter.api.*; class SumTest { @Test void adds() { Sum.of(); } }"
 
 
 def go_back(cluster: Live, release: str) -> None:
@@ -107,6 +110,20 @@ def read_from_jar(cluster, label):
         return str(error)
 
 
+def check_protection(cluster, label, *, is_old_leader):
+    """An old node would run the test, and report that it passed."""
+    tests = {"files": {"SumTest.java": SUM_TEST}, "protected": True}
+    body = json.dumps({"source": REFLECTING.format(label), "unit_tests": tests}).encode()
+    answer = cluster.request("POST", "/v1/run", body, {"Content-Type": "application/json"})
+    result = json.loads(answer.text)
+    if is_old_leader:
+        assert answer.status == 503, answer.text
+        assert re.search("the leader's release does not support .*protected-tests", result["detail"])
+    else:
+        assert (result["worker"] != OLD, result["unit_tests"][0]["verdict"]) == (True, "not_run")
+        assert [reason["api"] for reason in result["unverified"]] == ["java.lang.Class.getMethods"]
+
+
 def another_leads(cluster: Live, release: str) -> None:
     """Stop the leader, and start it again once another node leads."""
     leader, epoch = cluster.led()
@@ -135,6 +152,8 @@ def test_nodes_of_two_releases_lead_in_turn_and_answer(cluster: Live, release: s
                 assert "the leader's release does not support assertions" in answer.text
             else:
                 assert f"AssertionError: checked {label}" in answer.text, "it went to the node that checks"
+            if not install_advice("junit5"):
+                check_protection(cluster, label, is_old_leader=leader == OLD)
             if leader == OLD and release in {FIRST, SECOND}:
                 assert "the leader's release does not support interactive" in talk(cluster)
                 assert re.search(
