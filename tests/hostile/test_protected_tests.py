@@ -144,3 +144,13 @@ def test_junit_settings_come_from_the_tests_files_and_not_from_the_running_submi
     tests = {"EarlyTest.java": early, "SlowTest.java": slow, "junit-platform.properties": settings}
     files = calc('System.setProperty("junit.jupiter.execution.timeout.mode", "disabled"); return 7;')
     assert list_verdicts(submit(java, files, tests)) == {"EarlyTest.b": "passed", "SlowTest.c": "time_limit"}
+
+
+@pytest.mark.exhaustive
+def test_own_class_named_like_a_jdk_exception_cannot_call_forbidden_members(java):
+    own = (
+        'package javax.own; public class OwnError extends java.io.File { public OwnError() { super("/"); } }'
+    )
+    files = calc("new javax.own.OwnError().setWritable(true); return 7;") | {"javax/own/OwnError.java": own}
+    outcome = submit(java, files, suite(), protected=True)
+    assert [each.api for each in outcome.unverified] == ["javax.own.OwnError.setWritable"]

@@ -4,7 +4,8 @@ This extends the deterministic allowlist (`cluster.java.compile.allowlist`); an 
 there. As there, a rule must also cover what its class inherits, and a class with a rule from `only` can't be
 extended.
 
-Holding an object is harmless, as every call is checked. Before adding a class, read its source for:
+Holding an object is harmless, as every call is checked. No rule can withhold an enum's constant, which
+`Enum.valueOf` also returns: leave out the methods that take it. Before adding a class, read its source for:
 
 - reflection or class loading on the caller's behalf, including serialization and names in configuration;
 - changes to file permissions, on which the protection of the tests' files rests, and memory-mapped files;
@@ -54,9 +55,11 @@ _TABLE: allowlist.Table = (
         "java/lang",
         "Class",
         only(r"""arrayType asSubclass cast componentType desiredAssertionStatus getCanonicalName
-            getClassLoader getComponentType getEnumConstants getInterfaces getName getPackage getPackageName
-            getResource getResourceAsStream getSimpleName getSuperclass getTypeName is[A-Z]\w+ toString"""),
+            getClassLoader getComponentType getEnumConstants getInterfaces getModifiers getName getPackage
+            getPackageName getResource getResourceAsStream getSimpleName getSuperclass getTypeName is[A-Z]\w+
+            toString"""),
     ),
+    ("java/lang/reflect", "Modifier", ALL),
     ("java/lang", "Package", only("getName toString")),
     ("java/lang", "ClassLoader", only("get(System)?Resource(AsStream)? getSystemClassLoader")),
     (
@@ -66,8 +69,10 @@ _TABLE: allowlist.Table = (
         EventListener EventObject GregorianCalendar HashSet IdentityHashMap LinkedHashSet LinkedList List
         Locale Locale$Builder Locale$Category Map NavigableSet Observable Observer PriorityQueue Queue Random
         SequencedCollection SequencedSet Set SortedSet Spliterator$OfDouble Spliterator$OfInt
-        Spliterator$OfLong Spliterators$AbstractSpliterator SplittableRandom Stack Timer TimerTask TreeSet
-        UUID Vector WeakHashMap random/RandomGenerator""",
+        Spliterator$OfLong Spliterators$AbstractDoubleSpliterator Spliterators$AbstractIntSpliterator
+        Spliterators$AbstractLongSpliterator Spliterators$AbstractSpliterator SplittableRandom Stack Timer
+        TimerTask TreeSet UUID Vector WeakHashMap random/RandomGenerator regex/MatchResult regex/Matcher
+        regex/Pattern""",
         ALL,
     ),
     ("java/util", "SimpleTimeZone TimeZone", all_but("setDefault")),
@@ -77,16 +82,22 @@ _TABLE: allowlist.Table = (
         """AbstractExecutorService ArrayBlockingQueue BlockingDeque BlockingQueue CompletableFuture
         CompletionService CompletionStage ConcurrentHashMap ConcurrentHashMap$KeySetView ConcurrentLinkedDeque
         ConcurrentLinkedQueue ConcurrentNavigableMap ConcurrentSkipListMap ConcurrentSkipListSet
-        CopyOnWriteArrayList CopyOnWriteArraySet CountDownLatch CountedCompleter CyclicBarrier DelayQueue
+        CopyOnWriteArrayList CopyOnWriteArraySet CountDownLatch CyclicBarrier DelayQueue
         Delayed Exchanger Executor ExecutorCompletionService ExecutorService Flow$Processor Flow$Publisher
-        Flow$Subscriber Flow$Subscription ForkJoinPool ForkJoinTask Future Future$State FutureTask
+        Flow$Subscriber Flow$Subscription Future Future$State FutureTask
         LinkedBlockingDeque LinkedBlockingQueue LinkedTransferQueue Phaser PriorityBlockingQueue
-        RecursiveAction RecursiveTask RejectedExecutionHandler RunnableFuture ScheduledExecutorService
+        RejectedExecutionHandler RunnableFuture ScheduledExecutorService
         ScheduledFuture ScheduledThreadPoolExecutor Semaphore SubmissionPublisher SynchronousQueue
         ThreadFactory ThreadLocalRandom ThreadPoolExecutor ThreadPoolExecutor$AbortPolicy
         ThreadPoolExecutor$CallerRunsPolicy ThreadPoolExecutor$DiscardOldestPolicy
         ThreadPoolExecutor$DiscardPolicy TransferQueue""",
         ALL,
+    ),
+    # The tests share the common pool: whoever takes one of their tasks from it can complete it unexecuted.
+    (
+        "java/util/concurrent",
+        "CountedCompleter ForkJoinPool ForkJoinTask RecursiveAction RecursiveTask",
+        all_but("drainTasksTo peekNextLocalTask pollNextLocalTask pollSubmission pollTask setParallelism"),
     ),
     ("java/util/concurrent", "Executors", all_but(r"privileged\w+")),
     # Not the field updaters, which reflect.
@@ -106,13 +117,15 @@ _TABLE: allowlist.Table = (
     (
         "java/util/logging",
         "Logger",
-        only(r"""getLogger:\(Ljava/lang/String;\) getGlobal getName isLoggable setLevel config entering
-            exiting fine finer finest info log:\(Ljava/util/logging/Level; severe throwing warning"""),
+        only(r"""getLogger:\(Ljava/lang/String;\) getAnonymousLogger:\(\) getGlobal getLevel getName
+            isLoggable setLevel config entering exiting fine finer finest info
+            log:\(Ljava/util/logging/Level; severe throwing warning"""),
     ),
-    ("java/util/logging", "Level", only("[A-Z]+ getName intValue toString")),
+    ("java/util/logging", "Level", only("[A-Z]+ equals getName hashCode intValue toString")),
     (
         "java/util/zip",
-        "Deflater DeflaterOutputStream GZIPInputStream GZIPOutputStream Inflater InflaterInputStream",
+        """Checksum Deflater DeflaterOutputStream GZIPInputStream GZIPOutputStream Inflater
+        InflaterInputStream""",
         ALL,
     ),
     (
@@ -121,22 +134,23 @@ _TABLE: allowlist.Table = (
         SequenceInputStream""",
         ALL,
     ),
-    ("java/io", "File", all_but(r"set(Executable|Readable|Writable) toURL")),
+    ("java/io", "File", all_but(r"set(Executable|Readable|ReadOnly|Writable) toURL")),
+    # Not `move`, nor `copy` between paths. They create a directory and then set its permissions by its path,
+    # which another thread can redirect to the class directory in between.
     (
         "java/nio/file",
         "Files",
-        only(r"""copy createDirector(y|ies) createFile createTemp(Directory|File) delete(IfExists)? exists
-            find getLastModifiedTime is[A-Z]\w+ lines list mismatch move newBuffered\w+ newDirectoryStream
-            new(In|Out)putStream notExists readAll\w+ readString size walk(FileTree)? write(String)?"""),
+        only(r"""copy:\((Ljava/nio/file/Path;)?Ljava/io/ createDirector(y|ies) createFile
+            createTemp(Directory|File) delete(IfExists)? exists find getLastModifiedTime is[A-Z]\w+ lines list
+            mismatch newBuffered\w+ newDirectoryStream new(In|Out)putStream notExists readAll\w+ readString
+            size walk(FileTree)? write(String)?"""),
     ),
     (
         "java/nio/file",
-        """DirectoryStream DirectoryStream$Filter FileVisitResult FileVisitor LinkOption SimpleFileVisitor
-        attribute/BasicFileAttributes attribute/FileTime""",
+        """DirectoryStream DirectoryStream$Filter FileVisitOption FileVisitResult FileVisitor LinkOption
+        SimpleFileVisitor attribute/BasicFileAttributes attribute/FileTime""",
         ALL,
     ),
-    # The attributes of a copy are set by its path, which a link may redirect.
-    ("java/nio/file", "StandardCopyOption", only("ATOMIC_MOVE REPLACE_EXISTING")),
     ("java/nio/file", "FileSystems", only("getDefault")),
     ("java/nio/file", "FileSystem", only("getPath getSeparator")),
     (
@@ -149,8 +163,19 @@ _TABLE: allowlist.Table = (
     ("java/net", "URI", all_but("toURL")),
     ("java/net", "URLDecoder URLEncoder", ALL),
     ("java/security", "SecureRandom", only(r"<init> doubles generateSeed ints longs next\w+ setSeed")),
+    (
+        "java/security",
+        "MessageDigest",
+        only("digest getAlgorithm getDigestLength getInstance isEqual reset update"),
+    ),
+    ("java/time/zone", "ZoneRules", ALL),
     ("java/sql", "Date Time Timestamp", ALL),
-    ("java/awt", "Color Dimension", ALL),
+    (
+        "java/awt",
+        """Color Dimension Shape geom/Ellipse2D geom/Ellipse2D$Double geom/Ellipse2D$Float geom/Line2D$Float
+        geom/Point2D$Float geom/Rectangle2D$Float geom/RectangularShape""",
+        ALL,
+    ),
     ("java/beans", "PropertyChangeEvent PropertyChangeListener PropertyChangeSupport", ALL),
     # What the compiler inserts for code with errors.
     ("javacluster/stubs", "CompileError", only("<init>")),
@@ -158,13 +183,20 @@ _TABLE: allowlist.Table = (
 
 _RULES = allowlist.index(_TABLE)
 _FAMILIES = re.compile(
-    rb"java/(math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+|javax?/[\w/]+(Exception|Error)"
+    rb"java/(math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+|java/[\w/]+(Exception|Error)"
 )
-"""Packages of value classes and computations, and all exceptions."""
+"""Packages of value classes and computations, and exceptions. Only the JDK can define classes in `java`."""
+_JAVAX_EXCEPTIONS = re.compile(rb"javax/(?!xml/)[\w/]+(Exception|Error)")
+"""Not those of XML: on JDK 17, `TransformerException` reflects on its causes."""
+_THROWABLE = only("""<init> addSuppressed getCause getLocalizedMessage getMessage getStackTrace getSuppressed
+    initCause printStackTrace toString""")
+"""A submission can declare a class in `javax` itself, which may inherit anything whatever its name."""
 
 
 def find_rule(class_name: bytes) -> Rule | None:
     """Return the rule for the members of a class such as `java/util/List`; None if it is not listed."""
     if rule := _RULES.get(class_name):
         return rule
+    if _JAVAX_EXCEPTIONS.fullmatch(class_name):
+        return _THROWABLE
     return ALL if _FAMILIES.fullmatch(class_name) else allowlist.find_rule(class_name)

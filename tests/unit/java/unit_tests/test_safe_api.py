@@ -1,0 +1,102 @@
+"""The JDK members that protected tests allow and forbid."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from cluster.java.compile import allowlist
+from cluster.java.unit_tests import safe_api
+
+PATH = "Ljava/nio/file/Path;"
+OPTIONS = "[Ljava/nio/file/CopyOption;"
+
+FORBIDDEN = f"""
+java/lang/Class forName getDeclaredFields getMethod getModule getProtectionDomain newInstance
+java/lang/ClassLoader <init> loadClass setDefaultAssertionStatus
+java/lang/Runtime addShutdownHook exec load
+java/lang/System getLogger getProperties load setProperties setProperty
+java/lang/Thread enumerate getAllStackTraces getThreadGroup setDefaultUncaughtExceptionHandler stop
+java/lang/StackWalker getInstance
+java/lang/invoke/MethodHandles lookup
+java/lang/reflect/Method invoke
+java/beans/Statement execute
+java/io/File setExecutable setReadable setReadOnly setWritable toURL
+java/io/ObjectInputStream readObject
+java/net/URI toURL
+java/net/URL <init> getContent openConnection
+java/nio/channels/FileChannel map
+java/nio/file/FileSystem provider
+java/nio/file/Files copy:({PATH}{PATH}{OPTIONS}){PATH} move createLink createSymbolicLink setAttribute
+java/nio/file/SecureDirectoryStream getFileAttributeView
+java/text/spi/NumberFormatProvider <init>
+java/time/zone/ZoneRulesProvider registerProvider
+java/util/Properties loadFromXML
+java/util/ResourceBundle getBundle
+java/util/ServiceLoader load
+java/util/TimeZone setDefault
+java/util/concurrent/CountedCompleter pollNextLocalTask
+java/util/concurrent/ForkJoinPool setParallelism
+java/util/concurrent/ForkJoinTask pollSubmission
+java/util/concurrent/RecursiveAction pollTask
+java/util/concurrent/RecursiveTask peekNextLocalTask
+java/util/concurrent/atomic/AtomicReferenceFieldUpdater newUpdater
+java/util/logging/Logger addHandler getLogger:(Ljava/lang/String;Ljava/lang/String;) setFilter
+javax/own/OwnException getAllStackTraces setWritable
+javax/xml/transform/TransformerException <init>
+"""
+ALLOWED = f"""
+java/awt/geom/Point2D$Float distance
+java/io/File delete renameTo
+java/lang/Class getModifiers getResourceAsStream getSimpleName
+java/lang/Thread interrupt join start
+java/nio/file/FileVisitOption FOLLOW_LINKS
+java/nio/file/Files copy:(Ljava/io/InputStream;{PATH}{OPTIONS})J copy:({PATH}Ljava/io/OutputStream;)J walk
+java/nio/file/StandardCopyOption REPLACE_EXISTING
+java/security/MessageDigest getDigestLength
+java/sql/SQLException getErrorCode
+java/time/zone/ZoneRules getOffset
+java/util/concurrent/ForkJoinPool commonPool invoke
+java/util/concurrent/RecursiveTask <init> fork invokeAll join
+java/util/logging/Logger getAnonymousLogger getLogger:(Ljava/lang/String;) info
+java/util/regex/Matcher namedGroups
+javax/naming/OperationNotSupportedException <init> getMessage
+"""
+NEWEST_RELEASE = 25
+"""The newest JDK from which classes are listed."""
+
+
+def list_members(table):
+    rows = map(str.split, table.strip().splitlines())
+    return [(owner, member) for owner, *members in rows for member in members]
+
+
+def is_allowed(owner, member):
+    rule = safe_api.find_rule(owner.encode())
+    return bool(rule and rule.match((member if ":" in member else f"{member}:()V").encode()))
+
+
+def test_members_that_could_influence_tests_are_forbidden():
+    assert [each for each in list_members(FORBIDDEN) if is_allowed(*each)] == []
+
+
+def test_harmless_members_are_allowed():
+    assert [each for each in list_members(ALLOWED) if not is_allowed(*each)] == []
+
+
+@pytest.mark.parametrize("table", [safe_api._TABLE, allowlist._TABLE], ids=["protected", "deterministic"])
+def test_no_class_has_two_rules(table):
+    assert sum(len(names.split()) for _, names, _ in table) == len(allowlist.index(table))
+
+
+def test_every_listed_class_exists_in_the_jdk():
+    releases = Path("/usr/lib/jvm").glob("*/release")
+    homes = [each.parent for each in releases if f'JAVA_VERSION="{NEWEST_RELEASE}' in each.read_text()]
+    if not homes:
+        pytest.skip(f"needs JDK {NEWEST_RELEASE} in /usr/lib/jvm")
+    command = [homes[0] / "bin/jimage", "list", homes[0] / "lib/modules"]
+    present = set(subprocess.run(command, capture_output=True, check=True).stdout.split())
+    listed = allowlist.index((*allowlist._TABLE, *safe_api._TABLE))
+    assert [name for name in listed if name + b".class" not in present] == [b"javacluster/stubs/CompileError"]
