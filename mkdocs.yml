@@ -135,15 +135,15 @@ nav:
           - Twisted uses the monotonic clock: internals/decisions/0002-monotonic-reactor.md
           - MessagePack for messages between nodes: internals/decisions/0003-messagepack-frames.md
           - Klein is used in one module only: internals/decisions/0004-klein-behind-one-module.md
-          - Own certificate authority, encrypted datagrams: internals/decisions/0005-own-authority-sealed-datagrams.md
-          - A program may run twice, but has one response: internals/decisions/0006-at-least-once-exactly-one-answer.md
+          - Own CA, encrypted datagrams: internals/decisions/0005-own-authority-sealed-datagrams.md
+          - Reruns, but one response: internals/decisions/0006-at-least-once-exactly-one-answer.md
           - Asynchronous jobs are on the gateway's disk: internals/decisions/0007-jobs-on-disk.md
           - Live output may be lost on the way: internals/decisions/0008-progress-decides-nothing.md
           - A node without free resources keeps its vote: internals/decisions/0009-short-of-resources.md
           - A limit on unread bytes in each channel: internals/decisions/0010-a-window-of-unread-bytes.md
           - No client can fill a table alone: internals/decisions/0011-fair-shares.md
           - The launcher is part of the JDK's modules: internals/decisions/0012-the-launcher-inside-the-jdk.md
-          - Faster string concatenation and lambdas: internals/decisions/0013-linkage-without-method-handles.md
+          - Faster concatenation and lambdas: internals/decisions/0013-linkage-without-method-handles.md
           - Gossip in both directions: internals/decisions/0014-gossip-both-ways.md
           - Several gateways share jobs in PostgreSQL: internals/decisions/0015-jobs-of-several-gateways.md
           - Dialogues are replayed: internals/decisions/0016-dialogues-are-replayed.md

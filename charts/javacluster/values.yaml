@@ -9,7 +9,7 @@ image:
 
 clusterDomain: cluster.local
 
-# Sections of node.yml (docs/reference/configuration.md) for all nodes. The `settings` of a role override them.
+# Sections of node.yml (docs/reference/configuration.md) for all nodes. A role's `settings` override them.
 settings:
   java: {default: 17}  # the image's JDK
   work: {slots: 2, drain_s: 20}  # with more slots or higher limits, raise the memory in `resources`

@@ -47,7 +47,7 @@ argument_specs:
         default: {}
       javacluster_tokens_file:
         type: str
-        description: File with a gateway's tokens (docs/operate/tokens.md) on the controller. Empty means none.
+        description: A gateway's token file (docs/operate/tokens.md) on the controller. Empty means none.
         default: ""
       javacluster_token:
         type: str
