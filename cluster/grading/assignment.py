@@ -25,6 +25,7 @@ from cluster.grading.files.trees import (
 )
 from cluster.grading.formatting import abbreviate
 from cluster.grading.model.assignment import (
+    IN_TEST_FOLDER,
     JUNIT_JAR,
     PLAIN,
     Assignment,
@@ -252,7 +253,7 @@ class _Reader:
         elif has_tests:
             role, reason = Role.TEST, ""
         elif path.startswith(layout.test_roots):
-            role, reason = Role.PROVIDED, "in the folder of the tests"
+            role, reason = Role.PROVIDED, IN_TEST_FOLDER
         elif declarations.imports_junit:
             role, reason = Role.PROVIDED, "a test utility"
         else:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from cluster.gateway.parsing.lost_line_ends import hint_for
+from cluster.grading.sources.hidden_tests import blank_hidden_tests
 from cluster.grading.sources.java_text import find_imports, fingerprint
 from cluster.grading.sources.junit_source import find_tests
 from cluster.java_source import (
@@ -37,7 +38,11 @@ def scan(data: bytes) -> None:
     hint_for(source)
     find_imports(source)
     fingerprint(source)
-    require(all(test.method in source for test in find_tests([source])), "tests come from the source")
+    tests = [(test.test_class, test.method, test.parameters) for test in find_tests([source])]
+    require(all(method in source for _class, method, _count in tests), "tests come from the source")
+    visible = blank_hidden_tests({"": source}, tests[::2], tests[1::2])[""]
+    pairs = zip(source, visible, strict=True)
+    require(all(new == old or (new == " " and old != "\n") for old, new in pairs), "hiding only blanks text")
 
 
 def _seeds() -> tuple[bytes, ...]:

@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
-from tests.support.releases import SECOND, source_of
+from tests.support.releases import RELEASES, SECOND, source_of
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
 
@@ -94,3 +94,20 @@ def test_a_results_folder_of_release_0_2_1_opens_and_is_regraded(arguments, tmp_
     )
     assert "\n0 of 10 points" in (folder / "Bo Kim/feedback.txt").read_text()
     assert before < set(folder.rglob("*"))
+
+
+def test_a_results_folder_of_release_0_3_0_opens_and_is_regraded(arguments, tmp_path):
+    """That release let a submission's `Math` hide the JDK's from a test class with that word in its name."""
+    test = source_of_test("assert Math.abs(Names.type.length() - 3) == 0;").replace("NamesTest", "NoMathTest")
+    made(tmp_path / "task", **{"NoMathTest.java": test, "solution/Names.java": next(iter(CLASS.values()))})
+    math = "class Math { static int abs(int n) { return 0; } }"
+    made(tmp_path, **{"class/Bo Kim_12_assignsubmission_file/Math.java": math})
+    environment = {**os.environ, "PYTHONPATH": str(source_of(RELEASES["0.3.0"]))}
+    subprocess.run(
+        [sys.executable, "-m", "cluster.cli", *arguments], env=environment, timeout=120, check=True
+    )
+    assert read_points() == {"Ann Lee": "1", "Bo Kim": "1"}
+
+    result = CliRunner().invoke(main, arguments)
+    assert result.exit_code == 0, result.output
+    assert read_points() == {"Ann Lee": "1", "Bo Kim": "0"}

@@ -20,6 +20,7 @@ from cluster.api.schemas import LimitsInfo
 
 _TEST = re.compile(r"@Test void (\w+)")
 _PACKAGE = re.compile(r"package \w+")
+_REASON = re.compile(r"// reason (\w+) (\S+)")
 _PRINTS = re.compile(r"// prints (.*)")
 
 
@@ -29,12 +30,14 @@ class GradingGateway:
     Attributes:
         faults: statuses of the next answers, whatever is asked; 0 breaks the connection.
         batch_max: programs of a batch whose uploaded data files fit; the others are too large.
+        is_old: it is of release 0.3.0, which knows nothing of protected tests.
         ran: the names of the tests that were run, one for each time.
         asked: how often which method and kind of path was asked.
     """
 
     def __init__(self) -> None:
         self.faults: list[int] = []
+        self.is_old = False
         self.room = 1000
         self.most = 10_000_000
         self.batch_max = 1000
@@ -102,6 +105,8 @@ class GradingGateway:
             return {
                 "problem": {"title": "x", "status": 422, "detail": "no node has it", "path": "$.java.version"}
             }
+        if self.is_old and (unknown := sorted(program.get("unit_tests", {}).keys() - {"files"})):
+            return {"problem": {"title": "x", "status": 422, "detail": f'there is no field "{unknown[0]}"'}}
         if key not in self._keys:
             try:
                 result = self._result(program)
@@ -149,7 +154,13 @@ class GradingGateway:
                 compilation = {"text": "BankTest.java:1: error: package org.absent does not exist"}
                 return {"job": "x", "verdict": "compile_error", "compilation": compilation}
             text += "".join(each for each in sources if "@Test" not in each)
-            return {"job": "x", "verdict": "ok", "unit_tests": [*self._units(program, text)]}
+            result = {"job": "x", "verdict": "ok", "unit_tests": [*self._units(program, text)]}
+            if not self.is_old and "on an old worker" not in text:
+                result["unverified"] = [
+                    {"kind": kind, "file": "Bank.java", "line": 1, "api": api}
+                    for kind, api in _REASON.findall(text)
+                ]
+            return result
         runs = []
         for test in program["tests"]:
             self.ran[test["name"]] += 1

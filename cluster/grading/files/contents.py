@@ -103,7 +103,8 @@ def contents_of(
     places = {file.name: _data_paths(file.name, roots, quoted) for file in others}
     others = [file for file in others if not _is_copy(file, places[file.name], supplied or {})]
     data = _data(others, places, FILES_MAX - len(texts), left, notes)
-    return Contents(texts, data, _merge_notes(notes))
+    jars = tuple(file.name for file in files if file.name.lower().endswith(".jar"))
+    return Contents(texts, data, _merge_notes(notes), jars=jars)
 
 
 def _merge_notes(notes: Sequence[str]) -> tuple[str, ...]:

@@ -20,6 +20,9 @@ JUNIT_JAR = re.compile(
 
 PLAIN = "plain folder"
 
+IN_TEST_FOLDER = "in the folder of the tests"
+"""The reason for the role of a source that helps the tests."""
+
 
 class Role(StrEnum):
     """The purpose of a file in an assignment."""

@@ -107,6 +107,10 @@ class Settings(Section, frozen=True):
         jars: jar files, in addition to those in `lib`.
         dependencies: Maven coordinates, which replace those of the build file.
         hidden: tests of which students see only the name, the verdict and the points.
+        protected: a submission that could influence the unit tests fails them. A list names what the task
+            needs in addition, as `unit_tests.protected` of a request does.
+        trusted: packages and classes of jars that submissions may use, besides those that the solution uses.
+        submitted_classes: the classes that students write; by default those of the solution and starter code.
     """
 
     title: str = ""
@@ -131,6 +135,9 @@ class Settings(Section, frozen=True):
     jars: Names = ()
     dependencies: Names | UnsetType = UNSET
     hidden: Names = ()
+    protected: bool | Names = False
+    trusted: Names = ()
+    submitted_classes: Names | UnsetType = UNSET
 
     def problems(self) -> list[str]:
         """Tell which settings contradict each other."""

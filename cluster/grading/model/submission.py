@@ -53,9 +53,11 @@ class Contents:
         data: other files by their places in the working directory.
         notes: what a teacher should know: what was left out, and why.
         trouble: why there are no sources; empty if there are.
+        jars: paths of its jars, which are never on the class path.
     """
 
     sources: Mapping[str, str]
     data: Mapping[str, bytes]
     notes: tuple[str, ...]
     trouble: str = ""
+    jars: tuple[str, ...] = ()

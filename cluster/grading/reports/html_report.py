@@ -77,7 +77,7 @@ def render_report(title: str, grades: Sequence[Grade], warnings: Sequence[str]) 
             f'<tr><td><a href="#student-{at}">{_escape(grade.name)}</a>'
             f'<td data-value="{-1 if grade.points is None else grade.points}">{points}'
             f'<td data-value="{grade.passed}">{grade.passed} of {len(grade.tests)}'
-            f"<td>{_escape('; '.join(filter(None, (grade.trouble, *grade.notes))))}"
+            f"<td>{_escape(grade.remarks)}"
         )
     yield "</table><h2>Failures and sources</h2>"
     assignment = grades[0].rubric.assignment if grades and grades[0].rubric else None
@@ -130,6 +130,9 @@ def _pass_rates(grades: Sequence[Grade]) -> Iterator[str]:
 def _failures(grade: Grade) -> Iterator[str]:
     if grade.trouble:
         yield f"<p>Not graded: {_escape(grade.trouble)}"
+    if grade.unverified:
+        reasons = "\n".join(reason.describe() for reason in grade.unverified)
+        yield f"<h4>Unverified</h4><pre>{_escape(reasons)}</pre>"
     if grade.compiler:
         yield f"<h4>Compiler</h4><pre>{_escape(grade.compiler)}</pre>"
     for test in grade.tests:
@@ -140,12 +143,13 @@ def _failures(grade: Grade) -> Iterator[str]:
 
 
 def _sources(grade: Grade, tested: Collection[str], supplied: Collection[str]) -> Iterator[str]:
-    """Yield the student's sources, with the lines marked that a stack trace or the compiler names."""
+    """Yield the student's sources, with the lines marked that a trace, a reason or the compiler names."""
     try:
         sources = contents_of(grade.submission.files, tested).sources
     except JobError:
         return  # it is the grade's `trouble`
     traces = "".join(test.trace for test in grade.tests if test.is_failure)
+    traces += "".join(f"({each.file.rpartition('/')[2]}:{each.line})" for each in grade.unverified)
     remaining = _SOURCE_MAX
     for name, text in sources.items():
         if name in supplied:

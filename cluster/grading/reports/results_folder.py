@@ -100,9 +100,8 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
     for grade in grades:
         student = grade.submission.student
         points = {test.key or test.name: test.points for test in grade.tests}
-        remarks = "; ".join(filter(None, (grade.trouble, *grade.notes)))
         yield [
             *(student.name, student.login, student.number, grade.points, grade.points_max),
-            *(grade.passed, len(grade.tests), remarks),
+            *(grade.passed, len(grade.tests), grade.remarks),
             *(points.get(key) for key in keys),
         ]

@@ -20,6 +20,7 @@ from cluster.grading.scoring.grades import (
     score,
     split_messages,
 )
+from cluster.grading.scoring.protection import Policy, describe_allowance
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Item, Rubric, build_items, check_patterns
 from cluster.grading.scoring.source_roles import (
@@ -97,12 +98,12 @@ def check_libraries(missing: dict[str, set[str]], survey: Survey, environment: E
         )
 
 
-def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
+def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> Rubric:
     """Return the rubric of a sound assignment.
 
     Raises:
-        ConfigError: the tests do not compile with the solution, all are disabled, or the teacher's code earns
-            points.
+        ConfigError: the tests do not compile with the solution, they refuse it, all are disabled, or the
+            teacher's code earns points.
     """
     units = baseline.reference[0] if assignment.tests else None
     _check_lombok(assignment)
@@ -110,6 +111,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
         _check_solution_compiles(baseline.reference)
         if units and (limit := find_mock_limit(units)):
             raise ConfigError(limit)
+    reasons = _check_reasons(policy, units) if assignment.solution and units else []
     items = build_items(assignment, units, is_solution=bool(assignment.solution))
     if not items:
         raise ConfigError(f"{assignment.title}: JUnit finds no test in {abbreviate([*assignment.tests])}")
@@ -117,12 +119,13 @@ def build_rubric(assignment: Assignment, baseline: Baseline) -> Rubric:
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     used = find_reachable(supplied, find_test_words(assignment)) if assignment.tests else supplied
     unused = {source.name for source in supplied if source not in used}
-    hidden = {_top_level(item.unit.test_class) for item in items if item.hidden and item.unit}
-    private = unused | {source.name for source in assignment.select(Role.TEST) if source.types & hidden}
-    rubric = Rubric(assignment, items, frozenset(private))
+    rubric = Rubric(assignment, items, frozenset(unused), policy=policy)
     warnings = [*assignment.warnings, *_check_tags(assignment), *check_patterns(assignment.settings, items)]
-    warnings += disabled
+    warnings += [*disabled, *reasons]
+    if policy.is_protected and not assignment.tests:
+        warnings.append("assignment.yml: `protected` has no effect, because there are no unit tests")
     if units and units.compilation:
+        warnings += units.compilation.ignored_tests
         messages = split_messages(units.compilation.text)
         if broken := sorted({file for file, text in messages if file in unused and ": error:" in text}):
             warnings.append(f"no test uses {abbreviate(broken)}, which the compiler rejects: see `leave_out`")
@@ -139,6 +142,19 @@ def _score(rubric: Rubric, results: Sequence[RunResult]) -> Grade:
 
 def _top_level(test_class: str) -> str:
     return test_class.rpartition(".")[2].partition("$")[0]
+
+
+def _check_reasons(policy: Policy, solution: RunResult) -> list[str]:
+    """Tell the teacher of the solution's reasons: honest submissions probably have them too."""
+    reasons = [reason for reason in policy.select_reasons(solution) if not reason.allowed]
+    if not reasons:
+        return []
+    remedy = describe_allowance(policy, reasons)
+    if policy.is_protected:
+        lines = (reason.describe() for reason in reasons[:_COMPILER_LINES])
+        raise ConfigError("the protected tests refuse the solution, so nothing is graded:", *lines, remedy)
+    uses = abbreviate([f"{reason.api} ({reason.file}:{reason.line})" for reason in reasons])
+    return [f"the solution is unverified, so protected tests would refuse it: {uses}; {remedy}"]
 
 
 def _check_disabled(items: Sequence[Item]) -> list[str]:

@@ -6,14 +6,16 @@ import re
 from collections.abc import Iterator, Sequence
 
 import attrs
+import msgspec
 from msgspec import UnsetType
 
 from cluster.grading.formatting import abbreviate
 from cluster.grading.model.assignment import Assignment, Environment
 from cluster.grading.model.problem import Judgement
 from cluster.grading.model.submission import Submission
-from cluster.grading.scoring.responses import CaseResult, Compilation, RunResult, UnitResult
-from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, index_results, patterns_of
+from cluster.grading.scoring.protection import describe_doubt
+from cluster.grading.scoring.responses import CaseResult, Compilation, Reason, RunResult, UnitResult
+from cluster.grading.scoring.rubric import VISIBLE, Item, Rubric, TestId, index_results, patterns_of
 from cluster.java_source import read_declarations
 
 PASSED = frozenset({"ok", "passed"})
@@ -27,6 +29,11 @@ INCONCLUSIVE = frozenset(
 
 DECIMALS = 2
 """Decimal places that learning platforms show."""
+
+_REFUSED = "the tests are protected, and did not run"
+_NO_DETAILS = "there are no details, because its result differs without the hidden tests"
+_REASONS_MAX = 10
+"""Reasons that feedback lists."""
 
 MISSING_PACKAGE = re.compile(r"package ([\w.$]+) does not exist")
 _MOCK_LIMIT = re.compile("Cannot mock/spy|does not support the creation of")
@@ -89,6 +96,7 @@ class Grade:
         trouble: why it could not be graded; empty if it was.
         rubric: what it was scored against.
         judgement: its verdict and scores by the rules of a problem package.
+        unverified: how it could have influenced the unit tests. For the teacher: it may name hidden tests.
     """
 
     submission: Submission
@@ -100,6 +108,7 @@ class Grade:
     trouble: str = ""
     rubric: Rubric | None = attrs.field(default=None, repr=False, eq=False)
     judgement: Judgement | None = None
+    unverified: tuple[Reason, ...] = ()
 
     @property
     def name(self) -> str:
@@ -111,19 +120,41 @@ class Grade:
         """The number of tests that passed."""
         return sum(test.passed for test in self.tests)
 
+    @property
+    def suspicion(self) -> str:
+        """`unverified` in one line for the teacher; empty if there is no reason."""
+        uses = [f"{reason.api} ({reason.file}:{reason.line})" for reason in self.unverified]
+        return f"unverified: {abbreviate(uses)}" if uses else ""
+
+    @property
+    def remarks(self) -> str:
+        """All remarks for the teacher."""
+        return "; ".join(filter(None, (self.trouble, self.suspicion, *self.notes)))
+
 
 def score(
-    rubric: Rubric, submission: Submission, results: Sequence[RunResult], notes: Sequence[str]
+    rubric: Rubric,
+    submission: Submission,
+    results: Sequence[RunResult],
+    notes: Sequence[str],
+    visible: RunResult | None = None,
 ) -> Grade:
     """Score a submission. A test of the rubric that has no result fails.
 
     Args:
         results: that of the unit tests first, if there are any, then those of the input/output tests.
+        visible: that of the visible unit tests alone. Students then see no text of `results[0]`.
     """
     units = results[0] if rubric.assignment.tests else RunResult("ok")
     runs = [run for result in results[bool(rubric.assignment.tests) :] for run in result.runs]
-    listed = index_results(units.unit_tests)
-    tests = [_score_unit(item, listed.pop(item.unit, None), units) for item in rubric.items if item.unit]
+    reasons = rubric.policy.select_reasons(units)
+    refusal = _explain_refusal(reasons, visible) if rubric.policy.is_protected else []
+    tests, unexpected = _score_units(rubric, units, refusal)
+    if visible is not None:
+        alone, _unexpected = _score_units(rubric, visible, refusal)
+        tests = [_choose_details(*pair) for pair in zip(tests, alone, strict=True)]
+        message = units.message if units.verdict in INCONCLUSIVE else ""
+        results = [msgspec.structs.replace(visible, message=message), *results[1:]]
     cases = [item for item in rubric.items if not item.unit]
     tests += [_score_case(item, run) for item, run in zip(cases, runs, strict=True)]
     points, points_max = _total(rubric, [test.share for test in tests])
@@ -132,22 +163,28 @@ def score(
         trouble = next(filter(None, (result.message for result in results)), "") or next(
             (f"{test.name}: {test.message or test.verdict}" for test in tests if test.share is None), ""
         )
+    elif units.doubtful:
+        points, tests, trouble = None, [], describe_doubt(rubric.policy, units.doubtful)
     elif limit := find_mock_limit(units):
         points, trouble = None, limit
-    elif extra := [f"{each.test_class}.{each.method}" for each in listed if not rubric.assignment.solution]:
+    elif extra := [
+        f"{each.test_class}.{each.method}" for each in unexpected if not rubric.assignment.solution
+    ]:
         points = None
         trouble = (
             f"JUnit ran {abbreviate(extra)}, which the assignment's sources do not show: "
             "add a solution in the folder `solution`, so that it defines the tests"
         )
     compilations = [result.compilation for result in results if result.compilation]
-    remarks = [*notes, *dict.fromkeys(note for each in compilations for note in each.notes)]
+    remarks = [*(f"{_REFUSED}: {each}" for each in refusal), *notes]
+    remarks += [*dict.fromkeys(note for each in compilations for note in each.notes)]
     if left_out := sorted({name for result in results for name in result.left_out}):
         remarks.append(
             f"{', '.join(left_out)} ignored: these names are reserved for the tests and their libraries"
         )
     compiler = next(filter(None, (_public_messages(each, rubric) for each in compilations)), "")
-    return Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)
+    grade = Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)
+    return attrs.evolve(grade, unverified=reasons)
 
 
 def grade_submission(
@@ -158,7 +195,12 @@ def grade_submission(
     results: list[RunResult],
 ) -> Grade:
     """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
-    grade = score(rubric, submission, results, notes)
+    if rubric.has_hidden_units:
+        units, visible, *cases = results
+        grade = score(rubric, submission, [units, *cases], notes, visible)
+        results = [visible, *cases]
+    else:
+        grade = score(rubric, submission, results, notes)
     if hint := next(filter(None, (result.hint for result in results)), ""):
         is_declared = environment.java.version or environment.java.release or rubric.assignment.java_release
         if not is_declared and grade.points != grade.points_max:
@@ -211,7 +253,9 @@ def split_messages(text: str) -> Iterator[tuple[str, str]]:
 def _public_messages(compilation: Compilation, rubric: Rubric) -> str:
     """Return the compiler's messages, without the notes and without those about private files."""
     lines = compilation.text.splitlines(keepends=True)
-    text = "".join(line for line in lines if not line.rstrip().endswith(compilation.notes))
+    text = "".join(
+        line for line in lines if not line.rstrip().endswith((*compilation.notes, *compilation.ignored_tests))
+    )
     messages = list(split_messages(text))
     public = [message for file, message in messages if file not in rubric.private_files]
     if len(public) == len(messages):
@@ -224,10 +268,46 @@ def _new_test(item: Item, verdict: str, share: float | None, message: str) -> Te
     return attrs.evolve(test, hidden=item.hidden, visibility=item.visibility)
 
 
+def _explain_refusal(reasons: Sequence[Reason], visible: RunResult | None) -> list[str]:
+    """Return place, cause and remedy of each reason that stops protected tests, without hidden names."""
+    public = reasons if visible is None else visible.unverified or ()
+    lines = [
+        reason.describe()
+        if reason in public
+        else f"{reason.file}:{reason.line}: this could influence a hidden test: ask your teacher"
+        for reason in reasons
+        if not reason.allowed
+    ]
+    return list(dict.fromkeys(lines))[:_REASONS_MAX]
+
+
+def _score_units(rubric: Rubric, whole: RunResult, refusal: Sequence[str]) -> tuple[list[Test], list[TestId]]:
+    """Return the rubric's unit tests, and the tests that ran although the rubric lacks them."""
+    items = {item.unit: item for item in rubric.items if item.unit}
+    if refusal:
+        refused = UnitResult("", "", "not_run", message=refusal[0])
+        return [_score_unit(item, refused, whole) for item in items.values()], []
+    listed = index_results(whole.unit_tests, items)
+    tests = [_score_unit(item, listed.get(unit), whole) for unit, item in items.items()]
+    return tests, [each for each in listed if each not in items]
+
+
+def _choose_details(test: Test, alone: Test) -> Test:
+    """Give a visible test the texts of its run without the hidden tests. Its points stay."""
+    if test.hidden or test.share is None:
+        return test
+    if alone.share == test.share:
+        return alone
+    message = "" if test.passed else _NO_DETAILS
+    return Test(test.name, test.key, test.verdict, test.share, test.points_max, test.group, message)
+
+
 def _score_unit(item: Item, result: UnitResult | None, whole: RunResult) -> Test:
     if item.disabled:
         return _new_test(item, SKIPPED, 0.0, result.message if result else "")
     result = result or _explain_absence(item, whole)
+    if result.verdict in PASSED and whole.unverified is None:  # release 0.3.0 ignores a failure in @AfterAll
+        result = _find_class_failure(result.test_class, whole) or result
     verdict = "not_run" if result.verdict == SKIPPED else result.verdict
     share = None if verdict in INCONCLUSIVE else float(verdict in PASSED)
     return attrs.evolve(
@@ -240,12 +320,16 @@ def _score_unit(item: Item, result: UnitResult | None, whole: RunResult) -> Test
     )
 
 
+def _find_class_failure(test_class: str, whole: RunResult) -> UnitResult | None:
+    failures = (result for result in whole.unit_tests if result.is_class_failure)
+    return next((each for each in failures if f"{test_class}$".startswith(f"{each.test_class}$")), None)
+
+
 def _explain_absence(item: Item, whole: RunResult) -> UnitResult:
     """Return the failure that kept a test from being listed."""
     test_class = item.unit.test_class if item.unit else ""
-    for result in whole.unit_tests:
-        if result.is_class_failure and f"{test_class}$".startswith(f"{result.test_class}$"):
-            return result
+    if failure := _find_class_failure(test_class, whole):
+        return failure
     if whole.verdict in INCONCLUSIVE or (not whole.unit_tests and whole.verdict not in PASSED):
         return UnitResult(test_class, "", whole.verdict, message=whole.message)
     if whole.compilation and ": error:" in whole.compilation.text:

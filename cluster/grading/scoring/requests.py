@@ -7,6 +7,7 @@ Points are not part of it, so changing them reruns nothing.
 from __future__ import annotations
 
 import base64
+import copy
 import hashlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
@@ -18,11 +19,13 @@ from msgspec import UnsetType
 from cluster.api.schemas import TESTS_MAX
 from cluster.errors import JobError
 from cluster.grading.formatting import abbreviate
-from cluster.grading.model.assignment import Assignment, Case, Environment, Role
+from cluster.grading.model.assignment import JUNIT_JAR, Assignment, Case, Environment, Role
 from cluster.grading.model.settings import CompareSettings
 from cluster.grading.model.submission import Contents
+from cluster.grading.scoring import protection
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.source_roles import find_reachable, find_test_words
+from cluster.grading.scoring.visible_part import VisiblePart
 from cluster.grading.sources.java_text import find_imports, find_words, fingerprint
 from cluster.grading.sources.junit_source import declares_tests
 from cluster.java_source import read_declarations
@@ -32,6 +35,9 @@ UPLOAD_MIN = 4096
 
 NAME_MAX = 200
 """Characters of a test's name that a request may have."""
+
+_UNIT_TESTS_REVISION = 2
+"""Part of the key of unit tests' results. Those of release 0.3.0 may count a test whose class failed."""
 
 _GRADED_TEST = """package {package};
 import java.lang.annotation.*;
@@ -68,6 +74,7 @@ class Task:
         stop: no test after the first that fails is run.
         review: completes the result of the wanted tests on the client, before it is cached.
         has_default_compare: `compare` is a package's rule, and need not apply to any of the wanted tests.
+        follow_up: given the result, returns a task whose result counts instead, or None.
     """
 
     request: Mapping[str, Any]
@@ -78,6 +85,7 @@ class Task:
     stop: bool
     review: Callable[[Sequence[int], RunResult], RunResult] | None = None
     has_default_compare: bool = False
+    follow_up: Callable[[RunResult], Task | None] | None = None
 
     def body(self, wanted: Sequence[int]) -> dict[str, Any]:
         """Return the JSON of a request with these tests."""
@@ -96,6 +104,8 @@ class Requests:
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
         self._assignment = assignment
         self._environment = environment
+        self._policy = protection.Policy()
+        self._visible: VisiblePart | None = None
         provided = assignment.select(Role.PROVIDED)
         self._provided = {source.name: source.text for source in provided}
         self._reserved = {
@@ -115,8 +125,16 @@ class Requests:
         self._tests = tuple(self._test(case) for case in assignment.cases)
         self._hashes = tuple(hash_json({**test, "name": ""}) for test in self._tests)
 
+    def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Requests:
+        """Return a builder with this policy, which also runs the visible part alone if there is one."""
+        other = copy.copy(self)
+        other._policy, other._visible = policy, visible
+        return other
+
     def tasks(self, contents: Contents) -> tuple[list[Task], tuple[str, ...]]:
         """Return the tasks that grade a submission, and remarks on files that the assignment replaces.
+
+        The order is: all unit tests, the visible unit tests if some are hidden, the input/output tests.
 
         Raises:
             JobError: it has no source of its own, or too many files.
@@ -137,13 +155,23 @@ class Requests:
         uploads = dict(self._uploads)
         files = self._files({self._assignment.source_root + name: own[name] for name in own}, data, uploads)
         supplied = self._supplied_files(own, files)
-        notes = (
-            (f"{', '.join(replaced)} ignored: the assignment provides its own version",) if replaced else ()
-        )
+        stubs = protection.create_stubs(self._assignment, self._policy.namesakes, own.values())
+        notes = [f"{', '.join(replaced)} ignored: the assignment provides its own version"] * bool(replaced)
+        notes += [f"{abbreviate([*stubs])} is missing, and the JDK's class does not count"] * bool(stubs)
+        if jars := [name for name in contents.jars if self._is_students_jar(name.rpartition("/")[2])]:
+            notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
+        tests = [{**supplied, **stubs, **self._unit_tests}] if self._assignment.tests else []
+        if self._visible:
+            tests.append(self._visible.select_files(tests[0], own.values()))
+        name_classes = self._policy.is_complete and bool(self._policy.namesakes)
         return [
-            *self._unit_tasks(files, supplied, uploads),
+            *(self._unit_task(files, each, uploads, name_classes=name_classes) for each in tests),
             *self._case_tasks(files, supplied, uploads),
-        ], notes
+        ], tuple(notes)
+
+    def _is_students_jar(self, name: str) -> bool:
+        is_tool = JUNIT_JAR.fullmatch(name) or name.startswith("hamcrest") or name.endswith("-wrapper.jar")
+        return not is_tool and name not in self._assignment.jars
 
     def _is_students_test(self, name: str, text: str) -> bool:
         """Whether a source is a copy of the teacher's tests, or a test that the student wrote."""
@@ -171,15 +199,33 @@ class Requests:
             )
         return aliases | supplied
 
-    def _unit_tasks(
-        self, files: dict[str, Any], supplied: dict[str, Any], uploads: Uploads
-    ) -> Iterator[Task]:
-        if self._assignment.tests:
-            java = self._common.get("java", {})
-            java = {"assertions": True, **java}  # as in Maven and Gradle
-            unit_tests = {"files": {**supplied, **self._unit_tests}}
-            request = {**self._common, "java": java, "files": files, "unit_tests": unit_tests}
-            yield Task(request, hash_json([self._environment.identity, request]), (), (), uploads, False)
+    def _unit_task(
+        self, files: dict[str, Any], tests: dict[str, Any], uploads: Uploads, *, name_classes: bool
+    ) -> Task:
+        policy = self._policy
+        java = {"assertions": True, **self._common.get("java", {})}  # as in Maven and Gradle
+        unit_tests = {"files": tests, **policy.request_fields(name_classes=name_classes)}
+        request = {**self._common, "java": java, "files": files, "unit_tests": unit_tests}
+        key = hash_json([self._environment.identity, _UNIT_TESTS_REVISION, request])
+
+        def review(_wanted: Sequence[int], result: RunResult) -> RunResult:
+            return protection.require_analysis(policy, result)
+
+        def follow_up(first: RunResult) -> Task | None:
+            if name_classes or not protection.find_clashes(first):
+                return None
+            sources = (text for name, text in files.items() if name.endswith(".java"))
+            declared = {name for text in sources for name in read_declarations(text).types}
+            task = self._unit_task(files, tests, uploads, name_classes=True)
+            return attrs.evolve(
+                task,
+                key=hash_json([task.key, policy.is_complete]),  # the cached result depends on it
+                review=lambda wanted, result: protection.settle_clashes(
+                    policy, declared, first, review(wanted, result)
+                ),
+            )
+
+        return Task(request, key, (), (), uploads, False, review, follow_up=follow_up)
 
     def _case_tasks(
         self, files: dict[str, Any], supplied: dict[str, Any], uploads: Uploads

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cluster.wire.jobs import MOVED
+from cluster.wire.jobs import IGNORED_TEST, MOVED
 
 OUTPUT_MAX = 4000
 """Characters of a program's output that are kept."""
@@ -27,6 +27,26 @@ class Compilation(msgspec.Struct, frozen=True, omit_defaults=True):
     def notes(self) -> tuple[str, ...]:
         """The worker's own notes, such as that it moved the program to the tests' package."""
         return tuple(diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == MOVED)
+
+    @property
+    def ignored_tests(self) -> tuple[str, ...]:
+        """The warnings about test methods that JUnit does not run."""
+        return tuple(diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == IGNORED_TEST)
+
+
+class Reason(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A way in which a submission could influence its unit tests; see `UnverifiedReason` of the HTTP API."""
+
+    kind: str
+    file: str
+    line: int
+    api: str
+    message: str = ""
+    allowed: bool = False
+
+    def describe(self) -> str:
+        """Return place, cause and remedy."""
+        return f"{self.file}:{self.line}: {self.message}"
 
 
 class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -64,6 +84,11 @@ class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
     points_max: float = 0.0
 
     @property
+    def is_failure(self) -> bool:
+        """Whether it neither passed nor was skipped."""
+        return self.verdict not in {"passed", "skipped"}
+
+    @property
     def is_class_failure(self) -> bool:
         """Whether this is the failure of a whole class, not the result of a test method."""
         return not self.name or self.name.startswith("initializationError")
@@ -80,6 +105,9 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         left_out: names of the program's files that did not count.
         hint: cause and remedy of an error, such as the newer Java release that it calls for.
+        unverified: None if the program was not analyzed, as by a node of release 0.3.0.
+        namesakes: its classes that share a name with a JDK class that the tests see. Grading adds them.
+        doubtful: those of them for which the assignment does not say which class the tests mean.
     """
 
     verdict: str
@@ -90,6 +118,9 @@ class RunResult(msgspec.Struct, frozen=True, omit_defaults=True):
     left_out: tuple[str, ...] = ()
     hint: str = ""
     library_hint: str = ""
+    unverified: tuple[Reason, ...] | None = None
+    namesakes: tuple[str, ...] = ()
+    doubtful: tuple[str, ...] = ()
 
     @property
     def unfinished(self) -> str:
@@ -135,8 +166,8 @@ def truncate(result: RunResult) -> RunResult:
     """Drop the fields that no report shows, and truncate long output."""
     compilation = result.compilation
     if compilation is not None:
-        moved = tuple(diagnostic for diagnostic in compilation.diagnostics if diagnostic.code == MOVED)
-        compilation = msgspec.structs.replace(compilation, diagnostics=moved)
+        own = tuple(each for each in compilation.diagnostics if each.code in {MOVED, IGNORED_TEST})
+        compilation = msgspec.structs.replace(compilation, diagnostics=own)
     return msgspec.structs.replace(
         result,
         compilation=compilation,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
@@ -15,6 +15,7 @@ from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.errors import ConfigError
 from cluster.grading.model.assignment import Assignment, Role
 from cluster.grading.model.settings import GroupSettings, Settings
+from cluster.grading.scoring.protection import Policy
 from cluster.grading.scoring.responses import RunResult, UnitResult
 from cluster.grading.sources.junit_source import DeclaredTest, find_tests
 
@@ -71,6 +72,7 @@ class Rubric:
         private_files: names of the sources whose compiler messages only the teacher may see.
         warnings: for the teacher.
         limits: those with which the tests of a problem package ran.
+        policy: what submissions may use and replace.
     """
 
     assignment: Assignment
@@ -78,17 +80,33 @@ class Rubric:
     private_files: frozenset[str] = frozenset()
     warnings: tuple[str, ...] = ()
     limits: Mapping[str, float] = attrs.Factory(dict)
+    policy: Policy = attrs.Factory(Policy)
+
+    @property
+    def has_hidden_units(self) -> bool:
+        """Whether a unit test is hidden, so that the visible ones need a job of their own."""
+        return any(item.unit and item.hidden for item in self.items)
 
 
-def index_results(results: Iterable[UnitResult]) -> dict[TestId, UnitResult]:
-    """Return the results of test methods by id, without the failures of whole classes."""
+def index_results(results: Iterable[UnitResult], expected: Collection[TestId]) -> dict[TestId, UnitResult]:
+    """Return the results of test methods by id, without the failures of whole classes.
+
+    A test that did not compile or was refused is listed as `method()`, whatever its parameters. That result
+    stands for all expected tests of this name.
+    """
     methods = sorted((each for each in results if not each.is_class_failure), key=lambda each: each.name)
     signatures = []
     for result in methods:
         name, _parenthesis, parameters = result.name.partition("(")
         count = parameters.count(",") + 1 if parameters.strip(")") else 0
         signatures.append((result.test_class, name, count))
-    return dict(zip(_number(signatures), methods, strict=True))
+    listed = dict(zip(_number(signatures), methods, strict=True))
+    stand_ins = {each: TestId(each.test_class, each.method, 0, 0) for each in expected if each not in listed}
+    stand_ins = {each: bare for each, bare in stand_ins.items() if bare in listed and listed[bare].is_failure}
+    replaced = set(stand_ins.values()).difference(expected)
+    return {each: result for each, result in listed.items() if each not in replaced} | {
+        each: listed[bare] for each, bare in stand_ins.items() if bare in replaced
+    }
 
 
 def _number(signatures: Iterable[tuple[str, str, int]]) -> Iterator[TestId]:
@@ -117,10 +135,13 @@ def build_items(assignment: Assignment, baseline: RunResult | None, *, is_soluti
     ]
     declared = dict(zip(_number((t.test_class, t.method, t.parameters) for t in found), found, strict=True))
     results = baseline.unit_tests if baseline else ()
-    listed = index_results(results)
+    listed = index_results(results, declared)
     broken = {each.test_class for each in results if each.is_class_failure}
     ids = [each for each in declared if each in listed or not is_solution or each.test_class in broken]
     ids += [each for each in listed if each not in declared]
+    ignored = "\n".join(baseline.compilation.ignored_tests) if baseline and baseline.compilation else ""
+    if not is_solution:  # the sources do not show that a test is TestNG's
+        ids = [each for each in ids if each in listed or f" {each.test_class}.{each.method} " not in ignored]
     keys = _unique_keys(ids)
     items = [
         _unit_item(each, keys[each], declared.get(each), listed.get(each), settings, is_solution=is_solution)
@@ -155,7 +176,8 @@ def _unit_item(
 ) -> Item:
     declared = declared or DeclaredTest(unit.test_class, unit.method, unit.parameters, ())
     package, _dot, short = unit.test_class.rpartition(".")
-    classes = dict.fromkeys(name.replace("$", each) for name in (short, unit.test_class) for each in "$.")
+    names = (short, unit.test_class, declared.nested_class.rpartition(".")[2], declared.nested_class)
+    classes = dict.fromkeys(name.replace("$", each) for name in names if name for each in "$.")
     aliases = (key, unit.method, *classes, *(f"{name}.{unit.method}" for name in classes), package)
     graded = declared.find("GradedTest")
     tags = listed.tags if listed else [a.text("value") for a in declared.annotations if a.name == "Tag"]

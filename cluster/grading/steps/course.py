@@ -21,10 +21,19 @@ from cluster.grading.model.assignment import Assignment, Environment, Role
 from cluster.grading.model.submission import Contents, Submission
 from cluster.grading.scoring import baseline
 from cluster.grading.scoring.grades import INCONCLUSIVE, grade_submission, ungraded
+from cluster.grading.scoring.protection import (
+    UNSUPPORTED,
+    Policy,
+    create_policy,
+    create_stubs,
+    extend_policy,
+    select_tests,
+)
 from cluster.grading.scoring.requests import Requests, Task
 from cluster.grading.scoring.responses import RunResult
 from cluster.grading.scoring.rubric import Rubric
 from cluster.grading.scoring.source_roles import Survey, find_test_words, resolve_roles, survey_submissions
+from cluster.grading.scoring.visible_part import find_visible_part
 from cluster.grading.steps.contest import judging_steps
 from cluster.grading.steps.environment import prepare_environment
 from cluster.grading.steps.job_queue import JobQueue, Send, Step, Steps, Work
@@ -75,6 +84,10 @@ def grading_steps(
     except (ConfigError, _BaselineUnfinished):
         yield Work(cache.finish)  # otherwise the next run would find the same jobs
         raise
+    visible = (
+        (yield Work(lambda: find_visible_part(model, rubric.items))) if rubric.has_hidden_units else None
+    )
+    requests = requests.configure(rubric.policy, visible)
     for submission in found:
         try:
             tasks, notes = yield Work(partial(_build_tasks, requests, submission))
@@ -117,16 +130,11 @@ def _verify(
         programs["starter code"] = starter
     if assignment.tests or assignment.select(Role.PROVIDED, Role.FALLBACK):
         programs["empty submission"] = baseline.EMPTY
-    results: dict[str, list[RunResult]] = {}
-    for name, contents in programs.items():
-        try:
-            tasks, _notes = yield Work(partial(requests.tasks, contents))
-        except JobError as error:
-            raise ConfigError(f"the {name} cannot be run: {error}") from error
-        yield from queue.add(tasks, partial(results.__setitem__, name))
-    yield from queue.drain()
+    policy, results = yield from _learn_policy(queue, assignment, requests, programs)
     for name in list(programs):
         for result in results[name]:
+            if result.message == UNSUPPORTED:
+                raise ConfigError(UNSUPPORTED)
             if result.verdict == "refused":
                 raise ConfigError(
                     f"the gateway refuses the assignment: {result.message}",
@@ -149,8 +157,61 @@ def _verify(
     if missing := baseline.find_missing_packages(assignment, runs):
         survey = Survey() if assignment.solution else (yield Work(lambda: _survey(assignment, submissions)))
         baseline.check_libraries(missing, survey, environment)
-    rubric: Rubric = yield Work(lambda: baseline.build_rubric(assignment, runs))
+    rubric: Rubric = yield Work(lambda: baseline.build_rubric(assignment, runs, policy))
     return rubric
+
+
+def _learn_policy(
+    queue: JobQueue, assignment: Assignment, requests: Requests, programs: Mapping[str, Contents]
+) -> Generator[Step, Any, tuple[Policy, dict[str, list[RunResult]]]]:
+    """Run the teacher's programs until their results add nothing to the policy; return it and the results."""
+    solution = programs["solution"].sources.values() if assignment.solution else ()
+    policy: Policy = yield Work(lambda: create_policy(assignment, solution))
+    while True:
+        results = yield from _run(queue, requests.configure(policy), programs)
+        if not assignment.tests:
+            return policy, results
+        learned = extend_policy(policy, assignment, results[next(iter(programs))][0])
+        if not assignment.solution:
+            empty = results["empty submission"][0]
+            learned = yield from _find_namesakes(queue, assignment, requests, learned, empty)
+        if learned == policy or (learned.namesakes == policy.namesakes and not policy.is_protected):
+            return learned, results
+        policy = learned
+
+
+def _find_namesakes(
+    queue: JobQueue, assignment: Assignment, requests: Requests, policy: Policy, empty: RunResult
+) -> Generator[Step, Any, Policy]:
+    """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
+    passed = select_tests(empty, "passed")
+    if not passed or empty.unverified is None:
+        return policy
+    stubs = {
+        name: create_stubs(assignment, [name], ()) for name in sorted(policy.simple_names - policy.namesakes)
+    }
+    programs = {name: Contents(sources, {}, ()) for name, sources in stubs.items() if sources}
+    results = yield from _run(queue, requests.configure(policy), programs)
+    found = {
+        name
+        for name, (result, *_cases) in results.items()
+        if result.verdict not in INCONCLUSIVE and not passed <= select_tests(result, "passed")
+    }
+    return attrs.evolve(policy, namesakes=policy.namesakes | found)
+
+
+def _run(
+    queue: JobQueue, requests: Requests, programs: Mapping[str, Contents]
+) -> Generator[Step, Any, dict[str, list[RunResult]]]:
+    results: dict[str, list[RunResult]] = {}
+    for name, contents in programs.items():
+        try:
+            tasks, _notes = yield Work(partial(requests.tasks, contents))
+        except JobError as error:
+            raise ConfigError(f"the {name} cannot be run: {error}") from error
+        yield from queue.add(tasks, partial(results.__setitem__, name))
+    yield from queue.drain()
+    return results
 
 
 def _build_tasks(requests: Requests, submission: Submission) -> tuple[list[Task], tuple[str, ...]]:

@@ -32,7 +32,8 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     feature = java.version or runtimes.default_java
     versions = {each.version for each in runtimes.runtimes if feature in {None, _feature(each.version)}}
     libraries = sorted(
-        (each.name, each.packages, each.digests, versions.issubset(each.java)) for each in runtimes.libraries
+        (each.name, each.versions, each.packages, each.digests, versions.issubset(each.java))
+        for each in runtimes.libraries
     )
     identity = (__version__, sorted(versions), libraries, msgspec.to_builtins(runtimes.limits))
     unresolved = resolution_error = ""

@@ -27,6 +27,7 @@ from cluster.errors import (
     Unavailable,
 )
 from cluster.grading.scoring.grades import INCONCLUSIVE, PASSED, Grade
+from cluster.grading.scoring.protection import UNSUPPORTED
 from cluster.grading.scoring.requests import Task
 from cluster.grading.scoring.responses import Accepted, CaseResult, Job, Problem, RunResult, truncate
 from cluster.grading.steps.result_cache import Kept
@@ -64,6 +65,9 @@ _ASSIGNMENT_FIELDS = (
     "$.checker",
     "$.interactor",
     "$.main_class",
+    "$.unit_tests.protected",
+    "$.unit_tests.trusted",
+    "$.unit_tests.submitted_classes",
 )
 """Request fields that no submission changes."""
 
@@ -151,13 +155,10 @@ class JobQueue:
 
     def add(self, tasks: Sequence[Task], done: Callable[[list[RunResult]], Grade | None]) -> Steps:
         """Queue what is not cached. When all results are known, call `done` and yield its grade, if any."""
-        known = yield Work(lambda: [_cached(task, self._kept, {}) for task in tasks])
         owner = _Batch([None] * len(tasks), done)
-        for number, (task, result) in enumerate(zip(tasks, known, strict=True)):
-            if isinstance(result, RunResult):
-                owner.results[number] = result
-            else:
-                self._waiting.append(_Program(owner, number, task, result))
+        self._waiting += yield Work(
+            lambda: [each for number, task in enumerate(tasks) for each in self._look_up(owner, number, task)]
+        )
         yield from self._finish(owner)
         yield from self.drain(IN_FLIGHT_MAX - 1)
 
@@ -176,6 +177,20 @@ class JobQueue:
                 yield Send("DELETE", f"/v1/files/{name}", type(None))
         self._uploaded -= self._created
         self._created.clear()
+
+    def _look_up(self, owner: _Batch, number: int, task: Task) -> list[_Program]:
+        """Take a task's result from the cache, or return the program that must run."""
+        known = _cached(task, self._kept, {})
+        if isinstance(known, RunResult):
+            return self._accept(owner, number, task, known)
+        return [_Program(owner, number, task, known)]
+
+    def _accept(self, owner: _Batch, number: int, task: Task, result: RunResult) -> list[_Program]:
+        """Give a result to its owner, unless it calls for another task; return what must still run."""
+        if task.follow_up and (successor := task.follow_up(result)):
+            return self._look_up(owner, number, successor)
+        owner.results[number] = result
+        return []
 
     def _finish(self, owner: _Batch) -> Steps:
         results = [result for result in owner.results if result is not None]
@@ -238,6 +253,8 @@ class JobQueue:
         """
         if 'no field "jars"' in problem.detail:
             raise ConfigError("the gateway's release does not support jars: update it, or use `leave_out`")
+        if 'no field "protected"' in problem.detail or 'no field "trusted"' in problem.detail:
+            raise ConfigError(UNSUPPORTED)
         is_expired = program.tries < 1 and problem.path.startswith("$.jars")  # an upload may have expired
         if problem.path.startswith(_ASSIGNMENT_FIELDS) and not is_expired:
             raise ConfigError(f"{problem.path.removeprefix('$.')} of the assignment: {problem.detail}")
@@ -303,9 +320,11 @@ class JobQueue:
 
     def _handle_result(self, program: _Program, result: RunResult) -> Steps:
         """Store a result, and yield the grade if it was the last one."""
-        owner = program.owner
-        owner.results[program.number] = yield Work(
-            lambda: _store_result(program.task, program.wanted, result, self._kept)
+        owner, task = program.owner, program.task
+        self._waiting += yield Work(
+            lambda: self._accept(
+                owner, program.number, task, _store_result(task, program.wanted, result, self._kept)
+            )
         )
         yield from self._finish(owner)
 

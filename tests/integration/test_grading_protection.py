@@ -1,0 +1,165 @@
+"""`javacluster grade` on a real cluster: protected and hidden tests, and classes that replace others."""
+
+import io
+import subprocess
+import zipfile
+
+import pytest
+from click.testing import CliRunner
+
+from cluster.cli import main
+from cluster.client import Client
+from cluster.errors import ConfigError
+from tests.support.grading_files import made
+
+pytestmark = [pytest.mark.integration, pytest.mark.exhaustive]
+
+HEADER = """import java.util.*; import org.junit.jupiter.api.*;
+import static org.junit.jupiter.api.Assertions.*;
+import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;
+"""
+LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
+LIBRARY = "package course; public class %s { public static int times(int a, int b) { return %s; } }"
+STACK_TEST = '@Test void one() { Stack<String> s = new Stack<>(); s.push("a"); assertEquals(1, s.size()); }'
+
+
+def calc(body):
+    return f"public class Calc {{ static int square(int n) throws Exception {{\n{body} }} }}"
+
+
+def stack(size):
+    return f"public class Stack<T> {{ void push(T item) {{ }} int size() {{ return {size}; }} }}"
+
+
+@pytest.fixture
+def url(shared):
+    return f"http://127.0.0.1:{shared.http_port}"
+
+
+@pytest.fixture
+def grade(url, tmp_path):
+    def run(assignment, settings="", **students):
+        made(tmp_path / "task", **assignment, **{"assignment.yml": LIMITS + settings})
+        folders = [made(tmp_path / name, **files) for name, files in students.items()]
+        return {each.name: each for each in Client(url).grade(tmp_path / "task", folders)}
+
+    return run
+
+
+@pytest.fixture
+def jar(tmp_path):
+    folder = made(
+        tmp_path / "jar", **{f"{name}.java": LIBRARY % (name, "a * b") for name in ("Used", "Check")}
+    )
+    subprocess.run(["javac", "--release", "11", "-d", ".", "Used.java", "Check.java"], cwd=folder, check=True)
+    with zipfile.ZipFile(data := io.BytesIO(), "w") as archive:
+        for path in folder.rglob("*.class"):
+            archive.write(path, path.relative_to(folder))
+    return data.getvalue()
+
+
+def test_an_exam_refuses_reflection_and_keeps_hidden_tests_out_of_feedback(url, jar, tmp_path, monkeypatch):
+    test = """class CalcTest {
+      static final String WALNUT = "walnut";
+      @ParameterizedTest @ValueSource(ints = 7)
+      void open(int n) throws Exception { assertEquals(course.Check.times(n, n), Calc.square(n)); }
+      @Test void secret() throws Exception { assertEquals(81, Calc.square(9), WALNUT + "nut.txt"); } }"""
+    right = calc("return course.Used.times(n, n);")
+    files = {
+        "task/CalcTest.java": HEADER + test,
+        "task/nut.txt": "walnut",
+        "task/lib/course.jar": jar,
+        "task/solution/Calc.java": right,
+        "task/assignment.yml": LIMITS + "protected: true\nhidden: [secret]",
+        "class/honest/Calc.java": right,
+        "class/reflects/Calc.java": calc('Class.forName("Calc"); return n * n;'),
+        "class/untrusted/Calc.java": calc("return course.Check.times(n, n);"),
+        "class/replaces/Calc.java": calc("return 0;"),
+        "class/replaces/Check.java": LIBRARY % ("Check", "0"),
+        "class/replaces/lib/own.jar": jar,
+        "class/prints/Calc.java": calc(
+            'throw new Error(java.nio.file.Files.readString(java.nio.file.Path.of("nut.txt")));'
+        ),
+        "class/broken/Calc.java": "public class Calc { }",
+    }
+    monkeypatch.chdir(made(tmp_path, **files))
+    result = CliRunner().invoke(main, ["grade", "--gateway", url, "task", "class"])
+    assert result.exit_code == 0, result.output
+    feedback = {path.parent.name: path.read_text() for path in tmp_path.glob("task-results/*/feedback.txt")}
+    assert {name: text.splitlines()[1] for name, text in feedback.items()} == {
+        name: f"{2 * (name == 'honest')} of 2 points"
+        for name in ("honest", "reflects", "untrusted", "replaces", "prints", "broken")
+    }
+    assert "Calc.java:2: uses java.lang.Class.forName" in feedback["reflects"]
+    assert "Calc.java:2: uses course.Check" in feedback["untrusted"]
+    assert "own.jar ignored" in feedback["replaces"]
+    assert "expected: <49> but was: <0>" in feedback["replaces"]
+    assert "CalcTest.java:7: error" in feedback["broken"]
+    assert not [path for path in tmp_path.glob("task-results/*/*") if "walnut" in path.read_text().lower()]
+    assert "unverified: java.lang.Class.forName (Calc.java:2)" in result.output
+
+
+def test_a_solution_with_a_reason_names_the_setting_that_allows_it(grade):
+    reflects = calc('Class.forName("Calc"); return n * n;')
+    test = "class CalcTest { @Test void t() throws Exception { assertEquals(4, Calc.square(2)); } }"
+    task = {"CalcTest.java": HEADER + test, "solution/Calc.java": reflects}
+    with pytest.raises(ConfigError, match=r"protected: \[reflection\]"):
+        grade(task, "protected: true", ann={"Calc.java": reflects})
+    ann = grade(task, "protected: [reflection]\nhidden: [t]", ann={"Calc.java": reflects})["ann"]
+    assert (ann.points, ann.compiler, [each.allowed for each in ann.unverified]) == (1, "", [True])
+
+
+@pytest.mark.parametrize(
+    ("name", "solution", "settings"),
+    [
+        ("Checks", {"solution/Stack.java": stack(1)}, ""),
+        ("StackTest", {}, "protected: true"),
+        ("Checks", {}, "submitted_classes: [Stack]"),
+    ],
+)
+def test_tests_never_get_the_jdks_stack_in_place_of_a_students(grade, name, solution, settings):
+    task = {f"{name}.java": f"{HEADER}class {name} {{ {STACK_TEST} }}", **solution}
+    students = {
+        "right": {"Stack.java": stack(1)},
+        "wrong": {"Stack.java": stack(0)},
+        "none": {"A.java": "class A { }"},
+    }
+    grades = grade(task, settings, **students)
+    assert {name: (each.points, each.unverified) for name, each in grades.items()} == {
+        "right": (1, ()),
+        "wrong": (0, ()),
+        "none": (0, ()),
+    }
+
+
+def test_a_class_that_may_be_the_task_or_the_jdks_leaves_the_grade_empty(grade):
+    task = {"Checks.java": f"{HEADER}class Checks {{ {STACK_TEST} }}"}
+    ann = grade(task, ann={"Stack.java": stack(0)})["ann"]
+    assert ann.points is None
+    assert "`submitted_classes: [Stack]`" in ann.trouble
+
+
+def test_a_class_that_the_tests_need_hides_the_jdks_without_a_setting(grade):
+    task = {
+        "Checks.java": HEADER + "class Checks { @Test void t() { assertEquals(0, new Stack().depth()); } }"
+    }
+    assert grade(task, ann={"Stack.java": "class Stack { int depth() { return 0; } }"})["ann"].points == 1
+
+
+def test_the_maximum_is_the_same_without_a_solution_whatever_compiles(grade):
+    test = """abstract class Contract { abstract int n();
+        @Nested class Squares {
+          @Test void nested() throws Exception { assertEquals(n() * n(), Calc.square(n())); } }
+        @ParameterizedTest @ValueSource(ints = 0)
+        void zero(int n) throws Exception { assert Calc.square(n) == 5; } }
+      class ZeroTest extends Contract { int n() { return 0; } @Test private void forgotten() { } }
+      class TwoTest extends Contract { int n() { return 2; } }
+      class LostTest { Missing field; @ParameterizedTest @ValueSource(ints = 0) void lost(Missing n) { } }"""
+    students = {"ann": {"Calc.java": calc("return 0;")}, "bo": {"Calc.java": "class Calc { }"}}
+    grades = grade({"Contract.java": HEADER + test}, "java: {assertions: false}", **students)
+    assert {name: (each.points, each.points_max) for name, each in grades.items()} == {
+        "ann": (3, 5),
+        "bo": (0, 5),
+    }
+    assert any("ZeroTest.forgotten does not run" in warning for warning in grades["ann"].rubric.warnings)
+    assert "forgotten" not in grades["ann"].compiler
