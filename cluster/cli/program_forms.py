@@ -99,9 +99,17 @@ class ProgramForms:
             if is_unfit and (plain := self._try_plain(form, send, str(error))):
                 return plain
             raise
-        if _has_compiled(result):
+        if _has_compiled(result) or self._has_found_subject(form):
             return form, result
         return self._try_plain(form, send, result.message) or (form, result)
+
+    def _has_found_subject(self, form: Form) -> bool:
+        """Whether the classes under test are among the added sources.
+
+        Without them, the tests of a broken `Stack` would pass with `java.util.Stack`.
+        """
+        added = len(form.texts) > len(self._texts)
+        return added and all(read_declarations(text).imports_junit for text in self._texts.values())
 
     def _build_complete(self) -> Form:
         """Return the form with all additions. Its jars are data files too, which name the same uploads."""

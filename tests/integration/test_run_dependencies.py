@@ -107,6 +107,18 @@ def test_a_source_beside_the_program_shadows_a_wildcard_import(run, tmp_path):
     assert (result.stdout, result.stderr) == ("own", "")
 
 
+@pytest.mark.parametrize("members", ["T pop() { return null }", ""], ids=["syntax error", "missing method"])
+def test_tests_of_a_broken_class_do_not_pass_with_its_namesake_in_the_jdk(run, tmp_path, members):
+    (tmp_path / "Stack.java").write_text(f"class Stack<T> {{ void push(T item) {{}} {members} }}")
+    (tmp_path / "StackTest.java").write_text(
+        "import java.util.*; import org.junit.jupiter.api.*; class StackTest { @Test void pops() {"
+        " Stack<Integer> stack = new Stack<>(); stack.push(1); stack.pop(); } }"
+    )
+    result = run("", "StackTest.java")
+    assert result.exit_code == 1
+    assert "compile_error: StackTest.pops()" in result.stderr
+
+
 def test_the_first_error_is_shown_if_the_named_files_do_not_compile_alone(run, tmp_path):
     (tmp_path / "Dog.java").write_text("class Dog { int x = 1 }")
     result = run("new Dog();", "Main.java")
