@@ -49,7 +49,8 @@ _END = re.compile(r"[;&|()<>]+")
 _PARAMETER = r"\$(?:(?P<bare>[1-9@*#])|\{(?P<braced>[1-9][0-9]*+|[@*#])(?::?-(?P<default>[^{}'\"\\$`]*+))?\})"
 """A parameter that stands for the script's arguments, such as `$1`, `$#` or `${1:-default}`."""
 _IN_QUOTES = re.compile(rf"\\.|{_PARAMETER}")
-_IN_LINE = re.compile(rf"""\\.|'[^']*+'|(?P<quoted>"(?:\\.|[^"\\])*+")|{_PARAMETER}|#.*""")
+_IN_LINE = re.compile(rf"""\\.|'[^']*+'|(?P<quoted>"(?:\\.|[^"\\])*+")|{_PARAMETER}|(?<![^\s;&|()<>])#.*""")
+_VARIABLE = re.compile(r"\$(?:\w+|\{\w+\})")
 _NUMBERED = re.compile(r"^[^#\n]*?\$\{?[1-9]", re.MULTILINE)
 _ALL_ARGUMENTS = ('"$@"', '"${@}"')
 _SHOWN = 80
@@ -129,7 +130,7 @@ def _expand_parameter(found: re.Match[str]) -> str:
         return "" if found[0] in _ALL_ARGUMENTS else _IN_QUOTES.sub(_expand_parameter, found[0])
     if name := groups["bare"] or groups["braced"]:
         return "0" if name == "#" else groups["default"] or ""
-    return found[0]
+    return "" if found[0].startswith("#") else found[0]
 
 
 def _is_expanded(word: str, script: str) -> bool:
@@ -166,6 +167,7 @@ def _commands(name: str, text: str) -> Iterator[list[str]]:
     for line in text.splitlines():
         words = shlex.shlex(_IN_LINE.sub(_expand_parameter, line), posix=True, punctuation_chars=True)
         words.whitespace_split = True
+        words.commenters = ""  # unlike bash, it would begin a comment inside a word
         command: list[str] = []
         try:
             for word in words:
@@ -202,6 +204,8 @@ def _split(
             raise Unreadable("`java -jar` is not supported: name the class, as in `java -cp x.jar Main`")
         elif word.startswith("-"):
             options.append(word)
+        elif _VARIABLE.fullmatch(word):  # such as `$JAVA_OPTS`, which is unset in Judge0
+            ignored.append(f"shell expansion of {word}")
         else:
             return options, [word, *rest]
     return options, []

@@ -70,6 +70,7 @@ def test_what_they_can_not_say_here_is_named(files: dict[str, bytes], words: str
         '"$1" $2 x',
         '$@ "$@" $* "$*" "${@}"',
         "$# ${#} # it's $1",
+        "C# a#b '#' \\#c ''#d;# it's a comment",
         "a${1}b $10 ${10}",
         '${1:-5 6} "${2-7 8}"',
         """'$1' "'$1'" \\$1 '$@'""",
@@ -86,6 +87,12 @@ def test_script_parameters_expand_as_in_bash_without_arguments(arguments):
 def test_other_expansions_stay_text_and_are_reported(argument):
     start = read_scripts([("run", f"java Main {argument}".encode())])[0]
     assert (start.args, start.ignored) == ((argument,), (f"shell expansion of {argument}",))
+
+
+@pytest.mark.parametrize("variable", ["$JAVA_OPTS", "${JAVA_OPTS}"])
+def test_a_variable_before_the_class_is_skipped_and_reported(variable):
+    start = read_scripts([("run", f"java {variable} -ea Main".encode())])[0]
+    assert start == Start("Main", "-ea", ignored=(f"shell expansion of {variable}",))
 
 
 def test_module_options_and_assigned_parameters_are_reported():
