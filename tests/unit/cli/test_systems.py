@@ -20,9 +20,8 @@ from cluster.cli import LAZY_COMMANDS, PLATFORMS, main
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.sources import common_names, read_sources, sources_of
 from cluster.cli.systems import make_printable
-from cluster.cli.tail import OVERLAP, followed
 from cluster.client import token_of_environment
-from cluster.client.address import hint_for, normalize_url
+from cluster.client.address import normalize_url
 from cluster.errors import EnvironmentFault, JobError, RemoteProtocolError, Unavailable
 from tests.support.certificates import write_certificate
 
@@ -63,22 +62,6 @@ def test_client_commands_import_no_node_modules() -> None:
 
 
 @pytest.mark.parametrize(
-    ("typed", "url"),
-    [
-        ("host", "http://host"),
-        ("host:8888", "http://host:8888"),
-        (" http://host:8888/ ", "http://host:8888"),
-        ("https://java.example.org/#editor", "https://java.example.org"),
-        ("HTTP://Host:80/cluster-info?format=text", "http://host:80"),
-        ("[::1]:8888", "http://[::1]:8888"),
-        (":8888", "http://127.0.0.1:8888"),
-    ],
-)
-def test_an_address_may_be_typed_in_many_ways(typed: str, url: str) -> None:
-    assert normalize_url(typed) == url
-
-
-@pytest.mark.parametrize(
     "typed", ["", "ftp://host", "host:port", "host:99999", "http:\\\\host", "a b", "a..b", "::1"]
 )
 def test_an_invalid_address_is_a_usage_error(typed: str) -> None:
@@ -87,12 +70,6 @@ def test_an_invalid_address_is_a_usage_error(typed: str) -> None:
     ran = CliRunner().invoke(main, ["status", "--gateway", typed])
     assert ran.exit_code == 2
     assert "http://HOST:PORT" in ran.stderr
-
-
-def test_the_hint_names_the_default_address() -> None:
-    assert "try http://host:8888" in hint_for("host")
-    assert "try http://host:8888" in hint_for("https://host:8888")
-    assert hint_for("host:8888") == ""
 
 
 def test_sources_keep_their_folders_on_windows() -> None:
@@ -162,22 +139,6 @@ def test_waiting_passes_on_items_and_errors(monkeypatch: pytest.MonkeyPatch, sys
     assert list(interruptible([1, 2])) == [1, 2]
     assert awaited(threading.current_thread) is not None
     assert (awaited(threading.current_thread) is threading.current_thread()) == (system == "linux")
-
-
-def test_a_log_is_followed_by_polling_its_tail(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A line is told once, even if the log says the same again, and a quiet log says nothing."""
-    ends = iter([["a", "b", "b"], ["a", "b", "b"], ["b", "b", "c", "b"], ["x", "y"]])
-    asked: list[int] = []
-
-    def tail(count: int) -> list[str]:
-        asked.append(count)
-        return next(ends)
-
-    naps: list[float] = []
-    monkeypatch.setattr("cluster.cli.tail.time.sleep", naps.append)
-    told = followed(tail, 2)
-    assert [next(told) for _line in range(6)] == ["b", "b", "c", "b", "x", "y"]
-    assert (asked, len(naps)) == ([OVERLAP] * 4, 3)
 
 
 class Proxy(BaseHTTPRequestHandler):

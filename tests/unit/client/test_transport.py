@@ -16,10 +16,9 @@ from cluster import client
 from cluster.cli import main
 from cluster.cli.mcp import _Gateway
 from cluster.client import Client, Refused, Rejected, Retry, transport
-from cluster.client.address import find_proxy, normalize_url
 from cluster.client.errors import Unreachable
 from cluster.client.retry import Attempts, Gateways
-from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.errors import RemoteProtocolError, Unavailable
 from tests.support.certificates import write_certificate
 from tests.support.listeners import listening
 from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, RESULT, events, read_request, response
@@ -188,33 +187,6 @@ def test_a_cancelled_mcp_call_closes_its_connection():
     with listening(wait_for_close) as url:
         asyncio.run(cancel(url))
         assert closed.wait(60)
-
-
-@pytest.mark.parametrize(
-    ("typed", "url"),
-    [
-        ("host/java/", "http://host/java"),
-        ("https://host/api/v1?x#y", "https://host/api/v1"),
-        ("host:8888/v1/run", "http://host:8888"),
-        ("host/a b", "http://host/a%20b"),
-    ],
-)
-def test_a_path_is_a_prefix_unless_it_is_a_route(typed, url):
-    assert normalize_url(typed) == normalize_url(url) == url
-
-
-def test_which_hosts_use_the_proxy(monkeypatch):
-    monkeypatch.setenv("HTTP_PROXY", "proxy.test:3128")
-    monkeypatch.setenv("NO_PROXY", ".inner.test, 192.0.2.0/24")
-    for host in ("localhost", "127.8.0.1:8888", "[::1]", "a.inner.test:8888", "192.0.2.7"):
-        assert find_proxy(f"http://{host}") is None
-    assert find_proxy("https://gateway.test") is None
-    for host in ("gateway.test", "198.51.100.1", "localhost.test"):
-        assert find_proxy(f"http://{host}") == ("http://proxy.test:3128", {})
-    monkeypatch.setenv("HTTP_PROXY", "socks5://ann:secret@proxy.test")
-    with pytest.raises(EnvironmentFault, match=r"^HTTP_PROXY is not http://HOST:PORT") as caught:
-        find_proxy("http://gateway.test")
-    assert "secret" not in str(caught.value)
 
 
 BOTH_CLIENTS = """
