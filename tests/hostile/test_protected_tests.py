@@ -154,3 +154,17 @@ def test_own_class_named_like_a_jdk_exception_cannot_call_forbidden_members(java
     files = calc("new javax.own.OwnError().setWritable(true); return 7;") | {"javax/own/OwnError.java": own}
     outcome = submit(java, files, suite(), protected=True)
     assert [each.api for each in outcome.unverified] == ["javax.own.OwnError.setWritable"]
+
+
+@pytest.mark.exhaustive
+def test_tests_may_extend_the_submission_and_share_its_names(java):
+    shape = """public class Shape implements Sized { enum Kind { String } protected int side = 2;
+        public int area() { return side * side; } public String toString() { return "shape"; } }"""
+    tests = """interface Sized { default int area() { return 0; } }
+        class ShapeTest { @Test void area() {
+            for (int side = 0; side < 1; side++) {}
+            switch (Shape.Kind.String) { case String: }
+            new Shape() { void verify() { assertEquals("shape42", toString() + area() + side); } }.verify();
+        } }"""
+    outcome = submit(java, {"Shape.java": shape}, {"ShapeTest.java": JUNIT5 + tests}, protected=True)
+    assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())

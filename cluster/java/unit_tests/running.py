@@ -25,7 +25,9 @@ from cluster.wire.jobs import Compilation, Input, Options, Outcome, Source, Test
 DRIVER_S = 60.0
 """Seconds for compiling the driver, once for each JDK and set of libraries."""
 _RIGHT = frozenset({TestVerdict.PASSED, TestVerdict.SKIPPED})
-_LATER_CHECK = re.compile(rb"/(?:AfterAll|AfterClass|AfterParam|ClassRule|ExtendWith|RegisterExtension)")
+_LATER_CHECK = re.compile(
+    rb"/(?:AfterAll|AfterClass|AfterParam|ClassRule|ExtendWith|RegisterExtension)|junit/extensions/"
+)
 """Matches a class file that may run code after the last test of a class. So may a class in a jar."""
 _NO_CODE = "does not compile: "
 _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())

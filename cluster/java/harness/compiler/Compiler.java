@@ -189,7 +189,7 @@ public final class Compiler {
     private static Compilation testable(Kind kind, List<String[]> sent, Roles roles, Compilation first)
             throws IOException {
         List<String[]> texts = new ArrayList<>(sent);
-        Omissions omissions = new Omissions(texts, numbers -> kind.parser(texts, numbers));
+        Omissions omissions = new Omissions(texts, roles.own, numbers -> kind.parser(texts, numbers));
         Compilation last = first;
         boolean complete = true;
         DeclaredTests declared = first.precedence == null ? new DeclaredTests() : first.precedence.tests();

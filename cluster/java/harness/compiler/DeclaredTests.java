@@ -33,7 +33,12 @@ final class DeclaredTests {
     record Test(String testClass, String method, List<String> tags) {}
 
     private record Type(
-            String name, boolean runs, List<String> above, List<String> tags, Map<String, List<String>> methods) {}
+            String name,
+            boolean runs,
+            List<String> above,
+            List<String> tags,
+            Map<String, List<String>> methods,
+            Set<String> oldTests) {}
 
     private final List<Type> types = new ArrayList<>();
     private final Map<String, Type> bySimpleName = new HashMap<>();
@@ -79,7 +84,7 @@ final class DeclaredTests {
         for (Tree implemented : type.getImplementsClause()) {
             above.add(simpleName(implemented));
         }
-        Type found = new Type(name, runs, above, findTags(modifiers), new LinkedHashMap<>());
+        Type found = new Type(name, runs, above, findTags(modifiers), new LinkedHashMap<>(), new HashSet<>());
         types.add(found);
         bySimpleName.putIfAbsent(type.getSimpleName().toString(), found);
         for (Tree member : type.getMembers()) {
@@ -90,6 +95,9 @@ final class DeclaredTests {
             } else if (member instanceof MethodTree method) {
                 List<String> tags = isRun(method) ? findTags(method.getModifiers()) : null;  // null overrides a test
                 found.methods.putIfAbsent(method.getName().toString(), tags);
+                if (isOldTest(method)) {
+                    found.oldTests.add(method.getName().toString());
+                }
             }
         }
     }
@@ -99,10 +107,16 @@ final class DeclaredTests {
         List<Test> tests = new ArrayList<>();
         for (Type type : types) {
             Set<String> seen = new HashSet<>();
-            for (Type each : type.runs && tests.size() < TESTS_MAX ? findAncestry(type) : List.<Type>of()) {
+            List<Type> ancestry = type.runs && tests.size() < TESTS_MAX ? findAncestry(type) : List.of();
+            boolean isOld = false;
+            for (Type each : ancestry) {
+                isOld |= each.above.contains("TestCase") && !bySimpleName.containsKey("TestCase");
+            }
+            for (Type each : ancestry) {
                 for (Map.Entry<String, List<String>> method : each.methods.entrySet()) {
-                    if (seen.add(method.getKey()) && method.getValue() != null) {
-                        List<String> tags = new ArrayList<>(method.getValue());
+                    boolean isTest = method.getValue() != null || isOld && each.oldTests.contains(method.getKey());
+                    if (seen.add(method.getKey()) && isTest) {
+                        List<String> tags = new ArrayList<>(method.getValue() == null ? List.of() : method.getValue());
                         tags.addAll(type.tags);
                         tests.add(new Test(type.name, method.getKey(), tags));
                     }
@@ -140,6 +154,14 @@ final class DeclaredTests {
                 && !flags.contains(Modifier.PRIVATE)
                 && !flags.contains(Modifier.STATIC)
                 && !isDisabled(method.getModifiers());
+    }
+
+    /** Whether JUnit 3 runs a method, if its class extends {@code TestCase}. */
+    private static boolean isOldTest(MethodTree method) {
+        return method.getName().toString().startsWith("test")
+                && method.getParameters().isEmpty()
+                && method.getModifiers().getFlags().contains(Modifier.PUBLIC)
+                && "void".equals(String.valueOf(method.getReturnType()));
     }
 
     private static boolean isDisabled(ModifiersTree modifiers) {

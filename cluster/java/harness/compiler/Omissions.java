@@ -80,6 +80,7 @@ final class Omissions {
     private static final String THROWING = "throw new " + StubError.NAME + "(";
     private static final int MESSAGE_MAX = 500;
     private static final Pattern UNKNOWN_CLASS = Pattern.compile("symbol:\\s+class (\\w+)");
+    private static final Pattern CALLBACK = Pattern.compile("(.*\\.)?((Before|After)\\w*|(Class)?Rule)");
     private static final Pattern UNKNOWN_VARIABLE = Pattern.compile("symbol:\\s+variable (\\w+)");
 
     /** How often parts of the same source are left out before all of it is. */
@@ -87,6 +88,7 @@ final class Omissions {
 
     private final Function<Collection<Integer>, JavacTask> parser;
     private final List<String[]> texts;
+    private final int own;
     private final int[] times;
     private final Map<Place, String> omissions = new LinkedHashMap<>();
     private final Set<String> replaced = new LinkedHashSet<>();
@@ -100,10 +102,12 @@ final class Omissions {
 
     /**
      * @param texts pairs of name and text; they are replaced by changed ones
+     * @param own how many sources, from the first one on, are the tests'
      * @param parser returns a task for the sources with these numbers, in their order
      */
-    Omissions(List<String[]> texts, Function<Collection<Integer>, JavacTask> parser) {
+    Omissions(List<String[]> texts, int own, Function<Collection<Integer>, JavacTask> parser) {
         this.texts = texts;
+        this.own = own;
         this.parser = parser;
         this.times = new int[texts.size()];
     }
@@ -313,6 +317,10 @@ final class Omissions {
                     inClass(nested, name + "$" + nested.getSimpleName(), problem);
                 } else if (member instanceof MethodTree method) {
                     omissions.putIfAbsent(new Place(name, method.getName().toString()), messageOf(problem));
+                    if (!within(method.getBody(), problem.at) && (isCallback(method) || exposes(method, problem))) {
+                        omissions.putIfAbsent(new Place(name, ""), messageOf(problem));
+                        spoil(type, name, problem);
+                    }
                     inMethod(method, problem);
                 } else if (member instanceof VariableTree field && !isConstant(type, field)) {
                     inField(field, type, name, problem);
@@ -331,6 +339,18 @@ final class Omissions {
                 return;
             }
             inHead(type, name, problem);
+        }
+
+        /** Whether JUnit calls a method around tests: if it loses its annotation, these pass without its checks. */
+        private static boolean isCallback(MethodTree method) {
+            return method.getModifiers().getAnnotations().stream()
+                    .anyMatch(each -> CALLBACK.matcher(each.getAnnotationType().toString()).matches());
+        }
+
+        /** Whether a method of the tests can't even be a stub, so that its callers would get the program's. */
+        private boolean exposes(MethodTree method, Problem problem) {
+            boolean clashes = problem.code.startsWith(MissingMethods.BAD_OVERRIDE) || problem.code.contains(".name.clash.");
+            return number < own && clashes && (!isBadOverride(problem) || isLeftOut(method.getBody()));
         }
 
         private void inMethod(MethodTree method, Problem problem) {
@@ -561,7 +581,7 @@ final class Omissions {
         }
 
         private boolean isLeftOut(Tree part) {
-            return start(part) >= 0 && code.substring(start(part), end(part)).contains(THROWING);
+            return part != null && start(part) >= 0 && code.substring(start(part), end(part)).contains(THROWING);
         }
 
         private void remove(Tree part) {

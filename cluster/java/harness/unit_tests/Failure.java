@@ -11,6 +11,7 @@ import org.opentest4j.ValueWrapper;
  * How a test failed, in words.
  *
  * <p>The exception may be the program's own, and so may its methods: whatever they throw is no reason to fail here.
+ * JUnit ignores a listener that fails, so the failure would never be reported.
  */
 record Failure(Throwable thrown, String invocation) {
     private static final Set<String> COMPARING =
@@ -53,7 +54,7 @@ record Failure(Throwable thrown, String invocation) {
                 json.text("expected", (String) thrown.getClass().getMethod("getExpected").invoke(thrown));
                 json.text("actual", (String) thrown.getClass().getMethod("getActual").invoke(thrown));
             }
-        } catch (Exception | LinkageError unknown) {
+        } catch (Throwable unknown) {
             // then the message has to do
         }
     }
@@ -94,7 +95,7 @@ record Failure(Throwable thrown, String invocation) {
         try {
             String text = thrown.getLocalizedMessage();
             return text == null ? "" : text;
-        } catch (Exception | StackOverflowError | LinkageError | AssertionError its) {
+        } catch (Throwable its) {
             return "";
         }
     }
@@ -102,7 +103,7 @@ record Failure(Throwable thrown, String invocation) {
     private static Throwable cause(Throwable thrown) {
         try {
             return thrown.getCause();
-        } catch (Exception | StackOverflowError | LinkageError | AssertionError its) {
+        } catch (Throwable its) {
             return null;
         }
     }
@@ -123,8 +124,8 @@ record Failure(Throwable thrown, String invocation) {
     private static void frames(Throwable thrown, StringBuilder trace) {
         StackTraceElement[] frames;
         try {
-            frames = thrown.getStackTrace();
-        } catch (Exception | StackOverflowError | LinkageError | AssertionError its) {
+            frames = thrown.getStackTrace().clone();  // it may be null
+        } catch (Throwable its) {
             return;
         }
         int told = 0;
