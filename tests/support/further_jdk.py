@@ -13,11 +13,16 @@ PATIENCE_S = 600.0
 """Seconds for the first preparation of a JDK on a busy machine."""
 
 
+def list_jdk_homes() -> list[Path]:
+    """Return the directories that may have a JDK: those of `JDK_HOMES`, and the distribution's."""
+    named = [Path(home) for home in os.environ.get("JDK_HOMES", "").split(os.pathsep) if home]
+    return [*named, *sorted(Path("/usr/lib/jvm").glob("*"))]
+
+
 def further_jdk() -> Jdk | None:
     """Return a JDK of another feature release than the default one."""
     usual = feature_release(find("").version)
-    named = [Path(home) for home in os.environ.get("JDK_HOMES", "").split(os.pathsep) if home]
-    for home in (*named, *sorted(Path("/usr/lib/jvm").glob("*"))):
+    for home in list_jdk_homes():
         try:
             jdk = find(str(home))
         except EnvironmentFault:

@@ -7,10 +7,12 @@ from collections import Counter
 
 from tests.documentation.reference import DOCS
 from tests.hostile.catalogue import ELSEWHERE, NOT_HERE, ROWS
+from tests.hostile.forgeries import FORGERIES
 from tests.support.repository import ROOT
 
 PROTOCOL = (DOCS / "internals/protocol.md").read_text(encoding="utf-8")
 HOSTILE = {*(re.sub(r"[a-z]$", "", row.id) for row in ROWS), *ELSEWHERE, *NOT_HERE}
+FORGED = [row.id for row in FORGERIES]
 
 
 def _rules() -> list[str]:
@@ -31,7 +33,7 @@ def _defined() -> list[str]:
         for file in (ROOT / "tests/protocol").glob("test_scenarios_*.py")
         for name in set(_ids_in_test_names(f"protocol/{file.name}"))
     ]
-    return [*_rules(), *invariants, *scenarios, *HOSTILE]
+    return [*_rules(), *invariants, *scenarios, *HOSTILE, *FORGED]
 
 
 def test_ids_are_defined_once() -> None:
@@ -41,7 +43,7 @@ def test_ids_are_defined_once() -> None:
 
 
 def test_hostile_ids_have_their_prefix() -> None:
-    assert [name for name in HOSTILE if not re.fullmatch(r"H-[A-Z]\d+", name)] == []
+    assert [name for name in (*HOSTILE, *FORGED) if not re.fullmatch(r"H-[A-Z]\d+", name)] == []
 
 
 def test_ids_in_test_names_are_defined() -> None:
