@@ -102,7 +102,10 @@ def run_in_thread(reactor: IReactorFromThreads, work: Callable[[], T]) -> Deferr
         except Exception:  # any error is passed on to the caller
             reactor.callFromThread(done.errback, Failure())
 
-    Thread(target=run, name="offloader", daemon=True).start()
+    try:
+        Thread(target=run, name="offloader", daemon=True).start()
+    except RuntimeError:  # the host has no thread left: a stall is better than a job that never ends
+        run()
     return done
 
 

@@ -82,6 +82,15 @@ def test_a_thread_hands_its_result_or_error_to_the_reactor():
     failure_result_of(bad, ZeroDivisionError)
 
 
+def test_work_runs_on_the_reactor_if_no_thread_can_be_started(monkeypatch):
+    def refuse(_thread):
+        raise RuntimeError("can't start new thread")
+
+    monkeypatch.setattr(threading.Thread, "start", refuse)
+    reactor = SimpleNamespace(callFromThread=lambda function, argument: function(argument))
+    assert success_result_of(run_in_thread(reactor, threading.get_ident)) == threading.get_ident()
+
+
 def test_the_core_never_hears_of_a_request_that_is_cancelled_during_its_scan():
     scene, events, program = Scene(), [], Program(())
     bridge, scan = CoreBridge(events.append, lambda: "1"), ProgramScan(program, False, 0)
