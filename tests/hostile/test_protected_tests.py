@@ -168,3 +168,9 @@ def test_tests_may_extend_the_submission_and_share_its_names(java):
         } }"""
     outcome = submit(java, {"Shape.java": shape}, {"ShapeTest.java": JUNIT5 + tests}, protected=True)
     assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
+
+
+def test_members_that_a_class_of_the_tests_inherits_from_a_forbidden_class_are_reasons(java):
+    tests = suite() | {"Base.java": "class Base extends ClassLoader {}"}
+    outcome = submit(java, calc('new Base().loadClass("CalcTest"); return 7;'), tests, protected=True)
+    assert "java.lang.ClassLoader.loadClass" in [each.api for each in outcome.unverified]

@@ -7,6 +7,7 @@ known before it runs. The compiler adds what class files do not show (`harness/c
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from itertools import count
@@ -26,6 +27,7 @@ from cluster.wire.jobs import Unverified, UnverifiedKind
 REASONS_MAX = 50
 """Reasons that a result lists; those that fail protected tests come first."""
 _NAME_MAX = 300
+_NO_MEMBER: Rule = re.compile(b"(?!)")
 _STEP = 1024
 """Checks between two yields, about a millisecond."""
 _TIES = {
@@ -203,7 +205,8 @@ class _Scan:
         """Find the restricted JDK classes whose members a call on each of the program's types may reach.
 
         Those are the subtypes of such a class, and their supertypes: an interface may declare a method that
-        an implementing class inherits from the JDK.
+        an implementing class inherits from the JDK. If a class of the tests extends one that the submission
+        may not, none of its members is allowed.
         """
         subtypes = defaultdict(list)
         for name, supertypes in self._supertypes.items():
@@ -211,10 +214,14 @@ class _Scan:
                 subtypes[supertype].append(name)
             yield None
         for root in subtypes:
-            rule = find_rule(root.replace(".", "/").encode("utf-8", "replace"))
+            internal_name = root.replace(".", "/").encode("utf-8", "replace")
+            rule = find_rule(internal_name)
             if rule is not None and rule is not ALL and is_open(rule):
                 for name in _reach(_reach({root}, subtypes), self._supertypes):
                     inherited[name].append((root, rule))
+            elif rule is not ALL and internal_name.startswith(JDK_PACKAGES):
+                for name in _reach(set(subtypes[root]) - self._own, subtypes):
+                    inherited[name].append((root, _NO_MEMBER))
             yield None
 
 
