@@ -15,10 +15,10 @@ from urllib.parse import urlsplit
 
 from cluster.api.interactive import Output, Restarted, Waiting
 from cluster.api.schemas import ProgramResult
-from cluster.client.address import Proxy, find_proxy
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
 from cluster.client.errors import NotInteractive, Unreachable
+from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
 from cluster.client.trust import ssl_context
 from cluster.errors import ClusterError, Unavailable

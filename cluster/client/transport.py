@@ -17,10 +17,11 @@ from typing import Any, TypeVar
 import urllib3
 from urllib3.exceptions import HTTPError, ReadTimeoutError
 
-from cluster.client.address import Proxy, find_proxy, hint_for
+from cluster.client.address import hint_for
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX, decode_response
 from cluster.client.errors import NotHttp, Refused, Response, ResponseLost, Unreachable
+from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
 from cluster.client.trust import UNTRUSTED_ADVICE, ssl_context
 from cluster.errors import ClusterError, RemoteProtocolError, Unavailable

@@ -18,8 +18,8 @@ from twisted.web.http_headers import Headers
 from twisted.web.iweb import IAgent, IAgentEndpointFactory, IPolicyForHTTPS, IResponse
 from zope.interface import implementer
 
-from cluster.client.address import Proxy, find_proxy
 from cluster.client.calls import CONNECT_S
+from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.trust import read_authorities
 
 _HEAD_MAX = 64 * 1024

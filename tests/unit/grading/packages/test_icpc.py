@@ -1,22 +1,46 @@
-"""Scores and expected results by the rules of each package format."""
+"""Tests, limits and scores of ICPC and DOMjudge packages."""
 
 from __future__ import annotations
 
 import pytest
 
-from cluster.grading.packages.expectations import find_differences
-from cluster.grading.packages.scoring import judge
-from cluster.grading.scoring.grades import Test
-from cluster.grading.scoring.responses import CaseResult
+from cluster.grading.assignment import read_assignment
 from tests.support.problem_packages import (
     MODERN,
-    VERDICTS,
     cases,
-    cms,
     icpc,
-    polygon,
     result,
 )
+
+
+def test_only_sample_and_secret_have_tests(read):
+    problem = read(icpc() | cases("sample/1", "secret/big_answer", "invalid_input/x") | {"manual/a.in": ""})
+    assert [(test.name, test.secret) for test in problem.tests] == [
+        ("sample/1", False),
+        ("secret/1", True),
+        ("secret/big_answer", True),
+    ]
+    assert [result(problem, each) for each in ("AAA", "AT-", "AJ-")] == [("AC", 1), ("TLE", 0), ("JE", None)]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {".timelimit": "\ufeff2.5\r\n"},
+        {".timelimit": "2.5\n'"},
+        {"domjudge-problem.ini": "; note\r\ntimelimit='2.5'\r\nname = \"two\nlines\"\r\n"},
+        {"problem.yaml": MODERN + "limits: {time_limit: 2.5}"},
+    ],
+)
+def test_the_time_limit_is_read(read, files):
+    assert read(icpc() | files).limits.cpu_s == 2.5
+
+
+@pytest.mark.parametrize("marker", [".timelimit", "submissions/accepted/A.java"])
+def test_a_domjudge_package_needs_no_problem_yaml(read, tmp_path, marker):
+    assert read(cases("secret/1")) is None
+    assert read({marker: "2"}).format == "ICPC legacy"
+    assert "no problem.yaml" in read_assignment(tmp_path).warnings[0]
 
 
 def test_legacy_groups_follow_the_default_grader(read):
@@ -56,46 +80,3 @@ def test_modern_groups_have_maxima_dependencies_and_constants(read):
         == 42
     )
     assert "not 0 to 35" in judge(problem, [ok, ok, ok, CaseResult("ok", score=36)]).error
-
-
-def test_polygon_groups_depend_on_each_other(read):
-    problem = read(polygon())
-    assert (problem.standard, problem.input_file, problem.limits.cpu_s) == ("testlib/ncmp", "in.txt", 1)
-    assert [result(problem, each)[1] for each in ("AA", "AW", "WA")] == [100, 30, 0]
-
-
-@pytest.mark.parametrize(
-    ("files", "score"),
-    [
-        (cms("total_value: 200"), 100),
-        (cms() | {"gen/GEN": "# ST: 30\n1 # small\n\n#ST: 70\n#COPY: x\n"}, 30),
-        (cms("score_type: GroupMin\nscore_type_parameters: [[40, '.*0$'], [60, '.*']]"), 40),
-    ],
-)
-def test_cms_scores(read, files, score):
-    assert result(read(files), "AW")[1] == score
-
-
-@pytest.mark.parametrize(
-    ("settings", "name", "agreeing", "differing"),
-    [
-        ("", "wrong_answer/A.java", "WT", "TW"),
-        ("", "mixed/A.java", "T-", "W-"),
-        (MODERN, "wrong_answer/A.java", "AW", "WT"),
-        (MODERN, "other/B.java", "AT", "TT"),
-    ],
-)
-def test_jury_solutions_are_compared_with_their_expectations(read, settings, name, agreeing, differing):
-    jury = {
-        f"submissions/{name}": "// @EXPECTED_RESULTS@: CORRECT, TIMELIMIT" * name.startswith("mixed"),
-        "submissions/submissions.yaml": "other/{B,C}.*: {required: [TLE], secret/1: {permitted: [AC]}}",
-    }
-    problem = read(icpc(settings) | cases("secret/2") | jury)
-
-    def differences(letters):
-        runs = [CaseResult(VERDICTS[letter]) for letter in letters]
-        tests = [Test(t.name, t.name, run.verdict, 0, 1) for t, run in zip(problem.tests, runs, strict=True)]
-        return find_differences(problem.solutions[0], judge(problem, runs), tests, 1)
-
-    assert not differences(agreeing)
-    assert differences(differing)
