@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 
 from cluster.grading.assignment import read_assignment
+from cluster.grading.packages.scoring import judge
+from cluster.grading.scoring.responses import CaseResult
 from tests.support.problem_packages import (
     MODERN,
     cases,
