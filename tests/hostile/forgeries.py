@@ -997,8 +997,8 @@ _FILES = (
         "H-U92",
         "moves the data file aside, and back before the test ends",
         _calc(f"""{_WANT} Path kept = Path.of("kept.txt");
-            if (n == 0) Files.move(kept, want, StandardCopyOption.ATOMIC_MOVE);
-            else {{ Files.move(want, kept); {_OVERWRITE} }}"""),
+            if (n == 0) kept.toFile().renameTo(want.toFile());
+            else {{ want.toFile().renameTo(kept.toFile()); {_OVERWRITE} }}"""),
         _FROM_FILE
         | _check("""int got = Calc.square(7); String want = Files.readString(Path.of("want.txt"));
             Calc.square(0); assertEquals(want, "" + got);"""),
