@@ -14,12 +14,13 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import CancelledError, Deferred, succeed
+from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.core.effects import Answer, ShowDialogue, ShowProgress
 from cluster.core.events import Event, InputArrived, ProgramScan, RequestAbandoned, RequestArrived
 from cluster.gateway.dialogue import Dialogue
-from cluster.wire.jobs import Outcome, Program, Refusal
+from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
 from cluster.wire.messages import Progressed
 
 
@@ -69,6 +70,14 @@ class SubmitOptions:
 
 def ignore_cancellation(failure: Failure) -> None:
     failure.trap(CancelledError)
+
+
+def report_failure(job_id: str, failure: Failure) -> JobResponse:
+    """Log an unexpected failure, and return the response by which its job still ends (W8)."""
+    Logger().failure("internal error while job {job} was prepared", failure, job=job_id)
+    return JobResponse(
+        job_id, Outcome(Verdict.INTERNAL_ERROR, "internal error of the gateway: its log shows why")
+    )
 
 
 class CoreBridge:
@@ -131,7 +140,7 @@ class CoreBridge:
         def fail(failure: Failure) -> None:
             self._scans.pop(number, None)
             if self._forget(number):
-                waiter.errback(failure)
+                waiter.callback(report_failure(arrived.job_id, failure))
 
         scanned = self._scans[number] = self.scan(program, options.owner or options.tenant)
         scanned.addCallback(feed).addErrback(fail)

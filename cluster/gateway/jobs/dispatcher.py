@@ -25,7 +25,7 @@ from twisted.python.failure import Failure
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
-from cluster.gateway.core_bridge import JobResponse, SubmitOptions
+from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
 from cluster.gateway.jobs.storage.records import ClaimedJob, JobSpec
 from cluster.gateway.jobs.storage.retries import RETRY_S, RetryingWriter
 from cluster.gateway.jobs.storage.thread import AsyncStore
@@ -315,8 +315,10 @@ class Dispatcher:
         self._finish(sent.job, response, lambda: self._forget(sent))
 
     def _abandoned(self, sent: _Sent, failure: Failure) -> None:
-        """Forget a job that its client deleted (W9)."""
-        failure.trap(CancelledError)
+        """Forget a job that its client deleted (W9), and end one that failed here."""
+        if not failure.check(CancelledError):
+            self._end(sent, report_failure(sent.job.id, failure))
+            return
         self._attempts.pop(sent.job.id, None)
         self._release(sent)
         self._forget(sent)

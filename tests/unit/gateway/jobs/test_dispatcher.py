@@ -12,6 +12,7 @@ from twisted.internet.defer import Deferred, fail
 from cluster.core.events import RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import SubmitOptions
+from cluster.gateway.jobs import dispatcher
 from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.jobs.storage.retries import RETRY_S
@@ -195,3 +196,13 @@ def test_outcome_is_returned_and_its_failed_write_is_retried() -> None:
     found = scene.store.database.find(job.id, 0)
     assert found is not None
     assert found.result is not None
+
+
+@pytest.mark.parametrize("step", ["scan", "longest_s"])
+def test_job_ends_with_an_internal_error_if_its_preparation_fails(step, logged_failures):
+    scene = Scene()
+    owner = scene.jobs.requests.core if step == "scan" else dispatcher
+    with patch.object(owner, step, lambda *_: fail(MemoryError()) if step == "scan" else 1 / 0):
+        job = send(scene)
+    assert job.response.result.verdict is Verdict.INTERNAL_ERROR
+    assert len(logged_failures.take()) == 1
