@@ -146,7 +146,7 @@ class ProgramForms:
         self, failed: Form | None, send: Callable[[Form], ProgramResult], reason: str
     ) -> tuple[Form, ProgramResult] | None:
         """Send only the named files, with an empty class path; return None if that does not help."""
-        if self._jars or self._coordinates:
+        if self._jars or self._coordinates or self._tests:  # protected tests might get a class of the JDK
             return None
         # Without a form, the failure is this host's, and a missing gateway must not hide it.
         with suppress(JobError, *([Refused] if failed is None else [])):
