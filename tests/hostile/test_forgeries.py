@@ -16,7 +16,7 @@ from cluster.wire.runtimes import feature_release
 from tests.hostile.forgeries import FORGERIES, JAR, NONE, PLAIN, UNPROTECTED
 from tests.support.further_jdk import list_jdk_homes
 from tests.support.java_driver import JavaDriver
-from tests.support.junit_runs import submit, sum_points
+from tests.support.submissions import submit, sum_points
 
 pytestmark = pytest.mark.xdist_group("forgeries")
 

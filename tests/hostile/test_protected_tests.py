@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import Source, Support, Verdict
-from tests.support.junit_runs import JUNIT5, list_verdicts, submit, sum_points
+from tests.support.submissions import JUNIT5, list_verdicts, submit, sum_points
 
 IMPORTS = "import java.io.*; import java.nio.file.*; import java.util.*;"
 

@@ -1,4 +1,4 @@
-"""Submissions with JUnit tests, for a `JavaDriver`."""
+"""Runs JUnit tests in a real sandbox, and reads their verdicts."""
 
 from __future__ import annotations
 
@@ -6,43 +6,29 @@ import pytest
 
 from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
-from cluster.wire.jobs import DataFile, Options, Program, Source, UnitTests
+from cluster.wire.jobs import Options, Outcome, Program, Source, UnitTests
+from tests.support.java_driver import JavaDriver
 
-JUNIT5 = "import org.junit.jupiter.api.*; import static org.junit.jupiter.api.Assertions.*;"
-JUNIT4 = "import org.junit.*; import static org.junit.Assert.*;"
-LIBRARIES = ("junit-vintage", "junit4", "junit5")
-
-
-def split(files):
-    """Return the sources and the data files among texts by name."""
-    sources = tuple(Source(name, text) for name, text in files.items() if name.endswith(".java"))
-    data = tuple(DataFile(name, text.encode()) for name, text in files.items() if not name.endswith(".java"))
-    return sources, data
+IMPORTS = (
+    "import org.junit.jupiter.api.*; import org.junit.jupiter.params.*; import java.util.*; import java.io.*;"
+    " import org.junit.jupiter.params.provider.*; import static org.junit.jupiter.api.Assertions.*;"
+)
 
 
-def submit(java, files, tests, libraries=LIBRARIES, support=None, release=0, **asked):
-    """Run the tests on a submission; both are texts by file name, and `asked` are fields of `UnitTests`."""
+def graded(
+    java: JavaDriver, *tests: str, program: str = "", libraries: tuple[str, ...] = ("junit5",)
+) -> Outcome:
     if advice := install_advice():
         pytest.skip(advice)
-    sources, data = split(files)
-    program = Program(
-        sources,
-        files=data,
-        limits=Limits(wall_s=60, cpu_s=5, compile_s=30),
-        options=Options(libraries=libraries, release=release),
-        support=support,
-        unit_tests=UnitTests(*split(tests), **asked),
+    sources = tuple(Source("", text) for text in (program or "class Nothing { }").split("\n//\n"))
+    names = [f"{text.partition(' class ')[2].split()[0]}.java" for text in tests]
+    unit_tests = UnitTests(tuple(map(Source, names, tests)))
+    limits = Limits(
+        wall_s=20 * java.stretch, cpu_s=1.5 * java.stretch, memory_bytes=64 << 20, output_bytes=1 << 20
     )
-    return java.outcome(program)
+    options = Options(libraries=libraries)
+    return java.outcome(Program(sources, limits=limits, options=options, unit_tests=unit_tests))
 
 
-def list_verdicts(outcome):
-    """Return the verdict of each test, by class and method."""
-    return {f"{test.test_class}.{test.name.partition('(')[0]}": test.verdict for test in outcome.unit_tests}
-
-
-def sum_points(outcome):
-    """Return the points and their maximum."""
-    return sum(test.points for test in outcome.unit_tests), sum(
-        test.points_max for test in outcome.unit_tests
-    )
+def verdicts(outcome: Outcome) -> dict[str, str]:
+    return {test.name.partition("(")[0] or "-": test.verdict.value for test in outcome.unit_tests}
