@@ -10,8 +10,8 @@ import click
 
 from cluster.api.jars import JAR_ENDING, JARS_MAX
 from cluster.api.schemas import ProgramResult
-from cluster.client.blocking import send_to
 from cluster.client.calls import PATIENCE_S, Call
+from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
 from cluster.client.errors import Rejected
 from cluster.client.jar_uploads import steps_with_jars

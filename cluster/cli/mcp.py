@@ -18,8 +18,8 @@ from cluster.api.schemas import ProgramResult, Runtimes
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.systems import LINUX, system
 from cluster.client.address import LOCAL, PORT
-from cluster.client.blocking import send_to
 from cluster.client.calls import Call
+from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
 from cluster.client.errors import Unreachable
 from cluster.errors import EnvironmentFault, JobError, Unavailable

@@ -15,8 +15,8 @@ import msgspec
 
 from cluster.api.interactive import INPUT_BYTES_MAX, Output, Restarted, Waiting
 from cluster.api.schemas import ProgramResult
-from cluster.client.blocking import create_attempts, explain_errors
 from cluster.client.calls import PATIENCE_S, Calls
+from cluster.client.cli_requests import create_attempts, explain_errors
 from cluster.client.dialogue import Dialogue, open_dialogue
 from cluster.errors import JobError
 from cluster.java_source import strip_code

@@ -28,7 +28,8 @@ from cluster.api.schemas import (
     UnverifiedReason,
     Uploaded,
 )
-from cluster.client.blocking import (
+from cluster.client.calls import PATIENCE_S
+from cluster.client.cli_requests import (
     GLANCE_S,
     Reply,
     follow_program,
@@ -39,7 +40,6 @@ from cluster.client.blocking import (
     run_program,
     token_of_environment,
 )
-from cluster.client.calls import PATIENCE_S
 from cluster.client.encoding import (
     ANSWER_MAX,
     BatchedProgram,

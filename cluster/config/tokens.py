@@ -15,7 +15,7 @@ import msgspec
 import yaml
 from msgspec import Meta
 
-from cluster.config.faults import faults
+from cluster.config.schema_errors import faults
 from cluster.config.yaml import read_yaml, with_lines
 from cluster.errors import ConfigError
 from cluster.limits import SHARE_MAX, TENANT_MAX

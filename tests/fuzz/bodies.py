@@ -13,8 +13,8 @@ import msgspec
 from cluster.api.assist import CompletionsRequest
 from cluster.api.schemas import FILES_MAX, MEMORY_MIN
 from cluster.gateway.compat.jobe import translate as jobe
-from cluster.gateway.compat.judge0 import translate as judge0
-from cluster.gateway.compat.judge0.parameters import NO_JSON, UNEVEN, parameters_of
+from cluster.gateway.compat.judge0 import attributes as judge0
+from cluster.gateway.compat.judge0.query_and_body import NO_JSON, UNEVEN, parameters_of
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.submitted_files import sort_contents, unpack

@@ -9,7 +9,7 @@ import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.schemas import LibraryName, Lint
-from cluster.config.faults import Fault, faults
+from cluster.config.schema_errors import Fault, faults
 from cluster.config.section import Section
 from cluster.config.yaml import one_line, read_yaml, with_lines
 from cluster.errors import ConfigError

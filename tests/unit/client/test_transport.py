@@ -38,7 +38,7 @@ LOST = {
 def _no_proxies_and_no_delay(monkeypatch):
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         monkeypatch.delenv(name)
-    monkeypatch.setattr("cluster.client.blocking.RETRY", AT_ONCE)
+    monkeypatch.setattr("cluster.client.cli_requests.RETRY", AT_ONCE)
 
 
 @pytest.fixture

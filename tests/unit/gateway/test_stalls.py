@@ -21,7 +21,7 @@ from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.gateway import problems
 from cluster.gateway.auth.tokens_and_rate_limits import digest_of
-from cluster.gateway.compat.judge0 import parameters, results
+from cluster.gateway.compat.judge0 import query_and_body, results
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.jobs.storage.thread import perform
 from cluster.gateway.parsing import json_body
@@ -44,7 +44,7 @@ LINEAR = {
     for function in (
         json_body.check_json_limits,
         java_source.normalize,
-        parameters.parameters_of,
+        query_and_body.parameters_of,
         results._stripped,
         large_json._encode,
     )

@@ -8,9 +8,9 @@ from typing import Any
 
 from cluster.config import CompatSettings
 from cluster.gateway.cluster_view import ClusterView
+from cluster.gateway.compat.judge0 import attributes as judge0
 from cluster.gateway.compat.judge0 import scripts
-from cluster.gateway.compat.judge0 import translate as judge0
-from cluster.gateway.compat.judge0.translate import KB
+from cluster.gateway.compat.judge0.attributes import KB
 from cluster.ids import Role, Status
 from cluster.limits import Limits
 

@@ -9,7 +9,7 @@ from twisted.web.server import Request
 
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
-from cluster.gateway.compat.judge0 import translate as judge0
+from cluster.gateway.compat.judge0 import attributes as judge0
 from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.problems import TEXT, Reply, encode_reply
 from cluster.gateway.routes.endpoint import Endpoint

@@ -26,7 +26,7 @@ from cluster.gateway.compat.judge0.about import (
     WRONG_ANSWER,
     language_name,
 )
-from cluster.gateway.compat.judge0.translate import KB, Submission, encoded
+from cluster.gateway.compat.judge0.attributes import KB, Submission, encoded
 from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.server.body_stream import CHUNK_BYTES

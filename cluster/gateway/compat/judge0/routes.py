@@ -20,15 +20,15 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.compat.dependencies import CompatDependencies
 from cluster.gateway.compat.judge0 import about as judge0_info
+from cluster.gateway.compat.judge0 import attributes as judge0
 from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0 import results as judge0_results
-from cluster.gateway.compat.judge0 import translate as judge0
 from cluster.gateway.compat.judge0.about_routes import UNKNOWN, Judge0About
-from cluster.gateway.compat.judge0.pages import OwnSubmissions, label_of
-from cluster.gateway.compat.judge0.parameters import Parameters, parameters_of
+from cluster.gateway.compat.judge0.attributes import Given, Rejected, Submission
+from cluster.gateway.compat.judge0.listing import OwnSubmissions, label_of
+from cluster.gateway.compat.judge0.query_and_body import Parameters, parameters_of
 from cluster.gateway.compat.judge0.results import NotText, Timestamps
 from cluster.gateway.compat.judge0.statistics import Statistics
-from cluster.gateway.compat.judge0.translate import Given, Rejected, Submission
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers

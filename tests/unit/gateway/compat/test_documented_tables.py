@@ -12,7 +12,7 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.routes import BASE as JOBE
-from cluster.gateway.compat.judge0 import translate as judge0
+from cluster.gateway.compat.judge0 import attributes as judge0
 from cluster.gateway.compat.judge0.about import STATUSES
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS
 from cluster.gateway.compat.piston import translate as piston

@@ -17,9 +17,9 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.callbacks.signatures import SIGNATURE
-from cluster.gateway.compat.judge0.parameters import UNEVEN
+from cluster.gateway.compat.judge0.attributes import Submission
+from cluster.gateway.compat.judge0.query_and_body import UNEVEN
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Timestamps, document
-from cluster.gateway.compat.judge0.translate import Submission
 from cluster.limits import MIB
 from cluster.wire.features import RETURNED_FILES, needs_of
 from cluster.wire.jobs import (

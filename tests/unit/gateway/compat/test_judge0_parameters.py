@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster.gateway.compat.judge0 import parameters
+from cluster.gateway.compat.judge0 import query_and_body
 
 
 @given(
@@ -15,5 +15,5 @@ from cluster.gateway.compat.judge0 import parameters
 def test_a_form_is_decoded_in_slices_as_werkzeug_decodes_it(form):
     expected = dict(parse_qsl(form, keep_blank_values=True, errors="werkzeug.url_quote"))
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(parameters, "CHUNK_BYTES", 1)
-        assert parameters.parameters_of({}, parameters.URL_ENCODED, form.encode()) == expected
+        patch.setattr(query_and_body, "CHUNK_BYTES", 1)
+        assert query_and_body.parameters_of({}, query_and_body.URL_ENCODED, form.encode()) == expected

@@ -7,7 +7,7 @@ from typing import Any
 
 import attrs
 
-from cluster.gateway.compat.judge0.translate import Given
+from cluster.gateway.compat.judge0.attributes import Given
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.storage.listing import START, JobFilter
