@@ -12,7 +12,6 @@ from cluster.api.schemas import (
     HelperAsked,
     JavaAsked,
     JobAsked,
-    ProgramResult,
     RunRequest,
     TestInput,
     UnitTestsAsked,
@@ -21,12 +20,10 @@ from cluster.api.schemas import (
 from cluster.client import (
     LimitsAsked,
     ProgramParts,
-    Refused,
     input_of,
 )
-from cluster.client.encoding import decode_response, encode_request
-from cluster.client.errors import Rejected, Response, error_detail, parse_retry_after
-from cluster.errors import JobError, RemoteProtocolError, Unavailable
+from cluster.client.encoding import encode_request
+from cluster.errors import JobError
 from cluster.gateway.parsing.run_request import program_of
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Source
@@ -191,36 +188,6 @@ def test_files_may_be_bytes(source: str) -> None:
         "b.bin": b"\xff",
         "c.txt": b"y",
     }
-
-
-@pytest.mark.parametrize(
-    ("status", "error"),
-    [
-        (400, Rejected),
-        (409, Rejected),
-        (413, Rejected),
-        (422, Rejected),
-        (429, Refused),
-        (500, RemoteProtocolError),
-        (502, Unavailable),
-        (503, Refused),
-        (504, Unavailable),
-    ],
-)
-def test_each_status_raises_its_exception(status: int, error: type[Exception]) -> None:
-    body = b'{"title": "T", "detail": "what to do"}'
-    with pytest.raises(error, match="what to do") as caught:
-        decode_response(Response(status, {"retry-after": "7"}, body), ProgramResult)
-    assert type(caught.value) is error
-    if isinstance(caught.value, Unavailable):
-        assert caught.value.retry_after_s == 7
-
-
-def test_a_foreign_response_is_reported() -> None:
-    with pytest.raises(RemoteProtocolError, match="not a gateway's response"):
-        decode_response(Response(200, {}, b"<html>"), ProgramResult)
-    assert error_detail(Response(400, {}, b"plain text\nmore")) == "plain text"
-    assert [parse_retry_after(text) for text in ("3", "", "soon", "\u0663")] == [3, 1, 1, 1]
 
 
 @pytest.mark.parametrize(

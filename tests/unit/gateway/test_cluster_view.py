@@ -9,10 +9,11 @@ import pytest
 
 from cluster.config import Member
 from cluster.core import events as ev
-from cluster.gateway.cluster_view import view_of
+from cluster.gateway.cluster_view import describe_missing_default, view_of
 from cluster.gateway.routes.cluster_info import as_json, as_text
 from cluster.ids import NodeId, Role, Status
 from cluster.wire.messages import FactsDelta
+from cluster.wire.runtimes import Offer
 from tests.support.world import Disk, World
 
 
@@ -106,3 +107,10 @@ def test_a_new_cluster_gains_its_votes_and_a_peer_with_a_new_disk_lacks_one_for_
     assert world.run_until(lambda: view(peer).ready, 5)
     assert view(peer).lacks_vote
     assert world.run_until(lambda: not view(peer).lacks_vote, 20)
+
+
+def test_the_default_jdk_is_missing_only_if_workers_have_reported_others():
+    offers = (Offer(("17.0.9",)), Offer(("25",)), Offer())
+    assert "java.default is 21, but the workers have only Java 17, 25" in describe_missing_default(21, offers)
+    assert describe_missing_default(25, offers) == describe_missing_default(0, offers) == ""
+    assert describe_missing_default(21, (Offer(),)) == ""

@@ -1,4 +1,4 @@
-"""Common parts of the drop-in interfaces: keys at a gateway without tokens, slashes, and limits."""
+"""Common parts of the drop-in interfaces: tokens, rate limits, slashes, and limits of size."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from cluster.gateway.compat.routes import INTERFACES
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Options
 from tests.support.fake_gateway import Gateway, a_view
+from tests.support.judge0 import JSON, TOKEN, body, guarded, post
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 JOBE = "/jobe/index.php/restapi"
@@ -165,3 +166,84 @@ def test_only_the_first_thousands_of_options_are_read() -> None:
     options, _ = read_options("-ea " + "x " * 5000 + "-da", Options(), Limits(), HIGHEST, ignored.append)
     assert options.assertions
     assert len(ignored) < 5000
+
+
+@pytest.mark.parametrize(
+    "header",
+    [
+        {"Authorization": "Bearer secret"},
+        {"Authorization": "secret"},
+        {"X-Auth-Token": "secret"},
+        {"X-API-KEY": "secret"},
+    ],
+)
+def test_a_token_may_come_as_the_other_systems_clients_send_theirs(header: dict[str, str]) -> None:
+    gateway = guarded()
+    response, _answer = gateway.result(post(gateway, body(), headers=JSON | header))
+    assert response.code == 201
+    assert gateway.owner()[0] == "course"
+
+
+_RUN = b'{"run_spec": {"language_id": "java", "sourcecode": ""}}'
+_EXECUTE = b'{"language": "java", "version": "*", "files": [{"content": ""}]}'
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "sent", "code"),
+    [
+        ("POST", "/submissions", body(), 401),
+        ("POST", "/submissions/batch", b'{"submissions": [{}]}', 401),
+        ("GET", f"/submissions/{TOKEN}", b"", 401),
+        ("GET", f"/submissions/batch?tokens={TOKEN}", b"", 401),
+        ("DELETE", f"/submissions/{TOKEN}", b"", 401),
+        ("GET", "/submissions", b"", 401),
+        ("POST", "/api/v2/execute", _EXECUTE, 401),
+        ("POST", f"{JOBE}/runs", _RUN, 403),
+        ("PUT", f"{JOBE}/files/randomid0129798", b"{}", 403),
+        ("GET", f"{JOBE}/files/randomid0129798", b"", 403),
+    ],
+)
+@pytest.mark.parametrize("header", [{}, {"X-API-KEY": "wrong"}, {"Authorization": "Bearer wrong"}])
+def test_strangers_are_refused_everywhere(
+    method: str, path: str, sent: bytes, code: int, header: dict[str, str]
+) -> None:
+    gateway = guarded()
+    response, answer = gateway.fetch(method, path, data=sent, headers=JSON | header)
+    assert response.code == code
+    assert "token" in answer.decode()
+    assert gateway.events == []
+
+
+def test_a_rate_is_kept_in_each_systems_words() -> None:
+    """CodeRunner, a client of Jobe, reads status 401 as too many submissions."""
+    gateway = guarded()
+    known = JSON | {"X-API-KEY": "secret"}
+    for _number in range(2):
+        gateway.send("POST", f"{JOBE}/runs", data=_RUN, headers=known)
+    codes = {
+        path: gateway.fetch("POST", path, data=sent, headers=known)[0].code
+        for path, sent in ((f"{JOBE}/runs", _RUN), ("/api/v2/execute", _EXECUTE), ("/submissions", body()))
+    }
+    assert codes == {f"{JOBE}/runs": 401, "/api/v2/execute": 429, "/submissions": 429}
+    assert len(gateway.events) == 2
+
+
+@pytest.mark.parametrize(
+    ("path", "sent"),
+    [
+        (f"{JOBE}/runs", b"what"),
+        (f"{JOBE}/files/randomid0129798", b"what"),
+        ("/api/v2/execute", b"what"),
+        ("/submissions", b"what"),
+        ("/submissions/batch", b"what"),
+    ],
+)
+def test_what_can_not_be_read_counts_for_the_rate_too(path: str, sent: bytes) -> None:
+    """Parsing an invalid body costs as much as parsing a valid one."""
+    gateway = guarded()
+    method = "PUT" if "files" in path else "POST"
+    codes = [
+        gateway.fetch(method, path, data=sent, headers=JSON | {"X-API-KEY": "secret"})[0].code
+        for _time in range(3)
+    ]
+    assert codes == [400, 400, 401 if path.startswith(JOBE) else 429]

@@ -5,9 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import re
-import unicodedata
-from pathlib import PurePosixPath
-from typing import Any, Literal
+from typing import Any
 
 import msgspec
 import pytest
@@ -20,20 +18,7 @@ from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import FRAME_MAX, HIGHEST, Limits
 from cluster.wire.jobs import Input, Program, Source
-
-CAPS = Limits()
-SOURCE = "class A {}"
-
-
-def read(body: bytes | dict[str, Any], kind: str | None = "application/json") -> Program:
-    data = body if isinstance(body, bytes) else json.dumps(body).encode()
-    return program_of(read_request(data, kind, None), CAPS, HIGHEST, 1000)
-
-
-def refused(body: bytes | dict[str, Any], kind: str | None = "application/json") -> HttpProblem:
-    with pytest.raises(HttpProblem) as caught:
-        read(body, kind)
-    return caught.value
+from tests.support.run_requests import CAPS, SOURCE, read, refused
 
 
 def test_source_alone_is_a_program_with_the_gateways_limits() -> None:
@@ -58,30 +43,6 @@ def test_everything_that_may_be_asked_for() -> None:
     assert program.limits.cpu_s == CAPS.cpu_s
 
 
-@pytest.mark.parametrize("name", ["Ünï", "名", "\uff21", "\ufb01", "\U0001d400x", "\U00020000", "a-b$_9"])
-def test_a_file_may_be_called_as_any_class_may(name: str) -> None:
-    """Letters beyond U+FFFF are allowed, too."""
-    (source,) = read({"files": {f"{name}/{name}.java": SOURCE}}).sources
-    assert source.name == f"{name}/{name}.java"
-
-
-@pytest.mark.parametrize("source", ["NFC", "NFD"])
-@pytest.mark.parametrize("name", ["NFC", "NFD"])
-def test_a_file_and_its_class_may_spell_an_umlaut_in_different_ways(
-    name: Literal["NFC", "NFD"], source: Literal["NFC", "NFD"]
-) -> None:
-    """`javac` takes the two for different names, and both look the same."""
-    text = unicodedata.normalize(source, "public class Übung {}")
-    (sent,) = read({"files": {unicodedata.normalize(name, "ü/Übung.java"): text}}).sources
-    assert PurePosixPath(sent.name).stem in text
-
-
-def test_two_files_whose_names_look_the_same_stay_two() -> None:
-    names = [unicodedata.normalize(form, "Ü.java") for form in ("NFC", "NFD")]
-    sources = read({"files": dict.fromkeys(names, "class \u00dc {}")}).sources
-    assert sorted(names) == [source.name for source in sources]
-
-
 def test_each_test_is_an_input() -> None:
     program = read({"source": SOURCE, "tests": [{}, {"args": ["1"], "stdin_base64": "/wA="}]})
     assert program.inputs == (Input(), Input(("1",), b"\xff\x00"))
@@ -100,54 +61,6 @@ def test_a_limit_may_be_the_highest_and_the_others_stay_as_usual() -> None:
         asked = read({"source": SOURCE, "limits": {name: most}}).limits
         follows = {"wall_s": HIGHEST.wall_s} if name == "cpu_s" else {}
         assert asked == msgspec.structs.replace(CAPS, **{name: most}, **follows)
-
-
-@pytest.mark.parametrize(
-    ("limits", "wall_s"),
-    [({"cpu_s": 1}, 10), ({"cpu_s": 20}, 40), ({"cpu_s": 100}, 120), ({"cpu_s": 20, "wall_s": 3}, 3)],
-)
-def test_the_default_wall_time_follows_a_larger_cpu_time(limits, wall_s) -> None:
-    assert read({"source": SOURCE, "limits": limits}).limits.wall_s == wall_s
-
-
-def test_source_and_further_sources_make_one_program() -> None:
-    program = read({"source": SOURCE, "files": {"week1.2/B.java": "class B {}"}})
-    assert program.sources == (Source("", SOURCE), Source("week1.2/B.java", "class B {}"))
-
-
-@pytest.mark.parametrize("name", ["week 1/A.java", "a..b/A.java", ".git/A.java"])
-def test_a_bad_folder_is_not_blamed_on_the_file(name) -> None:
-    assert "folder" in refused({"files": {name: SOURCE}}).detail
-
-
-def test_werror_and_properties_become_options() -> None:
-    properties = {"user.language": "de", "ONLINE_JUDGE": "", "file.encoding": "utf-8"}
-    options = read({"source": SOURCE, "java": {"werror": True, "properties": properties}}).options
-    assert (options.werror, options.properties) == (True, (("ONLINE_JUDGE", ""), ("user.language", "de")))
-
-
-@pytest.mark.parametrize(
-    "properties",
-    [
-        *({name: "x"} for name in ("", "a b", "a=b", "a\n", "-Da", "n" * 201, "file.encoding", "user.dir")),
-        *({name: "x"} for name in ("java.security.manager", "jdk.x", "javacluster.x", "line.separator")),
-        {"a": "\0"},
-        {"a": "x" * 2001},
-        {"a": 1},
-        {f"p{number}": "" for number in range(65)},
-    ],
-)
-def test_a_property_that_cannot_be_set_is_refused(properties) -> None:
-    problem = refused({"source": SOURCE, "java": {"properties": properties}})
-    assert problem.status == 422
-    assert problem.path.startswith("$.java.properties")
-
-
-def test_module_declarations_are_left_to_the_compiler() -> None:
-    provider = {"A.java": SOURCE, "module-info.java": "module m { provides p.S with p.A; }"}
-    two = {"a/module-info.java": "module a {}", "b/module-info.java": "module b {}"}
-    for files in (provider, two):
-        assert {source.name for source in read({"files": files}).sources} == set(files)
 
 
 @pytest.mark.parametrize("name", Limits.__struct_fields__)

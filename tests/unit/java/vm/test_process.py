@@ -9,7 +9,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -19,12 +18,10 @@ from twisted.internet.error import ProcessTerminated
 from twisted.python.failure import Failure
 
 from cluster.java.sandbox.confinement import Confinement
-from cluster.java.sandbox.orphans import end_abandoned, end_holders
-from cluster.java.sandbox.rlimits import NICE, bound
+from cluster.java.sandbox.rlimits import NICE
 from cluster.java.sandbox.sandbox import CONTROL, INFO
 from cluster.java.vm.process import Jvm, files_in, usage_of
 from cluster.limits import MIB
-from tests.support.orphan import OrphanedSandbox
 
 
 def test_no_bound_is_set_before_the_jvms_number_is_known() -> None:
@@ -117,31 +114,6 @@ def test_a_second_kill_ends_bubblewrap_with_its_children() -> None:
     assert parent.stdout.read() == b""  # the sleeper held it open
 
 
-@pytest.fixture
-def made(tmp_path: Path) -> Iterator[OrphanedSandbox]:
-    half = OrphanedSandbox(tmp_path)
-    yield half
-    half.end()
-
-
-@pytest.mark.parametrize("first", ["its end is told", "its number is not"])
-def test_what_a_killed_bubblewrap_has_orphaned_is_ended(made: OrphanedSandbox, first: str) -> None:
-    """The orphaned process would wait for ever and hold the pipes open, so its job would wait as well."""
-    jvm = Jvm(confined=True)
-    jvm.transport = made
-    made.kill_bubblewrap()
-    assert made.outer.stdout is not None
-    assert select.select([made.outer.stdout], [], [], 0.05)[0] == [], "a child is left that holds the pipe"
-    if first == "its end is told":
-        jvm.processExited(Failure(ProcessTerminated(signal=9)))
-        jvm.childConnectionLost(INFO)
-    else:
-        jvm.childConnectionLost(INFO)
-        jvm.processExited(Failure(ProcessTerminated(signal=9)))
-    assert select.select([made.outer.stdout], [], [], 10)[0]
-    assert made.outer.stdout.read() == b""
-
-
 def test_a_number_that_comes_after_the_end_of_bubblewrap_is_of_a_jvm_to_be_ended() -> None:
     """The child exists, and may not yet have asked the kernel to be killed when bubblewrap dies."""
     jvm = Jvm(confined=True)
@@ -154,30 +126,6 @@ def test_a_number_that_comes_after_the_end_of_bubblewrap_is_of_a_jvm_to_be_ended
     finally:
         child.kill()
         child.wait(10)
-
-
-def test_nobody_else_that_holds_a_pipe_is_ended(made: OrphanedSandbox) -> None:
-    """A node that is starting another JVM holds the pipes for a moment, in a child process of its own."""
-    other = subprocess.Popen(["sleep", "60"], stdin=made.outer.stdout)
-    try:
-        assert made.outer.stdout is not None
-        made.kill_bubblewrap()
-        assert end_holders([made.outer.stdout.fileno()]) == 1
-        assert other.poll() is None
-    finally:
-        other.kill()
-        other.wait(10)
-
-
-def test_what_a_killed_node_has_orphaned_is_ended(made: OrphanedSandbox, tmp_path: Path) -> None:
-    """Such an orphan is known by the directory in its arguments, and by a parent that is not bubblewrap."""
-    assert end_abandoned(tmp_path) == 0, "its bubblewrap lives, and so may its node"
-    made.kill_bubblewrap()
-    assert end_abandoned(tmp_path / "harness") == 0
-    assert end_abandoned(tmp_path.with_name(tmp_path.name[:-1])) == 0
-    assert made.alive(), "another's, of a directory with nearly the same name"
-    assert end_abandoned(tmp_path) == 1
-    assert made.gone()
 
 
 class _Gate:
@@ -230,15 +178,6 @@ def test_a_jvms_limits_and_priority_hold_before_its_gate_opens() -> None:
     assert said.split() == [str(min(own + NICE, 19)), "500", "500", "0", "7"]
 
 
-def test_a_limit_is_never_raised() -> None:
-    with subprocess.Popen(["bash", "-c", "ulimit -n 300; echo; read _"], stdin=-1, stdout=-1) as child:
-        assert child.stdout is not None
-        child.stdout.readline()
-        bound(child.pid, {"nofile": 500, "core": 0})
-        assert resource.prlimit(child.pid, resource.RLIMIT_NOFILE) == (300, 300)
-        child.communicate(b"\n")
-
-
 def test_a_jvm_of_which_no_descriptor_could_be_had_is_killed_too(monkeypatch: pytest.MonkeyPatch) -> None:
     """Killing bubblewrap instead would leave the JVM waiting at its gate."""
 
@@ -273,33 +212,6 @@ def test_a_jvm_that_cannot_be_limited_never_starts(monkeypatch: pytest.MonkeyPat
     assert select.select([waits], [], [], 0)[0] == []
     jvm.confinement.leave_gate()
     os.close(waits)
-
-
-_BOUND_ANOTHERS = """
-import subprocess
-from cluster.java.sandbox.rlimits import bound, lower_priority, may_bound_others, may_renice_others
-child = subprocess.Popen(["setpriv", "--reuid=65534", "sh", "-c", "echo; read _"], stdin=-1, stdout=-1)
-child.stdout.readline()
-def able(what, *how):
-    try:
-        what(child.pid, *how)
-    except PermissionError:
-        return False
-    return True
-renice, limit = able(lower_priority), able(bound, {"core": 0})
-child.kill()
-assert (may_renice_others(), may_bound_others()) == (renice, limit), (renice, limit)
-"""
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason="another user's process is needed")
-@pytest.mark.parametrize("lost", ["-sys_nice", "-sys_resource"])
-def test_a_node_knows_whether_it_may_bound_other_users_processes(lost: str) -> None:
-    """Root with all capabilities may; root in a container lacks some."""
-    for rights in ([], [f"--bounding-set={lost}"]):
-        argv = ["setpriv", "--inh-caps=-all", *rights, sys.executable, "-c", _BOUND_ANOTHERS]
-        done = subprocess.run(argv, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
 
 
 _SPARSE = """

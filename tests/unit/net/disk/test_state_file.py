@@ -24,7 +24,7 @@ from cluster.core.record import Record
 from cluster.errors import EnvironmentFault, LocalProtocolError, StorageError
 from cluster.ids import MAX_BOOT
 from cluster.net.disk.atomic_write import Disk
-from cluster.net.disk.state_file import LOCK, RECORD, RecordStore
+from cluster.net.disk.state_file import LOCK, RECORD, GroupCommit, RecordStore
 from tests.support.deferreds import failure_result_of, success_result_of
 
 UTC = 1_700_000_000
@@ -541,3 +541,14 @@ def test_a_node_that_fails_at_start_up_does_not_hang_on_its_store(directory: Pat
     done = subprocess.run([sys.executable, "-c", code], check=False, timeout=60)
     assert done.returncode == 3
     load(directory)
+
+
+def test_n4_a_slow_disk_is_two_writes_behind_and_never_a_dozen() -> None:
+    """When each of a dozen promises took a write of one second, the cluster had no leader for as long."""
+    commit: GroupCommit[int] = GroupCommit()
+    assert [commit.ask(epoch) for epoch in range(1, 13)] == [1] + 11 * [None]
+    assert commit.done() == ([1], 12)
+    assert commit.ask(13) is None
+    assert commit.done() == (list(range(2, 13)), 13)
+    assert commit.done() == ([13], None)
+    assert commit.ask(14) == 14

@@ -1,0 +1,48 @@
+"""The files of a program that the command line reads, also those made on Windows."""
+
+from __future__ import annotations
+
+from pathlib import Path, PureWindowsPath
+
+import pytest
+
+from cluster.cli.sources import common_names, read_sources, sources_of
+from cluster.errors import JobError
+
+
+def test_sources_keep_their_folders_on_windows() -> None:
+    files = [PureWindowsPath(r"C:\work\Main.java"), PureWindowsPath(r"c:\Work\shapes\Circle.java")]
+    assert common_names(files) == ["Main.java", "shapes/Circle.java"]
+    with pytest.raises(JobError, match="different drives"):
+        common_names([*files, PureWindowsPath(r"D:\Other.java")])
+
+
+def test_a_path_may_lead_up_and_down_again(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "a").mkdir()
+    (tmp_path / "b").mkdir()
+    (tmp_path / "a" / "A.java").write_text("class A {}")
+    (tmp_path / "b" / "B.java").write_text("class B {}")
+    monkeypatch.chdir(tmp_path / "a")
+    assert read_sources([Path("A.java"), Path("../b/B.java")]) == {
+        "a/A.java": "class A {}",
+        "b/B.java": "class B {}",
+    }
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_text_is_read_as_windows_writes_it(encoding: str, tmp_path: Path) -> None:
+    (tmp_path / "A.java").write_bytes("// Grüße\r\nclass A {}\r\n".encode(encoding))
+    assert read_sources([tmp_path / "A.java"]) == {"A.java": "// Grüße\nclass A {}\n"}
+
+
+def test_another_encoding_is_refused_with_its_line(tmp_path: Path) -> None:
+    file = tmp_path / "A.java"
+    file.write_bytes("class A {\r\n  // grün\r\n}".encode("cp1252"))
+    with pytest.raises(JobError, match=r'A\.java: .*line 2 .*"ü".*save the file as UTF-8'):
+        read_sources([file])
+
+
+def test_a_jar_alone_is_refused_with_a_remedy(tmp_path):
+    jar = tmp_path / "app.jar"
+    with pytest.raises(JobError, match="a jar can't run alone: name it together with a Java source"):
+        sources_of([jar], [jar])

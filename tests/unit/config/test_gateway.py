@@ -1,0 +1,78 @@
+"""The sections of `node.yml` that a gateway reads."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from cluster.config import load
+from tests.support.node_config import node_document, parse_node, problems_of
+
+
+@pytest.mark.parametrize(
+    ("settings", "place", "word"),
+    [
+        ({"interfaces": ["jobs"]}, "$.gateway.compat.interfaces[0]", "jobs"),
+        ({"callback_allow": ["http://x"]}, "$.gateway.compat.callback_allow", "http://x"),
+        ({"callback_allow": ["example.org"]}, "$.gateway.compat.callback_key_file", "signed"),
+        ({"callback_tries": 0}, "$.gateway.compat.callback_tries", ">= 1"),
+    ],
+)
+def test_the_drop_in_interfaces_are_checked(settings: dict[str, Any], place: str, word: str) -> None:
+    (problem, *_others) = problems_of(gateway={"compat": settings})
+    assert problem.startswith(place)
+    assert word in problem
+
+
+@pytest.mark.parametrize(
+    ("settings", "word"),
+    [
+        ({"cors_origins": ["https://blog.example/"]}, "write `https://blog.example`"),
+        ({"cors_origins": ["HTTPS://Blog.example:443"]}, "write `https://blog.example`"),
+        ({"cors_origins": ["https://bücher.example"]}, "write `https://xn--bcher-kva.example`"),
+        ({"cors_origins": ["blog.example"]}, "such as `https://blog.example`"),
+        ({"cors_origins": ["null"]}, "or `*`"),
+        ({"trusted_proxies": ["proxy.example"]}, "no address or network"),
+        ({"cors_origins": ["*", "http://127.0.0.1:3000", "http://[::1]:80"]}, "write `http://[::1]`"),
+    ],
+)
+def test_pages_and_proxies_are_written_as_they_are_compared(settings: dict[str, Any], word: str) -> None:
+    (problem,) = problems_of(gateway=settings)
+    (name,) = settings
+    assert problem.startswith(f"$.gateway.{name}: ")
+    assert word in problem
+
+
+def test_the_key_of_call_backs_is_taken_from_the_files_own_directory(tmp_path: Path) -> None:
+    compat = {"callback_allow": ["*.example.org", "10.1.0.0/16"], "callback_key_file": "callback.key"}
+    (tmp_path / "node.yml").write_text(yaml.safe_dump(node_document(gateway={"compat": compat})))
+    loaded = load(tmp_path / "node.yml").gateway.compat
+    assert loaded.callback_key_file == str(tmp_path / "callback.key")
+
+
+@pytest.mark.parametrize(
+    ("host", "gateway", "refused"),
+    [
+        ("127.0.0.1", {}, False),
+        ("127.8.9.1", {}, False),
+        ("::1", {}, False),
+        ("localhost", {}, False),
+        ("192.0.2.10", {}, True),
+        ("0.0.0.0", {}, True),
+        ("gateway.example.net", {}, True),
+        ("192.0.2.10", {"allow_anonymous": True}, False),
+        ("192.0.2.10", {"tokens_file": "tokens.yml"}, False),
+    ],
+)
+def test_a_gateway_that_others_can_reach_asks_for_tokens(
+    host: str, gateway: dict[str, object], refused: bool
+) -> None:
+    if refused:
+        (problem,) = problems_of(node=0, listen=host, gateway=gateway)
+        assert problem.startswith("$.gateway.tokens_file")
+    else:
+        parse_node(node=0, listen=host, gateway=gateway)
+    parse_node(node=1, listen=host, gateway=gateway)

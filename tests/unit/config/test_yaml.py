@@ -1,0 +1,44 @@
+"""Files that are not valid YAML."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from cluster.config import load, parse, tokens
+from cluster.errors import ConfigError
+
+
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("cluster: [", "not YAML: "),
+        ("cluster: 2001-99-99", "not YAML: a value is malformed (month must be in 1..12)"),
+        ('cluster: !!int ""', "not YAML: a value"),
+        ("cluster: !!bool maybe", "not YAML: a value"),
+        ("cluster: !!timestamp soon", "not YAML: a value"),
+        ("cluster: 0x_", "not YAML: a value"),
+        ("cluster: " + "9" * 5000, "not YAML: a value"),
+        ('"\\uD800": 1', "not YAML: a value"),
+        ('cluster: "\\uD800"', "not YAML: a value"),
+        ("[" * 3000, "the YAML is nested too deeply"),
+        ("- " * 3000, "the YAML is nested too deeply"),
+    ],
+)
+def test_a_file_that_is_no_yaml_is_a_problem_of_one_line_whatever_pyyaml_raises(
+    text: str, words: str
+) -> None:
+    for read in (parse, tokens.parse):
+        with pytest.raises(ConfigError) as caught:
+            read(text)
+        (problem,) = caught.value.problems
+        assert problem.startswith(words)
+        assert "\n" not in problem
+
+
+def test_recursive_alias_is_refused(tmp_path: Path) -> None:
+    file = tmp_path / "node.yml"
+    file.write_text("members: &a [*a, *a]\ncluster: &b {c: *b}\n")
+    with pytest.raises(ConfigError, match="the alias in line 1 is part of its own value"):
+        load(file)

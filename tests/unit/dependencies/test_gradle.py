@@ -1,0 +1,60 @@
+"""Reading the dependencies of a Gradle script."""
+
+import re
+
+import pytest
+
+from cluster.dependencies import (
+    Dependency,
+    DependencyError,
+    read_gradle,
+)
+from tests.support.build_files import coordinates
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "dependencies { implementation 'a:b:1' }",
+        "dependencies { implementation'a:b:1' }",
+        '\ufeffdependencies\r\n{\r\n  testImplementation(\r\n"a:b:1") // api "c:d:1"\r\n}',
+        "dependencies { compile group: 'a',\n name: 'b', version: '1' }",
+        'dependencies { api(group = "a", name = "b", version = "1") }',
+        'ext { v = "1" }\ndependencies { api "a:b:${v}"; checkstyle "c:d:1" }',
+        'val v: String = "1"\ndependencies { api("a:b:$v") /* } */ }',
+        "buildscript { dependencies { classpath 'c:d:1' } }\ndependencies { api 'a:b:1' }\ntest { x 'y' }",
+    ],
+)
+def test_plain_gradle_declarations_are_read(script):
+    assert coordinates(read_gradle(script)) == ["a:b:1"]
+
+
+def test_a_dynamic_gradle_version_becomes_a_range():
+    assert coordinates(read_gradle("dependencies { api 'a:b:5.+' }")) == ["a:b:[5,5.999999]"]
+
+
+def test_gradle_platforms_and_exclusions_are_read():
+    read = read_gradle("dependencies { api platform('a:bom:1')\n api('a:b') { exclude group: 'c' } }")
+    assert read.managed == (Dependency("a", "bom", "1", type="pom", scope="import"),)
+    assert read.dependencies == (Dependency("a", "b", scope="compile", exclusions=(("c", "*"),)),)
+
+
+@pytest.mark.parametrize(
+    ("script", "named"),
+    [
+        ("dependencies {\n api project(':core') }", "line 2: `api project(':core')`"),
+        ("dependencies { api 'a:b:' + v }", "api 'a:b:' + v"),
+        ("dependencies { if (x) { api 'a:b:1' } }", "if (x)"),
+        ("def v = '1'\nif (x) { v = '2' }\ndependencies { api \"a:b:$v\" }", "uses `v`"),
+        ("subprojects { dependencies { api 'a:b:1' } }", "indirectly"),
+        ("apply from: 'more.gradle'", "more.gradle"),
+        ("configurations.all { exclude group: 'a' }", "exclude group"),
+        ("dependencies { annotationProcessor 'a:b:1' }", "annotation processor"),
+        ("dependencies { api libs.guava }", "libs.versions.toml"),
+        ("dependencies { api 'a:b:1'; api 'a:b:2' }", "both a:b:1 and a:b:2"),
+        ("dependencies { api 'a:b:1'", "unclosed"),
+    ],
+)
+def test_other_gradle_declarations_are_refused_by_name(script, named):
+    with pytest.raises(DependencyError, match=re.escape(named)):
+        read_gradle(script)

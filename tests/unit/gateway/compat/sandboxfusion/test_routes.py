@@ -1,0 +1,131 @@
+"""SandboxFusion's endpoints: tokens, retries, and the order of many calls."""
+
+from __future__ import annotations
+
+import base64
+import json
+
+import pytest
+
+from twisted.web.client import ResponseNeverReceived
+
+from cluster.core.effects import Answer
+from cluster.core.events import RequestAbandoned, RequestArrived
+from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
+from cluster.limits import HIGHEST
+from cluster.wire.jobs import (
+    Compilation,
+    Outcome,
+    Reason,
+    Refusal,
+    Run,
+    Verdict,
+)
+from tests.support.deferreds import failure_result_of
+from tests.support.fake_gateway import JOB, Gateway
+from tests.support.sandboxfusion import GOOD, answer, send, told
+
+
+def test_it_responds_to_a_ping(gateway: Gateway) -> None:
+    assert json.loads(gateway.fetch("GET", "/v1/ping")[1]) == "pong"
+
+
+@pytest.mark.parametrize(
+    ("data", "kind"), [(b"{", "json_invalid"), (b"{}", "missing"), (b"[]", "value_error")]
+)
+def test_a_body_that_is_no_request_is_refused(gateway: Gateway, data: bytes, kind: str) -> None:
+    response, body = gateway.fetch("POST", "/run_code", data=data)
+    assert (response.code, json.loads(body)["detail"][0]["type"]) == (422, kind)
+
+
+def test_a_token_may_be_in_the_address(gateway: Gateway, monkeypatch: pytest.MonkeyPatch) -> None:
+    seen: list[str | None] = []
+    real = Access.caller
+    monkeypatch.setattr(gateway.access, "needed", True)
+    monkeypatch.setattr(Access, "caller", lambda self, sent, at="": seen.append(sent) or real(self, sent, at))
+    for address in (b"any:jc_1", b"jc_1:", b"jc_1"):
+        status, body = told(
+            gateway, send(gateway, {"Authorization": f"Basic {base64.b64encode(address).decode()}"})
+        )
+        assert (status, list(body)) == (401, ["detail"])
+    assert seen == ["Bearer jc_1"] * 3
+
+
+def test_a_program_that_needs_more_than_the_default_memory_gets_it(gateway: Gateway) -> None:
+    full = Run(Verdict.MEMORY_LIMIT, "heap", exit_code=1)
+    sent = send(gateway)
+    gateway.answer(Outcome(full.verdict, compilation=Compilation(), runs=(full,)))
+    assert gateway.arrived().program.limits.memory_bytes == HIGHEST.memory_bytes
+    gateway.answer(GOOD)
+    assert told(gateway, sent)[1]["status"] == "Success"
+
+
+@pytest.mark.parametrize(
+    ("cpu_s", "others", "again"),
+    [(4.0, True, True), (4.0, False, False), (9.5, True, False), (0.1, True, False)],
+)
+def test_a_run_that_had_to_share_its_cpu_gets_more_time(
+    gateway: Gateway, cpu_s: float, others: bool, again: bool
+) -> None:
+    if others:
+        gateway.run()
+    sent = send(gateway, run_timeout=10)
+    late = Run(Verdict.TIME_LIMIT, "wall", wall_s=10.0, cpu_s=cpu_s)
+    gateway.answer(Outcome(late.verdict, compilation=Compilation(), runs=(late,)))
+    if again:
+        limits = gateway.arrived().program.limits
+        assert (limits.wall_s, limits.cpu_s) == (30.0, 10.0)
+        gateway.answer(Outcome(late.verdict, compilation=Compilation(), runs=(late,)))
+    assert told(gateway, sent)[1]["run_result"]["status"] == "TimeLimitExceeded"
+
+
+@pytest.mark.parametrize("reason", [Reason.OVERLOADED, Reason.NO_LEADER, Reason.NO_WORKER])
+def test_a_call_waits_while_the_cluster_can_not_take_it(gateway: Gateway, reason: Reason) -> None:
+    sent = send(gateway)
+    for _ in range(50):
+        before = len(gateway.events)
+        gateway.answer(Refusal(reason, "not now", 5.0))
+        gateway.clock.advance(5.0)
+        assert len(gateway.events) == before + 1
+    gateway.answer(GOOD)
+    assert told(gateway, sent)[1]["status"] == "Success"
+
+
+def test_what_the_cluster_can_not_run_is_sent_again(gateway: Gateway) -> None:
+    """Training frameworks send a call again that gets a 504, and take other errors as the program's."""
+    status, body = answer(gateway, Refusal(Reason.STOPPING, "it stops"))
+    assert (status, body["status"], body["message"]) == (504, "SandboxError", "it stops")
+    sent = send(gateway)
+    gateway.clock.advance(OUTAGE_S)
+    gateway.answer(Refusal(Reason.NO_WORKER, "nobody"))
+    assert told(gateway, sent)[0] == 504
+    sent = send(gateway)
+    before = len(gateway.events)
+    for _ in range(3):
+        gateway.answer(Outcome(Verdict.INTERNAL_ERROR, "the worker failed"))
+    assert len(gateway.events) == before + 2
+    assert told(gateway, sent)[0] == 504
+    assert answer(gateway, Outcome(Verdict.WORKER_LOST, "3 lost"))[1]["status"] == "SandboxError"
+    assert answer(gateway, Refusal(Reason.UNSUPPORTED, "no junit5"))[0] == 422
+
+
+def test_calls_wait_for_their_turn_and_one_whose_client_leaves_frees_its_place(gateway: Gateway) -> None:
+    sent = [send(gateway, stdin=str(number)) for number in range(12)]
+    places = 2 * gateway.view.slots
+    assert len(gateway.events) == places < 10
+    for number in (places, 0):  # the first waits in the gateway, the other one at the core
+        sent[number].cancel()
+        gateway.client.flush()
+        failure_result_of(sent[number], ResponseNeverReceived)
+    assert [type(event) for event in gateway.events[places:]] == [RequestAbandoned, RequestArrived]
+    assert gateway.arrived().program.inputs[0].stdin == b"%d" % (places + 1)
+    done = {0, places}
+    while len(done) < len(sent):
+        for event in list(gateway.events):
+            if isinstance(event, RequestArrived):
+                number = int(event.program.inputs[0].stdin)
+                if number not in done:
+                    done.add(number)
+                    gateway.requests.answered(Answer(event.request, JOB, GOOD))
+                    assert told(gateway, sent[number])[1]["status"] == "Success"

@@ -1,0 +1,20 @@
+"""Limits are capped."""
+
+from __future__ import annotations
+
+import math
+
+import pytest
+
+from cluster.limits import MIB, Limits, bounded
+
+
+@pytest.mark.parametrize("bad", [0.0, -1.0, math.nan, math.inf, 1e9])
+def test_a_limit_that_is_none_becomes_the_cap(bad: float) -> None:
+    """An invalid limit must never mean unlimited."""
+    limits = bounded(Limits(wall_s=bad, cpu_s=bad), Limits(wall_s=10, cpu_s=5))
+    assert (limits.wall_s, limits.cpu_s) == (10, 5)
+
+
+def test_a_smaller_limit_is_kept() -> None:
+    assert bounded(Limits(memory_bytes=64 * MIB), Limits()).memory_bytes == 64 * MIB
