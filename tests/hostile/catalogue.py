@@ -752,7 +752,7 @@ ROWS = (*TIME_ROWS, *MEMORY_ROWS, *PROCESS_ROWS, *OUTPUT_ROWS, *FILE_ROWS, *NETW
 _NO_PROCESS = "no process can be made: H-P1 shows that exec and fork are refused"
 _SECCOMP = "needs code of its own that is no Java: unit/java/test_seccomp.py runs the filter itself"
 
-_PROGRAMS, _SOURCES = "hostile/test_programs.py", "hostile/test_sources.py"
+_PROGRAMS, _SOURCES = "hostile/test_ordinary_programs.py", "hostile/test_compiler_attacks.py"
 _REQUESTS, _FILTER = "unit/gateway/parsing/test_run_request.py", "unit/java/sandbox/test_seccomp.py"
 
 ELSEWHERE = {
@@ -788,16 +788,16 @@ ELSEWHERE = {
     "H-J3": f"{_PROGRAMS}::test_a_stack_trace_is_that_of_plain_java",
     "H-J4": f"{_PROGRAMS}::test_a_program_sees_itself_as_in_plain_java",
     "H-J5": f"{_SOURCES}::test_names_are_names_and_nothing_else",
-    "H-J14": "hostile/test_start.py::test_a_jdk_that_is_updated_under_a_running_node_runs_programs",
-    "H-W1": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_cpu_time",
-    "H-W2": "hostile/test_waiting.py::test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot",
-    "H-W3": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_memory",
-    "H-W4": "hostile/test_waiting.py::test_pretending_to_wait_gains_no_wall_time_while_computing",
-    "H-W5": "hostile/test_waiting.py::test_forged_reports_of_reads_end_the_program",
-    "H-W6": "hostile/test_waiting.py::test_a_program_without_input_ends_when_idle",
-    "H-W7": "hostile/test_waiting.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
-    "H-W8": "hostile/test_waiting.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
-    "H-W9": "hostile/test_waiting.py::test_reading_whenever_it_gets_a_slot_gains_no_cpu_time",
+    "H-J14": "hostile/test_node_start.py::test_a_jdk_that_is_updated_under_a_running_node_runs_programs",
+    "H-W1": "hostile/test_interactive_programs.py::test_pretending_to_wait_gains_no_cpu_time",
+    "H-W2": "hostile/test_interactive_programs.py::test_a_parked_program_that_computes_is_stopped_until_it_has_a_slot",
+    "H-W3": "hostile/test_interactive_programs.py::test_pretending_to_wait_gains_no_memory",
+    "H-W4": "hostile/test_interactive_programs.py::test_pretending_to_wait_gains_no_wall_time_while_computing",
+    "H-W5": "hostile/test_interactive_programs.py::test_forged_reports_of_reads_end_the_program",
+    "H-W6": "hostile/test_interactive_programs.py::test_a_program_without_input_ends_when_idle",
+    "H-W7": "hostile/test_interactive_programs.py::test_parked_memory_is_bounded_at_the_cost_of_its_largest_holder",
+    "H-W8": "hostile/test_interactive_programs.py::test_parked_programs_are_bounded_at_the_cost_of_the_tenant_with_most",
+    "H-W9": "hostile/test_interactive_programs.py::test_reading_whenever_it_gets_a_slot_gains_no_cpu_time",
 }
 """The test that covers a row, below `tests/`."""
 

@@ -1,8 +1,8 @@
 """Valid and invalid requests to each endpoint, by `curl`: a table of requests and expected statuses.
 
 The gateway requires tokens, so that the table has 401 and 429 too, and serves the drop-in interfaces. The
-statuses of a cluster with faults (502, 503, 504) are in `test_quorum_loss.py`, `test_work_clients.py` and the
-unit tests of the gateway.
+statuses of a cluster with faults (502, 503, 504) are in `test_quorum_loss.py`, `test_load_and_restarts.py`
+and the unit tests of the gateway.
 """
 
 from __future__ import annotations

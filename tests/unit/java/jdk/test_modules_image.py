@@ -1,6 +1,6 @@
 """The image, a copy of the JDK's modules file with the launcher: when there is one, and for how long.
 
-`tests/hostile/test_start.py` shows, with a real JDK, that an image can be made and what it gains.
+`tests/hostile/test_node_start.py` shows, with a real JDK, that an image can be made and what it gains.
 """
 
 from __future__ import annotations
