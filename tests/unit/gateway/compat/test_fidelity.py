@@ -2,18 +2,13 @@
 
 from __future__ import annotations
 
-import base64
-import io
-import zipfile
-
 import attrs
 import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
-from cluster.gateway.compat.judge0.scripts import Unreadable, read_scripts
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.wire.jobs import Compilation, Outcome, TestVerdict, UnitTest, Verdict
-from tests.support.drop_in_requests import SOURCE, exchange, fusion, jobe, judge0, piston
+from tests.support.drop_in_requests import exchange, fusion, jobe, judge0, piston
 from tests.support.fake_gateway import Gateway, a_view, header
 
 
@@ -22,17 +17,6 @@ def gateway():
     gateway = Gateway(GatewaySettings(compat=CompatSettings(interfaces=tuple(INTERFACES))))
     gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
     return gateway
-
-
-@pytest.mark.parametrize(("source", "started"), [(SOURCE, "p.First"), ("class B {} void main() {}", "A")])
-def test_a_script_starts_a_source_file_as_java_does(source, started):
-    assert read_scripts([("run", b"java A.java"), ("A.java", source.encode())])[0].main_class == started
-
-
-@pytest.mark.parametrize("script", [b"java -p out -m a/a.Main", b"java --module=a/a.Main"])
-def test_a_script_with_modules_is_refused(script):
-    with pytest.raises(Unreadable, match="named modules"):
-        read_scripts([("run", script)])
 
 
 @pytest.mark.parametrize(
@@ -67,25 +51,6 @@ def test_a_cached_result_is_marked(gateway, request_):
 )
 def test_the_default_wall_time_follows_the_cpu_time(gateway, request_, wall_s):
     assert exchange(gateway, request_)[0].limits.wall_s == wall_s
-
-
-@pytest.mark.parametrize(
-    ("script", "args", "ignored"),
-    [
-        ("java Main $1", (), "command_line_arguments"),
-        ('java Main "$@"', ("given",), None),
-        ("java Main $HOME", ("$HOME",), "shell expansion of $HOME, command_line_arguments"),
-    ],
-)
-def test_judge0_scripts_with_expansions_run(gateway, script, args, ignored):
-    archive = io.BytesIO()
-    with zipfile.ZipFile(archive, "w") as packed:
-        packed.writestr("run", script)
-        packed.writestr("Main.java", "class Main {}")
-    files = base64.b64encode(archive.getvalue()).decode()
-    request = judge0(language_id=89, source_code="", additional_files=files, command_line_arguments="given")
-    program, response, _ = exchange(gateway, request)
-    assert (program.inputs[0].args, header(response, "X-Ignored")) == (args, ignored)
 
 
 def test_aliases_of_options_are_applied(gateway):

@@ -1,29 +1,20 @@
-"""The WebSockets `/v1/connect` and Piston's `/connect`, from the client's bytes to the core's interface."""
+"""The WebSocket `/v1/connect`, from the client's bytes to the core's interface."""
 
 import hashlib
 
-import attrs
 import pytest
 from wsproto import events
 
 from cluster.api.interactive import INPUT_BYTES_MAX
-from cluster.config import CompatSettings, GatewaySettings
-from cluster.config.tokens import Token, digest_of
 from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
 from cluster.core.events import RequestAbandoned
 from cluster.gateway.routes.socket_session import START_S
 from cluster.gateway.server.connection import LINGER_S
 from cluster.gateway.server.websocket import BACKLOG_BYTES, OVERHEAD_BYTES, PING_S
 from cluster.wire.jobs import Compilation, Outcome, Reason, Refusal, Run, Stream, Verdict
-from tests.support.fake_gateway import JOB, Gateway, a_view
+from tests.support.connect_world import BOB, CLIENTS, REQUEST, SOURCE, World, ended
+from tests.support.fake_gateway import JOB
 from tests.support.http_connection import STALLING, Connection
-from tests.support.web_socket import WebSocketClient, site_of
-
-SOURCE = "class Main { public static void main(String[] a) {} }"
-REQUEST = {"source": SOURCE}
-INIT = {"type": "init", "language": "java", "version": "*", "files": [{"content": SOURCE}], "stdin": "x"}
-ANN, BOB = (Token(name=name, sha256=digest_of(name), rate=1.0, burst=2) for name in ("ann", "bob"))
-CLIENTS = []
 
 
 @pytest.fixture(autouse=True)
@@ -35,68 +26,9 @@ def _disconnect():
             connection.gone()
 
 
-class World(Gateway):
-    """A gateway whose core is played by the test."""
-
-    def __init__(self, **settings):
-        compat = CompatSettings(interfaces=("piston",))
-        super().__init__(GatewaySettings(compat=compat, request_bytes=1_000_000, **settings))
-        self.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in self.view.nodes))
-        self.site = site_of(self)
-        self.typed = []
-        self.options = None
-        submit = self.requests.submit
-
-        def record(program, options):
-            self.options = options
-            return submit(program, options)
-
-        self.requests.submit = record
-
-    def connect(self, path="/v1/connect", **headers):
-        CLIENTS.append(WebSocketClient(self, self.site, path, **headers))
-        return CLIENTS[-1]
-
-    def start(self, **fields):
-        client = self.connect()
-        client.send(type="start", **{"request": REQUEST} | fields)
-        return client
-
-    def running(self, **fields):
-        client = self.start(**fields)
-        self.show(Compiled(Compilation()))
-        assert [message["type"] for message in client.take()] == ["queued", "compiled"]
-        return client
-
-    def piston(self):
-        client = self.connect("/api/v2/connect")
-        client.send(**INIT)
-        self.show(Compiled(Compilation()))
-        assert client.take() == [
-            {"type": "runtime", "language": "java", "version": "17.0.15"},
-            {"type": "stage", "stage": "run"},
-        ]
-        return client
-
-    def show(self, *shown):
-        self.options.dialogue.show(shown, lambda data, end: self.typed.append((data, end)))
-
-    def require_tokens(self):
-        self.access.needed = True
-        self.access.replace([ANN, BOB])
-
-    def is_cancelled(self):
-        self.clock.advance(0)
-        return isinstance(self.events[-1], RequestAbandoned)
-
-
 @pytest.fixture
 def world():
     return World()
-
-
-def ended(stdout=b"", verdict=Verdict.OK, exit_code=0):
-    return Outcome(verdict=verdict, runs=(Run(verdict, stdout=stdout, exit_code=exit_code),))
 
 
 def problem_of(client):
@@ -347,53 +279,3 @@ def test_at_shutdown_a_program_may_end_and_the_others_are_closed(world):
     assert (world.typed, client.take()[-1]["type"], client.code) == ([(b"x", False)], "result", 1000)
     assert (unstarted.take(), unstarted.code) == ([], 1001)
     assert client.transport.disconnecting and unstarted.transport.disconnecting
-
-
-def test_piston_has_a_dialogue_in_its_own_messages(world):
-    client = world.piston()
-    assert world.arrived().program.inputs[0].stdin == b""
-    world.show(Output(Stream.STDOUT, 0, "ä? ".encode()), Waiting(0))
-    client.send(type="data", stream="stdin", data="1\n")
-    client.send(type="signal", signal="SIGWINCH")
-    client.send(type="unknown")
-    world.answer(ended("ä? ".encode(), Verdict.RUNTIME_ERROR, 3))
-    assert client.take() == [
-        {"type": "data", "stream": "stdout", "data": "ä? "},
-        {"type": "exit", "stage": "run", "code": 3, "signal": None},
-    ]
-    assert (world.typed, client.code) == ([(b"1\n", False)], 4999)
-
-
-def test_piston_gets_compile_errors_on_stderr(world):
-    client = world.piston()
-    world.answer(Outcome(verdict=Verdict.COMPILE_ERROR, compilation=Compilation(text="error: no")))
-    data, last = client.take()
-    assert (data["stream"], data["data"], last["code"]) == ("stderr", "error: no", 1)
-
-
-@pytest.mark.parametrize(
-    ("message", "code"),
-    [
-        (INIT, 4000),
-        ({"type": "data", "stream": "stdin", "data": 1}, 4002),
-        ({"type": "data", "stream": "stdout", "data": ""}, 4004),
-        ({"type": "signal", "signal": ["SIGNONE"]}, 4005),
-        ({"type": "signal", "signal": "SIGINT"}, 4999),
-    ],
-)
-def test_piston_has_its_close_codes(world, message, code):
-    client = world.piston()
-    client.send(**message)
-    assert (client.code, world.is_cancelled()) == (code, True)
-
-
-def test_piston_needs_a_valid_init_and_reports_a_restart(world):
-    early, wrong, silent = (world.connect("/api/v2/connect") for _ in range(3))
-    early.send(type="data", stream="stdin", data="")
-    wrong.send(**INIT | {"language": "cobol"})
-    assert wrong.take() == [{"type": "error", "message": "cobol-* runtime is unknown"}]
-    world.clock.advance(START_S)
-    assert (silent.take(), silent.code, wrong.code, early.code) == ([], 4001, 4002, 4003)
-    client = world.piston()
-    world.show(Restarted("lost"))
-    assert (client.take(), world.is_cancelled()) == ([{"type": "error", "message": "lost"}], True)

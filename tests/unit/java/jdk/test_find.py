@@ -15,7 +15,6 @@ from cluster.config import JavaSettings
 from cluster.errors import EnvironmentFault
 from cluster.java.jdk import find as jdk
 from cluster.java.jdk.find import Jdk
-from cluster.java.jdk.install_advice import install_advice
 
 
 class Host:
@@ -166,21 +165,3 @@ def test_a_setting_that_names_a_directory_of_links_finds_the_jdk_behind_them(
     (tmp_path / "usr" / "bin" / "javac").symlink_to(home / "bin" / "javac")
     names()
     assert jdk.find(str(tmp_path / "usr")).home == home
-
-
-@pytest.mark.parametrize(
-    ("release", "advice"),
-    [
-        ({"ID": "debian", "VERSION_CODENAME": "bookworm"}, "apt-get install openjdk-17-jdk-headless"),
-        ({"ID": "debian", "VERSION_CODENAME": "trixie"}, "apt-get install openjdk-21-jdk-headless"),
-        ({"ID": "linuxmint", "ID_LIKE": "ubuntu debian"}, "apt-get install openjdk-21-jdk-headless"),
-        ({"ID": "fedora"}, "dnf install java-latest-openjdk-devel"),
-        ({"ID": "rocky", "ID_LIKE": "rhel centos fedora"}, "dnf install java-21-openjdk-devel"),
-        ({"ID": "opensuse-leap", "ID_LIKE": "suse opensuse"}, "zypper install java-21-openjdk-devel"),
-        ({"ID": "manjaro", "ID_LIKE": "arch"}, "pacman -S jdk-openjdk"),
-        ({"ID": "alpine"}, "musl"),
-        ({}, "from your distribution"),
-    ],
-)
-def test_each_distribution_has_its_own_command(release: dict[str, str], advice: str) -> None:
-    assert advice in install_advice(release)

@@ -2,11 +2,19 @@
 
 from __future__ import annotations
 
+import base64
+import io
 import subprocess
+import zipfile
 
+import attrs
 import pytest
 
+from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.judge0.scripts import SCRIPT_MAX, Start, Unreadable, read_scripts
+from cluster.gateway.compat.routes import INTERFACES
+from tests.support.drop_in_requests import SOURCE, exchange, judge0
+from tests.support.fake_gateway import Gateway, a_view, header
 
 RUN = b"java Main"
 
@@ -103,3 +111,40 @@ def test_module_options_and_assigned_parameters_are_reported():
 
 def test_a_quoted_argument_is_literal():
     assert read_scripts([("run", b"java Main '$x' \"*\"")])[0].args == ("$x", "*")
+
+
+@pytest.fixture
+def gateway():
+    gateway = Gateway(GatewaySettings(compat=CompatSettings(interfaces=tuple(INTERFACES))))
+    gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
+    return gateway
+
+
+@pytest.mark.parametrize(("source", "started"), [(SOURCE, "p.First"), ("class B {} void main() {}", "A")])
+def test_a_script_starts_a_source_file_as_java_does(source, started):
+    assert read_scripts([("run", b"java A.java"), ("A.java", source.encode())])[0].main_class == started
+
+
+@pytest.mark.parametrize("script", [b"java -p out -m a/a.Main", b"java --module=a/a.Main"])
+def test_a_script_with_modules_is_refused(script):
+    with pytest.raises(Unreadable, match="named modules"):
+        read_scripts([("run", script)])
+
+
+@pytest.mark.parametrize(
+    ("script", "args", "ignored"),
+    [
+        ("java Main $1", (), "command_line_arguments"),
+        ('java Main "$@"', ("given",), None),
+        ("java Main $HOME", ("$HOME",), "shell expansion of $HOME, command_line_arguments"),
+    ],
+)
+def test_judge0_scripts_with_expansions_run(gateway, script, args, ignored):
+    archive = io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as packed:
+        packed.writestr("run", script)
+        packed.writestr("Main.java", "class Main {}")
+    files = base64.b64encode(archive.getvalue()).decode()
+    request = judge0(language_id=89, source_code="", additional_files=files, command_line_arguments="given")
+    program, response, _ = exchange(gateway, request)
+    assert (program.inputs[0].args, header(response, "X-Ignored")) == (args, ignored)

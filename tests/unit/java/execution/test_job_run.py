@@ -1,0 +1,155 @@
+"""One job on fake JVMs: its limits, its inputs, and when it is handed back."""
+
+from __future__ import annotations
+
+import signal
+from collections.abc import Generator, Iterable, Sequence
+from pathlib import Path
+
+import pytest
+
+from cluster.java.compile import entry_finder
+from cluster.java.compile.compiler import UNAVAILABLE
+from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.execution.job_run import TRIES
+from cluster.limits import MIB, Limits
+from cluster.wire.jobs import Input, Job, Options, Outcome, Program, Source, Verdict
+from tests.support.pool_scene import Scene
+from tests.support.runner_host import Compiled, Performing, entry_of_a, started
+from tests.support.runner_jobs import class_without_entry
+
+
+@pytest.fixture
+def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Performing:
+    """Return a runner for which every program's entry point is `run` of a class `A`."""
+    monkeypatch.setattr(entry_finder, "choosing", entry_of_a)
+    return Performing(tmp_path)
+
+
+def test_a_program_whose_jvms_all_die_before_they_have_it_is_handed_back(work: Performing) -> None:
+    """An answer at once would draw more jobs to this node (W10, decision 9).
+
+    The waiting JVMs do not show whether one of another shape can start.
+    """
+    work.run(limits=Limits(memory_bytes=64 * MIB))
+    for number in range(TRIES):
+        assert work.outcomes == []
+        work.end(2 + number, exitCode=1)
+    assert work.scene.pool.trouble == ""
+    assert work.outcomes == [None]
+    assert work.java._toolchains.doubted == [(work.java._own, True)]
+
+
+def test_a_program_for_a_jdk_that_is_not_here_is_handed_back(work: Performing) -> None:
+    work.run(options=Options(java=21))
+    assert work.outcomes == [None]
+    assert work.scene.pool.snapshot().warm_starts == 0
+
+
+def test_a_program_that_no_compiler_takes_is_handed_back(work: Performing) -> None:
+    work.compiled.answer = UNAVAILABLE
+    work.run()
+    assert work.outcomes == [None]
+    assert work.java._toolchains.doubted == [(work.java._own, False)]
+
+
+def test_the_outcome_names_the_jdk_that_ran(work: Performing) -> None:
+    work.run()
+    work.end(work.taken(), exitCode=0)
+    assert work.outcome.compilation is not None
+    assert work.outcome.compilation.java == "17.0.1"
+
+
+def test_a_program_that_asks_for_another_stack_gets_a_jvm_with_it(work: Performing) -> None:
+    work.run(options=Options(stack_bytes=2**40))
+    assert work.scene.pool.snapshot().cold_starts == 1
+    assert f"-Xss{Limits().memory_bytes}" in work.scene.flags[-1], "at most the highest memory"
+
+
+def test_a_killed_program_runs_again_on_a_jvm_that_was_not_there_when_it_was_killed(
+    work: Performing,
+) -> None:
+    """Whatever kills one JVM may kill the waiting ones as well, and their ends are reported later."""
+    work.run()
+    first = work.taken()
+    for which in (first, 1 - first):
+        work.end(which, signal=signal.SIGKILL)
+    assert (work.outcomes, len(work.scene.started)) == ([], 3)
+    work.scene.say(2, b"R")
+    assert work.scene.orders(2)
+    work.end(2, exitCode=0)
+    assert work.outcome.verdict is Verdict.OK
+    assert work.java.snapshot().struck == 1
+
+
+def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_once(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A leader that examines 2,000 classes in one turn of the reactor loses its lease."""
+    scene, looks = Scene(), list[str]()
+    scene.full()
+    names = [f"C{number}" for number in range(2000)]
+    java = started(scene, tmp_path, Compiled({name: class_without_entry(name) for name in names}))
+
+    def counted(
+        classes: Iterable[bytes], wanted: str, files: Sequence[str], beside: Iterable[bytes], expected: str
+    ) -> Generator[None, None, Entry | NoEntry]:
+        looks.append(wanted)
+        return choosing(classes, wanted, files, beside, expected)
+
+    monkeypatch.setattr(entry_finder, "choosing", counted)
+
+    def outcomes(number: int, main_class: str = "") -> list[Outcome | None]:
+        found = list[Outcome | None]()
+        program = Program((Source("", "class A {}"),), main_class=main_class)
+        java.run(Job(f"{number:032x}", 1, program), 60.0).addCallback(found.append)
+        return found
+
+    first, other = outcomes(1), outcomes(2, "C7")
+    assert (first, other) == ([], []), "others have their turn first"
+    scene.clock.pump([0.0] * 10_000)
+    for outcome in (*first, *other, *outcomes(3), *outcomes(4, "C7")):
+        assert outcome is not None
+        assert outcome.verdict is Verdict.COMPILE_ERROR
+        assert "entry point" in outcome.message
+    assert looks == ["", "C7"]
+
+
+def test_a_job_has_no_more_than_its_node_grants_whoever_sent_it(work: Performing) -> None:
+    """The gateway checks limits by its own configuration, which may allow more than this node's."""
+    greedy = Limits(wall_s=1e6, memory_bytes=2**40, processes=10**5, tmp_bytes=2**40)
+    work.run(1e7, limits=greedy)
+    assert work.scene.pool.snapshot().cold_starts == 0, "of another shape than the node's own most"
+    work.scene.clock.advance(Limits().wall_s)
+    work.end(work.taken(), exitCode=137)
+    assert (work.outcome.verdict, work.outcome.runs[0].detail) == (Verdict.TIME_LIMIT, "wall")
+
+
+def test_what_is_over_for_a_job_is_over_for_its_other_inputs(work: Performing) -> None:
+    """After the deadline, the outcome contains no runs for inputs that were not run."""
+    work.run(1.0, inputs=(Input(), Input(), Input()))
+    work.scene.clock.advance(1.0)
+    work.end(work.taken(), exitCode=137)
+    assert [run.verdict for run in work.outcome.runs] == [Verdict.EXPIRED]
+
+
+def test_a_job_at_its_deadline_gives_back_the_runs_that_it_has(work: Performing) -> None:
+    """The verdict is that of the job, not that of a run before, as the other inputs were not run."""
+    work.run(1.0, inputs=(Input(),) * 3)
+    first = work.taken()
+    work.end(first, exitCode=3)
+    work.scene.clock.advance(1.0)
+    work.end(1 - first, exitCode=137)
+    assert [run.verdict for run in work.outcome.runs] == [Verdict.RUNTIME_ERROR, Verdict.EXPIRED]
+    assert work.outcome.verdict is Verdict.EXPIRED
+    assert work.outcome.message == "stopped at the job's deadline after 1 of 3 runs"
+
+
+def test_nobody_gets_another_jvm_for_a_job_that_was_cancelled_meanwhile(work: Performing) -> None:
+    """The JVM, broken before it had the program, is still dying when the cancellation arrives (W9)."""
+    work.run(limits=Limits(memory_bytes=64 * MIB))
+    work.scene.say(2, b"?")
+    work.java.cancel("0" * 32)
+    work.end(2, exitCode=137)
+    assert len(work.outcomes) == 1
+    assert work.scene.pool.snapshot().cold_starts == 1

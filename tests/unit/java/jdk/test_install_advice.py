@@ -1,0 +1,25 @@
+"""The command that installs a JDK on each distribution."""
+
+from __future__ import annotations
+
+import pytest
+
+from cluster.java.jdk.install_advice import install_advice
+
+
+@pytest.mark.parametrize(
+    ("release", "advice"),
+    [
+        ({"ID": "debian", "VERSION_CODENAME": "bookworm"}, "apt-get install openjdk-17-jdk-headless"),
+        ({"ID": "debian", "VERSION_CODENAME": "trixie"}, "apt-get install openjdk-21-jdk-headless"),
+        ({"ID": "linuxmint", "ID_LIKE": "ubuntu debian"}, "apt-get install openjdk-21-jdk-headless"),
+        ({"ID": "fedora"}, "dnf install java-latest-openjdk-devel"),
+        ({"ID": "rocky", "ID_LIKE": "rhel centos fedora"}, "dnf install java-21-openjdk-devel"),
+        ({"ID": "opensuse-leap", "ID_LIKE": "suse opensuse"}, "zypper install java-21-openjdk-devel"),
+        ({"ID": "manjaro", "ID_LIKE": "arch"}, "pacman -S jdk-openjdk"),
+        ({"ID": "alpine"}, "musl"),
+        ({}, "from your distribution"),
+    ],
+)
+def test_each_distribution_has_its_own_command(release: dict[str, str], advice: str) -> None:
+    assert advice in install_advice(release)
