@@ -373,7 +373,7 @@ public final class Compiler {
      * @param own how many sources, from the first one on, are the unit tests' own, or {@link #NO_TESTS}
      * @param submitted names of the classes that the program is meant to provide; null if they are not known
      */
-    private record Roles(int own, Set<String> submitted) {
+    record Roles(int own, Set<String> submitted) {
         static final Roles NONE = new Roles(NO_TESTS, null);
 
         static Roles read(DataInputStream in) throws IOException {
