@@ -198,6 +198,8 @@ TABLE = [
     Row("/v1/stats", data("x"), 405, (PROBLEM, "Allow: GET, HEAD")),
     Row("/livez", (), 200, (), "alive"),
     Row("/readyz", (), 200, (), "ready"),
+    Row("/readyz?vote=1", (), 200, (), "ready"),
+    Row("/readyz?vote=perhaps", (), 400, (PROBLEM,)),
     Row("/readyz", data("x"), 405, (PROBLEM,)),
     Row("/metrics", data("x"), 405, (PROBLEM,)),
     Row("/openapi.json", data("x"), 405, (PROBLEM,)),

@@ -79,6 +79,12 @@ CORRECTIONS = (
         "Judge0's languages did not offer each of the host's JDKs. The earlier numbers stay.",
         needs_several_jdks=True,
     ),
+    Correction(
+        ("0.3.0",),
+        "test_grading_projects.py::test_a_results_folder_of_release_0_2_1_opens_and_is_regraded",
+        r"^assert \{'Ann Lee': '10', 'Bo Kim': '0'\} == \{'Ann Lee': '10', 'Bo Kim': '10'\}",
+        "`assert` was off in unit tests, so the `grade` of 0.2.1 gave a wrong submission full marks.",
+    ),
 )
 
 
