@@ -134,7 +134,7 @@ class RunnerPreparing(msgspec.Struct, frozen=True):
 
 
 class ProgramScan(msgspec.Struct, frozen=True):
-    """What a gateway derives from a program's sources. It takes long, so an adapter may do it beforehand.
+    """The facts in a program's sources. The scan takes long, so an adapter may do it beforehand.
 
     Attributes:
         completed: the program with its JDK and libraries, or why no worker can run it.

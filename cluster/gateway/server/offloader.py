@@ -27,7 +27,7 @@ SWITCH_INTERVAL_S = 0.001
 """For `sys.setswitchinterval`: the reactor waits this long for the GIL after each system call."""
 
 _VALUE_BYTES = 32
-"""What a test or an argument counts, even an empty one."""
+"""Bytes charged for a test or an argument, even an empty one."""
 
 T = TypeVar("T")
 

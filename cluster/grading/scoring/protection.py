@@ -33,7 +33,7 @@ _NEVER_DERIVED = (
 
 @attrs.frozen
 class Policy:
-    """What the submissions to one assignment may use and replace.
+    """The APIs and classes that an assignment's submissions may use and replace.
 
     Attributes:
         protected: the setting.

@@ -23,7 +23,7 @@ _FILLER = "NoVisibleTests"
 
 @attrs.frozen
 class VisiblePart:
-    """What the job of the visible tests gets.
+    """The files for the job of the visible tests.
 
     Attributes:
         tests: the test sources by name, without the hidden tests.

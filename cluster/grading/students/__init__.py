@@ -1,1 +1,1 @@
-"""Who submitted what: exports of learning platforms, and class lists."""
+"""Students and their submissions: exports of learning platforms, and class lists."""

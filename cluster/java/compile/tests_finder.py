@@ -52,7 +52,7 @@ class IgnoredTest:
 
 @attrs.frozen
 class TestClasses:
-    """What the class files say about unit tests; classes have their binary names.
+    """The unit tests in the class files; classes have their binary names.
 
     Attributes:
         names: the classes whose tests are to be run.

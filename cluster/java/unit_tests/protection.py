@@ -1,4 +1,4 @@
-"""What follows from the analysis of a submission: protected tests are refused, or run with sealed files."""
+"""Refuses protected tests after the analysis of a submission, or seals their files."""
 
 from __future__ import annotations
 

@@ -177,7 +177,7 @@ _TABLE: allowlist.Table = (
         ALL,
     ),
     ("java/beans", "PropertyChangeEvent PropertyChangeListener PropertyChangeSupport", ALL),
-    # What the compiler inserts for code with errors.
+    # The compiler's stubs throw this in place of code with errors.
     ("javacluster/stubs", "CompileError", only("<init>")),
 )
 

@@ -1,4 +1,4 @@
-"""What submissions may use and replace, and how results with reasons are scored."""
+"""The policy for submissions' APIs and classes, and the score of results with reasons."""
 
 from __future__ import annotations
 

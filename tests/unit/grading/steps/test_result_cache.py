@@ -1,4 +1,4 @@
-"""What is not run twice, and what invalidates a result."""
+"""Cached results are reused until a change invalidates them."""
 
 from __future__ import annotations
 
