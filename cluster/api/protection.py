@@ -18,10 +18,13 @@ _TOLERATED = (
     *("java.lang.Throwable.getStackTrace", "java.lang.Throwable.printStackTrace"),
     *("java.lang.Thread.getStackTrace", "java.lang.System.setErr"),
 )
-"""These are reasons, but stop no test: programs that release 0.4.0 accepted must still run."""
+"""These are reasons, but stop only strict tests: programs that release 0.4.0 accepted must still run."""
 
 NOT_ALLOWED = "not allowed: "
 """Precedes the reason in the message of a test that reached a forbidden use."""
+
+NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
+"""The error for a setting that has no effect without protection."""
 
 _REPLACEMENTS = {
     "java.nio.file.Files.copy": "copy from or to a stream",
@@ -52,9 +55,9 @@ def is_covered(api: str, names: Collection[str]) -> bool:
     )
 
 
-def is_allowed(api: str, allowed: Collection[str]) -> bool:
-    """Return whether protected tests that allow these names run a use of this API, which is a reason."""
-    return is_covered(api, (*allowed, *_TOLERATED))
+def list_allowed(named: Collection[str], *, is_strict: bool) -> tuple[str, ...]:
+    """Return the APIs that are reasons and still run, in protected tests that allow the named ones."""
+    return (*named, *(() if is_strict else _TOLERATED))
 
 
 def explain(reason: Unverified) -> str:

@@ -101,7 +101,7 @@ _ALIASES = {
     **dict.fromkeys(("library", "libs", "lib", "jars", "dependencies"), "libraries"),
     **dict.fromkeys(("cases", "testcases"), "tests"),
     **dict.fromkeys(("junit", "unittest", "unittests", "testfiles", "testclasses"), "unit_tests"),
-    **{name: f"unit_tests.{name}" for name in ("protected", "trusted")},
+    **{name: f"unit_tests.{name}" for name in ("protected", "strict", "trusted")},
     "onforbidden": "unit_tests.on_forbidden",
     **dict.fromkeys(("comparison", "tolerance"), "compare"),
     **dict.fromkeys(("validator", "judge"), "checker"),

@@ -374,6 +374,8 @@ class UnitTestsAsked(Asked, frozen=True):
             With `stub`, the use is replaced by a stub, which fails the tests that reach it.
         variants: run the tests with each of these, and return only verdicts; needs `files`. If the result
             lacks `variants`, the tests ran once, with `files` alone.
+        strict: protected tests also forbid reading stack traces and interning strings, and fail if the heap
+            fills up.
     """
 
     files: Files | UnsetType = UNSET
@@ -387,6 +389,7 @@ class UnitTestsAsked(Asked, frozen=True):
     limits_per_invocation: bool = False
     on_forbidden: OnForbidden = "refuse"
     variants: VariantsAsked | UnsetType = UNSET
+    strict: bool = False
 
 
 class UsesAsked(Asked, frozen=True):

@@ -70,6 +70,9 @@ USES = "uses"
 FORBIDDEN_STUBS = "forbidden-stubs"
 """Support for `UnitTests.stubs_forbidden`."""
 
+STRICT_TESTS = "strict-tests"
+"""Support for `UnitTests.strict`."""
+
 FEATURES = (
     ASSERTIONS,
     JAVA_OPTIONS,
@@ -91,6 +94,7 @@ FEATURES = (
     JUNIT_OPTIONS,
     FORBIDDEN_STUBS,
     USES,
+    STRICT_TESTS,
 )
 """All features of this release."""
 
@@ -132,6 +136,7 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         JUNIT_OPTIONS: tests is not None and (tests.junit or tests.limits_per_invocation),
         USES: options.uses is not None and not options.uses.optional,
         FORBIDDEN_STUBS: tests is not None and tests.stubs_forbidden,
+        STRICT_TESTS: tests is not None and tests.strict,
     }
     needs += [feature for feature, is_used in used.items() if is_used]
     asked = (options, *_options_of_helpers(program))

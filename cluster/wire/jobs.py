@@ -130,6 +130,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
             place of `unit_tests`. A node of an earlier release drops the field, and the job is an ordinary
             one, so no feature is needed.
         variant_repeats: the runs of each variant.
+        strict: with `protected`, only `allowed` reasons run, and a test fails if the heap fills up.
     """
 
     sources: tuple[Source, ...] = ()
@@ -144,6 +145,7 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
     stubs_forbidden: bool = False
     variants: tuple[tuple[Source, ...], ...] = ()
     variant_repeats: int = 1
+    strict: bool = False
 
 
 class Comparison(enum.StrEnum):

@@ -60,7 +60,7 @@ matches no file is an error, except in `leave_out`. See
         "See [Run a contest](../teach/contest.md).",
     ),
     "Protection": (
-        ("protected", "on_forbidden", "trusted", "writable_files"),
+        ("protected", "strict", "on_forbidden", "trusted", "writable_files"),
         "See [protected tests](protected-tests.md#allow-what-a-task-needs).",
     ),
     "Further parts of the score": (

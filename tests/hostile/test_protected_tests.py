@@ -131,6 +131,14 @@ def test_stub_replaces_only_the_body_of_a_loop_without_braces(java):
     assert sum_points(submit(java, calc(body), suite(), protected=True, stubs_forbidden=True)) == (1, 1)
 
 
+def test_stub_inside_try_keeps_its_catch_clauses_and_the_rest_of_the_method(java):
+    body = """int n = 7;
+        try { try { if (n < 0) new ObjectInputStream(System.in).readObject(); }
+            catch (ClassNotFoundException | java.io.EOFException e) { n = 1; }
+        } catch (IOException e) { n = 2; } return n;"""
+    assert sum_points(submit(java, calc(body), suite(), protected=True, stubs_forbidden=True)) == (1, 1)
+
+
 def test_class_that_a_library_loads_if_it_is_present_is_left_out(java):
     hook = {"ComparisonFailure.java": "package junit.framework; public class ComparisonFailure { }"}
     body = 'assertThrows(Exception.class, () -> Class.forName("junit.framework.ComparisonFailure"));'

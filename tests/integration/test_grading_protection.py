@@ -119,6 +119,12 @@ def test_a_forbidden_use_fails_the_tests_that_reach_it_unless_the_setting_refuse
     assert bool(grades["unreached"].remarks) == bool(setting)
 
 
+def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stack_trace(grade):
+    task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": calc("return n * n;")}
+    files = {"Calc.java": calc("if (n == 0) new Error().getStackTrace(); return n * n;")}
+    assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
+
+
 @pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])
 def test_unchanged_starter_code_costs_nothing_and_is_not_reported(grade, settings):
     starter = {

@@ -28,7 +28,8 @@ except ConfigError:  # its queue then postpones the attempts
 
 
 @pytest.mark.parametrize(
-    ("setting", "result"), [("", "protected"), ("writable_files: [data]", "left to others")]
+    ("setting", "result"),
+    [("", "protected"), ("writable_files: [data]", "left to others"), ("strict: true", "left to others")],
 )
 def test_a_gateway_of_0_4_0_loads_an_exercise_without_new_settings(setting, result, tmp_path):
     files = {"Checks.java": TESTS, "solution/Bank.java": FULL, "data/rates.txt": "1"}

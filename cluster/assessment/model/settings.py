@@ -9,6 +9,7 @@ from typing import Annotated, Any, Literal
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
+from cluster.api.protection import NEEDS_PROTECTION
 from cluster.api.schemas import LibraryName, Lint
 from cluster.assessment.model.settings_errors import describe_fault
 from cluster.config.schema_errors import faults
@@ -252,6 +253,8 @@ class Settings(Section, frozen=True):
             tests even without this key, unless it has `--unprotected`.
         on_forbidden: with `stub`, the use of a forbidden API fails the protected tests that reach it; with
             `refuse`, all of them.
+        strict: protected tests also forbid reading stack traces and interning strings, and fail if the heap
+            fills up. Advised for new assignments; needs `protected`.
         trusted: packages and classes of jars that submissions may use, besides those that the solution uses.
         writable_files: data files that may change while protected tests run; the others are read-only.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
@@ -294,6 +297,7 @@ class Settings(Section, frozen=True):
     faulty: FaultySettings | UnsetType = UNSET
     style: bool | StyleSettings | UnsetType = UNSET
     writable_files: Names = ()
+    strict: bool = False
 
     @property
     def style_settings(self) -> StyleSettings:
@@ -303,6 +307,8 @@ class Settings(Section, frozen=True):
     def problems(self) -> list[str]:
         """Return the problems that the schema does not find, such as contradictions."""
         found = []
+        if self.strict and self.protected is False:
+            found.append(f"$.strict: {NEEDS_PROTECTION}")
         if self.checker and self.interactor:
             found.append("$.checker: an interactor judges by itself: leave out one of them")
         if (self.checker or self.interactor) and self.compare != CompareSettings():

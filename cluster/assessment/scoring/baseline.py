@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import attrs
 
 from cluster.api.points import points_in
-from cluster.api.protection import NOT_ALLOWED, is_allowed
+from cluster.api.protection import NOT_ALLOWED, is_covered, list_allowed
 from cluster.assessment.formatting import abbreviate, number
 from cluster.assessment.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.assessment.model.submission import Contents, Student, Submission
@@ -219,10 +219,11 @@ def _check_reasons(policy: Policy, solution: RunResult) -> list[str]:
 
 def _check_starter_reasons(policy: Policy, starter: RunResult) -> list[str]:
     """Warn of forbidden uses in starter code: without a solution, nothing shows whether tests reach them."""
+    allowed = list_allowed(policy.allowed, is_strict=policy.is_strict)
     reasons = [
         reason
         for reason in starter.unverified or ()
-        if policy.is_protected and reason.is_starter and not is_allowed(reason.api, policy.allowed)
+        if policy.is_protected and reason.is_starter and not is_covered(reason.api, allowed)
     ]
     if not reasons:
         return []

@@ -60,6 +60,7 @@ class Policy:
         in_jars: with protection, qualified names of the jars' classes in whose place the tests must get the
             submission's.
         is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
+        is_strict: the setting `strict`.
     """
 
     protected: bool | tuple[str, ...] = False
@@ -72,6 +73,7 @@ class Policy:
     guessed: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
     in_jars: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
     is_qualified: bool = attrs.field(default=False, metadata={IGNORABLE: True})
+    is_strict: bool = False
 
     @property
     def is_protected(self) -> bool:
@@ -100,7 +102,9 @@ class Policy:
         if not self.is_protected:
             return tests
         trusted = Explicit(sorted(self.trusted))
-        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted)
+        return msgspec.structs.replace(
+            tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
+        )
 
     def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:
         """Add the classes that students write to a request's `unit_tests`."""
@@ -141,6 +145,7 @@ def create_policy(assignment: Assignment, solution: Iterable[str]) -> Policy:
         stubs_forbidden=settings.on_forbidden == "stub",
         writable=settings.writable_files,
         is_qualified=True,
+        is_strict=settings.strict,
     )
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)

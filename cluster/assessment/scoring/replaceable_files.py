@@ -11,10 +11,15 @@ from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.assignment import Assignment, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.scoring.source_roles import BY_SUBMISSIONS, find_reachable, find_test_words
+from cluster.errors import ConfigError
 
 
 def describe_replaceable_files(assignment: Assignment) -> Iterator[str]:
-    """Yield a warning for the files of which nothing in the assignment shows that students change them."""
+    """Yield a warning for the files of which nothing in the assignment shows that students change them.
+
+    Raises:
+        ConfigError: there are such files, and the assignment is strict.
+    """
     settings = assignment.settings
     if settings.protected is False or not assignment.tests:
         return
@@ -32,8 +37,11 @@ def describe_replaceable_files(assignment: Assignment) -> Iterator[str]:
         if assignment.can_replace(file) and not matches_pattern(file.project_path, settings.student_files)
     ]
     if paths:
-        yield (
+        message = (
             f"A submission can replace {abbreviate(sorted(paths))}, and so change what the tests check: "
             "list each file under `provided_files` in assignment.yml, or under `student_files` if students "
             "may change it"
         )
+        if settings.strict:
+            raise ConfigError(message)
+        yield message

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 
 from msgspec import UNSET, UnsetType
 
-from cluster.api.protection import GROUPS
+from cluster.api.protection import GROUPS, NEEDS_PROTECTION
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import API_NAME, CLASS_NAME, UnitTestsAsked
 from cluster.gateway.problems import invalid
@@ -32,8 +32,11 @@ def parse_protection(requested: UnitTestsAsked) -> UnitTests:
     if requested.files is UNSET and submitted is not UNSET:
         raise invalid("$.unit_tests.submitted_classes", _SEPARATE_TESTS)
     if requested.on_forbidden == "stub" and protected is False:
-        raise invalid("$.unit_tests.on_forbidden", "only protected tests forbid APIs: add `protected: true`")
+        raise invalid("$.unit_tests.on_forbidden", NEEDS_PROTECTION)
+    if requested.strict and protected is False:
+        raise invalid("$.unit_tests.strict", NEEDS_PROTECTION)
     return UnitTests(
+        strict=requested.strict,
         stubs_forbidden=requested.on_forbidden == "stub",
         protected=protected is not False,
         allowed=() if isinstance(protected, bool) else _read_names(protected, "protected", _check_allowed),

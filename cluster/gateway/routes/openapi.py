@@ -556,8 +556,8 @@ def _complete(components: dict[str, Any], limits: Limits, settings: GatewaySetti
     components["UnitTestsAsked"]["anyOf"] = [{"required": ["files"]}, unprotected]
     not_both = [{"properties": {"protected": {"const": False}}}, _CLUSTER_JUNIT]
     is_protected = {"required": ["protected"], "not": {"properties": {"protected": {"const": False}}}}
-    refuses = {"properties": {"on_forbidden": {"const": "refuse"}}}
-    components["UnitTestsAsked"]["allOf"] = [{"anyOf": not_both}, {"anyOf": [is_protected, refuses]}]
+    defaults = {"properties": {"on_forbidden": {"const": "refuse"}, "strict": {"const": False}}}
+    components["UnitTestsAsked"]["allOf"] = [{"anyOf": not_both}, {"anyOf": [is_protected, defaults]}]
     without = [{"not": {"required": [name]}} for name in ("relative", "absolute")]
     tokens = {"properties": {"mode": {"const": Comparison.TOKENS}}}
     compare = components["CompareAsked"]

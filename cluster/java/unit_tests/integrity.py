@@ -15,7 +15,7 @@ from itertools import chain, count, groupby
 import attrs
 import msgspec
 
-from cluster.api.protection import is_allowed, is_covered
+from cluster.api.protection import is_covered
 from cluster.java.compile.allowlist import ALL, Rule, is_open
 from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.line_numbers import Lines, Place, read_lines
@@ -283,7 +283,7 @@ def _is_of_jdk(name: str) -> bool:
 
 
 def _is_allowed(use: _Use, allowed: Collection[str]) -> bool:
-    return use.kind is UnverifiedKind.API and is_allowed(use.api, allowed)
+    return use.kind is UnverifiedKind.API and is_covered(use.api, allowed)
 
 
 def _is_reason(tie: Tie, found: TestClasses, trusted: Collection[str]) -> bool:
@@ -294,7 +294,7 @@ def _is_reason(tie: Tie, found: TestClasses, trusted: Collection[str]) -> bool:
 
 def _describe_tie(tie: Tie, allowed: Collection[str]) -> Unverified:
     kind = _TIES[tie.kind]
-    may_run = kind is UnverifiedKind.API and is_allowed(tie.name, allowed)
+    may_run = kind is UnverifiedKind.API and is_covered(tie.name, allowed)
     return Unverified(kind, tie.file[:_NAME_MAX], tie.line, tie.name[:_NAME_MAX], may_run)
 
 

@@ -11,6 +11,7 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
+from cluster.api.protection import list_allowed
 from cluster.java.compile.cache import key_of
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.compile.tests_finder import TestClasses
@@ -175,7 +176,7 @@ def _analyze(
         names,
         len(tests.sources),
         trusted=tests.trusted,
-        allowed=tests.allowed,
+        allowed=list_allowed(tests.allowed, is_strict=tests.strict),
         protected=tests.protected,
     )
     analysis: Analysis = yield work.entry_finder.complete(answer, start())

@@ -10,7 +10,7 @@ from cluster.java.compile.references import read_superclass
 from cluster.java.jdk.startup import INSIDE_CLASSES
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.results import Suspicions
-from cluster.wire.jobs import DataFile, Unverified, UnverifiedKind
+from cluster.wire.jobs import UnitTests, Unverified, UnverifiedKind
 
 _NAMED_MAX = 5
 """Reasons that the one-line message names; the result lists more."""
@@ -30,9 +30,14 @@ def describe_refusal(reasons: Iterable[Unverified]) -> str:
     return f"the tests are protected, and did not run: {'; '.join(lines[:_NAMED_MAX])}{more}"
 
 
-def seal_arguments(classes: Iterable[str], files: Iterable[DataFile]) -> tuple[str, ...]:
-    """Return the driver's first arguments, which protect these classes and data files of the tests."""
-    return (f"!{INSIDE_CLASSES}", *(f"~{name}" for name in classes), *(f"={file.name}" for file in files))
+def seal_arguments(classes: Iterable[str], tests: UnitTests) -> tuple[str, ...]:
+    """Return the driver's first arguments, which protect these classes and the data files of the tests."""
+    return (
+        f"!{INSIDE_CLASSES}",
+        *(f"~{name}" for name in classes),
+        *(f"={file.name}" for file in tests.files),
+        *(("^",) if tests.strict else ()),
+    )
 
 
 def find_suspicions(placed: Placed, remaining_s: float) -> Suspicions:

@@ -125,7 +125,7 @@ def _open_own_junit(
 def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred[Any], Any, Results]:
     limits, tests = work.limits, work.program.unit_tests
     results = create_results(work, placed)
-    sealing = seal_arguments(placed.secret, tests.files) if tests is not None and tests.protected else ()
+    sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
     room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():

@@ -48,6 +48,7 @@ def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> Non
         ({"unit_tests": UnitTests(junit=("a.jar",))}, "junit-options"),
         ({"unit_tests": UnitTests(limits_per_invocation=True)}, "junit-options"),
         ({"unit_tests": UnitTests(stubs_forbidden=True)}, "forbidden-stubs"),
+        ({"unit_tests": UnitTests(strict=True)}, "strict-tests"),
     ],
 )
 def test_a_field_that_old_workers_would_ignore_needs_a_feature(fields, feature):

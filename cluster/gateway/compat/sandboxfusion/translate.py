@@ -9,6 +9,7 @@ from typing import Any
 
 import msgspec
 
+from cluster.api.protection import NEEDS_PROTECTION
 from cluster.api.schemas import API_NAME, FILES_MAX, MEMORY_MIN, STDIN_MAX, ApiNames, OnForbidden
 from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.output import printed_output
@@ -99,6 +100,7 @@ class RunCode(msgspec.Struct, frozen=True, kw_only=True):
     fetch_files: list[str] = []
     protected: bool = False
     on_forbidden: OnForbidden = "refuse"
+    strict: bool = False
     trusted: ApiNames = ()
 
 
@@ -172,7 +174,9 @@ def call_of(
         raise Unprocessable(f"only unit tests can be protected: use the language {JUNIT!r}", "protected")
     protected = tested and (protected or asked.protected)
     if asked.on_forbidden == "stub" and not protected:
-        raise Unprocessable("only protected tests forbid APIs: add `protected: true`", "on_forbidden")
+        raise Unprocessable(NEEDS_PROTECTION, "on_forbidden")
+    if asked.strict and not protected:
+        raise Unprocessable(NEEDS_PROTECTION, "strict")
     if asked.trusted and not protected:
         raise Unprocessable("only protected tests distrust libraries: add `protected: true`", "trusted")
     if not all(re.fullmatch(API_NAME, name) for name in asked.trusted):
@@ -234,6 +238,7 @@ def _protect(program: Program, asked: RunCode, sources: Sequence[Source]) -> Pro
             protected=True,
             trusted=tuple(sorted({*_TRUSTED, *asked.trusted})),
             stubs_forbidden=asked.on_forbidden == "stub",
+            strict=asked.strict,
         ),
         support=Support(binaries=binaries) if binaries else None,
     )

@@ -18,6 +18,8 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.ParameterizedTypeTree;
 import com.sun.source.tree.StatementTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.TryTree;
+import com.sun.source.tree.UnionTypeTree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.tree.WhileLoopTree;
 import com.sun.source.util.TreePath;
@@ -30,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Replaces the forbidden uses in one source by stubs, each in as small a part as it can find.
@@ -40,6 +43,7 @@ import java.util.Set;
 final class Excision {
     private static final Set<Tree.Kind> JUMPS = Set.of(
             Tree.Kind.RETURN, Tree.Kind.THROW, Tree.Kind.BREAK, Tree.Kind.CONTINUE, Tree.Kind.YIELD);
+    private static final Set<String> ALWAYS_CATCHABLE = Set.of("Exception", "Throwable");
 
     private final Omissions.Unit unit;
     private final CompilationUnitTree tree;
@@ -151,11 +155,11 @@ final class Excision {
                 String stub = StubError.forbid(use.message());  // an expression's semicolon is not part of it
                 unit.replace(part, part, part instanceof StatementTree ? stub : stub.substring(0, stub.length() - 1));
             } else if (parent instanceof BlockTree block && !Omissions.isConstructorCall(part)) {
-                cutStatements(block.getStatements(), part, use);
+                cutStatements(block.getStatements(), path, use);
             } else if (part instanceof StatementTree && isConditional(part, parent)) {
-                cutStatements(List.of((StatementTree) part), part, use);
+                cutStatements(List.of((StatementTree) part), path, use);
             } else if (parent instanceof CaseTree group && part instanceof StatementTree) {
-                cutStatements(group.getStatements(), part, use);
+                cutStatements(group.getStatements(), path, use);
             } else if (parent instanceof ClassTree type && isClause(type, part) && !type.getSimpleName().isEmpty()) {
                 supertypes.computeIfAbsent(type, none -> new HashMap<>()).put(part, use.message());
             } else if (isMember(path) && !isLocal(path.getParentPath())) {
@@ -171,10 +175,29 @@ final class Excision {
      * Replaces a statement and those that follow it. After {@code if (true)}, the code behind the block stays reachable
      * for javac, and all variables count as assigned.
      */
-    private void cutStatements(List<? extends StatementTree> statements, Tree first, ForbiddenUse use) {
+    private void cutStatements(List<? extends StatementTree> statements, TreePath first, ForbiddenUse use) {
         Tree last = statements.get(statements.size() - 1);
         String condition = JUMPS.contains(last.getKind()) ? "" : "if(true)";
-        unit.replace(first, last, "{" + condition + StubError.forbid(use.message()) + "}");
+        unit.replace(first.getLeaf(), last, "{" + declareCaught(first) + condition + StubError.forbid(use.message()) + "}");
+    }
+
+    /** Returns dead code that throws what is caught around a statement: javac refuses a catch clause without a source. */
+    private static String declareCaught(TreePath statement) {
+        StringBuilder code = new StringBuilder();
+        for (TreePath path = statement; !isMember(path) && !(path.getLeaf() instanceof LambdaExpressionTree); ) {
+            Tree part = path.getLeaf();
+            path = path.getParentPath();
+            if (path.getLeaf() instanceof TryTree attempt && attempt.getBlock() == part) {
+                attempt.getCatches().stream()
+                        .map(clause -> clause.getParameter().getType())
+                        .flatMap(type -> type instanceof UnionTypeTree union
+                                ? union.getTypeAlternatives().stream()
+                                : Stream.of(type))
+                        .filter(type -> !ALWAYS_CATCHABLE.contains(getName(type)))
+                        .forEach(type -> code.append("if(false)throw(").append(type).append(")null;"));
+            }
+        }
+        return code.toString();
     }
 
     private void cutMember(TreePath member, ForbiddenUse use) {

@@ -43,9 +43,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
  *
  * <p>Arguments are the names of test classes, each after a {@code +}, and the tests that are not to be run again,
  * each after a {@code -}, as {@code class/name}. For protected tests, the first is the class directory after a
- * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}. With a {@code *},
- * each invocation of a test is reported, which restarts its limits. For {@link VariantRuns}, the first is the file
- * with its plan after a {@code @}.
+ * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}; a {@code ^} makes them strict.
+ * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
+ * the first is the file with its plan after a {@code @}.
  *
  * <p>Code that runs for each submission has no lambdas: the CDS archive lacks them, so each costs a millisecond.
  */
@@ -71,6 +71,9 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         Protection protection = new Protection();
         if (arguments[0].charAt(0) == '!') {
             protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
+            if (!select(arguments, '^').isEmpty()) {
+                protection.watchHeap();
+            }
             try {
                 Junit4Timeout.patch();
             } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError failure) {
@@ -235,7 +238,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         /** A stub has left something behind that would decide the results of later tests. */
         private boolean stale;
 
-        /** A data file of protected tests was changed. */
+        /** A data file of protected tests was changed, or the heap of strict ones was full. */
         private boolean changed;
 
         Results(Consumer<byte[]> tell, Protection protection, boolean perInvocation) {
@@ -415,7 +418,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
 
         private void finish(TestIdentifier at, TestExecutionResult reported) {
             Throwable stubError = checkStubs(at);
-            Throwable change = at.getParentId().isPresent() ? protection.findChange() : null;
+            Throwable change = at.getParentId().isPresent() ? protection.findViolation() : null;
             changed |= change != null;
             TestExecutionResult result = change == null ? reported : TestExecutionResult.failed(change);
             Result test = find(at);

@@ -3,6 +3,7 @@ package javacluster.tests;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -27,6 +28,9 @@ final class Protection {
     private static final long TICKS_MS = 20;
 
     private final Map<Path, Map<String, Object>> states = new LinkedHashMap<>();
+
+    /** Null unless the tests are strict. The JVM clears all soft references before it runs out of heap. */
+    private SoftReference<Object> heapCanary;
 
     /** Whether the tests are protected. */
     boolean isSealed;
@@ -64,8 +68,17 @@ final class Protection {
         }
     }
 
-    /** Returns the failure for a data file of the tests that was changed, or null. */
-    AssertionError findChange() {
+    /** Makes a full heap a violation: it silently ends other threads, such as the timer of {@code @Timeout}. */
+    void watchHeap() {
+        heapCanary = new SoftReference<>(new Object());
+    }
+
+    /** Returns the failure for a full heap or a changed data file of the tests, or null. */
+    Error findViolation() {
+        if (heapCanary != null && heapCanary.get() == null) {
+            watchHeap();
+            return new OutOfMemoryError("the heap was full, which fails a strict test even if the error is caught");
+        }
         for (Map.Entry<Path, Map<String, Object>> state : states.entrySet()) {
             if (!state.getValue().equals(readState(state.getKey()))) {
                 return new AssertionError(

@@ -4,6 +4,7 @@ import pytest
 
 from cluster.assessment.scoring.replaceable_files import describe_replaceable_files
 from cluster.assessment.scoring.source_roles import Survey, resolve_roles
+from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_files import made
 
@@ -44,3 +45,14 @@ def test_either_setting_removes_the_warning(tmp_path, key):
 
 def test_unprotected_assignment_has_no_warning(tmp_path):
     assert not list_warnings(tmp_path, "", SOLUTION)
+
+
+@pytest.mark.parametrize(
+    ("settings", "message"),
+    [("protected: true", "A submission can replace"), ("", "add `protected: true`")],
+)
+def test_strict_assignment_is_refused_with_replaceable_files_or_without_protection(
+    tmp_path, settings, message
+):
+    with pytest.raises(ConfigError, match=message):
+        list_warnings(tmp_path, f"strict: true\n{settings}", SOLUTION)

@@ -20,6 +20,7 @@ def parse(**fields):
         ({"protected": False}, UnitTests()),
         ({"protected": True}, UnitTests(protected=True)),
         ({"protected": True, "on_forbidden": "stub"}, UnitTests(protected=True, stubs_forbidden=True)),
+        ({"protected": True, "strict": True}, UnitTests(protected=True, strict=True)),
         ({"protected": []}, UnitTests(protected=True)),
         (
             {"protected": ["reflection", "java.net.*", "reflection"]},
@@ -37,10 +38,11 @@ def test_fields_become_the_protection_of_unit_tests(fields, tests):
     assert parse(**fields) == tests
 
 
-def test_stubs_without_protection_are_refused():
+@pytest.mark.parametrize(("field", "value"), [("on_forbidden", "stub"), ("strict", True)])
+def test_option_of_protection_is_refused_without_it(field, value):
     with pytest.raises(HttpProblem) as caught:
-        parse(on_forbidden="stub")
-    assert (caught.value.status, caught.value.path) == (422, "$.unit_tests.on_forbidden")
+        parse(**{field: value})
+    assert (caught.value.status, caught.value.path) == (422, f"$.unit_tests.{field}")
 
 
 @pytest.mark.parametrize(

@@ -118,6 +118,7 @@ def test_with_protection_code_is_the_submission_and_files_are_the_tests(setting,
     assert program(gateway).unit_tests is None
     asked = program(gateway, language="junit", code=code, files=files, on_forbidden="stub", **field)
     assert asked.unit_tests.stubs_forbidden
+    assert program(gateway, language="junit", code=code, files=files, strict=True, **field).unit_tests.strict
 
 
 @pytest.mark.parametrize(
