@@ -374,8 +374,8 @@ class UnitTestsAsked(Asked, frozen=True):
             With `stub`, the use is replaced by a stub, which fails the tests that reach it.
         variants: run the tests with each of these, and return only verdicts; needs `files`. If the result
             lacks `variants`, the tests ran once, with `files` alone.
-        strict: protected tests also forbid reading stack traces and interning strings, and fail if the heap
-            fills up.
+        strict: protected tests also forbid the classes of `files` that are not `trusted`, reading stack
+            traces, interning strings and filling the heap.
     """
 
     files: Files | UnsetType = UNSET

@@ -31,7 +31,7 @@ def _find_causes(assignment: Assignment, grade: Grade, run: Callable[[Assignment
     """Undo what distinguishes an exercise from `grade`, one setting after the other."""
     best = grade.passed
     if assignment.tests and assignment.settings.protected is not False:
-        settings = msgspec.structs.replace(assignment.settings, protected=False)
+        settings = msgspec.structs.replace(assignment.settings, protected=False, strict=False)
         assignment = attrs.evolve(assignment, settings=settings)
         if (passed := run(assignment).passed) > best:
             best = passed

@@ -130,7 +130,8 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
             place of `unit_tests`. A node of an earlier release drops the field, and the job is an ordinary
             one, so no feature is needed.
         variant_repeats: the runs of each variant.
-        strict: with `protected`, only `allowed` reasons run, and a test fails if the heap fills up.
+        strict: with `protected`, only `allowed` reasons run, the program may use only the `trusted` classes
+            of `sources`, and a test fails if the heap fills up.
     """
 
     sources: tuple[Source, ...] = ()

@@ -290,6 +290,19 @@ def test_inherited_member_that_implements_the_submissions_interface_is_a_reason(
     assert [each.api for each in outcome.unverified] == ["java.lang.ClassLoader.loadClass"]
 
 
+def test_interface_that_a_provided_window_implements_is_no_reason(java):
+    view = """interface Source extends java.rmi.Remote { int seven(); }
+        class View extends javax.swing.JPanel implements Source { public int seven() { return 0; } }"""
+    files = calc("Source source = () -> 7; return source.seven();")
+    outcome = submit(java, files, suite() | {"View.java": view}, protected=True)
+    assert (outcome.verdict, outcome.unverified) == (Verdict.OK, ())
+
+
+def test_methods_of_object_are_no_reason_on_a_restricted_type(java):
+    files = calc('Calc.class.getPackage().hashCode(); Files.getOwner(Path.of(".")).equals(""); return 7;')
+    assert submit(java, files, suite(), protected=True).unverified == ()
+
+
 def test_members_that_such_a_class_declares_are_no_reason(java):
     base = """class Base implements java.awt.event.ActionListener { int seven() { return 7; }
         public void actionPerformed(java.awt.event.ActionEvent event) {} }"""

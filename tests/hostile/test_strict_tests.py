@@ -12,9 +12,9 @@ TESTS = {
 }
 
 
-def run(java, code, **asked):
+def run(java, code, tests=TESTS, **asked):
     files = {"Calc.java": f"class Calc {{ static void run(boolean is) {{ if (is) {{ {code} }} }} }}"}
-    outcome = submit(java, files, TESTS, protected=True, stubs_forbidden=True, **asked)
+    outcome = submit(java, files, tests, protected=True, stubs_forbidden=True, **asked)
     return list(list_verdicts(outcome).values())
 
 
@@ -44,3 +44,11 @@ def test_caught_lack_of_heap_fails_only_its_strict_test(java, strict, verdict):
 def test_garbage_collection_fails_no_strict_test(java):
     code = "for (int i = 0; i < 100; i++) new byte[8 << 20].hashCode(); System.gc();"
     assert run(java, code, strict=True) == ["passed"] * 3
+
+
+@pytest.mark.parametrize("code", ["Rows.ALL[0] = 0;", "int seen = Rows.SIZE;", "Heir.ALL[0] = 0;"])
+def test_helper_is_a_test_class_unless_it_is_trusted(java, code):
+    helpers = "class Rows { static final int SIZE = 1; static int[] ALL = {7}; } class Heir extends Rows { }"
+    tests = {**TESTS, "Rows.java": helpers}
+    assert run(java, code, tests, strict=True, trusted=("Heir",)) == ["not_run"] * 3
+    assert run(java, code, tests, strict=True, trusted=("Heir", "Rows")) == ["passed"] * 3

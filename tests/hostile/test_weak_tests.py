@@ -12,7 +12,7 @@ from tests.support.submissions import JUNIT5, list_verdicts, submit
 pytestmark = pytest.mark.exhaustive
 
 MANUAL = Path(__file__).parents[2] / "docs/teach/protected-tests.md"
-IMPORTS = "import java.util.*; import java.util.function.*;"
+IMPORTS = "import java.awt.Point; import java.time.*; import java.util.*; import java.util.function.*;"
 HELPERS = "import static org.assertj.core.api.Assertions.assertThat; import static org.mockito.Mockito.*;"
 LIBRARIES = ("assertj", "junit5", "mockito")
 
@@ -72,6 +72,15 @@ METHODS = (
         "Iterator<Integer> none()",
         "return Collections.emptyIterator();",
         "throw new NoSuchElementException();",
+    ),
+    ("Object middle()", "return new java.awt.Point(2, 3);", "return new Calc();"),
+    (
+        "List<Integer> slow()",
+        "return List.of(7);",
+        """return new AbstractList<>() { public int size() { return 1; } public Integer get(int at) {
+            for (long start = System.nanoTime(); System.nanoTime() - start < 2_100_000_000L; )
+                java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
+            return 7; } };""",
     ),
 )
 

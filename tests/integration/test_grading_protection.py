@@ -125,6 +125,19 @@ def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stac
     assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
 
 
+def test_a_strict_assignment_shares_only_the_classes_that_its_solution_needs(grade):
+    right = calc("return Times.of(n, n);")
+    task = {
+        "CalcTest.java": HEADER + TWO_TESTS.replace("(4,", "(Oracle.square(2),"),
+        "Oracle.java": "class Oracle { static int square(int n) { return Times.of(n, n); } }",
+        "Times.java": "class Times { static int of(int a, int b) { return a * b; } }",
+        "solution/Calc.java": right,
+    }
+    asks = {"Calc.java": calc("return Oracle.square(n);")}
+    grades = grade(task, "protected: true\nstrict: true", honest={"Calc.java": right}, asks=asks)
+    assert (grades["honest"].points, grades["asks"].points) == (2, 0)
+
+
 @pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])
 def test_unchanged_starter_code_costs_nothing_and_is_not_reported(grade, settings):
     starter = {

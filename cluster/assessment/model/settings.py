@@ -253,9 +253,10 @@ class Settings(Section, frozen=True):
             tests even without this key, unless it has `--unprotected`.
         on_forbidden: with `stub`, the use of a forbidden API fails the protected tests that reach it; with
             `refuse`, all of them.
-        strict: protected tests also forbid reading stack traces and interning strings, and fail if the heap
-            fills up. Advised for new assignments; needs `protected`.
+        strict: protected tests also forbid the tests' helpers, reading stack traces, interning strings and
+            filling the heap. Advised for new assignments; needs `protected` and a solution.
         trusted: packages and classes of jars that submissions may use, besides those that the solution uses.
+            With `strict`, also those of your sources.
         writable_files: data files that may change while protected tests run; the others are read-only.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
             one of a jar. Default: those of the solution and the starter code.

@@ -14,6 +14,7 @@ from cluster.assessment.model.assignment import Assignment, Environment, Role
 from cluster.assessment.model.part import Part
 from cluster.assessment.model.problem import Judgement
 from cluster.assessment.model.submission import Submission
+from cluster.assessment.scoring.excerpts import hide_excerpts
 from cluster.assessment.scoring.overloads import match_overloads
 from cluster.assessment.scoring.protection import describe_doubt, sort_reasons
 from cluster.assessment.scoring.responses import CaseResult, Compilation, Reason, RunResult, UnitResult
@@ -407,6 +408,7 @@ def _public_messages(compilation: Compilation, rubric: Rubric) -> str:
     text = "".join(
         line for line in lines if not line.rstrip().endswith((*compilation.notes, *compilation.ignored_tests))
     )
+    text = hide_excerpts(text, rubric)
     messages = list(split_messages(text))
     public = [message for file, message in messages if file not in rubric.private_files]
     if len(public) == len(messages):

@@ -19,7 +19,9 @@ from cluster.api.schemas import UnitTestsAsked
 from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.storage import IGNORABLE
+from cluster.assessment.scoring.helper_classes import find_shared_classes
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
+from cluster.errors import ConfigError
 from cluster.source.declarations import Declarations, is_identifier, read_declarations
 from cluster.source.java_text import find_words
 from cluster.source.lexer import strip_code
@@ -61,6 +63,7 @@ class Policy:
             submission's.
         is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
         is_strict: the setting `strict`.
+        shared: if so, qualified names of the assignment's classes that a submission may use.
     """
 
     protected: bool | tuple[str, ...] = False
@@ -74,6 +77,7 @@ class Policy:
     in_jars: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
     is_qualified: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     is_strict: bool = False
+    shared: frozenset[str] = frozenset()
 
     @property
     def is_protected(self) -> bool:
@@ -101,7 +105,7 @@ class Policy:
             tests = self.name_classes(tests)
         if not self.is_protected:
             return tests
-        trusted = Explicit(sorted(self.trusted))
+        trusted = Explicit(sorted(self.trusted | self.shared))
         return msgspec.structs.replace(
             tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
         )
@@ -136,9 +140,18 @@ class Policy:
         )
 
 
-def create_policy(assignment: Assignment, solution: Iterable[str]) -> Policy:
-    """Return the policy that the settings and the sources of the solution give."""
+def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
+    """Return the policy that the settings and the sources of the solution give.
+
+    Raises:
+        ConfigError: strict tests lack a solution.
+    """
     settings = assignment.settings
+    if settings.strict and assignment.tests and not solution:
+        raise ConfigError(
+            "strict tests need a solution, which shows the classes that students write and use: "
+            "put yours into the folder `solution`"
+        )
     policy = Policy(
         settings.protected,
         frozenset(settings.trusted),
@@ -146,6 +159,7 @@ def create_policy(assignment: Assignment, solution: Iterable[str]) -> Policy:
         writable=settings.writable_files,
         is_qualified=True,
         is_strict=settings.strict,
+        shared=find_shared_classes(assignment, solution) if settings.strict else frozenset(),
     )
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
@@ -384,7 +398,8 @@ def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
     """
     kinds = {reason.kind for reason in reasons}
     if UnverifiedKind.TEST_CLASS in kinds:
-        return "move what the solution needs from a test class into a class without tests"
+        remedy = "move what the solution needs from a test class into a class without tests"
+        return f"{remedy}; list a class that has none under `trusted`" if policy.is_strict else remedy
     if kinds != {UnverifiedKind.API}:
         return "change the solution, or list the classes that students write under `submitted_classes`"
     groups = {

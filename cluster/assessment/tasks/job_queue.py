@@ -73,6 +73,7 @@ _ASSIGNMENT_FIELDS = (
     "$.interactor",
     "$.main_class",
     "$.unit_tests.protected",
+    "$.unit_tests.strict",
     "$.unit_tests.trusted",
     "$.unit_tests.submitted_classes",
 )

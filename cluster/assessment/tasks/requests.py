@@ -43,6 +43,7 @@ from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.scheme import Launch
 from cluster.assessment.model.submission import Contents
 from cluster.assessment.scoring import protection
+from cluster.assessment.scoring.helper_classes import list_unit_helpers
 from cluster.assessment.scoring.responses import Reason, RunResult
 from cluster.assessment.scoring.rubric import may_share_jvm
 from cluster.assessment.scoring.source_roles import find_reachable, find_test_words
@@ -58,6 +59,7 @@ from cluster.projects.layout import JUNIT_JAR
 from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.java_text import find_imports, find_words, fingerprint
 from cluster.source.junit_source import declares_tests
+from cluster.source.usage import find_used
 
 _UNIT_TESTS_REVISION = 2
 """Part of the key of unit tests' results. Those of release 0.3.0 may count a test whose class failed."""
@@ -142,16 +144,7 @@ class Requests:
         """
         if not contents.sources:
             raise NoProgram(contents.trouble)
-        own, replaced, notes = {}, [], []
-        for name, text in contents.sources.items():
-            declarations = read_declarations(text)
-            if originals := {self._reserved[each] for each in declarations.names() & self._reserved.keys()}:
-                if originals != {fingerprint(text)}:
-                    replaced.append(name)
-            elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
-                notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
-            elif not self._is_students_test(name, text):
-                own[name] = text
+        own, replaced, notes = self._select_own(contents.sources)
         if not own:
             raise NoProgram(f"there are only tests and provided classes: {abbreviate([*contents.sources])}")
         data = {name: each for name, each in contents.data.items() if name not in self.fixed_data}
@@ -182,6 +175,37 @@ class Requests:
             *(self._unit_task(files, each, uploads) for each in tests),
             *self._visible_case_tasks(files, supplied, uploads),
         ], tuple(notes)
+
+    def _select_own(self, sources: Mapping[str, str]) -> tuple[dict[str, str], list[str], list[str]]:
+        """Return the sources to send, the names of changed locked ones, and remarks on the others."""
+        own, tests, replaced, notes = {}, {}, [], []
+        for name, text in sources.items():
+            declarations = read_declarations(text)
+            if originals := {self._reserved[each] for each in declarations.names() & self._reserved.keys()}:
+                if originals != {fingerprint(text)}:
+                    replaced.append(name)
+            elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
+                notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
+            elif not self._is_students_test(name, text):
+                own[name] = text
+            elif name not in self._unit_tests:
+                tests[name] = text
+        if runners := self._find_runners(own):
+            own = {name: text for name, text in own.items() if name not in runners}
+            notes.append(
+                f"{abbreviate(sorted(runners))} ignored: it names a test class, and no test needs it"
+            )
+        if tests and (used := find_used(tests, set().union(*map(find_identifiers, own.values())))):
+            notes.append(f"{abbreviate(used)} ignored as a test: move what other classes need out of it")
+        return own, replaced, notes
+
+    def _find_runners(self, own: Mapping[str, str]) -> set[str]:
+        """Return the sources that would stop protected tests, and that these do not reach."""
+        runners = {name for name, text in own.items() if self._runs_protected_tests(text)}
+        if not runners or len(runners) == len(own) or self._assignment.cases:
+            return set()
+        supplied = (find_words(each.text) for each in self._assignment.locked)
+        return runners.difference(find_used(own, self.test_words.union(*supplied), any_package=True))
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
         """Run the tasks of a submission, and return the result that counts for each."""
@@ -325,6 +349,9 @@ class Requests:
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
         """Yield the input/output tests without the secret files, each with the task that has them."""
+        if self._policy.is_strict and self._assignment.cases:  # no analysis protects these runs
+            helpers = list_unit_helpers(self._assignment, self._policy.shared)
+            supplied = {name: each for name, each in supplied.items() if name not in helpers}
         withheld = self._visible.withheld if self._visible else frozenset()
         public = {name: each for name, each in supplied.items() if name not in withheld}
         if self._assignment.shown is not None:  # in an exercise, no student has a secret class

@@ -25,6 +25,7 @@ from cluster.assessment.scoring import baseline
 from cluster.assessment.scoring.data_size import describe_data_size
 from cluster.assessment.scoring.evidence import Evidence
 from cluster.assessment.scoring.grades import INCONCLUSIVE, Grade
+from cluster.assessment.scoring.helper_classes import describe_helpers
 from cluster.assessment.scoring.protection import (
     UNSUPPORTED,
     Policy,
@@ -215,7 +216,8 @@ def _verify(
         causes = yield from check_read_only_data(
             assignment, policy, solution, runs.reference[0], run_solution
         )
-        rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *causes))
+        helpers = yield Work(lambda: [*describe_helpers(assignment, solution)])
+        rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *causes, *helpers))
     if starter := baseline.starter_of(assignment):
         if "starter code" not in results:
             with suppress(ConfigError):  # too large to run: grading does not depend on it

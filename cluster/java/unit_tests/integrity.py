@@ -22,14 +22,14 @@ from cluster.java.compile.line_numbers import Lines, Place, read_lines
 from cluster.java.compile.references import JDK_PACKAGES, TEXT_MAX, References, read_references
 from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.unit_tests.jar_classes import JarClass
-from cluster.java.unit_tests.safe_api import find_rule, find_trace_reader, is_harmless_call
+from cluster.java.unit_tests.own_members import OwnMembers
+from cluster.java.unit_tests.safe_api import OF_OBJECT, find_rule, find_trace_reader, is_harmless_call
 from cluster.java.vm.protocol import Answer, Tie
 from cluster.wire.jobs import OTHER_PLACES_MAX, SourceLine, Unverified, UnverifiedKind
 
 REASONS_MAX = 50
 """Reasons that a result lists; those that fail protected tests come first."""
 _NAME_MAX = 300
-_ANCESTORS_MAX = 20
 _NO_MEMBER: Rule = re.compile(b"(?!)")
 _STEP = 1024
 """Checks between two yields, about a millisecond."""
@@ -125,6 +125,7 @@ def analyze(
     allowed: Collection[str] = (),
     jar_classes: Mapping[str, JarClass] | None = None,
     protected: bool = False,
+    strict: bool = False,
 ) -> Generator[None, None, Analysis]:
     """Analyze a compiled submission in steps of about a millisecond.
 
@@ -136,7 +137,10 @@ def analyze(
         allowed: APIs that are listed, but do not fail protected tests.
         jar_classes: the `foreign` classes of an earlier analysis with their superclasses, by internal name.
         protected: reading a stack trace is a reason too.
+        strict: each class of the tests' sources counts as a test class, unless it is trusted.
     """
+    if strict:
+        found = yield from _add_helpers(answer, found, own, trusted)
     jar_classes = jar_classes or {}
     submitted, unused = _find_submitted(answer, found, own)
     scan = _Scan(answer, found, submitted, trusted, jar_classes)
@@ -153,9 +157,10 @@ def analyze(
         mentioned = map(_dotted, sorted(set(_DELEGATING_TYPE.findall(answer.classes[name]))))
         uses += [_Use(name, each, "") for each in mentioned if not is_covered(each, trusted)]
         yield
-    checks, declarations = count(1), _Declarations(answer, jar_classes)
+    classes = {name: each.data for name, each in jar_classes.items()} | {**answer.beside, **answer.classes}
+    checks, members = count(1), OwnMembers(classes, scan.list_subtypes)
     for use in chain(scan.check(), scan.check_traces() if protected else ()):
-        if use is not None and not (yield from declarations.has(use)):
+        if use is not None and not (use.reference and (yield from members.has(*use.reference))):
             uses.append(use)
         if next(checks) % _STEP == 0:
             yield
@@ -255,6 +260,17 @@ def _merge(ties: Sequence[Unverified], findings: Iterable[Finding]) -> tuple[Unv
     return tuple(listed)
 
 
+def _add_helpers(
+    answer: Answer, found: TestClasses, own: int, trusted: Collection[str]
+) -> Generator[None, None, TestClasses]:
+    secret = set(found.secret)
+    for name, source in answer.origins.items():
+        if 0 <= source < own and not is_covered(_dotted(name), trusted):
+            secret.add(_dotted(name))
+        yield
+    return attrs.evolve(found, secret=frozenset(secret))
+
+
 def _find_submitted(answer: Answer, found: TestClasses, own: int) -> tuple[list[str], frozenset[str]]:
     """Return the classes to analyze, and the submission's own test classes that the tests do not mention."""
     if not own:
@@ -319,37 +335,6 @@ def _name_file(files: Sequence[str], number: int, class_name: str) -> str:
     return (name or f"{_outermost(class_name).rpartition('/')[2]}.java")[:_NAME_MAX]
 
 
-class _Declarations:
-    """Tells a call of the program's own member from one of a member that it inherits from the JDK."""
-
-    def __init__(self, answer: Answer, jar_classes: Mapping[str, JarClass]) -> None:
-        self._classes = {name: each.data for name, each in jar_classes.items()}
-        self._classes |= {**answer.beside, **answer.classes}
-        self._references: dict[str, References] = {}
-
-    def has(self, use: _Use) -> Generator[None, None, bool]:
-        """Return whether the class of a use, or a superclass outside the JDK, declares the member.
-
-        An interface does not count: a class may implement its method by one that it inherits.
-        """
-        if use.reference is None:
-            return False
-        name, member = use.reference[0].replace(".", "/"), use.reference[1].encode()
-        for _ in range(_ANCESTORS_MAX):
-            if name not in self._classes or name.encode().startswith(JDK_PACKAGES):
-                break
-            if name not in self._references:
-                try:
-                    self._references[name] = yield from read_references(self._classes[name])
-                except MalformedClass:
-                    break
-            references = self._references[name]
-            if references.superclass and member in references.declared and len(member) < TEXT_MAX:
-                return True
-            name = references.superclass.decode("utf-8", "replace")
-        return False
-
-
 class _Scan:
     """Checks the references of a submission's classes. Each check yields a reason, or None."""
 
@@ -369,6 +354,7 @@ class _Scan:
             _dotted(name): (_dotted(each.superclass),) for name, each in jar_classes.items()
         }
         self._supertypes |= found.supertypes
+        self._subtypes: dict[str, list[str]] = defaultdict(list)
         self.foreign: set[str] = set()
         self._references: dict[str, References] = {}
 
@@ -400,6 +386,10 @@ class _Scan:
                 yield self._check_class(user, annotation[1:-1])
             for owner, member in references.members:
                 yield _check_member(user, owner, member, inherited)
+
+    def list_subtypes(self, name: str) -> set[str]:
+        """Return a type and all its subtypes, once `check` has begun to yield reasons."""
+        return _reach({name}, self._subtypes)
 
     def check_traces(self) -> Iterator[_Use | None]:
         """Check for the calls that yield a stack trace."""
@@ -433,7 +423,7 @@ class _Scan:
         an implementing class inherits from the JDK. If a class of the tests or of a jar extends one that the
         submission may not, none of its inherited members is allowed.
         """
-        subtypes = defaultdict(list)
+        subtypes = self._subtypes
         for name, supertypes in self._supertypes.items():
             for supertype in supertypes:
                 subtypes[supertype].append(name)
@@ -470,6 +460,8 @@ def _create_use(user: str, owner: bytes, member: bytes, api_owner: str) -> _Use:
 def _check_member(
     user: str, owner: bytes, member: bytes, inherited: Mapping[str, list[tuple[str, Rule]]]
 ) -> _Use | None:
+    if member in OF_OBJECT:
+        return None
     if owner.startswith(JDK_PACKAGES):
         rule = find_rule(owner)
         return (

@@ -178,6 +178,7 @@ def _analyze(
         trusted=tests.trusted,
         allowed=list_allowed(tests.allowed, is_strict=tests.strict),
         protected=tests.protected,
+        strict=tests.strict,
     )
     analysis: Analysis = yield work.entry_finder.complete(answer, start())
     if not tests.protected or not jars_of(work.program):

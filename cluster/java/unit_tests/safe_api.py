@@ -243,6 +243,12 @@ _TABLE: allowlist.Table = (
     ("javacluster/stubs", "CompileError", only("<init>")),
 )
 
+OF_OBJECT = frozenset(
+    b"""equals:(Ljava/lang/Object;)Z getClass:()Ljava/lang/Class; hashCode:()I toString:()Ljava/lang/String;
+    notify:()V notifyAll:()V wait:()V wait:(J)V wait:(JI)V""".split()
+)
+"""Methods that are allowed on each type, since a cast to `Object` reaches them anyway."""
+
 _RULES = allowlist.index(_TABLE)
 _FAMILIES = re.compile(
     rb"java/(math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+|java/[\w/]+(Exception|Error)"

@@ -135,3 +135,19 @@ def test_students_suite_of_the_protected_tests_is_not_sent(tmp_path):
     requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
     (task,), _notes = requests.tasks(Contents({**SUBMISSION, "shop/All.java": suite}, {}, ()))
     assert [*task.request.files] == ["shop/Till.java"]
+
+
+@pytest.mark.parametrize(("member", "is_sent"), [("", False), ("Demo demo;", True)])
+def test_source_that_names_a_protected_test_is_sent_only_if_the_tests_reach_it(tmp_path, member, is_sent):
+    made(tmp_path, **{"src/test/java/shop/UseTest.java": "class UseTest { Till t; @Test void a() { } }"})
+    sources = {"Till.java": f"class Till {{ {member} }}", "Demo.java": "class Demo { TillTest test; }"}
+    assignment = read(tmp_path, "protected: true")
+    requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
+    (task,), notes = requests.tasks(Contents(sources, {}, ()))
+    assert ("Demo.java" in task.request.files, not notes) == (is_sent, is_sent)
+
+
+def test_students_test_that_another_class_needs_is_left_out_with_a_remark(tmp_path):
+    util = "import org.junit.Test; public class Util { @Test public void a() { } }"
+    _own, _supplied, notes = build(read(tmp_path), {"Till.java": "class Till { Util u; }", "Util.java": util})
+    assert notes == ("Util.java ignored as a test: move what other classes need out of it",)

@@ -1,0 +1,42 @@
+"""Removes from javac's messages the quoted lines that may belong to hidden tests.
+
+The run of the visible tests still has the initialisers, and each member whose name a visible test mentions.
+"""
+
+from __future__ import annotations
+
+import re
+
+from cluster.assessment.scoring.rubric import Rubric
+from cluster.source.junit_source import Outline
+from cluster.source.lexer import blank_comments
+
+_EXCERPT = re.compile(r"^(([^:\n]+):(\d{1,9}): .*\n).*\n[ \t]*\^\n", re.MULTILINE)
+"""The first line of a message, with its file and line number; then the quoted line and the caret."""
+
+
+def hide_excerpts(messages: str, rubric: Rubric) -> str:
+    """Return the messages with excerpts of the tests' files only from the methods of visible tests."""
+    tests = rubric.assignment.tests
+    if not rubric.has_hidden_units or not any(name in messages for name in tests):
+        return messages
+    shown = _list_visible_lines(rubric)
+
+    def select(found: re.Match[str]) -> str:
+        return found[1] if found[2] in tests and (found[2], int(found[3])) not in shown else found[0]
+
+    return _EXCERPT.sub(select, messages)
+
+
+def _list_visible_lines(rubric: Rubric) -> set[tuple[str, int]]:
+    texts = {name: blank_comments(text) for name, text in rubric.assignment.tests.items()}
+    outline = Outline(texts.values())
+    visible = (item.unit for item in rubric.items if item.unit and not item.hidden)
+    methods = {method for unit in visible for method in outline.find_methods(*unit[:3])}
+    lines = set()
+    for (name, text), members in zip(texts.items(), outline.members, strict=True):
+        for method in methods.intersection(members):
+            last = text.count("\n", 0, method.end) + 1
+            first = last - text[method.start : method.end].lstrip().count("\n")
+            lines |= {(name, line) for line in range(first, last + 1)}
+    return lines
