@@ -205,7 +205,8 @@ class Requests:
         if not runners or len(runners) == len(own) or self._assignment.cases:
             return set()
         supplied = (find_words(each.text) for each in self._assignment.locked)
-        return runners.difference(find_used(own, self.test_words.union(*supplied), any_package=True))
+        reached = find_used(own, self.test_words.union(*supplied), any_package=True)
+        return runners.difference(reached)
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
         """Run the tasks of a submission, and return the result that counts for each."""
