@@ -23,6 +23,7 @@ _JUNIT_IMPORT = re.compile(r"import(?<![\w$]import)\s++(?:static\s++)?(?:org\.ju
 _JUNIT_QUALIFIED = ("@org.junit.", "extends junit.framework.")
 """Tests without an import, such as those that IntelliJ generates."""
 
+_PARTS_MAX = 32
 _PACKAGE_MAX = 65_535
 """Characters of a package name: no class file can hold a longer one."""
 
@@ -65,6 +66,17 @@ def is_identifier(text: str) -> bool:
 def find_identifiers(source: str) -> set[str]:
     """Return all identifiers and keywords in the code of a source."""
     return set(_IDENTIFIER.findall(strip_code(source)))
+
+
+def find_declared_types(source: str) -> set[str]:
+    """Return the simple names of the types that a source declares, at any depth."""
+    return set(_TYPE.findall(strip_code(source)))
+
+
+def find_qualified_names(source: str) -> set[str]:
+    """Return the dotted names in the code of a source, with their prefixes of two to `_PARTS_MAX` parts."""
+    names = (name.split(".")[:_PARTS_MAX] for name in set(_QUALIFIED_NAME.findall(strip_code(source))))
+    return {".".join(parts[: end + 1]) for parts in names for end in range(1, len(parts))}
 
 
 def has_type(source: str) -> bool:

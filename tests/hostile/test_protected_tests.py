@@ -303,6 +303,14 @@ def test_methods_of_object_are_no_reason_on_a_restricted_type(java):
     assert submit(java, files, suite(), protected=True).unverified == ()
 
 
+@pytest.mark.parametrize("trusted", [(), ("Calc",)])
+def test_class_with_a_supplementary_character_is_analyzed_like_any_other(java, trusted):
+    name = "X\U0001d4b3"
+    body = f'class {name} extends File {{ {name}() {{ super("a"); }} }} new {name}().setWritable(true);'
+    outcome = submit(java, calc(f"{body} return 7;"), suite(), protected=True, trusted=trusted)
+    assert [each.api for each in outcome.unverified] == ["java.io.File.setWritable"]
+
+
 def test_members_that_such_a_class_declares_are_no_reason(java):
     base = """class Base implements java.awt.event.ActionListener { int seven() { return 7; }
         public void actionPerformed(java.awt.event.ActionEvent event) {} }"""

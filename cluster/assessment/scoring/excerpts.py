@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 
+from cluster.assessment.model.assignment import Role
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
@@ -16,8 +17,8 @@ _EXCERPT = re.compile(r"^(([^:\n]+):(\d{1,9}): .*\n).*\n[ \t]*\^\n", re.MULTILIN
 
 
 def hide_excerpts(messages: str, rubric: Rubric) -> str:
-    """Return the messages with excerpts of the tests' files only from the methods of visible tests."""
-    tests = rubric.assignment.tests
+    """Return the messages without excerpts of tests and provided sources, except those of visible tests."""
+    tests = {source.name for source in rubric.assignment.select(Role.TEST, Role.PROVIDED)}
     if not rubric.has_hidden_units or not any(name in messages for name in tests):
         return messages
     shown = _list_visible_lines(rubric)

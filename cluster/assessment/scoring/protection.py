@@ -19,7 +19,7 @@ from cluster.api.schemas import UnitTestsAsked
 from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.storage import IGNORABLE
-from cluster.assessment.scoring.helper_classes import find_shared_classes
+from cluster.assessment.scoring.helper_classes import check_launch, find_shared_classes, list_classes
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
 from cluster.errors import ConfigError
 from cluster.source.declarations import Declarations, is_identifier, read_declarations
@@ -105,7 +105,10 @@ class Policy:
             tests = self.name_classes(tests)
         if not self.is_protected:
             return tests
-        trusted = Explicit(sorted(self.trusted | self.shared))
+        # Only those among the tests' files: the name of a student's class would trust its namesake in a jar.
+        files = (tests.files or {}) if self.shared else {}
+        sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
+        trusted = Explicit(sorted(self.trusted | (self.shared & list_classes(sources))))
         return msgspec.structs.replace(
             tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
         )
@@ -144,10 +147,10 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     """Return the policy that the settings and the sources of the solution give.
 
     Raises:
-        ConfigError: strict tests lack a solution.
+        ConfigError: strict tests lack a solution or a main class.
     """
     settings = assignment.settings
-    if settings.strict and assignment.tests and not solution:
+    if settings.strict and not solution:
         raise ConfigError(
             "strict tests need a solution, which shows the classes that students write and use: "
             "put yours into the folder `solution`"
@@ -161,6 +164,8 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
         is_strict=settings.strict,
         shared=find_shared_classes(assignment, solution) if settings.strict else frozenset(),
     )
+    if settings.strict:
+        check_launch(assignment, policy.shared)
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = {name for source in assignment.select(Role.TEST) for name in source.types}

@@ -235,7 +235,7 @@ class Requests:
             sources = {name: text for name, text in sources.items() if name not in unchanged}
             files = {name: each for name, each in (task.request.files or {}).items() if name not in unchanged}
             originals = {original.name: original.text for original in unchanged.values()}
-            tests = replace(tests, files={**originals, **(tests.files or {})})
+            tests = self._policy.apply(replace(tests, files={**originals, **(tests.files or {})}))
             task = self._vary(task, replace(task.request, files=files, unit_tests=tests))
             result = yield from self._run_with_names(task)
         result = self._mark_starter(result, sources)

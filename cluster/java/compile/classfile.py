@@ -181,7 +181,7 @@ class Pool:
             return known
         if index not in self.texts:
             raise MalformedClass("no such text")
-        return self._decoded.setdefault(index, _modified_utf8(self.texts[index]))
+        return self._decoded.setdefault(index, decode_text(self.texts[index]))
 
     def class_name(self, index: int) -> str:
         """Return the name, with dots, of the class with this number."""
@@ -193,7 +193,7 @@ class Pool:
         return self._names.setdefault(of, self.text(of).replace("/", "."))
 
 
-def _modified_utf8(data: bytes) -> str:
+def decode_text(data: bytes) -> str:
     """Decode Java's own UTF-8: NUL has two bytes, a supplementary character two surrogates of three bytes."""
     try:
         text = data.replace(b"\xc0\x80", b"\x00").decode("utf-8", "surrogatepass")

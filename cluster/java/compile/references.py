@@ -8,7 +8,7 @@ from collections.abc import Generator
 
 import attrs
 
-from cluster.java.compile.classfile import INTERFACE, MalformedClass, Pool, Reader, beginning
+from cluster.java.compile.classfile import INTERFACE, MalformedClass, Pool, Reader, beginning, decode_text
 
 TEXT_MAX = 512
 """Bytes that are kept of a text. Without a limit, many references to one long text take quadratic time."""
@@ -21,6 +21,8 @@ JDK_PACKAGES = tuple(
 CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
 """Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
+_SURROGATE = 0xED
+"""The first byte of each half of a supplementary character in a class file."""
 _ANNOTATIONS = re.compile(rb"Runtime(Visible|Invisible)(Parameter|Type|)Annotations")
 _OF_VARIABLES = (0x40, 0x41)
 _TARGET_BYTES = {
@@ -43,7 +45,7 @@ try-with-resources (JLS 14.20.3.1), and one that wraps a record pattern's failur
 
 @attrs.frozen
 class References:
-    """The references of one class. Class names have slashes.
+    """The references of one class. Class names have slashes, and are in standard UTF-8.
 
     Attributes:
         supertypes: its superclass and its interfaces.
@@ -98,7 +100,8 @@ def _read(reader: Reader, pool: Pool) -> Generator[None, None, References]:
     yield from beginning(reader, pool)
     texts: dict[int, bytes] = {}
     for index, text in pool.texts.items():
-        texts[index] = text[:TEXT_MAX]
+        standard = decode_text(text).encode(errors="surrogatepass") if _SURROGATE in text else text
+        texts[index] = standard[:TEXT_MAX]
         if reader.pauses():
             yield
     classes: dict[int, bytes] = {}

@@ -359,7 +359,13 @@ class _Scan:
         self._references: dict[str, References] = {}
 
     def add(self, name: str, references: References) -> None:
-        """Take a class of the submission."""
+        """Take a class of the submission.
+
+        Raises:
+            MalformedClass: its class file has another name, so references to it would escape the checks.
+        """
+        if _dotted(references.name) != _dotted(name):
+            raise MalformedClass("another name")
         self._references[name] = references
         self._supertypes[_dotted(name)] = tuple(map(_dotted, references.supertypes))
 
