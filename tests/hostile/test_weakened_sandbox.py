@@ -24,7 +24,7 @@ from cluster.java.jdk.find import find
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Run, Verdict
 from tests.hostile.catalogue import ROWS, holds
-from tests.hostile.rest import PROGRAMS, Adopting, host, more_than_rest
+from tests.hostile.rest import PROGRAMS, Adopting, host, more_than_rest, without_others
 from tests.support.artifacts import lend
 from tests.support.java_driver import ANSWER_S, JavaDriver, main_class
 from tests.support.runner_fixtures import HELLO
@@ -216,7 +216,7 @@ def test_what_a_program_leaves_on_the_host_is_seen(tmp_path: Path, directory: st
         before = host(driver, tmp_path)
         left = Path(directory) / f"mark-{tmp_path.name}-{os.getpid()}"
         run = driver.run(main_class(f'Files.writeString(Path.of("/tmp/of-the-host/{left.name}"), "x");'))
-        after = host(driver, tmp_path)
+        before, after = without_others(before, host(driver, tmp_path))
         left.unlink()
         assert run.verdict is Verdict.OK, run
         assert {name for name in after if after[name] != before[name]} == {"programs"}
