@@ -17,6 +17,7 @@ _TOLERATED = (
     *("java.lang.String.intern", "java.util.Locale", "java.util.Locale$Builder"),
     *("java.lang.Throwable.getStackTrace", "java.lang.Throwable.printStackTrace"),
     *("java.lang.Thread.getStackTrace", "java.lang.System.setErr"),
+    "java.util.concurrent.locks.LockSupport.getBlocker",
 )
 """These are reasons, but stop only strict tests: programs that release 0.4.0 accepted must still run."""
 
@@ -27,6 +28,7 @@ NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
 """The error for a setting that has no effect without protection."""
 
 _REPLACEMENTS = {
+    "java.lang.Throwable.printStackTrace": "call it without an argument",
     "java.nio.file.Files.copy": "copy from or to a stream",
     "java.nio.file.Files.move": "use File.renameTo",
 }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 import attrs
 
@@ -128,3 +129,8 @@ def _read_package(code: str) -> str:
         return ""
     name = ".".join(part.strip() for part in found[1].split("."))
     return name if _QUALIFIED_NAME.fullmatch(name) else ""
+
+
+def list_classes(sources: Iterable[str]) -> set[str]:
+    """Return the qualified names of the top-level types of some sources."""
+    return {name for text in sources for name in read_declarations(text).names()}

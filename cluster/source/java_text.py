@@ -76,7 +76,9 @@ def find_constants(sources: Iterable[str]) -> dict[str, set[str]]:
 
 def fingerprint(source: str) -> str:
     """Return a text that is equal for sources that differ only in comments, layout, package and imports."""
-    return "".join(_HEADER.sub("", strip_comments(source)).split())
+    code = strip_comments(source)
+    literals = (line.strip() for token in scan_tokens(code) for line in token.text.splitlines())
+    return "".join((*_HEADER.sub("", code).split(), *literals))  # spaces in a literal are no layout
 
 
 def is_pure_interface(source: str) -> bool:

@@ -6,11 +6,16 @@ callers that read a source only when the code names it.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Set
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Set
 from typing import Generic, TypeVar
 
-from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_words
+from cluster.source.declarations import (
+    find_declared_types,
+    find_identifiers,
+    find_qualified_names,
+    read_declarations,
+)
+from cluster.source.java_text import find_imports, find_words
 
 K = TypeVar("K", bound=Hashable)
 
@@ -71,3 +76,15 @@ class SourceIndex(Generic[K]):
 def find_used(sources: Mapping[K, str], words: Set[str], *, any_package: bool = False) -> list[K]:
     """Return the keys of the sources that code with these words needs; see `SourceIndex`."""
     return SourceIndex(sources, any_package=any_package).find_used(words)
+
+
+def find_named_classes(source: str, classes: Collection[str]) -> set[str]:
+    """Return those of some qualified names that a source's code means, by the order of scopes (JLS 6.4.1)."""
+    declarations, imports = read_declarations(source), find_imports(source)
+    shadowed = find_declared_types(source) | {name.rpartition(".")[2] for name in imports}
+    packages = [name.removesuffix("*") for name in imports if name.endswith(".*")]
+    named = {name for name in find_qualified_names(source) if name in classes}
+    for word in find_identifiers(source) - shadowed:
+        candidates = (declarations.qualify(word), *(package + word for package in packages))
+        named.update([name for name in candidates if name in classes][:1])
+    return named

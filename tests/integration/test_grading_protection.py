@@ -125,7 +125,16 @@ def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stac
     assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
 
 
-def test_a_strict_assignment_shares_only_the_classes_that_its_solution_needs(grade):
+def test_a_strict_assignment_trusts_no_jar_unasked(grade, jar):
+    right = calc("return course.Used.times(n, n);")
+    task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, "lib/course.jar": jar}
+    with pytest.raises(ConfigError, match=r"`trusted: \[course.Used\]`"):
+        grade(task, "protected: true\nstrict: true", ann={"Calc.java": right})
+    ann = grade(task, "protected: [course]\nstrict: true", ann={"Calc.java": right})["ann"]
+    assert (ann.points, ann.remarks.startswith("unverified")) == (2, True)
+
+
+def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
     right = calc("return Times.of(n, n);")
     task = {
         "CalcTest.java": HEADER + TWO_TESTS.replace("(4,", "(Oracle.square(2),"),
@@ -133,9 +142,10 @@ def test_a_strict_assignment_shares_only_the_classes_that_its_solution_needs(gra
         "Times.java": "class Times { static int of(int a, int b) { return a * b; } }",
         "solution/Calc.java": right,
     }
-    asks = {"Calc.java": calc("return Oracle.square(n);")}
-    grades = grade(task, "protected: true\nstrict: true", honest={"Calc.java": right}, asks=asks)
-    assert (grades["honest"].points, grades["asks"].points) == (2, 0)
+    honest = {"Calc.java": right, "Demo.java": "class Demo { int four = Oracle.square(2); }"}
+    asks = {"Calc.java": calc("return Oracle.square(n);"), "Broken.java": 'class Broken { int n = ""; }'}
+    grades = grade(task, "protected: true\nstrict: true\ntrusted: [Times]", honest=honest, asks=asks)
+    assert (grades["honest"].points, grades["asks"].points, grades["asks"].compiler) == (2, 0, "")
 
 
 @pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])

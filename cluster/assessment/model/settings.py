@@ -256,7 +256,7 @@ class Settings(Section, frozen=True):
         strict: protected tests also forbid the tests' helpers, reading stack traces, interning strings and
             filling the heap. Advised for new assignments; needs `protected` and a solution.
         trusted: packages and classes of jars that submissions may use, besides those that the solution uses.
-            With `strict`, also those of your sources.
+            With `strict`, also each of your own classes that they may use, with its package.
         writable_files: data files that may change while protected tests run; the others are read-only.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
             one of a jar. Default: those of the solution and the starter code.

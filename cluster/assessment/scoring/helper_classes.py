@@ -1,7 +1,8 @@
-"""Tells the tests' helpers from the teacher's classes that a submission needs.
+"""Tells the tests' helpers from the teacher's classes that a submission may use.
 
 A submission that can name a helper can call its reference solution, or overwrite its table of expected
-values. Strict tests therefore treat helpers as test classes.
+values. So in strict tests, each class of the teacher is a test class unless `trusted` names it. What the
+solution uses is only a suggestion: a wrong guess would give points without an error.
 """
 
 from __future__ import annotations
@@ -13,118 +14,118 @@ from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
 from cluster.assessment.scoring.source_roles import INTERFACE, find_reachable, find_test_words
 from cluster.errors import ConfigError
-from cluster.source.declarations import (
-    find_declared_types,
-    find_identifiers,
-    find_qualified_names,
-    read_declarations,
-)
-from cluster.source.java_text import find_imports, find_main_classes
-from cluster.source.usage import find_closure
+from cluster.source.declarations import find_identifiers, list_classes, read_declarations
+from cluster.source.java_text import find_main_classes
+from cluster.source.usage import find_closure, find_named_classes
 
 
-def find_shared_classes(assignment: Assignment, solution: Collection[str]) -> frozenset[str]:
-    """Return the qualified names of the assignment's classes that a submission may use.
-
-    These are the students' own, the trusted ones, and those that either reach outside the tests' files.
-    """
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    reserved = list_classes(each.text for each in (*supplied, *assignment.select(Role.TEST)))
-    own = _index(
-        text
-        for text in (*solution, *(each.text for each in assignment.select(Role.STUDENT)))
-        if not read_declarations(text).imports_junit and reserved.isdisjoint(list_classes([text]))
-    )
-    texts = _index(each.text for each in supplied if each.reason != IN_TEST_FOLDER) | own
-    trusted = [name for name in reserved if is_covered(name, assignment.settings.trusted)]
-
-    def list_used(name: str) -> Iterator[str]:
-        for text in texts.get(name, ()):
-            yield from _resolve(text, texts)
-
-    return frozenset(find_closure([*own, *trusted], list_used))
-
-
-def check_launch(assignment: Assignment, shared: frozenset[str]) -> None:
-    """Require a main class if a helper has `main`: it may be a reference solution, or the program's start.
+def check_strict(assignment: Assignment, solution: Collection[str]) -> None:
+    """Require the settings without which strict tests would have to guess.
 
     Raises:
-        ConfigError: the assignment names none.
+        ConfigError: with a line for each that is missing or ambiguous.
     """
-    paths = sorted(each.path for each in _select_helpers(assignment, shared) if find_main_classes(each.text))
-    if paths and "" in _list_launched(assignment):
+    if not solution:
         raise ConfigError(
-            f"{abbreviate(paths)} has a `main` method, and strict input/output tests get it only if they "
-            "start it: set `main_class` in assignment.yml"
+            "strict tests need a solution, which shows the classes that students write: "
+            "put yours into the folder `solution`"
         )
+    if problems := [*_check_trusted(assignment, solution), *_check_launch(assignment)]:
+        raise ConfigError(*problems)
 
 
-def list_unit_helpers(assignment: Assignment, shared: frozenset[str]) -> set[str]:
-    """Return the names of the supplied sources that input/output tests do not need."""
-    helpers = _select_helpers(assignment, shared)
-    texts = _index(each.text for each in helpers)
-    named = {name.partition("$")[0] for name in _list_launched(assignment)}
-    named -= {each for name in shared for each in (name, _simplify(name))}
-    launched = [name for name in texts if name in named or _simplify(name) in named]
-    needed = find_closure(launched, lambda name: _resolve(texts[name][0], texts))
-    return {each.name for each in helpers if list_classes([each.text]).isdisjoint(needed)}
+def list_students_classes(assignment: Assignment, solution: Collection[str]) -> frozenset[str]:
+    """Return the qualified names of the classes of the solution and the starter code."""
+    return frozenset(list_classes(_select_students_code(assignment, solution)))
+
+
+def select_helpers(assignment: Assignment) -> list[SourceFile]:
+    """Return the supplied sources of which strict tests let a submission use nothing."""
+    settings = assignment.settings
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK) if settings.strict else []
+    return [
+        each for each in supplied if each.types and list_classes([each.text]).isdisjoint(settings.trusted)
+    ]
+
+
+def list_unit_helpers(assignment: Assignment) -> set[str]:
+    """Return the names of the helpers that input/output tests do not need."""
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    texts = {name: each.text for each in supplied for name in list_classes([each.text])}
+    roots = texts.keys() & {*assignment.settings.trusted, *_list_launched(assignment)}
+    needed = find_closure(roots, lambda name: find_named_classes(texts[name], texts))
+    return {each.name for each in select_helpers(assignment) if list_classes([each.text]).isdisjoint(needed)}
 
 
 def describe_helpers(assignment: Assignment, solution: Collection[str]) -> Iterator[str]:
-    """Yield a warning that names the helpers of protected tests. Only a solution shows which these are."""
+    """Yield a warning that names the helpers of protected tests."""
     if assignment.settings.protected is False or not solution:
         return
-    helpers = _select_helpers(assignment, find_shared_classes(assignment, solution))
     if assignment.settings.strict:
-        if names := list_classes(each.text for each in helpers if each.reason != IN_TEST_FOLDER):
+        helpers = (each.text for each in select_helpers(assignment) if each.reason != IN_TEST_FOLDER)
+        if names := sorted(list_classes(helpers)):
             yield (
-                f"Strict tests refuse a submission that uses {abbreviate(sorted(names))}, which the solution "
-                "does not need: list the classes that students may use under `trusted` in assignment.yml"
+                f"Strict tests refuse a submission that uses {abbreviate(names)}: "
+                "list the classes that students may use under `trusted` in assignment.yml"
             )
         return
-    tested = find_reachable(helpers, find_test_words(assignment))
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    words = (word for text in _select_students_code(assignment, solution) for word in find_identifiers(text))
+    tested = set(find_reachable(supplied, find_test_words(assignment))) - set(find_reachable(supplied, words))
     if paths := sorted(each.path for each in tested if each.reason != INTERFACE):
         yield (
             f"A submission can call the tests' helpers in {abbreviate(paths)}, and change their fields: "
-            "to prevent that, write `strict: true` beside `protected` in assignment.yml"
+            "to prevent that, write `protected: true` and `strict: true` in assignment.yml"
         )
 
 
-def list_classes(sources: Iterable[str]) -> set[str]:
-    """Return the qualified names of the top-level types of some sources."""
-    return {name for text in sources for name in read_declarations(text).names()}
+def _check_trusted(assignment: Assignment, solution: Collection[str]) -> Iterator[str]:
+    trusted, sources = assignment.settings.trusted, _select_teachers_code(assignment)
+    reserved = list_classes(each.text for each in sources)
+    if covered := sorted(name for name in reserved.difference(trusted) if is_covered(name, trusted)):
+        yield (
+            f"a package in `trusted` has {abbreviate(covered)} of the assignment: "
+            "name each class that students may use instead"
+        )
+    outside = [each for each in sources if each.role is not Role.TEST and each.reason != IN_TEST_FOLDER]
+    given = list_classes(each.text for each in outside)
+    of_tests = list_classes(each.text for each in set(sources).difference(outside))
+    if twice := sorted(given.intersection(of_tests, trusted)):
+        yield f"{abbreviate(twice)} is trusted, and a helper of the tests has that name: rename it"
+    code = _select_students_code(assignment, solution)
+    known = given | list_classes(code)
+    used = {name for text in code for name in find_named_classes(text, known)}
+    if missing := sorted((used & given).difference(trusted)):
+        yield (
+            f"the solution or the starter code uses {abbreviate(missing)}, which strict tests forbid. "
+            "If none has a reference solution, expected values or a generator of inputs, write "
+            f"`trusted: [{', '.join([*trusted, *missing])}]` in assignment.yml"
+        )
 
 
-def _resolve(source: str, classes: Collection[str]) -> Iterator[str]:
-    """Yield the classes that a source declares or names, by Java's order of scopes (JLS 6.4.1)."""
-    declarations, imports = read_declarations(source), find_imports(source)
-    words, local = find_identifiers(source), find_declared_types(source)
-    imported = {_simplify(name): name for name in imports}
-    packages = [name.removesuffix("*") for name in imports if name.endswith(".*")]
-    for word in words - local:
-        scopes = [declarations.qualify(word), *(package + word for package in packages)]
-        yield from [name for name in ([imported[word]] if word in imported else scopes) if name in classes][
-            :1
-        ]
-    yield from (name for name in find_qualified_names(source) | declarations.names() if name in classes)
+def _check_launch(assignment: Assignment) -> Iterator[str]:
+    """A helper with `main` may be a reference solution, or the start of the program."""
+    paths = [each.path for each in select_helpers(assignment) if find_main_classes(each.text)]
+    if paths and "" in _list_launched(assignment):
+        yield (
+            f"{abbreviate(paths)} has a `main` method, and strict input/output tests get it only if they "
+            "start it: set `main_class` in assignment.yml, with its package"
+        )
 
 
-def _index(sources: Iterable[str]) -> dict[str, list[str]]:
-    texts: dict[str, list[str]] = {}
-    for text in sources:
-        for name in read_declarations(text).names():
-            texts.setdefault(name, []).append(text)
-    return texts
+def _select_teachers_code(assignment: Assignment) -> list[SourceFile]:
+    return assignment.select(Role.PROVIDED, Role.FALLBACK, Role.TEST)
+
+
+def _select_students_code(assignment: Assignment, solution: Iterable[str]) -> list[str]:
+    """Return the starter code and the solution, whose folder may be a copy of the whole project."""
+    reserved = list_classes(each.text for each in _select_teachers_code(assignment))
+    return [
+        text
+        for text in (*solution, *(each.text for each in assignment.select(Role.STUDENT)))
+        if not read_declarations(text).imports_junit and reserved.isdisjoint(list_classes([text]))
+    ]
 
 
 def _list_launched(assignment: Assignment) -> set[str]:
-    return {(case.launch or assignment.settings).main_class for case in assignment.cases}
-
-
-def _select_helpers(assignment: Assignment, shared: frozenset[str]) -> set[SourceFile]:
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    return {each for each in supplied if each.types and shared.isdisjoint(list_classes([each.text]))}
-
-
-def _simplify(name: str) -> str:
-    return name.rpartition(".")[2]
+    return {(case.launch or assignment.settings).main_class.partition("$")[0] for case in assignment.cases}

@@ -19,10 +19,9 @@ from cluster.api.schemas import UnitTestsAsked
 from cluster.assessment.model.assignment import Assignment, DataFile, Role
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.model.storage import IGNORABLE
-from cluster.assessment.scoring.helper_classes import check_launch, find_shared_classes, list_classes
+from cluster.assessment.scoring.helper_classes import check_strict, list_students_classes
 from cluster.assessment.scoring.responses import Reason, RunResult, UnitResult
-from cluster.errors import ConfigError
-from cluster.source.declarations import Declarations, is_identifier, read_declarations
+from cluster.source.declarations import Declarations, is_identifier, list_classes, read_declarations
 from cluster.source.java_text import find_words
 from cluster.source.lexer import strip_code
 from cluster.wire.jobs import UnverifiedKind
@@ -63,7 +62,8 @@ class Policy:
             submission's.
         is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
         is_strict: the setting `strict`.
-        shared: if so, qualified names of the assignment's classes that a submission may use.
+        own: if so, qualified names of the students' classes. Unchanged starter code and stubs go with the
+            tests' files, where they must be trusted.
     """
 
     protected: bool | tuple[str, ...] = False
@@ -77,7 +77,7 @@ class Policy:
     in_jars: frozenset[str] = attrs.field(default=frozenset(), metadata={IGNORABLE: True})
     is_qualified: bool = attrs.field(default=False, metadata={IGNORABLE: True})
     is_strict: bool = False
-    shared: frozenset[str] = frozenset()
+    own: frozenset[str] = frozenset()
 
     @property
     def is_protected(self) -> bool:
@@ -106,9 +106,9 @@ class Policy:
         if not self.is_protected:
             return tests
         # Only those among the tests' files: the name of a student's class would trust its namesake in a jar.
-        files = (tests.files or {}) if self.shared else {}
+        files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
-        trusted = Explicit(sorted(self.trusted | (self.shared & list_classes(sources))))
+        trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
         return msgspec.structs.replace(
             tests, protected=self.protected or True, trusted=trusted, strict=self.is_strict
         )
@@ -147,14 +147,11 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     """Return the policy that the settings and the sources of the solution give.
 
     Raises:
-        ConfigError: strict tests lack a solution or a main class.
+        ConfigError: strict tests lack a solution or a setting.
     """
     settings = assignment.settings
-    if settings.strict and not solution:
-        raise ConfigError(
-            "strict tests need a solution, which shows the classes that students write and use: "
-            "put yours into the folder `solution`"
-        )
+    if settings.strict:
+        check_strict(assignment, solution)
     policy = Policy(
         settings.protected,
         frozenset(settings.trusted),
@@ -162,10 +159,8 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
         writable=settings.writable_files,
         is_qualified=True,
         is_strict=settings.strict,
-        shared=find_shared_classes(assignment, solution) if settings.strict else frozenset(),
+        own=list_students_classes(assignment, solution) if settings.strict else frozenset(),
     )
-    if settings.strict:
-        check_launch(assignment, policy.shared)
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = {name for source in assignment.select(Role.TEST) for name in source.types}
@@ -248,6 +243,7 @@ def extend_policy(policy: Policy, assignment: Assignment, result: RunResult) -> 
         for reason in result.unverified or ()
         if assignment.solution
         and reason.kind == UnverifiedKind.API
+        and not (policy.is_strict and reason.allowed)
         and not is_covered(reason.api, _NEVER_DERIVED)
         and _is_in_jar(reason.api, assignment)
     }

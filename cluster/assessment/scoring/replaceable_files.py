@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from cluster.assessment.formatting import abbreviate
-from cluster.assessment.model.assignment import Assignment, Role
+from cluster.assessment.model.assignment import Assignment, Role, SourceFile
 from cluster.assessment.model.paths import matches_pattern
 from cluster.assessment.scoring.source_roles import BY_SUBMISSIONS, find_reachable, find_test_words
 from cluster.errors import ConfigError
@@ -23,12 +23,7 @@ def describe_replaceable_files(assignment: Assignment) -> Iterator[str]:
     settings = assignment.settings
     if settings.protected is False or not assignment.tests:
         return
-    # With a solution, a student's class has an inferred role only if the solution leaves it unchanged.
-    doubtful = [
-        source
-        for source in assignment.select(Role.STUDENT)
-        if source.inferred and (assignment.solution or source.reason == BY_SUBMISSIONS)
-    ]
+    doubtful = [source for source in assignment.select(Role.STUDENT) if _is_doubtful(source, assignment)]
     reached = find_reachable([*doubtful, *assignment.locked], find_test_words(assignment))
     paths = [source.path for source in reached if source.role is Role.STUDENT]
     paths += [
@@ -45,3 +40,10 @@ def describe_replaceable_files(assignment: Assignment) -> Iterator[str]:
         if settings.strict:
             raise ConfigError(message)
         yield message
+
+
+def _is_doubtful(source: SourceFile, assignment: Assignment) -> bool:
+    if assignment.settings.strict:  # the solution's other version may be an outdated copy, or a namesake
+        return not matches_pattern(source.path, assignment.settings.student_files)
+    # With a solution, a student's class has an inferred role only if the solution leaves it unchanged.
+    return source.inferred and bool(assignment.solution or source.reason == BY_SUBMISSIONS)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.assignment import Role
 from cluster.assessment.model.paths import matches_pattern
+from cluster.assessment.scoring.helper_classes import select_helpers
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.tasks.secret_data import is_shown_data
 from cluster.assessment.tasks.visible_part import VisiblePart, find_given, find_visible_part
@@ -35,7 +36,8 @@ def describe_exposure(rubric: Rubric) -> Iterator[str]:
             f"A submission can print parts of {abbreviate(printable)} in a visible test{reason}: "
             "keep no secret there"
         )
-    if usable := [each for each in unshown if each in withheld]:
+    refused = {each.name for each in select_helpers(assignment)}
+    if usable := [each for each in unshown if each in withheld and each not in refused]:
         yield (
             f"A submission can use {abbreviate(usable)} while hidden tests run: "
             "keep expected values and reference solutions inside the test classes"

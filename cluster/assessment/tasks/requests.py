@@ -43,7 +43,7 @@ from cluster.assessment.model.paths import find_clashing
 from cluster.assessment.model.scheme import Launch
 from cluster.assessment.model.submission import Contents
 from cluster.assessment.scoring import protection
-from cluster.assessment.scoring.helper_classes import list_unit_helpers
+from cluster.assessment.scoring.helper_classes import list_unit_helpers, select_helpers
 from cluster.assessment.scoring.responses import Reason, RunResult
 from cluster.assessment.scoring.rubric import may_share_jvm
 from cluster.assessment.scoring.source_roles import find_reachable, find_test_words
@@ -107,6 +107,11 @@ class Requests:
             for name in read_declarations(source.text).names()
         }
         self._unit_tests = {**_graded_test_sources(assignment), **assignment.tests}
+        helpers = select_helpers(assignment)
+        self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
+        self._test_classes = {
+            name for each in (*assignment.select(Role.TEST), *helpers) for name in each.types
+        }
         self.test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
@@ -298,8 +303,7 @@ class Requests:
 
     def _runs_protected_tests(self, text: str) -> bool:
         """Whether a source names a test class, as a suite does. Sending it would stop all tests."""
-        tests = (name for source in self._assignment.select(Role.TEST) for name in source.types)
-        return self._policy.is_protected and not set(find_identifiers(text)).isdisjoint(tests)
+        return self._policy.is_protected and not self._test_classes.isdisjoint(find_identifiers(text))
 
     def _supplied_files(self, sources: Mapping[str, str], files: Mapping[str, Content]) -> dict[str, Content]:
         """Return the assignment's sources and data for a submission that has these sources and files."""
@@ -350,9 +354,7 @@ class Requests:
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
         """Yield the input/output tests without the secret files, each with the task that has them."""
-        if self._policy.is_strict and self._assignment.cases:  # no analysis protects these runs
-            helpers = list_unit_helpers(self._assignment, self._policy.shared)
-            supplied = {name: each for name, each in supplied.items() if name not in helpers}
+        supplied = {name: each for name, each in supplied.items() if name not in self._unit_helpers}
         withheld = self._visible.withheld if self._visible else frozenset()
         public = {name: each for name, each in supplied.items() if name not in withheld}
         if self._assignment.shown is not None:  # in an exercise, no student has a secret class

@@ -118,10 +118,12 @@ _TABLE: allowlist.Table = (
     ),
     (
         "java/util/concurrent/locks",
-        """AbstractQueuedSynchronizer Condition LockSupport ReadWriteLock ReentrantReadWriteLock
+        """AbstractQueuedSynchronizer Condition ReadWriteLock ReentrantReadWriteLock
         ReentrantReadWriteLock$ReadLock ReentrantReadWriteLock$WriteLock StampedLock""",
         ALL,
     ),
+    # The blocker of a waiting test is its own latch, lock or future.
+    ("java/util/concurrent/locks", "LockSupport", all_but("getBlocker")),
     # Not handlers, filters and resource bundles: they see JUnit's records, or load classes.
     (
         "java/util/logging",

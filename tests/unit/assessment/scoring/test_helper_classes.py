@@ -18,31 +18,34 @@ FILES = {
     "solution/Calc.java": SOLUTION,
 }
 STRICT = "protected: true\nstrict: true\n"
+TRUSTING = STRICT + "trusted: [Money]\n"
 
 
 def read(folder, settings):
     return read_assignment(made(folder, **FILES, **{"assignment.yml": settings}))
 
 
-def test_submission_may_use_what_the_solution_reaches(tmp_path):
-    assignment = read(tmp_path, STRICT)
-    shared = create_policy(assignment, [SOLUTION, FILES["Rows.java"]]).shared
-    assert shared == {"Calc", "Money", "Coin"}
-    assert list_unit_helpers(assignment, shared) == {"Rows.java"}
-
-
 @pytest.mark.parametrize(
-    ("settings", "warnings"),
+    ("solution", "suggested"),
     [
-        ("", []),
-        ("protected: true", ["A submission can call the tests' helpers in Rows.java"]),
-        (STRICT, ["Strict tests refuse a submission that uses Rows"]),
-        (STRICT + "trusted: [Rows]", []),
+        (SOLUTION, "Money"),
+        ("class Calc { Money money; Calc next; class Rows { } }", "Money"),
+        ("import other.Rows; class Calc { Money money; Rows rows; }", "Money"),
+        ("import ref.*; class Calc { Calc next; Tool tool; }", "ref.Tool"),
+        ("import static ref.Tool.*; class Calc { }", "ref.Tool"),
+        ("class Calc { int n = ref.Calc.get(); }", "ref.Calc"),
     ],
 )
-def test_warning_names_the_helpers_of_protected_tests(tmp_path, settings, warnings):
-    found = describe_helpers(read(tmp_path, settings), [SOLUTION])
-    assert [each.partition(",")[0] for each in found] == warnings
+def test_error_suggests_the_classes_that_the_solution_uses_and_no_namesake(tmp_path, solution, suggested):
+    made(tmp_path, **{f"ref/{name}.java": f"package ref; class {name} {{ }}" for name in ("Calc", "Tool")})
+    with pytest.raises(ConfigError, match=rf"`trusted: \[{suggested}\]`"):
+        create_policy(read(tmp_path, STRICT + "provided_files: [ref]"), [solution, FILES["Money.java"]])
+
+
+def test_trusted_package_with_a_class_of_the_assignment_is_refused(tmp_path):
+    made(tmp_path, **{"ref/Oracle.java": "package ref; class Oracle { }"})
+    with pytest.raises(ConfigError, match="name each class"):
+        create_policy(read(tmp_path, STRICT + "trusted: [Money, ref]"), [SOLUTION])
 
 
 def test_strict_tests_without_a_solution_are_refused(tmp_path):
@@ -51,32 +54,32 @@ def test_strict_tests_without_a_solution_are_refused(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("solution", "shared"),
+    ("settings", "warnings"),
     [
-        ("class Calc { Calc next; class Rows { } }", set()),
-        ("import other.Rows; class Calc { Rows rows; }", set()),
-        ("import ref.*; class Calc { Calc next; Tool tool; }", {"ref.Tool"}),
-        ("import static ref.Tool.*; class Calc { }", {"ref.Tool"}),
-        ("class Calc { int n = ref.Calc.get(); }", {"ref.Calc"}),
+        ("", []),
+        (
+            "protected: true",
+            ["A submission can call the tests' helpers in Rows.java, and change their fields"],
+        ),
+        (TRUSTING, ["Strict tests refuse a submission that uses Coin, Rows"]),
+        (STRICT + "trusted: [Coin, Money, Rows]", []),
     ],
 )
-def test_namesake_of_a_class_that_the_solution_uses_is_not_shared(tmp_path, solution, shared):
-    made(tmp_path, **{f"ref/{name}.java": f"package ref; class {name} {{ }}" for name in ("Calc", "Tool")})
-    assignment = read(tmp_path, STRICT + "provided_files: [ref]")
-    assert create_policy(assignment, [solution]).shared == {"Calc", *shared}
+def test_warning_names_the_helpers_of_protected_tests(tmp_path, settings, warnings):
+    found = describe_helpers(read(tmp_path, settings), [SOLUTION])
+    assert [each.partition(":")[0] for each in found] == warnings
 
 
-def test_request_trusts_only_the_shared_classes_among_its_tests_files(tmp_path):
-    policy = create_policy(read(tmp_path, STRICT), [SOLUTION])
-    tests = UnitTestsAsked(files={name: FILES[name] for name in ("Money.java", "Rows.java")})
-    assert [*policy.apply(tests).trusted] == ["Money"]
+@pytest.mark.parametrize(("name", "trusted"), [("Rows", ["Money"]), ("Calc", ["Calc", "Money"])])
+def test_request_trusts_a_students_class_only_among_the_tests_files(tmp_path, name, trusted):
+    policy = create_policy(read(tmp_path, TRUSTING), [SOLUTION, FILES["Rows.java"]])
+    assert [*policy.apply(UnitTestsAsked(files={f"{name}.java": f"class {name} {{ }}"})).trusted] == trusted
 
 
-def test_input_output_tests_get_a_helper_with_main_only_if_they_start_it(tmp_path):
+def test_input_output_tests_get_a_helper_only_if_they_need_it(tmp_path):
     made(tmp_path, **{"App.java": "class App { Rows rows; public static void main(String[] all) { } }"})
-    settings = STRICT + "tests: [{name: one, expected: '1'}]\n"
+    settings = TRUSTING + "tests: [{name: one, expected: '1'}]\n"
     with pytest.raises(ConfigError, match="set `main_class`"):
         create_policy(read(tmp_path, settings), [SOLUTION])
-    for main, withheld in (("App", set()), ("Calc", {"App.java", "Rows.java"})):
-        assignment = read(tmp_path, f"{settings}main_class: {main}")
-        assert list_unit_helpers(assignment, create_policy(assignment, [SOLUTION]).shared) == withheld
+    assert list_unit_helpers(read(tmp_path, settings + "main_class: App")) == set()
+    assert list_unit_helpers(read(tmp_path, settings + "main_class: Calc")) == {"App.java", "Rows.java"}

@@ -56,3 +56,10 @@ def test_strict_assignment_is_refused_with_replaceable_files_or_without_protecti
 ):
     with pytest.raises(ConfigError, match=message):
         list_warnings(tmp_path, f"strict: true\n{settings}", SOLUTION)
+
+
+def test_strict_assignment_needs_the_role_of_a_class_that_the_solution_changes_too(tmp_path):
+    settings = "protected: true\nstrict: true\nprovided_files: [Inputs.java, Seed.java, sizes.txt]\n"
+    with pytest.raises(ConfigError, match=r"Sorter\.java"):
+        list_warnings(tmp_path, settings, SOLUTION)
+    assert list_warnings(tmp_path, settings + "student_files: [Sorter.java]", SOLUTION) == []

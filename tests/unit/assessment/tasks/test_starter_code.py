@@ -74,3 +74,7 @@ def test_line_that_also_has_the_students_code_is_the_students():
 
 def test_hiding_is_never_the_starters():
     assert mark(GIVEN, use(3, kind="hides")) == (False, 3)
+
+
+def test_file_with_another_space_in_a_string_is_changed():
+    assert STARTER.find_unchanged({"Bank.java": GIVEN.replace('"Bank"', '"Bank "')}, [use(3)]) == {}

@@ -20,6 +20,7 @@ java/lang/Runtime addShutdownHook exec load
 java/lang/System getLogger getProperties load setProperties setProperty
 java/lang/Thread enumerate getAllStackTraces getThreadGroup setDefaultUncaughtExceptionHandler stop
 java/lang/StackWalker getInstance
+java/util/concurrent/locks/LockSupport getBlocker
 java/lang/invoke/MethodHandles lookup
 java/lang/reflect/Method invoke
 java/beans/Statement execute
