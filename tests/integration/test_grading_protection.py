@@ -125,6 +125,17 @@ def test_a_strict_assignment_fails_the_test_in_which_a_submission_reads_its_stac
     assert grade(task, "protected: true\nstrict: true", ann=files)["ann"].points == 1
 
 
+def test_a_strict_assignment_stubs_the_forbidden_uses_of_unchanged_starter_code(grade):
+    store, right = {"Store.java": f"class Store {{ {SAVES} }}"}, calc("return n * n;")
+    grades = grade(
+        {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, **store},
+        "protected: true\nstrict: true\nstudent_files: [Store.java]",
+        unreached={"Calc.java": right, **store},
+        reached={"Calc.java": calc("if (n == 0) Store.save(); return n * n;"), **store},
+    )
+    assert (grades["unreached"].points, grades["unreached"].remarks, grades["reached"].points) == (2, "", 1)
+
+
 def test_a_strict_assignment_trusts_no_jar_unasked(grade, jar):
     right = calc("return course.Used.times(n, n);")
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, "lib/course.jar": jar}

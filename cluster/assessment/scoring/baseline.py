@@ -166,7 +166,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
     rubric = Rubric(assignment, items, frozenset(unused), policy=policy, is_from_solution=has_solution)
     warnings = [*assignment.warnings, *_check_tags(assignment), *check_patterns(assignment.settings, items)]
     warnings += [*check_weights(rubric), *check_overloads(items), *disabled, *reasons]
-    if policy.is_protected and not assignment.tests and not assignment.faulty:
+    if policy.is_protected and not (assignment.tests or assignment.faulty or policy.is_strict):
         warnings.append("assignment.yml: `protected` has no effect, because there are no unit tests")
     if units and units.compilation:
         warnings += units.compilation.ignored_tests

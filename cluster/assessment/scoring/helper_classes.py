@@ -7,6 +7,7 @@ solution uses is only a suggestion: a wrong guess would give points without an e
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Iterator
 
 from cluster.api.protection import is_covered
@@ -14,9 +15,12 @@ from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
 from cluster.assessment.scoring.source_roles import INTERFACE, find_reachable, find_test_words
 from cluster.errors import ConfigError
-from cluster.source.declarations import find_identifiers, list_classes, read_declarations
+from cluster.source.declarations import find_declared_types, find_identifiers, list_classes, read_declarations
 from cluster.source.java_text import find_main_classes
+from cluster.source.lexer import strip_code
 from cluster.source.usage import find_closure, find_named_classes
+
+_SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?:\w++\.)*+([\w$]++)")
 
 
 def check_strict(assignment: Assignment, solution: Collection[str]) -> None:
@@ -48,13 +52,23 @@ def select_helpers(assignment: Assignment) -> list[SourceFile]:
     ]
 
 
-def list_unit_helpers(assignment: Assignment) -> set[str]:
-    """Return the names of the helpers that input/output tests do not need."""
+def list_unneeded_helpers(assignment: Assignment, code: Iterable[str]) -> set[str]:
+    """Return the names of the helpers that neither some code nor the trusted classes declare or reach."""
+    if not (helpers := select_helpers(assignment)):
+        return set()
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     texts = {name: each.text for each in supplied for name in list_classes([each.text])}
-    roots = texts.keys() & {*assignment.settings.trusted, *_list_launched(assignment)}
+    named = (name for text in code for name in find_named_classes(text, texts) | list_classes([text]))
+    roots = texts.keys() & {*assignment.settings.trusted, *named}
     needed = find_closure(roots, lambda name: find_named_classes(texts[name], texts))
-    return {each.name for each in select_helpers(assignment) if list_classes([each.text]).isdisjoint(needed)}
+    return {each.name for each in helpers if list_classes([each.text]).isdisjoint(needed)}
+
+
+def list_unit_helpers(assignment: Assignment) -> set[str]:
+    """Return the names of the helpers that input/output tests do not need."""
+    launched = _list_launched(assignment)
+    starts = (each.text for each in select_helpers(assignment) if launched & list_classes([each.text]))
+    return list_unneeded_helpers(assignment, starts)
 
 
 def describe_helpers(assignment: Assignment, solution: Collection[str]) -> Iterator[str]:
@@ -66,8 +80,9 @@ def describe_helpers(assignment: Assignment, solution: Collection[str]) -> Itera
         if names := sorted(list_classes(helpers)):
             yield (
                 f"Strict tests refuse a submission that uses {abbreviate(names)}: "
-                "list the classes that students may use under `trusted` in assignment.yml"
+                "list those that students need under `trusted` in assignment.yml, but no reference solution"
             )
+        yield from _describe_heirs(assignment, solution)
         return
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     words = (word for text in _select_students_code(assignment, solution) for word in find_identifiers(text))
@@ -79,6 +94,18 @@ def describe_helpers(assignment: Assignment, solution: Collection[str]) -> Itera
         )
 
 
+def _describe_heirs(assignment: Assignment, solution: Collection[str]) -> Iterator[str]:
+    """A superclass's constructor gets the object, and can call its methods without naming its class."""
+    code = _select_students_code(assignment, solution)
+    written = {name for text in code for name in find_declared_types(text)}
+    sources = (*assignment.select(Role.TEST), *select_helpers(assignment))
+    if paths := [each.path for each in sources if written & set(_SUPERCLASS.findall(strip_code(each.text)))]:
+        yield (
+            f"A class in {abbreviate(paths)} extends one that students write, so a submission can call it: "
+            "let no reference solution depend on their classes"
+        )
+
+
 def _check_trusted(assignment: Assignment, solution: Collection[str]) -> Iterator[str]:
     trusted, sources = assignment.settings.trusted, _select_teachers_code(assignment)
     reserved = list_classes(each.text for each in sources)
@@ -87,6 +114,10 @@ def _check_trusted(assignment: Assignment, solution: Collection[str]) -> Iterato
             f"a package in `trusted` has {abbreviate(covered)} of the assignment: "
             "name each class that students may use instead"
         )
+    for source in assignment.select(Role.PROVIDED, Role.FALLBACK):  # a job gets whole files
+        names = list_classes([source.text])
+        if not names.isdisjoint(trusted) and (others := sorted(names.difference(trusted))):
+            yield f"{source.path} has {abbreviate(others)} beside a trusted class: trust that too, or move it"
     outside = [each for each in sources if each.role is not Role.TEST and each.reason != IN_TEST_FOLDER]
     given = list_classes(each.text for each in outside)
     of_tests = list_classes(each.text for each in set(sources).difference(outside))

@@ -62,8 +62,8 @@ class Policy:
             submission's.
         is_qualified: `submitted` has the qualified names that may replace a jar's class, unlike in 0.4.0.
         is_strict: the setting `strict`.
-        own: if so, qualified names of the students' classes. Unchanged starter code and stubs go with the
-            tests' files, where they must be trusted.
+        own: if so, qualified names of the students' classes. The stub of a missing one goes with the
+            tests' files, where it must be trusted.
     """
 
     protected: bool | tuple[str, ...] = False

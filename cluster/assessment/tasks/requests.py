@@ -56,7 +56,7 @@ from cluster.assessment.tasks.task import NAME_MAX, Task, encode_unnamed, hash_j
 from cluster.assessment.tasks.visible_part import VisiblePart
 from cluster.errors import JobError
 from cluster.projects.layout import JUNIT_JAR
-from cluster.source.declarations import find_identifiers, read_declarations
+from cluster.source.declarations import find_identifiers, list_classes, read_declarations
 from cluster.source.java_text import find_imports, find_words, fingerprint
 from cluster.source.junit_source import declares_tests
 from cluster.source.usage import find_used
@@ -151,7 +151,7 @@ class Requests:
             raise NoProgram(contents.trouble)
         own, replaced, notes = self._select_own(contents.sources)
         if not own:
-            raise NoProgram(f"there are only tests and provided classes: {abbreviate([*contents.sources])}")
+            raise NoProgram(self._describe_no_program(contents.sources, replaced))
         data = {name: each for name, each in contents.data.items() if name not in self.fixed_data}
         replaced += [name for name, each in contents.data.items() if self.fixed_data.get(name, each) != each]
         clashing = find_clashing(data, (path for file in self._assignment.data for path in file.paths))
@@ -204,6 +204,12 @@ class Requests:
             notes.append(f"{abbreviate(used)} ignored as a test: move what other classes need out of it")
         return own, replaced, notes
 
+    def _describe_no_program(self, sources: Mapping[str, str], replaced: Iterable[str]) -> str:
+        message = f"there are only tests and provided classes: {abbreviate([*sources])}"
+        if locked := sorted(list_classes(sources[name] for name in replaced) & self._reserved.keys()):
+            return f"{message}. The assignment has {abbreviate(locked)}: remove or rename yours"
+        return message
+
     def _find_runners(self, own: Mapping[str, str]) -> set[str]:
         """Return the sources that would stop protected tests, and that these do not reach."""
         runners = {name for name, text in own.items() if self._runs_protected_tests(text)}
@@ -229,7 +235,7 @@ class Requests:
         if isinstance(tests, bool) or not result.unverified:
             return result
         excused: list[Reason] = []
-        while self._policy.is_protected:
+        while self._policy.is_protected and not self._policy.is_strict:
             reasons = result.unverified or ()
             unchanged = self._starter.find_unchanged(sources, reasons)
             if not unchanged or len(unchanged) == len(sources):
@@ -240,7 +246,7 @@ class Requests:
             sources = {name: text for name, text in sources.items() if name not in unchanged}
             files = {name: each for name, each in (task.request.files or {}).items() if name not in unchanged}
             originals = {original.name: original.text for original in unchanged.values()}
-            tests = self._policy.apply(replace(tests, files={**originals, **(tests.files or {})}))
+            tests = replace(tests, files={**originals, **(tests.files or {})})
             task = self._vary(task, replace(task.request, files=files, unit_tests=tests))
             result = yield from self._run_with_names(task)
         result = self._mark_starter(result, sources)

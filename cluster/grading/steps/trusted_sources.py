@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from cluster.assessment.formatting import abbreviate
-from cluster.assessment.model.assignment import Role
+from cluster.assessment.model.assignment import Role, SourceFile
 from cluster.assessment.scoring.rubric import Rubric
+from cluster.assessment.scoring.source_roles import find_reachable
 from cluster.source.junit_source import declares_tests
 from cluster.source.lexer import mask_code
 
@@ -16,6 +17,9 @@ _REFLECTION = re.compile(
     r"|Class\s*+\.\s*+forName|lang\s*+\.\s*+reflect\s*+\.(?!\s*+(?:Array|Modifier|Type)\b)|XML(?:De|En)coder"
     r"|loadClass|ServiceLoader|ResourceBundle|Atomic\w+FieldUpdater)"
 )
+_STACK_TRACE = re.compile(
+    r"\b(?:getStackTrace|getAllStackTraces|StackWalker|setErr|printStackTrace\s*+\(\s*+[^)])"
+)
 
 
 def describe_reflecting_sources(rubric: Rubric) -> Iterator[str]:
@@ -23,14 +27,26 @@ def describe_reflecting_sources(rubric: Rubric) -> Iterator[str]:
     if not rubric.policy.is_protected or not rubric.assignment.tests:
         return
     sources = rubric.assignment.select(Role.STUDENT, Role.FALLBACK, Role.PROVIDED, Role.TEST)
-    paths = [
-        source.path
-        for source in sources
-        if _REFLECTION.search(mask_code(source.text)) and not declares_tests(source.text)
-    ]
-    if paths:
+    if rubric.policy.is_strict:
+        sources = find_reachable(
+            rubric.assignment.locked, (name.rpartition(".")[2] for name in rubric.policy.trusted)
+        )
+        if paths := _search(sources, _STACK_TRACE):
+            yield (
+                f"Strict tests trust {abbreviate(paths)}, which can show a submission its stack trace: "
+                "call only `printStackTrace()` there, without an argument"
+            )
+    if paths := _search(sources, _REFLECTION):
         yield (
             f"Protected tests trust {abbreviate(paths)}, which a submission can call, although this code "
             "uses reflection or serialization: make sure that it cannot read or change the tests' objects "
             "for its caller"
         )
+
+
+def _search(sources: Iterable[SourceFile], pattern: re.Pattern[str]) -> list[str]:
+    return [
+        each.path
+        for each in sources
+        if pattern.search(mask_code(each.text)) and not declares_tests(each.text)
+    ]

@@ -32,6 +32,7 @@ from cluster.assessment.parts.faulty.scorer import NAME, TestsScorer
 from cluster.assessment.parts.faulty.suite import create_suite, read_suite
 from cluster.assessment.parts.rules.legacy.scanner_job import ScannerJobs
 from cluster.assessment.scoring.grades import INCONCLUSIVE
+from cluster.assessment.scoring.helper_classes import list_unneeded_helpers
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.rubric import Rubric
 from cluster.assessment.scoring.source_roles import find_reachable
@@ -95,8 +96,12 @@ def _assemble(rubric: Rubric, solution: Contents) -> ProvidedFiles:
     assignment = rubric.assignment
     own = {name: text for name, text in solution.sources.items() if not is_test(text)}
     others = [e for e in assignment.sources if e.role is not Role.TEST and e.reason != STARTER_TEST]
+    changed = [text for each in assignment.faulty for text in each.sources.values()]
+    written = own.keys() - {each.name for each in assignment.locked}
+    helpers = list_unneeded_helpers(assignment, [*changed, *(own[name] for name in written)])
+    own = {name: text for name, text in own.items() if name not in helpers}
+    others = [each for each in others if each.name not in helpers]
     if assignment.tests:
-        changed = [text for each in assignment.faulty for text in each.sources.values()]
         words = {word for text in (*own.values(), *changed) for word in find_words(text)}
         known = [*find_reachable(others, words), *find_given(assignment)]
         others = [e for e in others if e in known or matches_pattern(e.path, assignment.shown or ())]

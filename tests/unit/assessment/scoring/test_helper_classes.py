@@ -3,8 +3,11 @@
 import pytest
 
 from cluster.api.schemas import UnitTestsAsked
+from cluster.assessment.model.submission import Contents
+from cluster.assessment.parts.faulty.verification import _assemble
 from cluster.assessment.scoring.helper_classes import describe_helpers, list_unit_helpers
 from cluster.assessment.scoring.protection import create_policy
+from cluster.assessment.scoring.rubric import Rubric
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_files import made
@@ -83,3 +86,22 @@ def test_input_output_tests_get_a_helper_only_if_they_need_it(tmp_path):
         create_policy(read(tmp_path, settings), [SOLUTION])
     assert list_unit_helpers(read(tmp_path, settings + "main_class: App")) == set()
     assert list_unit_helpers(read(tmp_path, settings + "main_class: Calc")) == {"App.java", "Rows.java"}
+
+
+def test_students_tests_get_no_helper_even_from_a_copy_in_the_solution(tmp_path):
+    rubric = Rubric(read(tmp_path, TRUSTING + "provided_files: [Rows.java]"), ())
+    solution = Contents({"Calc.java": SOLUTION, "Rows.java": FILES["Rows.java"]}, {}, ())
+    assert set(_assemble(rubric, solution).sources) == {"Calc.java", "Coin.java", "Money.java"}
+
+
+def test_file_with_a_trusted_class_and_a_helper_is_refused(tmp_path):
+    made(tmp_path, **{"Box.java": "class Box { } class Oracle { }"})
+    with pytest.raises(ConfigError, match="has Oracle beside a trusted class"):
+        create_policy(read(tmp_path, STRICT + "trusted: [Box, Money]"), [SOLUTION])
+
+
+@pytest.mark.parametrize(("rest", "count"), [("extends Calc { }", 1), ("{ List<? extends Calc> all; }", 0)])
+def test_helper_that_extends_a_students_class_gets_a_warning(tmp_path, rest, count):
+    made(tmp_path, **{"Oracle.java": f"class Oracle {rest}"})
+    warnings = describe_helpers(read(tmp_path, TRUSTING), [SOLUTION])
+    assert sum(each.startswith("A class in Oracle.java extends") for each in warnings) == count

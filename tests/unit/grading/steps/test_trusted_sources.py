@@ -32,3 +32,21 @@ def test_starter_code_that_reflects_is_named_if_tests_are_protected(body, protec
     assert [each.startswith("Protected tests trust Dump.java,") for each in warnings] == (
         [True] if is_named else []
     )
+
+
+@pytest.mark.parametrize(
+    ("argument", "trusted", "count"), [("out", "Dump", 1), ("", "Dump", 0), ("out", "A", 0)]
+)
+def test_trusted_class_that_shows_a_stack_trace_is_named_if_tests_are_strict(
+    argument, trusted, count, tmp_path
+):
+    files = {
+        "CalcTest.java": TEST,
+        "Dump.java": f"class Dump {{ static void of(Error e) {{ e.printStackTrace({argument}); }} }}",
+        "assignment.yml": "provided_files: [Dump.java]",
+    }
+    policy = Policy(True, frozenset([trusted]), is_strict=True)
+    warnings = describe_reflecting_sources(
+        Rubric(read_assignment(made(tmp_path, **files)), (), policy=policy)
+    )
+    assert [each.partition(",")[0] for each in warnings] == ["Strict tests trust Dump.java"] * count
