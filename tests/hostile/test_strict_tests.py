@@ -52,3 +52,27 @@ def test_helper_is_a_test_class_unless_it_is_trusted(java, code):
     tests = {**TESTS, "Rows.java": helpers}
     assert run(java, code, tests, strict=True, trusted=("Heir",)) == ["not_run"] * 3
     assert run(java, code, tests, strict=True, trusted=("Heir", "Rows")) == ["passed"] * 3
+
+
+@pytest.mark.parametrize("more", ["", "void broken(int CalcTest) { CalcTest++; } void cut() { int x = ; }"])
+def test_messages_do_not_depend_on_a_constant_of_a_helper(java, more):
+    probe = 'switch (0) { case 1: case Rows.BIT: } int x = "";'
+    files = {"Calc.java": f"class Calc {{ static void run(boolean is) {{ {probe} }}\n{more} }}"}
+    seen = []
+    for bit in (0, 1):
+        tests = {**TESTS, "Rows.java": f"class Rows {{ static final int BIT = {bit}; }}"}
+        outcome = submit(java, files, tests, protected=True, strict=True)
+        seen.append((outcome.compilation.text, [test.message for test in outcome.unit_tests]))
+    assert seen[0] == seen[1]
+
+
+def test_compile_error_costs_no_other_test_if_a_trusted_class_needs_a_helper(java):
+    tests = {
+        **TESTS,
+        "Box.java": "class Box { Rows rows = new Rows(); int size() { return rows.size; } }",
+        "Rows.java": "class Rows { int size; }",
+    }
+    solution = """class Calc { static void run(boolean is) { new Box().size(); if (is) broken(); }
+        static void broken() { int x = ""; } }"""
+    outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True, trusted=("Box",))
+    assert list(list_verdicts(outcome).values()) == ["passed", "compile_error", "passed"]

@@ -154,9 +154,9 @@ def test_a_strict_assignment_shares_only_its_trusted_classes(grade):
         "solution/Calc.java": right,
     }
     honest = {"Calc.java": right, "Demo.java": "class Demo { int four = Oracle.square(2); }"}
-    asks = {"Calc.java": calc("return Oracle.square(n);"), "Broken.java": 'class Broken { int n = ""; }'}
+    asks = {"Calc.java": calc("return Oracle.square(n);")}
     grades = grade(task, "protected: true\nstrict: true\ntrusted: [Times]", honest=honest, asks=asks)
-    assert (grades["honest"].points, grades["asks"].points, grades["asks"].compiler) == (2, 0, "")
+    assert (grades["honest"].points, grades["asks"].points) == (2, 0)
 
 
 @pytest.mark.parametrize("settings", ["", "protected: true", "protected: true\non_forbidden: refuse"])

@@ -238,8 +238,6 @@ def score(
             f"{', '.join(left_out)} ignored: these names are reserved for the tests and their libraries"
         )
     compiler = next(filter(None, (_public_messages(each, rubric) for each in compilations)), "")
-    if refusal and rubric.policy.is_strict:  # a message can spell the constant of a helper
-        compiler = ""
     if ": error:" in compiler and points and rubric.assignment.scheme and rubric.groups:
         remarks.append(_PARTIAL_BUILD)
     grade = Grade(submission, points, points_max, tuple(tests), compiler, tuple(remarks), trouble, rubric)

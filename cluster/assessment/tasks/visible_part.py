@@ -14,6 +14,7 @@ import attrs
 from cluster.api.requests import Content
 from cluster.assessment.model.assignment import IN_TEST_FOLDER, Assignment, DataFile, Role, SourceFile
 from cluster.assessment.model.paths import matches_pattern
+from cluster.assessment.scoring.helper_classes import select_helpers
 from cluster.assessment.scoring.protection import JUNIT_FILES
 from cluster.assessment.scoring.rubric import Item
 from cluster.assessment.scoring.source_roles import INTERFACE, find_reachable
@@ -70,6 +71,8 @@ def find_visible_part(assignment: Assignment, items: Sequence[Item]) -> VisibleP
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     tested = find_reachable(supplied, _find_all_words(assignment.tests.values()))
     public = [*tests.values(), *(source.text for source in supplied if source not in tested)]
+    if assignment.settings.strict:  # each job needs what a submission may use
+        public += [source.text for source in set(tested).difference(select_helpers(assignment))]
     needed = find_reachable(tested, _find_all_words(public))
     helpers = [source for source in tested if source not in needed]
     public += [source.text for source in (*needed, *assignment.select(Role.STUDENT))]

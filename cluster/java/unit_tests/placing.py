@@ -11,7 +11,7 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.api.protection import list_allowed
+from cluster.api.protection import is_covered, list_allowed
 from cluster.java.compile.cache import key_of
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.compile.tests_finder import TestClasses
@@ -38,6 +38,7 @@ from cluster.java.vm.protocol import (
     Omission,
     first_error,
 )
+from cluster.source.declarations import list_classes
 from cluster.wire.jobs import (
     MOVED,
     Compilation,
@@ -99,12 +100,14 @@ def compiled_with_tests(
     if refusal := refuse_lombok((*tests.sources, *chosen.sources), program.support):
         return refusal
     asked = msgspec.structs.asdict(program.options)
+    helpers = (yield work.in_thread(_list_helpers, tests)) if tests.strict else ()
     options = CompilerOptions(
         **asked,
         own=len(tests.sources),
         support=program.support,
         submitted=tests.submitted,
         protected=tests.protected,
+        helpers=helpers,
     )
     trusted_key = key_of(tests.sources, options).hex() + work.cache_scope
     options = msgspec.structs.replace(options, trusted_key=trusted_key)
@@ -192,6 +195,11 @@ def _analyze(
     unasked, missing = yield work.in_thread(_compare_with_task, answer, tests)
     in_jars = (yield work.in_thread(read, unasked | missing)).keys()
     return add_clashes(analysis, answer, names, sorted(unasked & in_jars), sorted(missing & in_jars))
+
+
+def _list_helpers(tests: UnitTests) -> tuple[str, ...]:
+    names = list_classes(source.text for source in tests.sources)
+    return tuple(sorted(name for name in names if not is_covered(name, tests.trusted)))
 
 
 def _compare_with_task(answer: Answer, tests: UnitTests) -> tuple[set[str], set[str]]:

@@ -130,6 +130,7 @@ class CompilerOptions(Options, frozen=True):
             out then, and the rest is tested. Negative for a program without unit tests.
         support: files beside the sources.
         submitted, protected: see `UnitTests`.
+        helpers: qualified names of the tests' classes that count as test classes although they have no tests.
         trusted_key: under which the compiler caches what the tests' names mean without the program.
         forbidden: what is to become a stub although it compiles, in passes.
     """
@@ -138,6 +139,7 @@ class CompilerOptions(Options, frozen=True):
     support: Support | None = None
     submitted: tuple[str, ...] | None = None
     protected: bool = False
+    helpers: tuple[str, ...] = ()
     trusted_key: str = ""
     forbidden: tuple[tuple[ForbiddenUse, ...], ...] = ()
 
@@ -238,7 +240,7 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = DE
     support = roles.support
     parts.append(struct.pack(">i", roles.own))
     parts.append(struct.pack(">i", -1) if roles.submitted is None else _names(roles.submitted))
-    parts += [struct.pack("?", roles.protected), _text(roles.trusted_key)]
+    parts += [struct.pack("?", roles.protected), _names(roles.helpers), _text(roles.trusted_key)]
     parts.append(struct.pack(">I", len(roles.forbidden)))
     for uses in roles.forbidden:
         parts += [struct.pack(">I", len(uses)), *map(_forbidden_use, uses)]

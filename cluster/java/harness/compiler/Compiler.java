@@ -190,7 +190,7 @@ public final class Compiler {
             texts.subList(0, roles.own()).forEach(text -> sources.add(new Source(text[0], text[1])));
             sources.addAll(support.sources());
             kind.files.owner = new Compilation(List.of(), Roles.NONE, support, null);
-            meanings = Meanings.resolve((JavacTaskImpl) kind.createTask(sources), roles.own(), roles.askedFor());
+            meanings = Meanings.resolve((JavacTaskImpl) kind.createTask(sources), roles.own(), roles.askedFor(), roles.helpers());
             resolved.put(roles.trustedKey(), meanings);
         }
         return meanings;

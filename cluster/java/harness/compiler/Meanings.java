@@ -62,8 +62,9 @@ final class Meanings {
      *
      * @param own how many sources, from the first one on, are the tests'
      * @param submitted names of the classes that the submission is meant to provide
+     * @param helpers further names for {@link #secret}
      */
-    static Meanings resolve(JavacTaskImpl task, int own, Set<String> submitted) throws IOException {
+    static Meanings resolve(JavacTaskImpl task, int own, Set<String> submitted, Set<String> helpers) throws IOException {
         List<JCCompilationUnit> units = new ArrayList<>();
         for (CompilationUnitTree unit : task.parse()) {
             units.add((JCCompilationUnit) unit);
@@ -81,6 +82,7 @@ final class Meanings {
                 }
             }
         }
+        meanings.secret.addAll(helpers);
         meanings.secret.retainAll(meanings.types.keySet());
         return meanings;
     }
@@ -100,7 +102,7 @@ final class Meanings {
         return qualified.get(name);
     }
 
-    /** Qualified names of the top-level classes that have tests, and of their superclasses. */
+    /** Qualified names of the top-level classes that have tests, of their superclasses, and of strict tests' helpers. */
     Set<String> secret() {
         return secret;
     }

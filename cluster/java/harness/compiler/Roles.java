@@ -12,6 +12,7 @@ import java.util.Set;
  * @param own how many sources, from the first one on, are the unit tests' own, or {@link #NO_TESTS}
  * @param submitted names of the classes that the program is meant to provide; null if they are not known
  * @param isProtected whether the program is repaired without the classes that have tests
+ * @param helpers qualified names of the tests' further classes that count as such
  * @param trustedKey equal for requests of one tenant that differ only in the program
  * @param forbidden what is to become a stub although it compiles, in passes
  * @param search the APIs whose uses in the program are reported
@@ -20,21 +21,32 @@ record Roles(
         int own,
         Set<String> submitted,
         boolean isProtected,
+        Set<String> helpers,
         String trustedKey,
         List<List<ForbiddenUse>> forbidden,
         UseSearch search) {
     static final int NO_TESTS = -1;
-    static final Roles NONE = new Roles(NO_TESTS, null, false, "", List.of(), UseSearch.NONE);
+    static final Roles NONE = new Roles(NO_TESTS, null, false, Set.of(), "", List.of(), UseSearch.NONE);
 
     static Roles read(DataInputStream in) throws IOException {
-        int own = in.readInt();
-        int count = in.readInt();
-        Set<String> submitted = count < 0 ? null : new LinkedHashSet<>();
-        for (; count > 0; count--) {
-            submitted.add(Compiler.text(in));
-        }
         return new Roles(
-                own, submitted, in.readBoolean(), Compiler.text(in), ForbiddenUse.readPasses(in), UseSearch.read(in));
+                in.readInt(),
+                readNames(in),
+                in.readBoolean(),
+                readNames(in),
+                Compiler.text(in),
+                ForbiddenUse.readPasses(in),
+                UseSearch.read(in));
+    }
+
+    /** Returns null for a negative count. */
+    private static Set<String> readNames(DataInputStream in) throws IOException {
+        int count = in.readInt();
+        Set<String> names = count < 0 ? null : new LinkedHashSet<>();
+        for (; count > 0; count--) {
+            names.add(Compiler.text(in));
+        }
+        return names;
     }
 
     /** The classes that the program is known to be asked for. */

@@ -7,14 +7,15 @@ from cluster.assessment.model.submission import Contents
 from cluster.assessment.parts.faulty.verification import _assemble
 from cluster.assessment.scoring.helper_classes import describe_helpers, list_unit_helpers
 from cluster.assessment.scoring.protection import create_policy
-from cluster.assessment.scoring.rubric import Rubric
+from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.tasks.visible_part import find_visible_part
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_files import made
 
 SOLUTION = 'class Calc { Money sum; String text = "Rows"; }'
 FILES = {
-    "CalcTest.java": "class CalcTest { Calc c; Rows r; Coin o; Inline i; @Test void a() {} } class Inline {}",
+    "CalcTest.java": "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc c; Rows r; Coin o; } }",
     "Rows.java": "class Rows { }",
     "Money.java": "class Money { Coin coin; }",
     "Coin.java": "class Coin { }",
@@ -105,3 +106,10 @@ def test_helper_that_extends_a_students_class_gets_a_warning(tmp_path, rest, cou
     made(tmp_path, **{"Oracle.java": f"class Oracle {rest}"})
     warnings = describe_helpers(read(tmp_path, TRUSTING), [SOLUTION])
     assert sum(each.startswith("A class in Oracle.java extends") for each in warnings) == count
+
+
+@pytest.mark.parametrize(("trusted", "withheld"), [("Money", {"Rows.java"}), ("Money, Rows", set())])
+def test_trusted_class_that_only_hidden_tests_use_is_not_withheld(tmp_path, trusted, withheld):
+    assignment = read(tmp_path, f"{STRICT}trusted: [{trusted}]\nhidden: [CalcTest]")
+    items = build_items(assignment, None, is_solution=False)
+    assert find_visible_part(assignment, items).withheld == withheld
