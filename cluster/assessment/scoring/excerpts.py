@@ -12,8 +12,8 @@ from cluster.assessment.scoring.rubric import Rubric
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 
-_EXCERPT = re.compile(r"^(([^:\n]+):(\d{1,9}): .*\n).*\n[ \t]*\^\n", re.MULTILINE)
-"""The first line of a message, with its file and line number; then the quoted line and the caret."""
+_HEADER = re.compile(r"([^:\s]+\.java):(\d{1,9}): ")
+"""The start of a message. Its next line is the excerpt; the caret after that may have been cut off."""
 
 
 def hide_excerpts(messages: str, rubric: Rubric) -> str:
@@ -21,12 +21,12 @@ def hide_excerpts(messages: str, rubric: Rubric) -> str:
     tests = {source.name for source in rubric.assignment.select(Role.TEST, Role.PROVIDED)}
     if not rubric.has_hidden_units or not any(name in messages for name in tests):
         return messages
-    shown = _list_visible_lines(rubric)
-
-    def select(found: re.Match[str]) -> str:
-        return found[1] if found[2] in tests and (found[2], int(found[3])) not in shown else found[0]
-
-    return _EXCERPT.sub(select, messages)
+    shown, lines = _list_visible_lines(rubric), messages.split("\n")
+    headers = {at: found for at, found in enumerate(map(_HEADER.match, lines)) if found}
+    places = {at: (found[1], int(found[2])) for at, found in headers.items() if found[1] in tests}
+    hidden = {at + 1 for at, place in places.items() if place not in shown} - headers.keys()
+    carets = {at for at, line in enumerate(lines) if at - 1 in hidden and line.strip() == "^"}
+    return "\n".join(line for at, line in enumerate(lines) if at not in hidden and at not in carets)
 
 
 def _list_visible_lines(rubric: Rubric) -> set[tuple[str, int]]:

@@ -404,11 +404,10 @@ def split_messages(text: str) -> Iterator[tuple[str, str]]:
 
 def _public_messages(compilation: Compilation, rubric: Rubric) -> str:
     """Return the compiler's messages, without the notes and without those about private files."""
-    lines = compilation.text.splitlines(keepends=True)
+    lines = hide_excerpts(compilation.text, rubric).splitlines(keepends=True)
     text = "".join(
         line for line in lines if not line.rstrip().endswith((*compilation.notes, *compilation.ignored_tests))
     )
-    text = hide_excerpts(text, rubric)
     messages = list(split_messages(text))
     public = [message for file, message in messages if file not in rubric.private_files]
     if len(public) == len(messages):

@@ -56,11 +56,8 @@ def list_unneeded_helpers(assignment: Assignment, code: Iterable[str]) -> set[st
     """Return the names of the helpers that neither some code nor the trusted classes declare or reach."""
     if not (helpers := select_helpers(assignment)):
         return set()
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    texts = {name: each.text for each in supplied for name in list_classes([each.text])}
-    named = (name for text in code for name in find_named_classes(text, texts) | list_classes([text]))
-    roots = texts.keys() & {*assignment.settings.trusted, *named}
-    needed = find_closure(roots, lambda name: find_named_classes(texts[name], texts))
+    known = list_classes(each.text for each in helpers)
+    needed = _find_needed(assignment, {name for text in code for name in _list_mentioned(text, known)})
     return {each.name for each in helpers if list_classes([each.text]).isdisjoint(needed)}
 
 
@@ -114,10 +111,6 @@ def _check_trusted(assignment: Assignment, solution: Collection[str]) -> Iterato
             f"a package in `trusted` has {abbreviate(covered)} of the assignment: "
             "name each class that students may use instead"
         )
-    for source in assignment.select(Role.PROVIDED, Role.FALLBACK):  # a job gets whole files
-        names = list_classes([source.text])
-        if not names.isdisjoint(trusted) and (others := sorted(names.difference(trusted))):
-            yield f"{source.path} has {abbreviate(others)} beside a trusted class: trust that too, or move it"
     outside = [each for each in sources if each.role is not Role.TEST and each.reason != IN_TEST_FOLDER]
     given = list_classes(each.text for each in outside)
     of_tests = list_classes(each.text for each in set(sources).difference(outside))
@@ -126,9 +119,11 @@ def _check_trusted(assignment: Assignment, solution: Collection[str]) -> Iterato
     code = _select_students_code(assignment, solution)
     known = given | list_classes(code)
     used = {name for text in code for name in find_named_classes(text, known)}
-    if missing := sorted((used & given).difference(trusted)):
+    # A trusted class passes on what it inherits and calls, and a job gets whole files.
+    if missing := sorted(_find_needed(assignment, used & given).difference(trusted)):
         yield (
-            f"the solution or the starter code uses {abbreviate(missing)}, which strict tests forbid. "
+            f"the solution, the starter code or a trusted class needs {abbreviate(missing)}, "
+            "which strict tests forbid. "
             "If none has a reference solution, expected values or a generator of inputs, write "
             f"`trusted: [{', '.join([*trusted, *missing])}]` in assignment.yml"
         )
@@ -142,6 +137,18 @@ def _check_launch(assignment: Assignment) -> Iterator[str]:
             f"{abbreviate(paths)} has a `main` method, and strict input/output tests get it only if they "
             "start it: set `main_class` in assignment.yml, with its package"
         )
+
+
+def _find_needed(assignment: Assignment, roots: set[str]) -> set[str]:
+    """Return the supplied classes that these and the trusted ones reach, including both."""
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    texts = {name: each.text for each in supplied for name in list_classes([each.text])}
+    start = texts.keys() & roots.union(assignment.settings.trusted)
+    return set(find_closure(start, lambda name: _list_mentioned(texts[name], texts)))
+
+
+def _list_mentioned(source: str, classes: Collection[str]) -> set[str]:
+    return find_named_classes(source, classes) | list_classes([source])
 
 
 def _select_teachers_code(assignment: Assignment) -> list[SourceFile]:

@@ -177,6 +177,10 @@ def call_of(
         raise Unprocessable(NEEDS_PROTECTION, "on_forbidden")
     if asked.strict and not protected:
         raise Unprocessable(NEEDS_PROTECTION, "strict")
+    if asked.strict and any(name.endswith(".class") for name in asked.files):
+        raise Unprocessable(
+            "strict tests can't hide a class file from the solution: send its source", "files"
+        )
     if asked.trusted and not protected:
         raise Unprocessable("only protected tests distrust libraries: add `protected: true`", "trusted")
     if not all(re.fullmatch(API_NAME, name) for name in asked.trusted):

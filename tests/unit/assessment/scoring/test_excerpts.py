@@ -30,3 +30,4 @@ def test_message_quotes_a_line_unless_hidden_tests_may_own_it(tmp_path, settings
     rubric = Rubric(assignment, build_items(assignment, None, is_solution=False))
     head, excerpt, rest = f"{place}: error: cannot find symbol\n", "  code\n  ^\n", "  symbol: class Num\n"
     assert hide_excerpts(head + excerpt + rest, rubric) == head + excerpt * is_quoted + rest
+    assert hide_excerpts(f"{head}  cut\n1 error\n", rubric) == head + "  cut\n" * is_quoted + "1 error\n"

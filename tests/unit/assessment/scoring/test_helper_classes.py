@@ -13,7 +13,7 @@ from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_files import made
 
-SOLUTION = 'class Calc { Money sum; String text = "Rows"; }'
+SOLUTION = "class Calc { Money sum; }"
 FILES = {
     "CalcTest.java": "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc c; Rows r; Coin o; } }",
     "Rows.java": "class Rows { }",
@@ -22,7 +22,7 @@ FILES = {
     "solution/Calc.java": SOLUTION,
 }
 STRICT = "protected: true\nstrict: true\n"
-TRUSTING = STRICT + "trusted: [Money]\n"
+TRUSTING = STRICT + "trusted: [Coin, Money]\n"
 
 
 def read(folder, settings):
@@ -32,9 +32,9 @@ def read(folder, settings):
 @pytest.mark.parametrize(
     ("solution", "suggested"),
     [
-        (SOLUTION, "Money"),
-        ("class Calc { Money money; Calc next; class Rows { } }", "Money"),
-        ("import other.Rows; class Calc { Money money; Rows rows; }", "Money"),
+        ('class Calc { Money sum; String text = "Rows"; }', "Coin, Money"),
+        ("class Calc { Money money; Calc next; class Rows { } }", "Coin, Money"),
+        ("import other.Rows; class Calc { Money money; Rows rows; }", "Coin, Money"),
         ("import ref.*; class Calc { Calc next; Tool tool; }", "ref.Tool"),
         ("import static ref.Tool.*; class Calc { }", "ref.Tool"),
         ("class Calc { int n = ref.Calc.get(); }", "ref.Calc"),
@@ -65,7 +65,7 @@ def test_strict_tests_without_a_solution_are_refused(tmp_path):
             "protected: true",
             ["A submission can call the tests' helpers in Rows.java, and change their fields"],
         ),
-        (TRUSTING, ["Strict tests refuse a submission that uses Coin, Rows"]),
+        (TRUSTING, ["Strict tests refuse a submission that uses Rows"]),
         (STRICT + "trusted: [Coin, Money, Rows]", []),
     ],
 )
@@ -74,7 +74,9 @@ def test_warning_names_the_helpers_of_protected_tests(tmp_path, settings, warnin
     assert [each.partition(":")[0] for each in found] == warnings
 
 
-@pytest.mark.parametrize(("name", "trusted"), [("Rows", ["Money"]), ("Calc", ["Calc", "Money"])])
+@pytest.mark.parametrize(
+    ("name", "trusted"), [("Rows", ["Coin", "Money"]), ("Calc", ["Calc", "Coin", "Money"])]
+)
 def test_request_trusts_a_students_class_only_among_the_tests_files(tmp_path, name, trusted):
     policy = create_policy(read(tmp_path, TRUSTING), [SOLUTION, FILES["Rows.java"]])
     assert [*policy.apply(UnitTestsAsked(files={f"{name}.java": f"class {name} {{ }}"})).trusted] == trusted
@@ -95,10 +97,13 @@ def test_students_tests_get_no_helper_even_from_a_copy_in_the_solution(tmp_path)
     assert set(_assemble(rubric, solution).sources) == {"Calc.java", "Coin.java", "Money.java"}
 
 
-def test_file_with_a_trusted_class_and_a_helper_is_refused(tmp_path):
-    made(tmp_path, **{"Box.java": "class Box { } class Oracle { }"})
-    with pytest.raises(ConfigError, match="has Oracle beside a trusted class"):
-        create_policy(read(tmp_path, STRICT + "trusted: [Box, Money]"), [SOLUTION])
+@pytest.mark.parametrize(
+    "box", ["class Box { } class Oracle { }", "class Box extends Rows { }", "class Box { int n = Rows.N; }"]
+)
+def test_trusted_class_that_needs_a_helper_is_refused(tmp_path, box):
+    made(tmp_path, **{"Box.java": box})
+    with pytest.raises(ConfigError, match=r"a trusted class needs (Oracle|Rows),"):
+        create_policy(read(tmp_path, STRICT + "trusted: [Box, Coin, Money]"), [SOLUTION])
 
 
 @pytest.mark.parametrize(("rest", "count"), [("extends Calc { }", 1), ("{ List<? extends Calc> all; }", 0)])

@@ -91,6 +91,11 @@ def test_unit_tests_are_compiled_with_all_that_lies_beside_them(gateway: Gateway
         ({"code": "x" * 2_000_000}, ["code"], "bytes of source"),
         ({"code": "", "language": "junit"}, ["code"], "no source"),
         ({"protected": True}, ["protected"], "only unit tests"),
+        (
+            {"language": "junit", "protected": True, "strict": True, "files": {"A.class": ""}},
+            ["files"],
+            "send its source",
+        ),
         ({"language": "junit", "strict": True}, ["strict"], "add `protected: true`"),
         ({"language": "junit", "on_forbidden": "stub"}, ["on_forbidden"], "add `protected: true`"),
         ({"language": "junit", "protected": True}, ["files"], "no source in `files` uses JUnit"),
