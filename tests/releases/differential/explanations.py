@@ -109,6 +109,11 @@ EXPLANATIONS: tuple[Explanation, ...] = (
         r"|report.html: - <li>your visible tests catch plus-two, square",
         "A new warning advises a limit for wrong tests. In the report, it shares its line with another.",
     ),
+    Explanation(
+        "assignment",
+        r": \+ (<li>|warning: )?A submission can call the tests(&#x27;|&#39;|') helpers in ",
+        "A new warning names the helpers that only strict tests keep from a submission.",
+    ),
     # exercises
     Explanation(
         "exercise",
