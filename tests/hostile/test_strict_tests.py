@@ -76,3 +76,15 @@ def test_compile_error_costs_no_other_test_if_a_trusted_class_needs_a_helper(jav
         static void broken() { int x = ""; } }"""
     outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True, trusted=("Box",))
     assert list(list_verdicts(outcome).values()) == ["passed", "compile_error", "passed"]
+
+
+@pytest.mark.parametrize("modifier", ["private", "private static"])
+def test_method_that_a_virtual_call_skips_does_not_excuse_the_inherited_one(java, modifier):
+    method = "StackTraceElement[] getStackTrace() { return null; }"
+    fake = "package java.net.http; public class HttpTimeoutException { }"  # release 8 lacks the package
+    solution = f"""class Calc {{ static void run(boolean is) {{ ((I) new B()).getStackTrace(); }} }}
+        interface I {{ default {method} }} class B extends A implements I {{ }}
+        class A extends java.net.http.HttpTimeoutException {{ {modifier} {method} }}"""
+    files = {"Calc.java": solution, "java/net/http/HttpTimeoutException.java": fake}
+    outcome = submit(java, files, TESTS, release=8, protected=True, strict=True)
+    assert [each.api for each in outcome.unverified] == ["java.lang.Throwable.getStackTrace"]

@@ -8,7 +8,16 @@ from collections.abc import Generator
 
 import attrs
 
-from cluster.java.compile.classfile import INTERFACE, MalformedClass, Pool, Reader, beginning, decode_text
+from cluster.java.compile.classfile import (
+    INTERFACE,
+    PRIVATE,
+    STATIC,
+    MalformedClass,
+    Pool,
+    Reader,
+    beginning,
+    decode_text,
+)
 
 TEXT_MAX = 512
 """Bytes that are kept of a text. Without a limit, many references to one long text take quadratic time."""
@@ -57,6 +66,7 @@ class References:
         visible: those of its other annotations, and of the types in their values and in its defaults.
         superclass: empty for an interface.
         declared: `name:descriptor` of its own fields and methods.
+        virtual: those of them that are neither private nor static.
     """
 
     name: bytes
@@ -69,6 +79,7 @@ class References:
     visible: set[bytes] = attrs.Factory(set)
     superclass: bytes = b""
     declared: set[bytes] = attrs.Factory(set)
+    virtual: set[bytes] = attrs.Factory(set)
 
 
 def read_references(data: bytes) -> Generator[None, None, References]:
@@ -183,8 +194,11 @@ def _read_handlers(
     reader: Reader, texts: dict[int, bytes], classes: dict[int, bytes], found: References
 ) -> Generator[None, None, None]:
     """Read one field or method, and add its exception handlers to `found` (JVMS 4.7.3)."""
-    _, member, descriptor = struct.unpack(">HHH", reader.take(6))
-    found.declared.add(b"%b:%b" % (texts[member], texts[descriptor]))
+    flags, member, descriptor = struct.unpack(">HHH", reader.take(6))
+    signature = b"%b:%b" % (texts[member], texts[descriptor])
+    found.declared.add(signature)
+    if not flags & (PRIVATE | STATIC):
+        found.virtual.add(signature)
     if reader.pauses():
         yield
     for _ in range(reader.u2()):

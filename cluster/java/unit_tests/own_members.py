@@ -31,23 +31,28 @@ class OwnMembers:
         if references is None or len(wanted) >= TEXT_MAX:
             return False
         if references.superclass:
-            return not (yield from self._find_jdk_supplier(owner, wanted))
+            return not (yield from self._find_jdk_supplier(owner, wanted, is_virtual=False))
         # A class may implement an interface's method by one that it inherits.
         if wanted not in references.declared or len(self._list_subtypes(owner)) > _SUBTYPES_MAX:
             return False
         for name in self._list_subtypes(owner):
-            if (yield from self._find_jdk_supplier(name, wanted)) not in {"", "java/lang/Object"}:
+            supplier = yield from self._find_jdk_supplier(name, wanted, is_virtual=True)
+            if supplier not in {"", "java/lang/Object"}:
                 return False
             yield
         return True
 
-    def _find_jdk_supplier(self, name: str, member: bytes) -> Generator[None, None, str]:
-        """Return the first superclass that can't be read; empty if one before it declares the member."""
+    def _find_jdk_supplier(self, name: str, member: bytes, *, is_virtual: bool) -> Generator[None, None, str]:
+        """Return the first superclass that can't be read; empty if one before it declares the member.
+
+        A virtual call skips private and static methods (JVMS 5.4.6).
+        """
         for _ in range(_ANCESTORS_MAX):
             references = yield from self._read(name)
             if references is None:
                 break
-            if member in references.declared or not references.superclass:
+            members = references.virtual if is_virtual else references.declared
+            if member in members or not references.superclass:
                 return ""
             name = references.superclass.decode("utf-8", "replace")
         return name
