@@ -255,3 +255,14 @@ def test_the_maximum_is_the_same_without_a_solution_whatever_compiles(grade):
     }
     assert any("ZeroTest.forgotten does not run" in warning for warning in grades["ann"].rubric.warnings)
     assert "forgotten" not in grades["ann"].compiler
+
+
+def test_a_helper_that_a_wildcard_import_confuses_with_the_students_class_is_refused(grade):
+    right = calc("return n * n;")
+    task = {
+        "CalcTest.java": f"import ref.*; {HEADER}{TWO_TESTS}",
+        "ref/Calc.java": "package ref; " + right.replace("static", "public static"),
+        "solution/Calc.java": right,
+    }
+    with pytest.raises(ConfigError, match="rename it"):
+        grade(task, "protected: true\nprovided_files: [ref]", wrong={"Calc.java": calc("return -1;")})

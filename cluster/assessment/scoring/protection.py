@@ -168,6 +168,8 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     names = {name for each in declared for name in each.types}
     names |= {name for source in assignment.select(Role.FALLBACK) for name in source.types}
     names -= {name for source in assignment.locked for name in source.types}
+    if policy.is_protected:  # a locked namesake in another package does not stand for the solution's class
+        names |= set(map(_simplify, list_students_classes(assignment, solution)))
     names |= {name for source in assignment.select(Role.STUDENT) for name in source.types}
     guessed = set()
     if not assignment.solution:
@@ -402,7 +404,10 @@ def describe_allowance(policy: Policy, reasons: Sequence[Reason]) -> str:
         remedy = "move what the solution needs from a test class into a class without tests"
         return f"{remedy}; list a class that has none under `trusted`" if policy.is_strict else remedy
     if kinds != {UnverifiedKind.API}:
-        return "change the solution, or list the classes that students write under `submitted_classes`"
+        return (
+            "change the solution, or list the classes that students write under `submitted_classes`. "
+            "If the other class is yours, rename it"
+        )
     groups = {
         reason.api: next((name for name in GROUPS if is_covered(reason.api, [name])), _name_class(reason.api))
         for reason in reasons
