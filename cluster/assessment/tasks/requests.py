@@ -212,8 +212,10 @@ class Requests:
 
     def _find_runners(self, own: Mapping[str, str]) -> set[str]:
         """Return the sources that would stop protected tests, and that these do not reach."""
+        if self._assignment.cases or self._assignment.settings.rules:  # these need all sources
+            return set()
         runners = {name for name, text in own.items() if self._runs_protected_tests(text)}
-        if not runners or len(runners) == len(own) or self._assignment.cases:
+        if not runners or len(runners) == len(own):
             return set()
         supplied = (find_words(each.text) for each in self._assignment.locked)
         reached = find_used(own, self.test_words.union(*supplied), any_package=True)

@@ -151,3 +151,11 @@ def test_students_test_that_another_class_needs_is_left_out_with_a_remark(tmp_pa
     util = "import org.junit.Test; public class Util { @Test public void a() { } }"
     _own, _supplied, notes = build(read(tmp_path), {"Till.java": "class Till { Util u; }", "Util.java": util})
     assert notes == ("Util.java ignored as a test: move what other classes need out of it",)
+
+
+def test_name_of_a_test_class_exempts_no_source_from_code_rules(tmp_path):
+    sources = {"Till.java": "class Till { }", "Demo.java": "class Demo { int TillTest; }"}
+    assignment = read(tmp_path, "protected: true\nrules: [{forbid: java.util.Arrays.sort}]")
+    requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
+    (task,), _notes = requests.tasks(Contents(sources, {}, ()))
+    assert task.request.files == sources
