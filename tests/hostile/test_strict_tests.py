@@ -87,4 +87,7 @@ def test_method_that_a_virtual_call_skips_does_not_excuse_the_inherited_one(java
         class A extends java.net.http.HttpTimeoutException {{ {modifier} {method} }}"""
     files = {"Calc.java": solution, "java/net/http/HttpTimeoutException.java": fake}
     outcome = submit(java, files, TESTS, release=8, protected=True, strict=True)
-    assert [each.api for each in outcome.unverified] == ["java.lang.Throwable.getStackTrace"]
+    assert {each.api: each.kind.value for each in outcome.unverified} == {
+        "java.lang.Throwable.getStackTrace": "api",
+        "java.net.http.HttpTimeoutException": "hides",
+    }

@@ -222,6 +222,9 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
     private boolean replacesTrustedClass(ClassSymbol type) {
         String name = type.flatName().toString();
         if (name.startsWith("java.") || name.startsWith("javax.")) {  // javac allows these with `--release 8`
+            if (ClassLoader.getPlatformClassLoader().getResource(name.replace('.', '/') + ".class") != null) {
+                return true;  // the JVM loads its own class, even if that release lacks the package
+            }
             for (Symbol each : type.packge().members().getSymbols()) {
                 if (each instanceof ClassSymbol other
                         && other.classfile != null
