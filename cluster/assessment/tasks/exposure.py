@@ -37,6 +37,11 @@ def describe_exposure(rubric: Rubric) -> Iterator[str]:
             "keep no secret there"
         )
     refused = {each.name for each in select_helpers(assignment)}
+    if assignment.shown is not None and (readable := sorted(refused.difference(unshown))):
+        yield (
+            f"Students can read and copy the tests' helpers in {abbreviate(readable)}: "
+            "move reference solutions and expected values into the test classes"
+        )
     if usable := [each for each in unshown if each in withheld and each not in refused]:
         yield (
             f"A submission can use {abbreviate(usable)} while hidden tests run: "

@@ -1,5 +1,6 @@
 """Which of the teacher's classes strict tests share with a submission."""
 
+import attrs
 import pytest
 
 from cluster.api.schemas import UnitTestsAsked
@@ -8,6 +9,7 @@ from cluster.assessment.parts.faulty.verification import _assemble
 from cluster.assessment.scoring.helper_classes import describe_helpers, list_unit_helpers
 from cluster.assessment.scoring.protection import create_policy
 from cluster.assessment.scoring.rubric import Rubric, build_items
+from cluster.assessment.tasks.exposure import describe_exposure
 from cluster.assessment.tasks.visible_part import find_visible_part
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
@@ -118,3 +120,10 @@ def test_trusted_class_that_only_hidden_tests_use_is_not_withheld(tmp_path, trus
     assignment = read(tmp_path, f"{STRICT}trusted: [{trusted}]\nhidden: [CalcTest]")
     items = build_items(assignment, None, is_solution=False)
     assert find_visible_part(assignment, items).withheld == withheld
+
+
+@pytest.mark.parametrize(("settings", "count"), [("", 0), ("provided_files: [Rows.java]", 1)])
+def test_exercise_that_shows_a_helper_gets_a_warning(tmp_path, settings, count):
+    assignment = attrs.evolve(read(tmp_path, TRUSTING + settings), shown=())
+    warnings = describe_exposure(Rubric(assignment, ()))
+    assert sum("copy the tests' helpers in Rows.java:" in each for each in warnings) == count
