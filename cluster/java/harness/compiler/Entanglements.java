@@ -330,7 +330,8 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
 
     @Override
     public void reportDisplaced(Symbol found) {
-        addToSubmission(DISPLACED, found.flatName().toString());
+        addToSubmission(
+                DISPLACED, found instanceof ClassSymbol ? found.flatName().toString() : Declaration.of(found).qualifiedName());
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,12 +54,14 @@ final class NameCheck extends TreeScanner<Void, Void> {
         /** The submission supplies {@code supplier}, or a class that inherits it, in place of {@code hidden}. */
         void reportHidden(Symbol supplier, Declaration hidden);
 
-        /** A trusted class is used in place of the one that the task asks for. */
+        /** A trusted class or member is used in place of the one that the task asks for. */
         void reportDisplaced(Symbol found);
 
         /** The code at this position depends on a declaration that a repair has removed. */
         void reportRemoved(JCCompilationUnit unit, int position, Declaration removed);
     }
+
+    private record Use(JCTree.JCIdent tree, Symbol symbol, Tree qualifier) {}
 
     /** Trees at whose end their local declarations go out of scope. A pattern's variable may do so earlier. */
     private static final Set<Tree.Kind> SCOPES = EnumSet.of(
@@ -81,6 +84,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
     private final Deque<ClassSymbol> enclosing = new ArrayDeque<>();
     private final List<Symbol> locals = new ArrayList<>();
     private final Map<ClassSymbol, List<Declaration>> removed = new HashMap<>();
+    private final Map<Name, List<Use>> openUses = new LinkedHashMap<>();
 
     /** Enum constants in {@code case} and elements of annotations: javac finds these by a type, not in the scope. */
     private final Set<Tree> labels = new HashSet<>();
@@ -135,6 +139,9 @@ final class NameCheck extends TreeScanner<Void, Void> {
         enclosing.push(declaration.sym);
         scan(tree.getMembers(), none);
         enclosing.pop();
+        if (enclosing.isEmpty()) {
+            openUses.forEach(this::checkOpen);
+        }
         return null;
     }
 
@@ -206,8 +213,32 @@ final class NameCheck extends TreeScanner<Void, Void> {
                 return null;
             }
         }
-        checkInFile(use, symbol);
+        if (!file.open().contains(symbol.name.toString())) {
+            checkInFile(use, symbol);
+        } else if (symbol.kind != Kind.PCK) {
+            openUses.computeIfAbsent(symbol.name, name -> new ArrayList<>()).add(new Use(use, symbol, qualifier));
+        }
         return null;
+    }
+
+    /**
+     * Checks the uses of a name that the source imports from the submission. Any kind of member satisfies a static
+     * import, so with a field in place of a method, a call would get that of another import.
+     */
+    private void checkOpen(Name name, List<Use> uses) {
+        boolean isImported = Scopes.importsByName(unit, name.toString());
+        boolean hasTwoMeanings = uses.stream().map(use -> use.symbol.kind == Kind.MTH).distinct().count() > 1;
+        for (Use use : uses) {
+            boolean isSubmitted = subject.isSubmitted(use.symbol);
+            if (!isImported && !isSubmitted) {
+                subject.reportRemoved(unit, use.tree.pos, Declaration.of(use.symbol));
+            } else if (hasTwoMeanings) {  // the import may stand for either, so it excuses neither
+                qualifier = use.qualifier;
+                checkInFile(use.tree, use.symbol);
+            } else if (!isSubmitted && !unit.namedImportScope.includes(use.symbol)) {
+                subject.reportDisplaced(use.symbol);
+            }
+        }
     }
 
     /** Checks a simple name that is resolved by the package or the imports. */
@@ -215,12 +246,6 @@ final class NameCheck extends TreeScanner<Void, Void> {
         Declaration actual = Declaration.of(symbol);
         List<Declaration> expected = file.simple().getOrDefault(actual.name(), List.of());
         boolean isSubmitted = subject.isSubmitted(symbol);
-        if (file.open().contains(actual.name())) {
-            if (!isSubmitted && symbol.kind != Kind.PCK && !Scopes.importsByName(unit, actual.name())) {
-                subject.reportRemoved(unit, use.pos, actual);
-            }
-            return;
-        }
         if (isRepaired && !expected.isEmpty()) {
             List<Declaration> missing = subtract(expected, Scopes.findInFile(unit, symbol.name));
             missing.removeIf(each -> each.kind() == Kind.PCK);

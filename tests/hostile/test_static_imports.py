@@ -1,0 +1,49 @@
+"""A name that the tests import from a submitted class has no other supplier."""
+
+import pytest
+
+from tests.support.submissions import JUNIT5, submit, sum_points
+
+pytestmark = pytest.mark.exhaustive
+
+CALL = "int max = max(2, 3); assertEquals(3, max);"
+TYPE = "assertTrue(new Stack().empty());"
+FIELD_AND_CALL = "assertEquals(3, max(max, 2));"
+METHOD = "public static int max(int a, int b) { return 3; }"
+
+
+def run(java, body, members, head=""):
+    name = "Stack" if body == TYPE else "max"
+    imports = f"import static app.Calc.{name}; import static java.lang.Math.*; import java.util.*;"
+    tests = {"CalcTest.java": f"{JUNIT5} {imports} class CalcTest {{ @Test void a() {{ {body} }} }}"}
+    tests["app/Base.java"] = f"package app; public class Base {{ {METHOD} }}"
+    files = {"app/Calc.java": f"package app; public class Calc {head} {{ {members} }}"}
+    outcome = submit(java, files, tests, protected=True)
+    return sum_points(outcome)[0], [(each.kind, each.api) for each in outcome.unverified]
+
+
+@pytest.mark.parametrize(
+    ("body", "members", "head"),
+    [
+        (CALL, METHOD, ""),
+        (CALL, "", "extends Base"),
+        (TYPE, "public static class Stack { public boolean empty() { return true; } }", ""),
+        (FIELD_AND_CALL, "public static int max = 3;", ""),
+    ],
+)
+def test_member_of_the_expected_kind_earns_the_point(java, body, members, head):
+    assert run(java, body, members, head) == (1, [])
+
+
+@pytest.mark.parametrize(
+    ("body", "members", "reason"),
+    [
+        (CALL, "public static int max;", ("displaced", "java.lang.Math.max")),
+        (CALL, "public static class max { }", ("displaced", "java.lang.Math.max")),
+        (TYPE, "public static int Stack;", ("displaced", "java.util.Stack")),
+        (TYPE, "public static void Stack() { }", ("displaced", "java.util.Stack")),
+        (FIELD_AND_CALL, f"public static int max; {METHOD}", ("hides", "java.lang.Math.max")),
+    ],
+)
+def test_member_of_another_kind_stops_the_tests(java, body, members, reason):
+    assert run(java, body, members) == (0, [reason])
