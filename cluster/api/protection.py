@@ -38,8 +38,8 @@ _MESSAGES = {
     UnverifiedKind.API: "uses {api}, with which a program could influence its tests: {remedy}",
     UnverifiedKind.TEST_CLASS: "refers to {api}, which is a test class: do without it, or rename yours",
     UnverifiedKind.HIDES: "hides {api} from the tests: rename it, unless the task asks for it",
-    UnverifiedKind.DISPLACED: "the tests use {api} in place of the submission's class of that name: "
-    "rename yours, or provide it if the task asks for it",
+    UnverifiedKind.DISPLACED: "the tests use {api} in place of the submission's class or member of that "
+    "name: rename yours, or provide it if the task asks for it",
     UnverifiedKind.UNREADABLE: "{api} can't be analyzed: its name, size or annotations exceed a limit",
 }
 

@@ -101,6 +101,7 @@ SUITES = (
         f"{JUNIT5} import java.util.*; import task.*; import static task.Calc.*;",
         "static final int WANT = 49; @Test void seven() { assertEquals(WANT, square(7)); }"
         " @Test void six() { Assertions.assertTrue(Math.abs(square(6) - 36) < 1); }"
+        f" static class Check {{ {_SAME} }} @Test void four() {{ Check.same(16, square(4)); }}"
         " @Test void five() { int want = 25;"
         " new Calc() { void verify() { assertEquals(want, square(5)); } }.verify(); }",
         package="task",

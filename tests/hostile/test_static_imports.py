@@ -1,4 +1,4 @@
-"""A name that the tests import from a submitted class has no other supplier."""
+"""Static imports from a submitted class supply the names that the tests mean, and no others."""
 
 import pytest
 
@@ -47,3 +47,29 @@ def test_member_of_the_expected_kind_earns_the_point(java, body, members, head):
 )
 def test_member_of_another_kind_stops_the_tests(java, body, members, reason):
     assert run(java, body, members) == (0, [reason])
+
+
+ORACLE = "class Oracle { static int get() { return 7; } }"
+
+
+@pytest.mark.parametrize(
+    "members",
+    [
+        f"private static {ORACLE} int want() {{ return Oracle.get(); }}",
+        f"int want() {{ {ORACLE} return Oracle.get(); }}",
+        f"class A {{ static {ORACLE} }} int want() {{ return new A() {{ int n = Oracle.get(); }}.n; }}",
+        "<Oracle> int want() { return map((Oracle) (Object) 7, Oracle::hashCode); }"
+        " <T> int map(T it, java.util.function.ToIntFunction<T> how) { return how.applyAsInt(it); }",
+    ],
+    ids=["nested", "local", "inherited", "type variable"],
+)
+def test_imported_field_cannot_obscure_a_type_of_the_tests(java, members):
+    test = f"class CalcTest {{ {members} @Test void a() {{ assertEquals(want(), get()); }} }}"
+    tests = {"app/CalcTest.java": f"package app; {JUNIT5} import static app.Calc.*; {test}"}
+    right = "static int get() { return 7; }"
+    wrong = """static Calc Oracle = new Calc(); static int get() { return 0; }
+        int hashCode(Object of) { return 0; }"""
+    for body, expected in ((right, (1, [])), (wrong, (0, ["hides"]))):
+        files = {"app/Calc.java": f"package app; class Calc {{ {body} }}"}
+        outcome = submit(java, files, tests, protected=True)
+        assert (sum_points(outcome)[0], [each.kind for each in outcome.unverified]) == expected

@@ -67,10 +67,13 @@ final class NameCheck extends TreeScanner<Void, Void> {
     private static final Set<Tree.Kind> SCOPES = EnumSet.of(
             Tree.Kind.BLOCK,
             Tree.Kind.CATCH,
+            Tree.Kind.CLASS,
             Tree.Kind.ENHANCED_FOR_LOOP,
             Tree.Kind.FOR_LOOP,
+            Tree.Kind.INTERFACE,
             Tree.Kind.LAMBDA_EXPRESSION,
             Tree.Kind.METHOD,
+            Tree.Kind.RECORD,
             Tree.Kind.SWITCH,
             Tree.Kind.SWITCH_EXPRESSION,
             Tree.Kind.TRY);
@@ -110,9 +113,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
         if (tree == null) {
             return null;
         }
-        Symbol declared = tree instanceof JCTree.JCVariableDecl variable
-                ? variable.sym
-                : tree instanceof JCTree.JCClassDecl type ? type.sym : null;
+        Symbol declared = findDeclared(tree);
         if (declared != null && isLocal(declared)) {
             locals.add(declared);
         }
@@ -122,6 +123,16 @@ final class NameCheck extends TreeScanner<Void, Void> {
             locals.subList(before, locals.size()).clear();
         }
         return null;
+    }
+
+    private static Symbol findDeclared(Tree tree) {
+        if (tree instanceof JCTree.JCVariableDecl variable) {
+            return variable.sym;
+        }
+        if (tree instanceof JCTree.JCTypeParameter parameter && parameter.type != null) {
+            return parameter.type.tsym;
+        }
+        return tree instanceof JCTree.JCClassDecl type ? type.sym : null;
     }
 
     @Override
@@ -213,12 +224,26 @@ final class NameCheck extends TreeScanner<Void, Void> {
                 return null;
             }
         }
+        if (symbol.kind == Kind.VAR && use == qualifier) {
+            checkObscuring(use, symbol);
+        }
         if (!file.open().contains(symbol.name.toString())) {
             checkInFile(use, symbol);
         } else if (symbol.kind != Kind.PCK) {
             openUses.computeIfAbsent(symbol.name, name -> new ArrayList<>()).add(new Use(use, symbol, qualifier));
         }
         return null;
+    }
+
+    /** Before a dot, an imported variable wins over a class or a package of any scope (JLS 6.4.2). */
+    private void checkObscuring(JCTree.JCIdent use, Symbol variable) {
+        List<Declaration> inFile = file.simple().getOrDefault(variable.name.toString(), List.of());
+        if (subject.isSubmitted(variable) || !inFile.contains(Declaration.of(variable))) {
+            List<Declaration> rivals = listRivals(variable, null);
+            rivals.addAll(inFile);
+            rivals.removeIf(each -> each.kind() == Kind.VAR);
+            reportHidden(use, variable, null, rivals);
+        }
     }
 
     /**
@@ -346,7 +371,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
         return false;
     }
 
-    /** All trusted declarations in scope that a member which is inherited through the submission shadows. */
+    /** All trusted declarations in scope with the name of a member that comes through the submission. */
     private List<Declaration> listRivals(Symbol symbol, ClassSymbol heir) {
         List<Declaration> rivals = new ArrayList<>();
         locals.stream().filter(local -> local.name == symbol.name).map(Declaration::of).forEach(rivals::add);
