@@ -73,3 +73,20 @@ def test_imported_field_cannot_obscure_a_type_of_the_tests(java, members):
         files = {"app/Calc.java": f"package app; class Calc {{ {body} }}"}
         outcome = submit(java, files, tests, protected=True)
         assert (sum_points(outcome)[0], [each.kind for each in outcome.unverified]) == expected
+
+
+def test_nested_class_with_the_qualified_name_of_assertions_supplies_no_overload(java):
+    tests = {
+        # This field makes javac load the submission before JUnit's package, so it reports no clash.
+        "app/Box.java": "package app; class Box { Calc calc; }",
+        "app/CalcTest.java": f"""package app; import static app.Calc.*; {JUNIT5}
+            class CalcTest {{ @Test void a() {{ assertEquals(7L, get()); }} }}""",
+    }
+    files = {
+        "app/Calc.java": "package app; public class Calc extends org.Base { static int get() { return 0; } }",
+        "org/Base.java": """package org; public class Base extends junit.jupiter.api.Assertions { }
+            class junit { public interface jupiter { interface api {
+                class Assertions { public static void assertEquals(long a, int b) { } } } } }""",
+    }
+    outcome = submit(java, files, tests, protected=True)
+    assert (sum_points(outcome)[0], [each.kind for each in outcome.unverified]) == (0, ["hides"])

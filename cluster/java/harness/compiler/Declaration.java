@@ -10,10 +10,11 @@ import com.sun.tools.javac.code.Symbol.MethodSymbol;
  *
  * <p>A method has no parameter types here: those that the submission declares are unknown without it.
  *
+ * @param home its package. Qualified names alone are ambiguous, as a class can be named like a package
  * @param owner qualified name of its class or package; empty for a local variable
  * @param arity a method's number of parameters, or {@link #ANY_ARITY}; otherwise 0
  */
-record Declaration(Kind kind, String owner, String name, int arity) {
+record Declaration(Kind kind, String home, String owner, String name, int arity) {
     private static final int ANY_ARITY = -1;
 
     static Declaration of(Symbol symbol) {
@@ -22,7 +23,12 @@ record Declaration(Kind kind, String owner, String name, int arity) {
         if (symbol instanceof MethodSymbol method) {
             arity = (method.flags() & Flags.VARARGS) != 0 ? ANY_ARITY : method.type.getParameterTypes().size();
         }
-        return new Declaration(symbol.kind, owner, symbol.name.toString(), arity);
+        Symbol above = symbol.owner;
+        while (above != null && above.kind != Kind.PCK) {  // an array's members have no package
+            above = above.owner;
+        }
+        String home = above == null ? "" : above.getQualifiedName().toString();
+        return new Declaration(symbol.kind, home, owner, symbol.name.toString(), arity);
     }
 
     /**
@@ -35,6 +41,10 @@ record Declaration(Kind kind, String owner, String name, int arity) {
             return kind == other.kind && (arity == other.arity || arity == ANY_ARITY || other.arity == ANY_ARITY);
         }
         return kind == other.kind || isQualifier;
+    }
+
+    boolean hasOwnerOf(Declaration other) {
+        return home.equals(other.home) && owner.equals(other.owner);
     }
 
     String qualifiedName() {

@@ -187,7 +187,7 @@ final class Meanings {
                 }
             }
             for (String root : roots) {
-                simple.computeIfAbsent(root, none -> new ArrayList<>()).add(new Declaration(Kind.PCK, "", root, 0));
+                simple.computeIfAbsent(root, none -> new ArrayList<>()).add(new Declaration(Kind.PCK, "", "", root, 0));
             }
             simple.values().removeIf(List::isEmpty);
             simple.values().forEach(each -> size += each.size());

@@ -480,7 +480,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
     private void reportHidden(JCTree use, Symbol symbol, ClassSymbol heir, List<Declaration> rivals) {
         Declaration actual = Declaration.of(symbol);
         for (Declaration rival : rivals) {
-            boolean isSibling = symbol.owner instanceof ClassSymbol && rival.owner().equals(actual.owner());
+            boolean isSibling = symbol.owner instanceof ClassSymbol && rival.hasOwnerOf(actual);
             if (symbol.kind != Kind.PCK && !isSibling && rival.competesWith(actual, use == qualifier)) {
                 subject.reportHidden(findSupplier(symbol, heir), rival);
                 return;
