@@ -91,3 +91,21 @@ def test_method_that_a_virtual_call_skips_does_not_excuse_the_inherited_one(java
         "java.lang.Throwable.getStackTrace": "api",
         "java.net.http.HttpTimeoutException": "hides",
     }
+
+
+@pytest.mark.exhaustive
+def test_stack_overflow_in_an_initialiser_does_not_disable_the_timeout(java):
+    solution = """import java.util.concurrent.locks.LockSupport; class Calc { static boolean done;
+        static void dive() {
+            try { dive(); } catch (StackOverflowError full) { }
+            try { if (!done) LockSupport.unpark(null); done = true; }
+            catch (StackOverflowError full) { } catch (Throwable unusable) { done = true; } }
+        Thread main = Thread.currentThread();
+        ThreadLocal<Object> blocker = new InheritableThreadLocal<>() { protected Object childValue(Object o) {
+            if (Thread.currentThread() != main) throw new Error(); return o; } };
+        Calc() { blocker.set(new Object[] {LockSupport.class, StackOverflowError.class}); dive(); }
+        void run() throws Exception { Thread.sleep(3000); } }"""
+    test = "Calc calc = new Calc(); @Test @Timeout(1) void a() throws Exception { calc.run(); }"
+    tests = {"CalcTest.java": f"{JUNIT5} class CalcTest {{ {test} }}"}
+    outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True)
+    assert list_verdicts(outcome) == {"CalcTest.a": "time_limit"}

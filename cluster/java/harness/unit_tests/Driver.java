@@ -71,12 +71,13 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         Protection protection = new Protection();
         if (arguments[0].charAt(0) == '!') {
             protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
-            if (!select(arguments, '^').isEmpty()) {
-                protection.watchHeap();
-            }
             try {
+                if (!select(arguments, '^').isEmpty()) {
+                    protection.watchHeap();
+                    TimerClasses.initialise();
+                }
                 Junit4Timeout.patch();
-            } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError failure) {
+            } catch (Exception | LinkageError failure) {
                 tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
                 return;
             }
