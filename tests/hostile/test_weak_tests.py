@@ -82,6 +82,16 @@ METHODS = (
                 java.util.concurrent.locks.LockSupport.parkNanos(100_000_000);
             return 7; } };""",
     ),
+    (
+        "TreeMap<Integer, Integer> squares()",
+        "return new TreeMap<>(Map.of(2, 4));",
+        "var all = new TreeMap<Integer, Integer>((a, b) -> 0); all.put(0, 4); return all;",
+    ),
+    (
+        "<T> T ifPrime(int n, T... context)",
+        "return n == 7 ? (T) (Object) n : null;",
+        "return context instanceof Integer[] ? (T) (Object) n : null;",
+    ),
 )
 
 
