@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from posixpath import normpath
 from typing import NamedTuple
 
 import attrs
@@ -24,6 +25,7 @@ from cluster.assessment.files.trees import (
 )
 from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.files import Entry, Tree, Unreadable
+from cluster.assessment.model.paths import composed, normalize_path
 from cluster.assessment.model.submission import Contents
 from cluster.limits import MIB
 from cluster.projects.layout import BUILD_FOLDERS
@@ -415,7 +417,10 @@ def _data(
     found: dict[str, bytes] = {}
     excess = []
     for file in sorted(files, key=lambda file: file.size):
-        names = [name for name in places[file.name] if is_valid_path(name)]
+        # The gateway refuses two spellings of one path.
+        names = [
+            composed(normpath(normalize_path(name))) for name in places[file.name] if is_valid_path(name)
+        ]
         if not names:
             notes.append(f"{file.name!r} was left out: its name has `:` or a control character")
             continue

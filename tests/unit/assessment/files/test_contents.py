@@ -168,3 +168,8 @@ def test_an_ending_that_windows_hides_does_not_matter(tmp_path: Path) -> None:
     found = read_zip({"Bank.java.txt": BANK, "Line.java.txt": "class Line { }", "notes.txt": "x"}, tmp_path)
     assert sorted(found.sources) == ["Bank.java", "Line.java"]
     assert sorted(found.data) == ["notes.txt"]
+
+
+def test_two_spellings_of_a_path_give_one_data_file(tmp_path):
+    files = {"Bank.java": BANK, "a/b.txt": "1", "a\\b.txt": "1", ".\\.\\a\\b.txt": "1"}
+    assert contents_of(trees.tree_of(folder(tmp_path, files))).data == {"a/b.txt": b"1"}
