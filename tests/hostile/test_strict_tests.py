@@ -109,3 +109,16 @@ def test_stack_overflow_in_an_initialiser_does_not_disable_the_timeout(java):
     tests = {"CalcTest.java": f"{JUNIT5} class CalcTest {{ {test} }}"}
     outcome = submit(java, {"Calc.java": solution}, tests, protected=True, strict=True)
     assert list_verdicts(outcome) == {"CalcTest.a": "time_limit"}
+
+
+def test_literal_of_the_tests_keeps_no_test_class_of_the_submission(java):
+    solution = f"""{JUNIT5}
+        class Calc {{ @Test void own() {{ }} static int one() {{ return 1; }}
+            static String find() {{ return Calc.class.getResource("walrus.class") == null ? "" : "walrus"; }}
+        }}"""
+    tests = f"""{JUNIT5} class CalcTest {{ @Test void a() {{ assertEquals(1, Calc.one()); }}
+        @Test void b() {{ assertEquals("walrus", Calc.find()); }} }}"""
+    asked = {"protected": True, "strict": True, "stubs_forbidden": True}
+    files = {"Calc.java": solution, "walrus.java": f"{JUNIT5} class walrus {{ @Test void own() {{ }} }}"}
+    outcome = submit(java, files, {"CalcTest.java": tests}, **asked)
+    assert list_verdicts(outcome) == {"CalcTest.a": "passed", "CalcTest.b": "failed"}

@@ -43,7 +43,7 @@ class SubmissionGrader:
         requests, rubric, has_program = self._requests, self._rubric, True
         try:
             contents = contents_of(
-                submission.files, requests.test_words, requests.fixed_data, requests.module_words
+                submission.files, requests.tested_names, requests.fixed_data, requests.module_words
             )
             if submission.is_reference and not submission.files:
                 contents = EMPTY

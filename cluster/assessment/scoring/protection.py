@@ -94,6 +94,14 @@ class Policy:
         """The submitted classes, without their packages."""
         return set(map(_simplify, self.submitted))
 
+    def select_public(self, words: set[str]) -> set[str]:
+        """Return the words of the teacher's sources by which a submission's files may be chosen.
+
+        A submission sees which of its files were kept. With one for each guess, it would find the tests'
+        expected strings, so strict tests use only the names of the students' classes.
+        """
+        return words.intersection(map(_simplify, self.own)) if self.is_strict else words
+
     def is_writable(self, file: DataFile, path: str) -> bool:
         """Return whether protected tests leave a data file unguarded at one of its paths."""
         is_setting = path.startswith(JUNIT_FILES)  # the worker takes these only from the tests

@@ -61,8 +61,12 @@ class ModuleRequests(Requests):
             sorted({source.module for source in assignment.select(Role.TEST)}) if assignment.modules else []
         )
         self._parts = [_create_part(assignment, environment, module) for module in tested]
-        self.module_words = {module: set[str]() for module in assignment.modules}
-        self.module_words |= {part.module: part.requests.test_words for part in self._parts}
+
+    @property
+    def module_words(self) -> dict[str, set[str]]:
+        """The `tested_names` of each module."""
+        untested = {module: set[str]() for module in self._assignment.modules}
+        return untested | {part.module: part.requests.tested_names for part in self._parts}
 
     def configure(self, policy: Policy, visible: VisiblePart | None = None) -> ModuleRequests:
         """Return a builder with this policy for all modules."""

@@ -66,6 +66,8 @@ _UNIT_TESTS_REVISION = 2
 
 _BUNDLE = ".properties"
 _SHOWN_MAX = 40
+_EXTRA_FILES = 50
+"""Files that an ordinary submission may have beyond those of the solution."""
 
 _GRADED_TEST = """package {package};
 import java.lang.annotation.*;
@@ -112,7 +114,7 @@ class Requests:
         self._test_classes = {
             name for each in (*assignment.select(Role.TEST), *helpers) for name in each.types
         }
-        self.test_words = find_test_words(assignment)
+        self._test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
         self.fixed_data = {
@@ -127,6 +129,11 @@ class Requests:
         self._judging = self._judging_options()
         self._tests = tuple(self._test(case) for case in assignment.cases)
         self._hashes = tuple(hash_json(encode_unnamed(test)) for test in self._tests)
+
+    @property
+    def tested_names(self) -> set[str]:
+        """The names by which the tests may refer to a submission's classes."""
+        return self._policy.select_public(self._test_words)
 
     def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Requests:
         """Return a builder with this policy, which also runs the visible part alone if there is one."""
@@ -218,8 +225,8 @@ class Requests:
         if not runners or len(runners) == len(own):
             return set()
         supplied = (find_words(each.text) for each in self._assignment.locked)
-        reached = find_used(own, self.test_words.union(*supplied), any_package=True)
-        return runners.difference(reached)
+        names = self._policy.select_public(self._test_words.union(*supplied))
+        return runners.difference(find_used(own, names, any_package=True))
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
         """Run the tasks of a submission, and return the result that counts for each."""
@@ -307,7 +314,7 @@ class Requests:
         is_test = declarations.imports_junit and bool(
             self._assignment.faulty or declares_tests(text) or self._runs_protected_tests(text)
         )
-        return name in self._unit_tests or (is_test and self.test_words.isdisjoint(declarations.types))
+        return name in self._unit_tests or (is_test and self.tested_names.isdisjoint(declarations.types))
 
     def _runs_protected_tests(self, text: str) -> bool:
         """Whether a source names a test class, as a suite does. Sending it would stop all tests."""
@@ -323,20 +330,26 @@ class Requests:
             if each.path in locked or not each.types & declared
         ]
         if fallback:
-            fallback = find_reachable(fallback, self.test_words.union(*map(find_words, sources.values())))
+            fallback = find_reachable(fallback, self._test_words.union(*map(find_words, sources.values())))
         supplied: dict[str, Content] = {**self._provided, **{each.name: each.text for each in fallback}}
         data = [(file, content) for file, content in self._data if files.keys().isdisjoint(file.paths)]
         supplied |= {file.paths[0]: content for file, content in data}
         aliases = {path: content for file, content in data for path in file.paths[1:]}
         count, limit = len(files) + len(supplied) + len(self._unit_tests), self._environment.files_max
-        if count + len(aliases) > limit:
-            aliases = {path: each for path, each in aliases.items() if path.split("/")[0] in self.test_words}
+        # An omitted path is not read-only, so under strict tests a submission's size must not decide this.
+        if (self._count_usual_files() if self._policy.is_strict else count + len(aliases)) > limit:
+            aliases = {path: each for path, each in aliases.items() if path.split("/")[0] in self._test_words}
         if count + len(aliases) > limit:
             raise JobError(
                 f"the submission and the assignment have {count + len(aliases)} files, and the gateway "
                 f"accepts {limit}: list unused files under `leave_out` in assignment.yml"
             )
         return aliases | supplied
+
+    def _count_usual_files(self) -> int:
+        """Return the number of the assignment's paths, with room for an ordinary submission."""
+        paths = sum(len(file.paths) for file in self._assignment.data)
+        return paths + len(self._assignment.sources) + len(self._policy.own) + _EXTRA_FILES
 
     def _unit_task(self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads) -> Task:
         policy, unit = self._policy, self._environment.unit

@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Generator, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import chain, count, groupby
 
 import attrs
@@ -142,7 +143,7 @@ def analyze(
     if strict:
         found = yield from _add_helpers(answer, found, own, trusted)
     jar_classes = jar_classes or {}
-    submitted, unused = _find_submitted(answer, found, own)
+    submitted, unused = yield from _find_submitted(answer, found, own, strict=strict)
     scan = _Scan(answer, found, submitted, trusted, jar_classes)
     uses: list[_Use] = []
     if submitted and not found.supertypes:  # a class could not be read, so the test classes are not known
@@ -271,19 +272,34 @@ def _add_helpers(
     return attrs.evolve(found, secret=frozenset(secret))
 
 
-def _find_submitted(answer: Answer, found: TestClasses, own: int) -> tuple[list[str], frozenset[str]]:
+def _find_submitted(
+    answer: Answer, found: TestClasses, own: int, *, strict: bool
+) -> Generator[None, None, tuple[list[str], frozenset[str]]]:
     """Return the classes to analyze, and the submission's own test classes that the tests do not mention."""
     if not own:
         return [name for name in answer.classes if _dotted(name) not in found.secret], frozenset()
     submitted = [name for name in answer.classes if not 0 <= answer.origins.get(name, -1) < own]
     candidates = [name for name in submitted if _dotted(name) in found.secret]
-    tests = (
-        b"".join(answer.classes[name] for name in answer.classes.keys() - submitted) if candidates else b""
-    )
+    of_tests = [answer.classes[name] for name in answer.classes.keys() - submitted] if candidates else []
+    # A submission sees which of its classes were kept, so the literals of strict tests must not count.
+    tests = b"\n".join((yield from _list_types(of_tests)) if strict else of_tests)
     outermost = {_outermost(name).rpartition("/")[2] for name in candidates}
     mentioned = {name for name in outermost if not name.isascii() or name.encode() in tests}
     unused = frozenset(name for name in candidates if _outermost(name).rpartition("/")[2] not in mentioned)
     return [name for name in submitted if name not in unused], unused
+
+
+def _list_types(classes: Iterable[bytes]) -> Generator[None, None, set[bytes]]:
+    """Return the class constants and the types in the descriptors of these class files."""
+    types: set[bytes] = set()
+    for data in classes:
+        with suppress(MalformedClass):
+            references = yield from read_references(data)
+            members = chain(references.declared, (member for _owner, member in references.members))
+            types.update(
+                references.classes, references.visible, (each.partition(b":")[2] for each in members)
+            )
+    return types
 
 
 def _outermost(name: str) -> str:

@@ -113,7 +113,7 @@ class StyleScorer:
         assert rubric.assignment.style is not None  # noqa: S101 (for the type checker)
         self._style = rubric.assignment.style
         self._settings = rubric.assignment.settings.style_settings
-        self._placer = SourcePlacer(rubric.assignment, self._style)
+        self._placer = SourcePlacer(rubric.assignment, self._style, rubric.policy)
         self._jobs = _Jobs(self._style, environment)
 
     def score(self, submission: Submission, contents: Contents) -> Rounds[Part]:

@@ -14,6 +14,7 @@ from cluster.assessment.model.assignment import Assignment, Role
 from cluster.assessment.model.files import Tree, Unreadable
 from cluster.assessment.model.style import Style
 from cluster.assessment.model.submission import Contents
+from cluster.assessment.scoring.protection import Policy
 from cluster.assessment.scoring.source_roles import find_test_words
 from cluster.limits import MIB
 from cluster.source.declarations import is_identifier, read_declarations
@@ -51,11 +52,11 @@ class OwnSource(NamedTuple):
 class SourcePlacer:
     """Holds the assignment's sources, by which a student's own are told from copies."""
 
-    def __init__(self, assignment: Assignment, style: Style) -> None:
+    def __init__(self, assignment: Assignment, style: Style, policy: Policy) -> None:
         self._style = style
         teachers = assignment.select(Role.TEST, Role.PROVIDED)
         self._reserved = {name for each in teachers for name in read_declarations(each.text).names()}
-        self._tested = find_test_words(assignment)
+        self._tested = policy.select_public(find_test_words(assignment))
         self._asks_for_tests = bool(assignment.faulty)
         self._copies = {each.text for each in (*teachers, *assignment.select(Role.FALLBACK))}
         self._copies |= {decode_source(each).text for each in style.descriptors.values()}

@@ -11,6 +11,7 @@ from cluster.assessment.scoring.protection import create_policy
 from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.assessment.scoring.source_roles import resolve_roles, survey_submissions
 from cluster.assessment.tasks.requests import Requests
+from cluster.errors import JobError
 from cluster.grading.assignment import read_assignment
 from tests.support.grading_files import made
 
@@ -159,3 +160,28 @@ def test_name_of_a_test_class_exempts_no_source_from_code_rules(tmp_path):
     requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
     (task,), _notes = requests.tasks(Contents(sources, {}, ()))
     assert task.request.files == sources
+
+
+def configure_strict(folder):
+    assignment = read(folder, "protected: true\nstrict: true")
+    policy = create_policy(assignment, [PROJECT["solution/Till.java"]])
+    return Requests(assignment, ENVIRONMENT).configure(policy)
+
+
+@pytest.mark.parametrize("members", ["@Test void guesses() { }", "int TillTest;"])
+@pytest.mark.parametrize("imports", ["", "import org.junit.Test;"])
+def test_words_of_strict_tests_do_not_choose_a_submissions_files(tmp_path, members, imports):
+    sources = {f"{name}.java": f"{imports} class {name} {{ {members} }}" for name in ("adds", "other")}
+    requests = configure_strict(tmp_path)
+    (task,), _notes = requests.tasks(Contents({**SUBMISSION, **sources}, {}, ()))
+    assert ("adds.java" in task.request.files) == ("other.java" in task.request.files)
+    assert "adds" not in requests.tested_names
+
+
+def test_size_of_a_submission_removes_no_data_path_of_strict_tests(tmp_path):
+    made(tmp_path, **{f"src/test/resources/{number}.txt": "1" for number in range(10)})
+    requests = configure_strict(tmp_path)
+    (task,), _notes = requests.tasks(Contents(SUBMISSION, {}, ()))
+    assert "src/test/resources/0.txt" in task.request.unit_tests.files
+    with pytest.raises(JobError, match="the gateway accepts 100"):
+        requests.tasks(Contents(SUBMISSION, {f"pad{number}": b"" for number in range(80)}, ()))
