@@ -91,6 +91,8 @@ _PATH_SEGMENT = r"\.*[^\u0000-\u001f\u007f-\u009f/:\\.][^\u0000-\u001f\u007f-\u0
 """The name of a data file or of its folder: not only dots, no drive, no control character."""
 DATA_NAME = rf"^(\.[/\\])*({_PATH_SEGMENT}[/\\])*{_PATH_SEGMENT}$"
 JAR_NAME = rf"^({_PATH_SEGMENT}[/\\])*{_PATH_SEGMENT}\.jar$"
+NAME_BYTES_MAX = 255
+"""Bytes of a file's or folder's own name that Linux allows."""
 FILE_NAME_CHARACTERS_MAX = 255
 FileName = Annotated[
     str,

@@ -12,7 +12,7 @@ import attrs
 from msgspec import UNSET
 
 from cluster.api.schemas import FILE_NAME
-from cluster.assessment.files.contents import contents_of, is_valid_path, source_text
+from cluster.assessment.files.contents import INVALID_PATH, contents_of, is_valid_path, source_text
 from cluster.assessment.files.trees import is_archive, tree_of
 from cluster.assessment.formatting import abbreviate
 from cluster.assessment.model.assignment import (
@@ -360,7 +360,7 @@ class _Reader:
             reason = self._exclusion(path[: path.rfind("/") + 1])
             is_asked_for = layout.is_resource(path) or matches_pattern(path, self._settings.files or ())
             if not is_valid_path(path):
-                self._take(path, Role.IGNORED, "its name has `:` or a control character")
+                self._take(path, Role.IGNORED, INVALID_PATH)
             elif reason and not is_data and inner not in literals:
                 self._take(path, Role.IGNORED, reason)
             elif is_asked_for:

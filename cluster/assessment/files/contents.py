@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import attrs
 
-from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
+from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX, NAME_BYTES_MAX
 from cluster.assessment.files.online_text import NAMES, text_in
 from cluster.assessment.files.trees import (
     ENTRIES_MAX,
@@ -54,6 +54,8 @@ SIMULTANEOUS_S = 60
 
 FILES_MAX = 2000
 """Files of a submission."""
+
+INVALID_PATH = "its name has `:` or a control character, or is too long"
 
 _PROJECT = ("src/main/java/", "src/", "")
 """Where projects keep their sources."""
@@ -250,7 +252,17 @@ def _is_source(name: str) -> bool:
 
 def is_valid_path(name: str) -> bool:
     """Whether a gateway accepts this name for a data file."""
-    return len(name) <= FILE_NAME_CHARACTERS_MAX and _VALID_PATH.fullmatch(name) is not None
+    path = _normalize(name)
+    return (
+        max(len(name), len(path)) <= FILE_NAME_CHARACTERS_MAX
+        and _VALID_PATH.fullmatch(name) is not None
+        and max(map(len, path.encode(errors="replace").split(b"/"))) <= NAME_BYTES_MAX
+    )
+
+
+def _normalize(name: str) -> str:
+    """Return a path as the gateway spells it, which refuses two spellings of one."""
+    return composed(normpath(normalize_path(name)))
 
 
 def _is_data(name: str, endings: Sequence[str]) -> bool:
@@ -417,12 +429,9 @@ def _data(
     found: dict[str, bytes] = {}
     excess = []
     for file in sorted(files, key=lambda file: file.size):
-        # The gateway refuses two spellings of one path.
-        names = [
-            composed(normpath(normalize_path(name))) for name in places[file.name] if is_valid_path(name)
-        ]
+        names = [_normalize(name) for name in places[file.name] if is_valid_path(name)]
         if not names:
-            notes.append(f"{file.name!r} was left out: its name has `:` or a control character")
+            notes.append(f"{file.name!r} was left out: {INVALID_PATH}")
             continue
         room = min(left // max(1, file.size), most - len(found))
         if room < 1:

@@ -226,7 +226,8 @@ class Requests:
             return set()
         supplied = (find_words(each.text) for each in self._assignment.locked)
         names = self._policy.select_public(self._test_words.union(*supplied))
-        return runners.difference(find_used(own, names, any_package=True))
+        reached = find_used(own, names, any_package=True)
+        return runners.difference(reached)
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[RunResult]]:
         """Run the tasks of a submission, and return the result that counts for each."""

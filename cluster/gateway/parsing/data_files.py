@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from itertools import pairwise
 
 from cluster.api.schema_errors import quoted
-from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX
+from cluster.api.schemas import DATA_NAME, FILE_NAME_CHARACTERS_MAX, NAME_BYTES_MAX
 from cluster.wire.jobs import DataFile
 
 PAGE = 4096
@@ -16,9 +16,6 @@ PAGE = 4096
 
 PATH_MAX = 4096
 """Characters of a path before it is normalized: Linux opens no longer one."""
-
-_NAME_BYTES_MAX = 255
-"""Bytes of a file's or folder's own name that Linux allows."""
 
 _DATA_NAME = re.compile(DATA_NAME)
 _CURRENT_DIRECTORY = re.compile(r"^(\./)+")
@@ -72,8 +69,8 @@ def normalize_path(name: str) -> str:
     if len(name) > FILE_NAME_CHARACTERS_MAX or not _DATA_NAME.fullmatch(name):
         raise InvalidFiles(f"{quoted(name)}: {_name_error(name)}")
     path = unicodedata.normalize("NFC", _CURRENT_DIRECTORY.sub("", name.replace("\\", "/")))
-    if max(map(len, path.encode().split(b"/"))) > _NAME_BYTES_MAX:
-        raise InvalidFiles(f"{quoted(name)}: the name has more than {_NAME_BYTES_MAX} bytes")
+    if max(map(len, path.encode().split(b"/"))) > NAME_BYTES_MAX:
+        raise InvalidFiles(f"{quoted(name)}: the name has more than {NAME_BYTES_MAX} bytes")
     return path
 
 

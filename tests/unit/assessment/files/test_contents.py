@@ -173,3 +173,9 @@ def test_an_ending_that_windows_hides_does_not_matter(tmp_path: Path) -> None:
 def test_two_spellings_of_a_path_give_one_data_file(tmp_path):
     files = {"Bank.java": BANK, "a/b.txt": "1", "a\\b.txt": "1", ".\\.\\a\\b.txt": "1"}
     assert contents_of(trees.tree_of(folder(tmp_path, files))).data == {"a/b.txt": b"1"}
+
+
+def test_data_file_whose_name_has_too_many_bytes_is_left_out(tmp_path):
+    found = read_zip({"Bank.java": BANK, "é" * 128: "1", "é" * 127: "2"}, tmp_path)
+    assert found.data == {"é" * 127: b"2"}
+    assert found.notes[0].endswith("or is too long")
