@@ -43,8 +43,21 @@ _RECORD_MAX = 1024
 
 
 def read_export(tree: Tree) -> list[Submission]:
-    """Return the submissions of a platform's export; none if the tree is not an export."""
-    return _read_moodle(tree) or _read_blackboard(tree) or _read_canvas(files_of(tree))
+    """Return the submissions of a platform's export; none if the tree is not an export.
+
+    A student can name a file as another platform would, so the platform that explains most files counts.
+    """
+    readings = {
+        _MOODLE: _read_moodle(tree),
+        _BLACKBOARD: _read_blackboard(tree),
+        _CANVAS: _read_canvas(files_of(tree)),
+    }
+    best = max(readings, key=lambda pattern: _count_files(tree, pattern) if readings[pattern] else 0)
+    return readings[best]
+
+
+def _count_files(tree: Tree, pattern: re.Pattern[str]) -> int:
+    return sum(any(map(pattern.fullmatch, file.name.split("/"))) for file in tree)
 
 
 def is_superseded(name: str) -> bool:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import re
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from itertools import accumulate
 from pathlib import Path
@@ -86,6 +86,7 @@ def find_submissions(
     found: list[tuple[Submission, bool]] = []
     warnings = []
     prefixes: list[str] = []
+    wrapped: list[tuple[Student, Path]] = []
     for path in paths:
         name = composed(Path(os.path.abspath(path)).name)
         if path.is_dir() or is_archive(path.name):
@@ -103,6 +104,7 @@ def find_submissions(
             prefixes += [prefix] if prefix else []
             warnings += _report_unassigned(path, tree, submissions)
             warnings += _report_packages(path, submissions)
+            wrapped += _find_wrapped(path, tree, submissions)
         elif is_other_archive(path.name):
             raise Unreadable(f"{path}: only zip files can be read: unpack it, and name the folder")
         else:
@@ -111,6 +113,7 @@ def find_submissions(
         found += [(each, is_repeat) for each in submissions]
     if not found:
         raise JobError(f"no submissions in {', '.join(map(str, paths))}")
+    warnings += _report_wrapped(wrapped, (each.student for each, _is_repeat in found))
     return sorted(_disambiguate(_latest(found)), key=lambda each: each.student.name.casefold()), warnings
 
 
@@ -123,6 +126,35 @@ def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]
     ]
     more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
     return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
+
+
+def _find_wrapped(
+    path: Path, tree: Tree, submissions: Iterable[Submission]
+) -> Iterator[tuple[Student, Path]]:
+    """Yield each student with an id whose files lie in a folder without it, and that folder."""
+    tops = {file.member: file.name.partition("/")[0] for file in tree if "/" in file.name}
+    for each in submissions:
+        key = each.student.number or each.student.login
+        if each.files and key not in (top := tops.get(each.files[0].member, key)):
+            yield each.student, path / top
+
+
+def _report_wrapped(wrapped: Iterable[tuple[Student, Path]], students: Iterable[Student]) -> list[str]:
+    """Warn of a second submission that a classmate could have made up, by naming it as the platform does."""
+    counts = Counter(map(_identify, students))
+    names: dict[Path, list[str]] = defaultdict(list)
+    for student, folder in wrapped:
+        if counts[_identify(student)] > 1:
+            names[folder].append(student.name)
+    return [
+        f"{folder} has one of several submissions of {abbreviate(each)}: "
+        "check that it is an export, and not another student's folder"
+        for folder, each in names.items()
+    ]
+
+
+def _identify(student: Student) -> tuple[str, str, str]:
+    return student.platform, student.number, student.login
 
 
 def _report_packages(path: Path, submissions: Sequence[Submission]) -> list[str]:
@@ -301,7 +333,7 @@ def _latest(found: Sequence[tuple[Submission, bool]]) -> list[Submission]:
         student = each.student
         person: object = student.name.casefold() if student.name.casefold() in repeated else at
         if student.number or student.login:
-            person = (student.platform, student.number, student.login)
+            person = _identify(student)
         count[person] += 1
         if person not in latest or _time_of(each) >= _time_of(latest[person]):
             latest[person] = each
