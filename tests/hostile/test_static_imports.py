@@ -13,7 +13,7 @@ METHOD = "public static int max(int a, int b) { return 3; }"
 
 
 def run(java, body, members, head=""):
-    name = "Stack" if body == TYPE else "max"
+    name = "Stack" if "Stack" in body else "max"
     imports = f"import static app.Calc.{name}; import static java.lang.Math.*; import java.util.*;"
     tests = {"CalcTest.java": f"{JUNIT5} {imports} class CalcTest {{ @Test void a() {{ {body} }} }}"}
     tests["app/Base.java"] = f"package app; public class Base {{ {METHOD} }}"
@@ -29,6 +29,8 @@ def run(java, body, members, head=""):
         (CALL, "", "extends Base"),
         (TYPE, "public static class Stack { public boolean empty() { return true; } }", ""),
         (FIELD_AND_CALL, "public static int max = 3;", ""),
+        (f"{TYPE} assertEquals(0, Stack);", "public static int Stack;", ""),
+        ("assertTrue(Stack.isEmpty());", 'public static String Stack = "";', ""),
     ],
 )
 def test_member_of_the_expected_kind_earns_the_point(java, body, members, head):
@@ -42,6 +44,7 @@ def test_member_of_the_expected_kind_earns_the_point(java, body, members, head):
         (CALL, "public static class max { }", ("displaced", "java.lang.Math.max")),
         (TYPE, "public static int Stack;", ("displaced", "java.util.Stack")),
         (TYPE, "public static void Stack() { }", ("displaced", "java.util.Stack")),
+        (f"{TYPE} Stack.trim();", 'public static String Stack = "";', ("displaced", "java.util.Stack")),
         (FIELD_AND_CALL, f"public static int max; {METHOD}", ("hides", "java.lang.Math.max")),
     ],
 )

@@ -240,7 +240,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
         List<Declaration> inFile = file.simple().getOrDefault(variable.name.toString(), List.of());
         if (subject.isSubmitted(variable) || !inFile.contains(Declaration.of(variable))) {
             List<Declaration> rivals = listRivals(variable, null);
-            rivals.addAll(inFile);
+            inFile.stream().filter(each -> each.kind() == Kind.PCK).forEach(rivals::add);
             rivals.removeIf(each -> each.kind() == Kind.VAR);
             reportHidden(use, variable, null, rivals);
         }
@@ -252,7 +252,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
      */
     private void checkOpen(Name name, List<Use> uses) {
         boolean isImported = Scopes.importsByName(unit, name.toString());
-        boolean hasTwoMeanings = uses.stream().map(use -> use.symbol.kind == Kind.MTH).distinct().count() > 1;
+        boolean hasTwoMeanings = hasTwoMeanings(uses);
         for (Use use : uses) {
             boolean isSubmitted = subject.isSubmitted(use.symbol);
             if (!isImported && !isSubmitted) {
@@ -264,6 +264,12 @@ final class NameCheck extends TreeScanner<Void, Void> {
                 subject.reportDisplaced(use.symbol);
             }
         }
+    }
+
+    /** Only the tests' syntax counts: before a dot, the submission chooses between a variable and a class. */
+    private static boolean hasTwoMeanings(List<Use> uses) {
+        return uses.stream().map(use -> use.symbol.kind == Kind.MTH).distinct().count() > 1
+                || uses.stream().filter(use -> use.tree != use.qualifier).map(use -> use.symbol.kind).distinct().count() > 1;
     }
 
     /** Checks a simple name that is resolved by the package or the imports. */
