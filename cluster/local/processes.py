@@ -33,8 +33,9 @@ _START_TIME = 19
 """Index of the start time in `/proc/PID/stat`, counted after the name in parentheses (field 22, proc(5))."""
 
 _SESSION = 3
+_THREADS = 17
 _GONE = frozenset("ZXx")
-"""States of a process that has ended and only waits to be collected."""
+"""States of a process whose main thread has ended."""
 
 
 class Process(msgspec.Struct, frozen=True):
@@ -256,7 +257,9 @@ def fields_of(pid: int) -> list[str]:
     except (OSError, UnicodeDecodeError):
         return []
     fields = text.rpartition(")")[2].split()
-    return [] if fields[0] in _GONE else fields
+    # The last thread to end closes the sockets, and it need not be the main thread.
+    has_ended = fields[0] in _GONE and int(fields[_THREADS]) <= 1
+    return [] if has_ended else fields
 
 
 def _program(pid: int) -> str:

@@ -67,8 +67,7 @@ def measure(
     """
     slots = max(1, 2 * CONCURRENT_JOBS // workers)
     numbers = range(base_port, base_port + workers + 4)
-    ports = [Port(HOST, kind, number) for number in numbers for kind in ("udp", "tcp")]
-    require_free(ports)
+    require_free(Port(HOST, kind, number) for number in numbers for kind in ("udp", "tcp"))
     with tempfile.TemporaryDirectory(prefix="javacluster-capacity-") as directory:
         log(f"{workers} simulated workers of {slots} slots each")
         files = make_nodes(Path(directory), workers, slots, base_port)
@@ -83,8 +82,6 @@ def measure(
             return _count(started[:3], workers, slots, seconds, base_port, http=http)
         finally:
             stop(reversed(started), STOP_S)
-            # The next measurement needs the ports, and the kernel may close them after their process ends.
-            wait_until(lambda: not any(port.taken() for port in ports), STOP_S)
 
 
 def _members(workers: int, base_port: int) -> list[dict[str, Any]]:

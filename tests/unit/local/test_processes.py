@@ -22,6 +22,16 @@ DEAF = [
     "from signal import *; signal(SIGTERM, SIG_IGN); import time; print('up', flush=True); time.sleep(600)",
 ]
 PARENT = [sys.executable, "-c", f"import subprocess; subprocess.run({SLEEP!r})"]
+WITHOUT_MAIN_THREAD = [
+    sys.executable,
+    "-c",
+    """
+import ctypes, threading, time
+threading.Thread(target=time.sleep, args=[600]).start()
+print('up', flush=True)
+ctypes.CDLL(None).pthread_exit(None)
+""",
+]
 
 
 class Started:
@@ -54,6 +64,15 @@ def test_a_process_is_itself_until_it_ends(started: Started) -> None:
     assert stop([process], 30) == ()
     assert not process.alive()
     assert not process.send(signal.SIGKILL)
+
+
+def test_a_process_is_alive_until_its_last_thread_ends(started: Started) -> None:
+    process = started(WITHOUT_MAIN_THREAD)
+    status = Path(f"/proc/{process.pid}/status")
+    assert wait_until(lambda: "State:\tZ" in status.read_text(), 30)
+    assert process.alive()
+    assert stop([process], 30) == ()
+    assert not process.alive()
 
 
 def test_another_process_with_the_same_pid_is_left_alone(started: Started) -> None:
