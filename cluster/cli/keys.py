@@ -126,7 +126,7 @@ def revoke(which: str, file: Path) -> None:
 )
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def purge(name: str, config: Path, *, yes: bool) -> None:
-    """Delete all jobs, pending callbacks and uploads of tenant NAME.
+    """Delete all jobs, pending callbacks, uploads, exercises and courses of tenant NAME.
 
     Run it on a gateway's host; the gateway may be running. Running jobs are cancelled. The tenant's tokens
     stay valid until `keys revoke`.
