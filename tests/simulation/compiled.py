@@ -109,8 +109,10 @@ def _compile(directory: Path) -> None:
     modules += [f"tests/simulation/{name}.py" for name in SIMULATOR]
     say(f"compiling {len(modules)} modules: two minutes or so, once for these sources")
     mypyc = [str(Path(sys.executable).with_name("mypyc")), "--ignore-missing-imports"]
+    # The compiled modules import other test modules, which need no annotations.
+    untyped = ["--allow-untyped-calls", "--follow-imports=silent"]
     done = subprocess.run(
-        [*mypyc, "--explicit-package-bases", *modules],
+        [*mypyc, *untyped, "--explicit-package-bases", *modules],
         cwd=directory,
         env={**os.environ, "MYPYC_OPT_LEVEL": "1"},
         capture_output=True,
