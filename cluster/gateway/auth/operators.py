@@ -16,6 +16,9 @@ from cluster.gateway.problems import HttpProblem
 CHALLENGE_S = 60.0
 """Lifetime of an unused challenge: a signed request that was held back is valid for no longer."""
 
+SIGNING_S = CHALLENGE_S / 2
+"""The shortest time that an operator has to sign and send the challenge of a response."""
+
 _CHALLENGE_BYTES = 16
 
 _NO_OPERATOR = (
@@ -26,36 +29,40 @@ _WRONG_KEY = "the request is not signed by this cluster's certificate authority:
 
 
 class OperatorAuth:
-    """One node's check. It has one challenge at a time, so anonymous requests take no memory."""
+    """One node's check. It has at most two challenges at a time, so anonymous requests take no memory."""
 
     def __init__(self, authority: EllipticCurvePublicKey | None, clock: Callable[[], float]) -> None:
         """Without the public key of an `authority`, nobody is an operator."""
         self._authority = authority
         self._clock = clock
-        self._renew()
+        self._expiries: dict[str, float] = {}
 
     def require(self, authorization: str | None, method: str, target: str) -> None:
-        """Accept a request that an operator has signed, and use up its challenge.
+        """Accept a request that an operator has signed, and use up all challenges.
 
         Raises:
             HttpProblem: 401 with the challenge to sign; 403 for a signature by another key.
         """
         if self._authority is None:
             raise HttpProblem(HTTPStatus.FORBIDDEN, "operators need an authority with an elliptic curve key")
-        if self._clock() >= self._expires:
-            self._renew()
+        now = self._clock()
+        self._expiries = {each: expiry for each, expiry in self._expiries.items() if now < expiry}
         proof = authorization.partition(" ")[2] if authorization and is_operator_scheme(authorization) else ""
         challenge, _dot, signature = proof.partition(".")
-        if challenge != self._challenge:
-            headers = {"WWW-Authenticate": format_challenge(self._challenge)}
+        if challenge not in self._expiries:
+            headers = {"WWW-Authenticate": format_challenge(self._issue_challenge(now))}
             raise HttpProblem(HTTPStatus.UNAUTHORIZED, _NO_OPERATOR, headers)
         message = build_message(challenge, method, target)
         try:
             self._authority.verify(bytes.fromhex(signature), message, ECDSA(SHA256()))
         except (ValueError, InvalidSignature):
             raise HttpProblem(HTTPStatus.FORBIDDEN, _WRONG_KEY) from None
-        self._renew()
+        self._expiries.clear()
 
-    def _renew(self) -> None:
-        self._challenge = secrets.token_hex(_CHALLENGE_BYTES)
-        self._expires = self._clock() + CHALLENGE_S
+    def _issue_challenge(self, now: float) -> str:
+        for challenge, expiry in self._expiries.items():
+            if now + SIGNING_S < expiry:
+                return challenge
+        challenge = secrets.token_hex(_CHALLENGE_BYTES)
+        self._expiries[challenge] = now + CHALLENGE_S
+        return challenge

@@ -10,7 +10,7 @@ from twisted.web.pages import notFound
 
 from cluster.config.tokens import Token, digest_of
 from cluster.errors import StorageError
-from cluster.gateway.auth.operators import CHALLENGE_S
+from cluster.gateway.auth.operators import CHALLENGE_S, SIGNING_S
 from tests.support.operators import fetch_signed, set_peer, set_peer_view, sign_request
 
 TARGET = "/v1/nodes/1/drain"
@@ -76,6 +76,23 @@ def test_a_signed_request_expires(gateway):
     headers = sign_request(gateway, "PUT", TARGET)
     gateway.clock.advance(CHALLENGE_S)
     assert gateway.fetch("PUT", TARGET, headers=headers)[0].code == 401
+
+
+@pytest.mark.parametrize("earlier_s", [1, SIGNING_S - 1, SIGNING_S, CHALLENGE_S - 1])
+def test_an_operator_has_time_to_sign_whenever_others_ask_for_challenges(gateway, earlier_s):
+    sign_request(gateway, "GET", TARGET)
+    gateway.clock.advance(earlier_s)
+    headers = sign_request(gateway, "PUT", TARGET)
+    gateway.clock.advance(SIGNING_S - 0.5)
+    sign_request(gateway, "GET", TARGET)
+    assert gateway.fetch("PUT", TARGET, headers=headers)[0].code == 200
+
+
+def test_a_request_that_was_held_back_is_refused_after_a_later_one(gateway):
+    held = sign_request(gateway, "PUT", TARGET)
+    gateway.clock.advance(SIGNING_S)
+    assert fetch_signed(gateway, "DELETE", TARGET)[0].code == 200
+    assert gateway.fetch("PUT", TARGET, headers=held)[0].code == 401
 
 
 def test_the_last_node_with_slots_is_drained_only_by_force(gateway):
