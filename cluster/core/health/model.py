@@ -237,11 +237,12 @@ def explain_missing_leader(seen: Observation) -> str:
 
 def describe_faults(nodes: Iterable[NodeHealth], causes: Collection[Cause] = frozenset(Cause)) -> str:
     """Return one line with the faults of these nodes; nodes with the same fault are named together."""
-    affected: dict[Fault, list[NodeId]] = {}
+    # By text, as a Struct is not hashable in the simulator's compiled copy: mypyc drops `frozen`.
+    affected: dict[str, list[NodeId]] = {}
     for node in nodes:
         for fault in node.faults:
             if fault.cause in causes:
-                affected.setdefault(fault, []).append(node.node)
+                affected.setdefault(str(fault), []).append(node.node)
     parts = [f"{_name_nodes(ids)}: {fault}" for fault, ids in affected.items()]
     if len(parts) > NAMED_MAX:
         parts[NAMED_MAX:] = [f"and {len(parts) - NAMED_MAX} more faults"]
