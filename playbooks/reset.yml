@@ -56,5 +56,14 @@
         name: database
         tasks_from: reset
 
+- name: Clear the state of removed units
+  hosts: "{{ ['cluster', 'jobs_database'] | select('in', groups) | list + ['&reachable'] }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Have systemd forget those that had failed
+      ansible.builtin.command: systemctl reset-failed javacluster*
+      changed_when: false
+
 - name: Name what was skipped
   ansible.builtin.import_playbook: report.yml

@@ -84,6 +84,7 @@ def test_the_timer_keeps_and_copies_backups_and_a_failed_copy_does_not_count(
 
     fleet.playbook("schedule_backups", "-e", "backup_schedule=never")
     assert not fleet.on(gateway).file("/etc/systemd/system/javacluster-backup.timer").exists
+    assert "javacluster-backup" not in fleet.run(gateway, "systemctl list-units --all --no-legend")
     assert fleet.on(gateway).file(newest).user == "root"
     eventually(lambda: fleet.info()["job_store"]["backup"] is None, "no backup is expected")
 

@@ -26,8 +26,14 @@
     - "{{ __backup_config }}"
     - /etc/systemd/system/javacluster-backup.timer
     - /etc/systemd/system/javacluster-backup.service
+    - /var/lib/systemd/timers/stamp-javacluster-backup.timer
 
 - name: Unschedule | Have systemd forget the units
   ansible.builtin.systemd_service:
     daemon_reload: true
+  when: __backup_timer.stat.exists
+
+- name: Unschedule | Have systemd forget a failed backup
+  ansible.builtin.command: systemctl reset-failed javacluster-backup.*
+  changed_when: false
   when: __backup_timer.stat.exists
