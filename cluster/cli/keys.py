@@ -126,10 +126,10 @@ def revoke(which: str, file: Path) -> None:
 )
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def purge(name: str, config: Path, *, yes: bool) -> None:
-    """Delete all jobs, pending callbacks, uploads, exercises and courses of tenant NAME.
+    """Delete all jobs, uploads, exercises and courses of tenant NAME.
 
-    Run it on a gateway's host; the gateway may be running. Running jobs are cancelled. The tenant's tokens
-    stay valid until `keys revoke`.
+    Run it on a gateway's host; the gateway may be running. Running jobs and pending callbacks are cancelled.
+    The tenant's tokens stay valid until `keys revoke`.
     """
     from cluster.exercises.store.purge import purge_exercises  # slow to import
     from cluster.gateway.store.tenant_purge import open_store, purge_tenant
