@@ -7,6 +7,9 @@ Without that a failing schedule could not be made smaller.
 from __future__ import annotations
 
 import zlib
+from typing import TypeVar
+
+_Choice = TypeVar("_Choice")
 
 _MASK = (1 << 64) - 1
 _STEP = 0x9E3779B97F4A7C15
@@ -47,7 +50,7 @@ class Stream:
         """Return True with this probability. Always takes one draw."""
         return self.unit() < probability
 
-    def pick(self, choices: tuple[int, ...]) -> int:
+    def pick(self, choices: tuple[_Choice, ...]) -> _Choice:
         """Draw one of the choices."""
         return choices[self.bits() % len(choices)]
 
