@@ -386,7 +386,7 @@ _STAND_INS: dict[str, Any] = {
 }
 """Values for required keys that are missing or wrong, so that the rest of a file can be checked."""
 
-_CHECKED_TOGETHER = (("timing", "gossip", "profile"), ("node", "members"))
+_CHECKED_TOGETHER = (("timing", "gossip", "profile"), ("node", "members"), ("tls",))
 """Keys whose values must fit each other: a fault in one leaves nothing to say of the others."""
 
 

@@ -126,3 +126,9 @@ def test_a_limit_that_no_program_could_run_under_is_refused(limits: dict[str, fl
     """No value means unlimited, and none is so low that a node could start no JVM and would not know why."""
     (name,) = limits
     assert problems_of(limits=limits)[0].startswith(f"$.limits.{name}: must be at least")
+
+
+@pytest.mark.parametrize("certificate", [{}, {"certifcate": "node.crt"}, {"certificate": 1}])
+def test_a_fault_in_tls_is_one_problem(certificate: dict[str, object]) -> None:
+    (problem,) = problems_of(tls={"authority": "ca.crt", "key": "node.key", **certificate})
+    assert problem.startswith("$.tls.cert")
