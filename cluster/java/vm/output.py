@@ -48,9 +48,15 @@ class Demultiplexer:
         start = data.rfind(_FIRST, -(MARKER_BYTES - 1))
         if start >= 0 and self.marker.startswith(data[start:]):
             data, self._pending = data[:start], data[start:]
-        self._markers += data.count(self.marker)
+        markers = data.count(self.marker)
+        self._markers += markers
+        # Joining adjacent frames saves segments, unless the bytes around them would form a new marker.
+        joined = data.replace(self.marker * 2, b"")
+        parts = joined.split(self.marker)
+        if len(parts) - 1 != markers - (len(data) - len(joined)) // MARKER_BYTES:
+            parts = data.split(self.marker)
         segments = []
-        for number, part in enumerate(data.replace(self.marker * 2, b"").split(self.marker)):
+        for number, part in enumerate(parts):
             if number:
                 self._stream = _OTHER[self._stream]
             if part:
