@@ -20,6 +20,7 @@ from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.submitted_files import sort_contents, unpack
 from cluster.gateway.parsing.assist_request import parse_query
 from cluster.gateway.parsing.data_files import InvalidFiles
+from cluster.gateway.parsing.json_body import JsonLimitError
 from cluster.gateway.parsing.run_request import decode_json, program_of, read_request
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits
@@ -124,7 +125,8 @@ def judge0_submit(data: bytes) -> None:
         msgspec.json.encode(rejected.errors)
         return
     except ValueError as error:
-        require(str(error) in {NO_JSON, UNEVEN}, "one of the errors of that kind")
+        is_beyond_limits = isinstance(error.__cause__, JsonLimitError)
+        require(is_beyond_limits or str(error) in {NO_JSON, UNEVEN}, "one of the errors of that kind")
         return
     _sendable(found.program)
 

@@ -70,7 +70,9 @@ class Client:
 
     def talk(self, path, message):
         url = f"ws://127.0.0.1:{self.port}{path}"
-        connection = websocket.create_connection(url, TIMEOUT_S, header=HEADERS, suppress_origin=True)
+        # A student's credential is in the message, and a tenant's token in the header would be refused.
+        headers = {} if path.startswith("/v1/student/") else HEADERS
+        connection = websocket.create_connection(url, TIMEOUT_S, header=headers, suppress_origin=True)
         with contextlib.closing(connection):
             connection.send(message)
             while connection.recv():
