@@ -42,6 +42,8 @@ SLACK = {
 
 _BODY = "public class NAME { public static void main(String[] a) throws Throwable { BODY } }"
 _TIGHT_LIMITS = Limits(wall_s=2.0, cpu_s=0.3, output_bytes=64 * 1024)
+_THREAD_LIMITS = Limits(wall_s=20.0, cpu_s=10.0)
+"""On a slow host, starting all permitted threads takes more CPU time than the tight limits allow."""
 
 
 @attrs.frozen
@@ -50,10 +52,11 @@ class Hostile:
 
     text: str
     expected: frozenset[Verdict]
+    limits: Limits = _TIGHT_LIMITS
 
 
-def _hostile(body: str, *expected: Verdict) -> Hostile:
-    return Hostile(_BODY.replace("BODY", body), frozenset(expected))
+def _hostile(body: str, *expected: Verdict, limits: Limits = _TIGHT_LIMITS) -> Hostile:
+    return Hostile(_BODY.replace("BODY", body), frozenset(expected), limits)
 
 
 HOSTILE = (
@@ -69,6 +72,7 @@ HOSTILE = (
         "for (int i = 0; i < 9999; i++) "
         "new Thread(() -> { try { Thread.sleep(99999); } catch (Exception e) {} }).start();",
         Verdict.MEMORY_LIMIT,
+        limits=_THREAD_LIMITS,
     ),
     _hostile("while (true) System.out.println(1234567);", Verdict.OUTPUT_LIMIT),
     _hostile(
@@ -78,7 +82,7 @@ HOSTILE = (
         Verdict.TIME_LIMIT,
     ),
     _hostile('new ProcessBuilder("/bin/sh").start();', Verdict.RUNTIME_ERROR),
-    _hostile('new java.net.Socket("127.0.0.1", 22);', Verdict.RUNTIME_ERROR),
+    _hostile("new java.net.ServerSocket(0);", Verdict.RUNTIME_ERROR),
     _hostile("System.exit(137);", Verdict.RUNTIME_ERROR),
     _hostile("Runtime.getRuntime().halt(3);", Verdict.RUNTIME_ERROR),
     _hostile("throw new Error();", Verdict.RUNTIME_ERROR),
@@ -202,7 +206,7 @@ class _Soak:
         if self._random.random() < 0.1:
             hostile = self._random.choice(HOSTILE)
             return (
-                Program((Source("", hostile.text.replace("NAME", tag)),), limits=_TIGHT_LIMITS),
+                Program((Source("", hostile.text.replace("NAME", tag)),), limits=hostile.limits),
                 hostile.expected,
                 False,
             )
