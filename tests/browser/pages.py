@@ -62,6 +62,54 @@ def _axe_source() -> str:
 
 
 @attrs.frozen
+class Locator:
+    """The first element that matches a selector. Each use finds it again: any response may redraw it."""
+
+    view: View
+    selector: str
+
+    def apply(self, action: Callable[[WebElement], Any]) -> Any:
+        """Return the result of `action` for the current element."""
+
+        def apply_to_first() -> list[Any]:
+            return [action(one) for one in self.view.all(self.selector)[:1]]
+
+        return self.view.until(apply_to_first, f"there is {self.selector}")[0]
+
+    def click(self) -> None:
+        self.apply(WebElement.click)
+
+    def clear(self) -> None:
+        self.apply(WebElement.clear)
+
+    def send_keys(self, *keys: str) -> None:
+        self.apply(lambda one: one.send_keys(*keys))
+
+    def set_value(self, value: str) -> None:
+        self.apply(lambda one: self.view.script("arguments[0].value = arguments[1]", one, value))
+
+    def get_attribute(self, name: str) -> Any:
+        return self.apply(lambda one: one.get_attribute(name))
+
+    def get_property(self, name: str) -> Any:
+        return self.apply(lambda one: one.get_property(name))
+
+    def is_displayed(self) -> bool:
+        return self.apply(WebElement.is_displayed)
+
+    def is_enabled(self) -> bool:
+        return self.apply(WebElement.is_enabled)
+
+    @property
+    def size(self) -> dict[str, int]:
+        return self.apply(lambda one: one.size)
+
+    @property
+    def text(self) -> str:
+        return self.apply(lambda one: one.text)
+
+
+@attrs.frozen
 class View:
     """A document, or the shadow root of the element `host`."""
 
@@ -75,10 +123,18 @@ class View:
         return self.chrome.execute_script(f"const root = {root}; {text}", *arguments)
 
     def all(self, selector: str) -> list[WebElement]:
+        """Return the matching elements. Use them only within `until`: a redraw makes them stale."""
         return self.script("return [...root.querySelectorAll(arguments[0])]", selector)
 
-    def get(self, selector: str) -> WebElement:
-        return self.until(lambda: self.all(selector), f"there is {selector}")[0]
+    def get(self, selector: str) -> Locator:
+        """Wait until an element matches."""
+        self.until(lambda: self.all(selector), f"there is {selector}")
+        return Locator(self, selector)
+
+    def colours(self, selector: str) -> list[str]:
+        self.get(selector)
+        script = "return [...root.querySelectorAll(arguments[0])].map(one => getComputedStyle(one).color)"
+        return self.script(script, selector)
 
     def texts(self, selector: str) -> list[str]:
         script = "return [...root.querySelectorAll(arguments[0])].map(one => one.textContent)"
@@ -108,7 +164,7 @@ class View:
         self.until(lambda: (one := self.script(script, label)) and (one.click() or True), f"click {label}")
 
     def choose(self, selector: str, text: str) -> None:
-        Select(self.get(selector)).select_by_visible_text(text)
+        self.get(selector).apply(lambda one: Select(one).select_by_visible_text(text))
 
     def press(self, *keys: str) -> None:
         """Send keys to the element that has the focus."""
@@ -192,9 +248,8 @@ class Playground(View):
 
     def cursor_line(self) -> tuple[str, str]:
         """Return the open file, and the text of the line with the cursor."""
-        return self.get("[aria-selected=true][role=tab]").get_attribute("title"), self.text(
-            ".cm-activeLine"
-        ).strip()
+        name = self.get("[aria-selected=true][role=tab]").get_attribute("title")
+        return name, self.text(".cm-activeLine").strip()
 
     def focus_editor(self) -> None:
         self.script("root.querySelector('.cm-content').focus()")
@@ -264,7 +319,7 @@ class TeacherPage(Playground):
     def fill(self, **values: str) -> None:
         """Set fields of the open dialog, and save it."""
         for name, value in values.items():
-            self.script("arguments[0].value = arguments[1]", self.get(f"dialog [name={name}]"), value)
+            self.get(f"dialog [name={name}]").set_value(value)
         self.click("Save")
 
 

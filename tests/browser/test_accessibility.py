@@ -69,6 +69,6 @@ def test_the_chosen_theme_reaches_the_editor_and_survives_a_reload(page: Playgro
     colours = []
     for _ in range(2):
         View(page.chrome).click("Theme")
-        colours.append(page.get(".cm-content").value_of_css_property("color"))
+        colours.append(page.colours(".cm-content")[0])
     page.reload()
-    assert colours[0] != colours[1] == page.get(".cm-content").value_of_css_property("color")
+    assert colours[0] != colours[1] == page.colours(".cm-content")[0]

@@ -118,7 +118,7 @@ def test_colours_are_shown_and_markup_stays_text(page: Playground):
     )
     assert (page.run(), page.console()) == ("Finished", f"red blue\n{HTML}")
     assert page.texts("#console .bold") == ["red"]
-    assert page.all("#console [style]")[1].value_of_css_property("color") == "rgba(0, 0, 255, 1)"
+    assert page.colours("#console [style]")[1] == "rgb(0, 0, 255)"
     assert page.all("img") == []
 
 

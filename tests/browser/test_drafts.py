@@ -97,7 +97,7 @@ def test_a_draft_in_a_frame_without_storage_outlasts_it_and_follows_to_another_b
     def is_loaded():
         """The driver loses a frame that it has entered before the frame moved to a process of its own."""
         strict_browser.switch_to.default_content()
-        strict_browser.switch_to.frame(View(strict_browser).get("iframe"))
+        View(strict_browser).get("iframe").apply(strict_browser.switch_to.frame)
         return ExercisePage(strict_browser).all("#submit")
 
     def enter():

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 import pytest
+from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground
@@ -39,6 +40,16 @@ def test_a_change_in_one_file_marks_the_error_in_another(page: Playground):
     assert page.texts("[role=tab]:has(.badge)") == ["Walk.java1 errors"]
     page.click("Walk.java:2")
     assert page.text(".cm-lintRange-error").endswith("bark")
+
+
+def test_a_click_opens_its_tab_though_diagnostics_arrive_while_the_button_is_down(page: Playground):
+    page.load({"Dog.java": DOG, "Walk.java": "class Walk { { new Dog().bark(2); } }"})
+    page.wait_for("#summary", "No problems")
+    page.get("[title='Walk.java']").apply(lambda tab: ActionChains(page.chrome).click_and_hold(tab).perform())
+    page.paste(DOG.replace("bark", "growl"))
+    page.wait_for("#summary", "1 error")
+    ActionChains(page.chrome).release().perform()
+    assert page.cursor_line()[0] == "Walk.java"
 
 
 def test_missing_imports_are_added_by_click_and_by_key(page: Playground):

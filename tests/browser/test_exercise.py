@@ -187,7 +187,7 @@ def test_the_element_works_on_an_unlisted_site_without_cookies_and_storage(stric
     def is_loaded():
         """The driver loses a frame that it has entered before the frame moved to a process of its own."""
         browser.switch_to.default_content()
-        browser.switch_to.frame(View(browser, "java-playground").get("iframe"))
+        View(browser, "java-playground").get("iframe").apply(browser.switch_to.frame)
         return ExercisePage(browser).all("#submit")
 
     def enter():

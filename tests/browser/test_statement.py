@@ -82,7 +82,7 @@ def test_a_statement_shows_its_files_formulas_and_code_and_contacts_no_other_hos
     fonts = "return [...document.fonts].some(one => one.status === 'loaded')"
     page.until(lambda: page.script(fonts), "the formulas have their fonts")
     assert page.texts("#statement pre span") == ["return", '"text"', "// why"]
-    assert len({each.value_of_css_property("color") for each in page.all("#statement pre span")}) == 3
+    assert len(set(page.colours("#statement pre span"))) == 3
     assert ("cost $5 or $6" in page.text("#statement"), "tutors" in page.text("#statement")) == (True, False)
     assert page.violations() == []
 

@@ -49,6 +49,8 @@ export class Workspace extends EventTarget {
    * @type {{file: ProjectFile, index: number}[]} */
   #deleted = [];
   #tabs = el("div", { id: "tabs", role: "tablist", "aria-label": "Files" });
+  /** @type {WeakMap<ProjectFile, HTMLButtonElement>} */
+  #tabOfFile = new WeakMap();
   #host = el("div", { id: "editor" });
   #binary = el("div", { id: "binary", hidden: true });
   #problems = el("ul", { id: "problems", "aria-label": "Problems" });
@@ -311,25 +313,31 @@ export class Workspace extends EventTarget {
     return shared ? file.name : name;
   }
 
+  /** @param {ProjectFile} file */
+  #drawTab(file) {
+    const tab = this.#tabOfFile.get(file) ?? button({ role: "tab" }, () => this.#show(file));
+    this.#tabOfFile.set(file, tab);
+    const selected = file === this.#file;
+    tab.title = file.access ? `${file.name} (read-only)` : file.name;
+    tab.setAttribute("aria-selected", String(selected));
+    tab.tabIndex = selected ? 0 : -1;
+    const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
+    const badge = errors
+      ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
+      : [];
+    const lock = file.access ? [icon("lock"), el("span", { class: "hidden" }, " (read-only)")] : [];
+    tab.replaceChildren(this.#labelOf(file), ...lock, ...badge);
+    return tab;
+  }
+
   #drawTabs() {
     const files = this.#visible;
     const focused = this.#tabs.matches(":focus-within");
-    const tabs = files.map((file) => {
-      const selected = file === this.#file;
-      const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
-      const badge = errors
-        ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
-        : [];
-      const attributes = {
-        role: "tab",
-        title: file.access ? `${file.name} (read-only)` : file.name,
-        "aria-selected": String(selected),
-        tabindex: selected ? 0 : -1,
-      };
-      const lock = file.access ? [icon("lock"), el("span", { class: "hidden" }, " (read-only)")] : [];
-      return button(attributes, () => this.#show(file), this.#labelOf(file), ...lock, ...badge);
-    });
-    this.#tabs.replaceChildren(...tabs);
+    const tabs = files.map((file) => this.#drawTab(file));
+    // Diagnostics may arrive during a click, which the browser drops if its target leaves the document.
+    const drawn = this.#tabs.children;
+    if (drawn.length !== tabs.length || tabs.some((tab, index) => tab !== drawn[index]))
+      this.#tabs.replaceChildren(...tabs);
     if (focused) tabs[files.indexOf(this.#file)].focus();
     const locked = Boolean(this.#file.access);
     this.#renameButton.disabled = locked;
