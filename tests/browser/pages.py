@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import tarfile
+import time
 import zlib
 from collections.abc import Callable
 from functools import cache
@@ -164,6 +165,7 @@ class View:
         self.until(lambda: (one := self.script(script, label)) and (one.click() or True), f"click {label}")
 
     def choose(self, selector: str, text: str) -> None:
+        self.wait_for(selector, text)
         self.get(selector).apply(lambda one: Select(one).select_by_visible_text(text))
 
     def press(self, *keys: str) -> None:
@@ -226,9 +228,10 @@ class Playground(View):
     def load(self, files: dict[str, str], **fields: str) -> None:
         """Replace the project, by following a link."""
         listed = [{"name": name, "text": text} for name, text in files.items()]
-        self.script("root.querySelector('#tabs').replaceChildren()")
-        self.script("location.hash = arguments[0]", fragment_of({"files": listed, **fields}))
-        self.until(self.tabs, "the project is open")
+        # The page replaces the history entry, and so this state, once it has opened the project.
+        script = "location.hash = arguments[0]; history.replaceState('loading', '')"
+        self.script(script, fragment_of({"files": listed, **fields}))
+        self.until(lambda: self.script("return history.state === null"), "the project is open")
 
     def load_main(self, statements: str, **fields: str) -> None:
         """Replace the project by a `main` method whose statements begin in line 3."""
@@ -265,6 +268,23 @@ class Playground(View):
             clipboardData.setData('text/plain', arguments[0]);
             root.activeElement.dispatchEvent(new ClipboardEvent('paste', {clipboardData}))"""
         self.script(script, text)
+
+    def complete(self, name: str, *, accept: bool = True) -> None:
+        """Wait until `name` is the first completion, and accept it."""
+        enabled_list = ".cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled)"
+        dropped_at = time.monotonic() + 10
+
+        def is_offered() -> bool:
+            nonlocal dropped_at
+            if time.monotonic() > dropped_at:  # a busy cluster drops requests
+                self.chord(Keys.CONTROL, " ")
+                dropped_at += 10
+            return self.texts(f"{enabled_list} [aria-selected] .cm-completionLabel") == [name]
+
+        self.until(is_offered, f"{name} is offered")
+        if accept:
+            time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
+            self.press(Keys.ENTER)
 
     def console(self) -> str:
         return self.text("#console")

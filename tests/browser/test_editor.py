@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 import pytest
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
@@ -13,23 +11,6 @@ from tests.browser.pages import Playground
 pytestmark = pytest.mark.integration
 
 DOG = "public class Dog { void bark(int times) { } private void barter() { } }"
-
-
-def complete(page: Playground, name: str, *, accept: bool = True) -> None:
-    """Wait until `name` is the first completion, and accept it."""
-    dropped_at = time.monotonic() + 10
-
-    def offered() -> bool:
-        nonlocal dropped_at
-        if time.monotonic() > dropped_at:  # a busy cluster drops requests
-            page.chord(Keys.CONTROL, " ")
-            dropped_at += 10
-        return page.texts("[aria-selected] .cm-completionLabel") == [name]
-
-    page.until(offered, f"{name} is offered")
-    if accept:
-        time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
-        page.press(Keys.ENTER)
 
 
 def test_a_change_in_one_file_marks_the_error_in_another(page: Playground):
@@ -45,11 +26,19 @@ def test_a_change_in_one_file_marks_the_error_in_another(page: Playground):
 def test_a_click_opens_its_tab_though_diagnostics_arrive_while_the_button_is_down(page: Playground):
     page.load({"Dog.java": DOG, "Walk.java": "class Walk { { new Dog().bark(2); } }"})
     page.wait_for("#summary", "No problems")
-    page.get("[title='Walk.java']").apply(lambda tab: ActionChains(page.chrome).click_and_hold(tab).perform())
+    page.script("""const real = Response.prototype.json;
+        Response.prototype.json = async function () {
+            const body = await real.call(this);
+            if (body.diagnostics?.length) await new Promise(resolve => { window.deliver = resolve });
+            return body;
+        }""")
     page.paste(DOG.replace("bark", "growl"))
-    page.wait_for("#summary", "1 error")
+    page.until(lambda: page.script("return 'deliver' in window"), "the diagnostics are held back")
+    page.get("[title='Walk.java']").apply(lambda tab: ActionChains(page.chrome).click_and_hold(tab).perform())
+    page.script("deliver()")
     ActionChains(page.chrome).release().perform()
     assert page.cursor_line()[0] == "Walk.java"
+    page.wait_for("#summary", "1 error")
 
 
 def test_missing_imports_are_added_by_click_and_by_key(page: Playground):
@@ -70,7 +59,7 @@ def test_axe_reports_no_violation_while_a_long_completion_list_is_open(page: Pla
     page.wait_for("#summary", "1 error")
     page.focus_editor()
     page.press(Keys.END, ".")
-    complete(page, "length", accept=False)
+    page.complete("length", accept=False)
     assert page.violations() == []
 
 
@@ -79,9 +68,9 @@ def test_members_of_other_files_are_completed_and_classes_are_imported(page: Pla
     page.wait_for("#summary", "No problems")
     page.focus_editor()
     page.press(Keys.DOWN, "dog.bar")
-    complete(page, "bark")
+    page.complete("bark")
     page.press("2", Keys.END, "; new ArrayDeq")
-    complete(page, "ArrayDeque")
+    page.complete("ArrayDeque")
     assert page.code().startswith("import java.util.ArrayDeque;\n\n")
     assert page.cursor_line()[1] == "dog.bark(2); new ArrayDeque"
 
@@ -91,10 +80,10 @@ def test_common_members_come_first_and_overloads_share_a_row(page: Playground):
     page.wait_for("#summary", "No problems")
     page.focus_editor()
     page.press(Keys.DOWN, "System.out.pr")
-    complete(page, "println", accept=False)
+    page.complete("println", accept=False)
     assert page.texts(".cm-completionLabel") == ["println", "print", "printf"]
     page.wait_for(".cm-completionInfo", "println(String")
-    complete(page, "println")
+    page.complete("println")
     page.press("s.su")
-    complete(page, "substring")
+    page.complete("substring")
     assert page.cursor_line()[1] == "System.out.println(s.substring())"

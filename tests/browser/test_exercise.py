@@ -147,15 +147,18 @@ def test_a_submission_is_retried_with_its_key_and_uses_one_attempt(browser, url)
     page = ExercisePage.open(browser, course.links[0])
     page.paste(TWICE % 2)
     page.script("""const real = fetch; window.keys = [];
+        const resumed = new Promise(resolve => { window.resume = resolve });
         window.fetch = async (url, options) => {
             const key = options.headers['Idempotency-Key'];
             if (key && keys.push(key) === 2) return new Response('a proxy', {status: 503});
+            if (key && keys.length === 3) await resumed;
             const response = await real(url, options);
             if (key && keys.length === 1) throw new TypeError('the response was lost');
             return response;
         }""")
     page.click("Submit")
     page.wait_for("#result", "Still submitting")
+    page.script("resume()")
     page.wait_for("#points", "2 of 2 points")
     keys = page.script("return keys")
     assert (len(keys), len(set(keys)), course.teacher.students(course.id)[0].attempts) == (3, 1, 1)
@@ -218,7 +221,7 @@ def test_practice_works_without_websockets_and_completes_names(browser, url):
     page.paste("class Main { void f(String s) { s.isE")
     page.wait_for("#summary", "error")
     page.chord(Keys.CONTROL, Keys.SPACE)
-    page.wait_for(".cm-tooltip-autocomplete", "isEmpty")
+    page.complete("isEmpty", accept=False)
 
 
 def test_statements_names_and_output_stay_text(browser, url):

@@ -111,8 +111,11 @@ export class GradebookScreen {
 
   async load() {
     const request = ++this.#requests;
-    /** @type {[Gradebook, Regrade]} */
-    const [book, regrade] = await Promise.all([this.#call("GET", "gradebook"), this.#call("GET", "regrade")]);
+    // In this order, the grades are at least as new as a regrade that has ended.
+    /** @type {Regrade} */
+    const regrade = await this.#call("GET", "regrade");
+    /** @type {Gradebook} */
+    const book = await this.#call("GET", "gradebook");
     if (request !== this.#requests) return;
     this.#book = book;
     this.title = book.exercise.title;

@@ -1,5 +1,6 @@
 // The compiler's diagnostics and completions while the user types. Passing failures show nothing.
 
+import { awaitRelease } from "./dom.js";
 import { toDiagnostics } from "./hints.js";
 import { isSource, javaField, namelessSource } from "./project.js";
 
@@ -12,6 +13,7 @@ const hasJars = ({ files }) => files.some((file) => file.name.endsWith(".jar"));
 
 export class Assistant {
   #gateway;
+  #container;
   #report;
   #timer = 0;
   #revision = 0;
@@ -22,10 +24,12 @@ export class Assistant {
 
   /**
    * @param {import("./gateway.js").Gateway} gateway
+   * @param {HTMLElement} container has the buttons that `report` redraws
    * @param {(diagnostics: EditorDiagnostic[] | null) => void} report gets null if the project can't be checked now
    */
-  constructor(gateway, report) {
+  constructor(gateway, container, report) {
     this.#gateway = gateway;
+    this.#container = container;
     this.#report = report;
   }
 
@@ -46,6 +50,7 @@ export class Assistant {
       async () => {
         /** @type {{diagnostics: EditorDiagnostic[], hints?: Hint[]} | null} */
         const found = await this.#post("diagnostics", project, {});
+        await awaitRelease(this.#container);
         if (revision !== this.#revision) return;
         if (!found && this.#pausedUntil > Date.now() && attempt < RETRIES) {
           this.schedule(project, attempt + 1);

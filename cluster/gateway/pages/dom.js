@@ -47,6 +47,12 @@ export function keepFocus(container, redraw) {
   container.querySelectorAll("button")[index]?.focus();
 }
 
+/** Wait until no button of a container is pressed. A redraw during a click would drop that click.
+ * @param {HTMLElement} container */
+export async function awaitRelease(container) {
+  while (container.querySelector("button:active")) await new Promise((resolve) => setTimeout(resolve, 50));
+}
+
 const ICONS = {
   run: "M5 3v10l8-5z",
   stop: "M4 4h8v8H4z",

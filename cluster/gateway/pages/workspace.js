@@ -3,7 +3,7 @@
 import { Assistant } from "./assist.js";
 import { ask } from "./dialogs.js";
 import { bytesOf } from "./disk.js";
-import { button, download, el, icon, iconButton } from "./dom.js";
+import { button, download, el, icon, iconButton, keepFocus } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
@@ -49,8 +49,6 @@ export class Workspace extends EventTarget {
    * @type {{file: ProjectFile, index: number}[]} */
   #deleted = [];
   #tabs = el("div", { id: "tabs", role: "tablist", "aria-label": "Files" });
-  /** @type {WeakMap<ProjectFile, HTMLButtonElement>} */
-  #tabOfFile = new WeakMap();
   #host = el("div", { id: "editor" });
   #binary = el("div", { id: "binary", hidden: true });
   #problems = el("ul", { id: "problems", "aria-label": "Problems" });
@@ -89,7 +87,7 @@ export class Workspace extends EventTarget {
       el("div", { class: "pane-foot" }, this.#summary, keys),
     );
     parent.append(this.element);
-    this.#assistant = new Assistant(gateway, (found) => {
+    this.#assistant = new Assistant(gateway, this.element, (found) => {
       if (this.#failed === this.revision && !found?.some(isError)) return;
       if (found) this.#checked = this.revision;
       if (found || this.#checked !== this.revision) this.#showDiagnostics(found);
@@ -313,31 +311,25 @@ export class Workspace extends EventTarget {
     return shared ? file.name : name;
   }
 
-  /** @param {ProjectFile} file */
-  #drawTab(file) {
-    const tab = this.#tabOfFile.get(file) ?? button({ role: "tab" }, () => this.#show(file));
-    this.#tabOfFile.set(file, tab);
-    const selected = file === this.#file;
-    tab.title = file.access ? `${file.name} (read-only)` : file.name;
-    tab.setAttribute("aria-selected", String(selected));
-    tab.tabIndex = selected ? 0 : -1;
-    const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
-    const badge = errors
-      ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
-      : [];
-    const lock = file.access ? [icon("lock"), el("span", { class: "hidden" }, " (read-only)")] : [];
-    tab.replaceChildren(this.#labelOf(file), ...lock, ...badge);
-    return tab;
-  }
-
   #drawTabs() {
     const files = this.#visible;
     const focused = this.#tabs.matches(":focus-within");
-    const tabs = files.map((file) => this.#drawTab(file));
-    // Diagnostics may arrive during a click, which the browser drops if its target leaves the document.
-    const drawn = this.#tabs.children;
-    if (drawn.length !== tabs.length || tabs.some((tab, index) => tab !== drawn[index]))
-      this.#tabs.replaceChildren(...tabs);
+    const tabs = files.map((file) => {
+      const selected = file === this.#file;
+      const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
+      const badge = errors
+        ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
+        : [];
+      const attributes = {
+        role: "tab",
+        title: file.access ? `${file.name} (read-only)` : file.name,
+        "aria-selected": String(selected),
+        tabindex: selected ? 0 : -1,
+      };
+      const lock = file.access ? [icon("lock"), el("span", { class: "hidden" }, " (read-only)")] : [];
+      return button(attributes, () => this.#show(file), this.#labelOf(file), ...lock, ...badge);
+    });
+    this.#tabs.replaceChildren(...tabs);
     if (focused) tabs[files.indexOf(this.#file)].focus();
     const locked = Boolean(this.#file.access);
     this.#renameButton.disabled = locked;
@@ -369,9 +361,10 @@ export class Workspace extends EventTarget {
       const found = this.#diagnostics.get(file) ?? [];
       this.#editor.mark(file, file.access ? found.map((one) => ({ ...one, imports: [] })) : found);
     }
-    this.#problems.replaceChildren(
-      ...located.slice(0, PROBLEMS_SHOWN).map(({ file, found }) => this.#drawProblem(file, found)),
-    );
+    const problems = located
+      .slice(0, PROBLEMS_SHOWN)
+      .map(({ file, found }) => this.#drawProblem(file, found));
+    keepFocus(this.#problems, () => this.#problems.replaceChildren(...problems));
     const errors = diagnostics?.filter(({ severity }) => severity === "error").length ?? 0;
     const warnings = located.filter(({ found }) => found.severity !== "error").length;
     const counts = [errors && count(errors, "error"), warnings && count(warnings, "warning")].filter(Boolean);
