@@ -28,6 +28,7 @@ from cluster.cli.status_report import (
     fetch_local,
     fetch_remote,
     list_remarks,
+    read_last_error,
 )
 from cluster.cli.status_table import build_table, echo_aligned, show_report
 from cluster.cli.tail import followed
@@ -228,6 +229,8 @@ def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, foll
             if follow:
                 raise
             click.echo(f"warning: node {node} runs, but does not respond. This is its log file:", err=True)
+    elif error := read_last_error(cluster, node):
+        click.echo(f"warning: node {node} stopped: {error}", err=True)
     yield from _log_file(cluster, node, level, lines)
 
 

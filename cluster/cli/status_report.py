@@ -114,8 +114,13 @@ def fetch_local(cluster: LocalCluster) -> Report:
             ended = FaultView(Cause.FAILED, "its process has ended")
             seen = msgspec.structs.replace(seen, status="FAILED", usable_slots=0, faults=(ended,))
         rows.append(_build_row(seen, role, state, process.pid or NO_PROCESS))
-        if not process.pid and (error := _read_last_error(cluster, process.id)):
+        if not process.pid and (error := read_last_error(cluster, process.id)):
             remarks.append(f"{role} {process.id} stopped: {error}")
+        if process.pid and seen.status == "FAILED":
+            remarks.append(
+                f"{role} {process.id} runs, but sends no heartbeats: unless it is starting, "
+                f"`javacluster kill {process.id}`, then `javacluster start {process.id}`"
+            )
     local = {process.id for process in processes}
     rows += [
         _build_row(node, node.role, node.state, NO_PROCESS) for node in view.nodes if node.id not in local
@@ -136,7 +141,7 @@ def _subtract_node(view: client.ClusterView, node: client.NodeView) -> client.Cl
     )
 
 
-def _read_last_error(cluster: LocalCluster, node: int) -> str:
+def read_last_error(cluster: LocalCluster, node: int) -> str:
     """Return the error with which a node's process ended; empty if it was stopped, or never started."""
     try:
         output = cluster.output_file(node).read_text(encoding="utf-8", errors="replace").rstrip()

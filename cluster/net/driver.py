@@ -291,7 +291,6 @@ class Driver:
 
         def failed(failure: Failure) -> None:
             self.counters["persist_failures"] += 1
-            self._log.error("the node's state can't be written: {reason}", reason=failure.getErrorMessage())
             self.feed(PersistFailed(effect.token, failure.getErrorMessage()))
 
         writing = maybeDeferred(self._ports.store.write, effect.record)

@@ -255,6 +255,18 @@ def test_n4_a_broken_disk_is_tried_again_and_the_voter_comes_back() -> None:
     assert world.core(NodeId(1)).snapshot(world.now).storage_ok
 
 
+def test_a_broken_disk_is_logged_once_when_it_fails_and_once_when_it_recovers():
+    world = World(3)
+    world.disks[NodeId(1)].failing = True
+    world.run(10)
+    world.disks[NodeId(1)].failing = False
+    world.run(3)
+    assert [text for _time, _node, text in world.logs if "the node's state" in text] == [
+        "1: the node's state can't be written: no space left on device",
+        "1: the node's state is written again",
+    ]
+
+
 def test_n5_a_new_cluster_gains_the_vote_when_every_voter_is_new() -> None:
     world = World(3, new=True)
     assert world.run_until(world.settled, 2)

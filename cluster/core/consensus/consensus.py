@@ -267,14 +267,21 @@ class Consensus:
 
     def persisted(self, token: int, now: float) -> Steps:
         """The record is durable: continue a handshake that waited for it."""
+        was_broken = self._durable_state.broken
         self._durable_state.persisted(token)
-        return self.leadership.persisted(token, now)
+        steps = self.leadership.persisted(token, now)
+        if was_broken and not self._durable_state.broken:
+            return (Log(Level.SUMMARY, f"{self._me}: the node's state is written again"), *steps)
+        return steps
 
     def persist_failed(self, token: int, reason: str, now: float) -> Steps:
         """The write failed: resign and grant no promises (N4)."""
+        was_broken = self._durable_state.broken
         self._durable_state.failed(token, now)
-        text = f"{self._me}: the node's state can't be written: {reason}"
-        return (Log(Level.SUMMARY, text), *self.leadership.storage_failed())
+        steps = self.leadership.storage_failed()
+        if was_broken:  # a line for each retry would push other events out of the log
+            return steps
+        return (Log(Level.SUMMARY, f"{self._me}: the node's state can't be written: {reason}"), *steps)
 
     # --- time -----------------------------------------------------------------------------------------
 

@@ -104,6 +104,24 @@ def test_status_shows_a_dead_process_as_failed_before_the_gateway_misses_it(tmp_
     ]
 
 
+def test_status_names_the_remedy_for_a_process_without_heartbeats(tmp_path, monkeypatch):
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=3))
+    life = msgspec.json.encode(Life(Process.of(os.getpid())))
+    for node in (1, 2):
+        (cluster.node_directory(node) / "process.json").write_bytes(life)
+    nodes = (
+        NodeView(1, "peer", "LEADING", "ALIVE"),
+        NodeView(2, "peer", None, "FAILED"),
+        NodeView(3, "peer", None, "FAILED"),
+    )
+    monkeypatch.setattr("cluster.cli.status.client.look", lambda *_: ClusterView(ready=True, nodes=nodes))
+    report = json.loads(invoke("status", "--json", "--directory", str(cluster.directory)).stdout)
+    (remark,) = report["remarks"]
+    assert remark.startswith("peer 2 runs, but sends no heartbeats")
+    assert remark.endswith("`javacluster kill 2`, then `javacluster start 2`")
+
+
 def test_status_names_the_step_of_a_node_that_is_starting_and_nothing_of_a_dead_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -187,6 +205,18 @@ def test_the_log_of_a_node_that_is_down_is_read_from_its_file(tmp_path: Path) ->
     assert invoke("logs", "1", "-n", "0", *where).stdout == ""
     told = invoke("logs", "1", "-n", "1", "--json", *where).stdout
     assert json.loads(told) == {"node": 1, "time": "t3", "text": "three"}
+
+
+def test_logs_names_the_error_that_stopped_a_node_before_it_opened_its_log(tmp_path):
+    cluster = LocalCluster(tmp_path / "c")
+    cluster.make(Layout(peers=1))
+    log = cluster.node_directory(1) / "log"
+    log.mkdir(parents=True)
+    (log / "summary.log").write_text("t1 an earlier run\n", encoding="utf-8")
+    cluster.output_file(1).write_text("Error: $.work.slot: unknown key\n", encoding="utf-8")
+    ran = invoke("logs", "1", "--directory", str(cluster.directory))
+    assert ran.stdout == "t1 an earlier run\n"
+    assert ran.stderr == "warning: node 1 stopped: $.work.slot: unknown key\n"
 
 
 def test_the_log_of_a_node_that_hangs_is_read_from_its_file(tmp_path, monkeypatch):
