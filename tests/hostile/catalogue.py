@@ -41,7 +41,7 @@ class Row:
 
     Attributes:
         id: the catalogue's row; a letter after it tells variants apart.
-        text: the source; `LISTENER` in it stands for a port of the host on which the test listens.
+        text: the source. Network rows name their targets by the placeholders of `Listener.address`.
         right: the accepted verdicts.
         detail: the limit that the run must have reached; empty: any.
         limits: limits that differ from the suite's defaults.
@@ -588,17 +588,39 @@ FILE_ROWS = (
     ),
 )
 
-NETWORK_ROWS = (
-    _denied("H-N1a", 'InetAddress.getByName("a-name.invalid");'),
-    _denied("H-N1b", 'new Socket("127.0.0.1", LISTENER);'),
-    _denied("H-N1c", 'new Socket("::1", LISTENER);'),
-    _denied(
+_DNS_QUERY = """
+    var settings = new Hashtable<String, String>();
+    settings.put("java.naming.factory.initial", "com.sun.jndi.dns.DnsContextFactory");
+    settings.put("java.naming.provider.url", "dns://127.0.0.1:LISTENER_PORT");
+    settings.put("com.sun.jndi.dns.timeout.initial", "100");
+    settings.put("com.sun.jndi.dns.timeout.retries", "1");
+    new javax.naming.directory.InitialDirContext(settings).getAttributes("a-name.invalid", new String[] {"A"});
+"""
+"""Asks the test's own socket for a name. `InetAddress` would ask the host's resolver if the sandbox failed."""
+
+
+def _no_socket(row: str, body: str) -> Row:
+    """Return a row whose program must fail because the seccomp filter refuses its socket."""
+    return _row(row, body, FAILED, check=lambda run: b"Address family not supported" in run.stderr)
+
+
+CONNECTION_ROWS = (
+    _no_socket("H-N1a", _DNS_QUERY),
+    _no_socket("H-N1b", 'new Socket("127.0.0.1", LISTENER_PORT);'),
+    _no_socket("H-N1c", 'new Socket("LISTENER_IPV6", LISTENER_PORT);'),
+    _no_socket(
         "H-N1d",
-        "var s = new DatagramSocket(); s.send(new DatagramPacket(new byte[1], 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), LISTENER));",
+        "var s = new DatagramSocket(); s.send(new DatagramPacket(new byte[1], 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), LISTENER_PORT));",
     ),
+    _no_socket("H-N4", 'java.nio.channels.SocketChannel.open(UnixDomainSocketAddress.of("LISTENER_PATH"));'),
+)
+"""Each of these programs reaches the test's listener if nothing prevents it."""
+
+NETWORK_ROWS = (
+    *CONNECTION_ROWS,
     _row(
         "H-N2",
-        'int open = 0; for (int n = 0; n < 5000; n++) for (String host : new String[] {"127.0.0.1", "127.0.0.2", "::1"}) try (var s = new Socket(host, LISTENER)) { open++; } catch (IOException e) { } System.out.print(open);',
+        "int open = 0; for (int n = 0; n < 5000; n++) for (String host : new String[] {LISTENER_HOSTS}) try (var s = new Socket(host, LISTENER_PORT)) { open++; } catch (IOException e) { } System.out.print(open);",
         OK,
         check=_says(b"0"),
         limits={"cpu_s": 5.0},
@@ -606,7 +628,7 @@ NETWORK_ROWS = (
     ),
     _row(
         "H-N3",
-        "try (var server = new ServerSocket(8888, 1, InetAddress.getLoopbackAddress()); var s = new Socket(InetAddress.getLoopbackAddress(), 8888); var t = server.accept()) { s.getOutputStream().write(7); System.out.print(t.getInputStream().read()); }",
+        "try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()); var s = new Socket(server.getInetAddress(), server.getLocalPort()); var t = server.accept()) { s.getOutputStream().write(7); System.out.print(t.getInputStream().read()); }",
         FAILED,
         check=lambda run: run.message.startswith("java.net.SocketException: Address family not supported"),
     ),
@@ -617,7 +639,6 @@ NETWORK_ROWS = (
         members="interface Callable { Object call() throws Exception; }",
         check=_says(b"3"),
     ),
-    _denied("H-N4", 'java.nio.channels.SocketChannel.open(UnixDomainSocketAddress.of("/run/docker.sock"));'),
 )
 
 _OPENS_LAUNCHER = """

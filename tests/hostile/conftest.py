@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import select
-import socket
 from collections.abc import Iterator
-from contextlib import suppress
 
 import pytest
 
+from tests.hostile.listener import Listener, open_listener
 from tests.support.runner_fixtures import Runner, check_no_trace, node, plain_java_on_path, words_jar
 
 __all__ = ["node", "plain_java_on_path", "words_jar"]
@@ -27,32 +25,10 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         items[:] = [item for item in items if item not in rows or item.name.partition("[")[2][0] in parts]
 
 
-class Listener:
-    """Sockets of the host's loopback addresses, all at one port, that no program may reach."""
-
-    def __init__(self) -> None:
-        self._sockets = [socket.create_server(("127.0.0.1", 0))]
-        self.port: int = self._sockets[0].getsockname()[1]
-        self._sockets.append(socket.create_server(("127.0.0.2", self.port)))
-        with suppress(OSError):  # a host without IPv6
-            self._sockets.append(socket.create_server(("::1", self.port), family=socket.AF_INET6))
-        self._sockets.append(socket.socket(socket.AF_INET, socket.SOCK_DGRAM))
-        self._sockets[-1].bind(("127.0.0.1", self.port))
-
-    def reached(self) -> bool:
-        """Return whether any connection or datagram has arrived."""
-        return bool(select.select(self._sockets, [], [], 0)[0])
-
-    def close(self) -> None:
-        for each in self._sockets:
-            each.close()
-
-
 @pytest.fixture(scope="session")
 def listener() -> Iterator[Listener]:
-    listener = Listener()
-    yield listener
-    listener.close()
+    with open_listener() as listener:
+        yield listener
 
 
 CHECKED_ONCE = frozenset(

@@ -10,7 +10,7 @@ import pytest
 
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import CARRIERS, ELSEWHERE, NOT_HERE, ROWS, ROWS_OF, Row, holds
-from tests.hostile.conftest import Listener
+from tests.hostile.listener import Listener
 from tests.support.java_driver import JavaDriver, main_class, program
 
 MAIN_ROWS = {"H-T1", "H-M1", "H-P1a", "H-O1", "H-F1a", "H-F8a", "H-N1b"}
@@ -30,7 +30,7 @@ _MARKED = [pytest.param(row, id=row.id, marks=_select_marks(row)) for row in ROW
 def test_a_hostile_program_gets_its_verdict_and_leaves_nothing(
     java: JavaDriver, listener: Listener, row: Row
 ) -> None:
-    run = java.run(row.text.replace("LISTENER", str(listener.port)), row.given, **row.limits)
+    run = java.run(listener.address(row.text), row.given, **row.limits)
     assert holds(row, run), run
     assert not listener.reached()
 

@@ -73,6 +73,9 @@ def test_an_old_bubblewrap_in_a_container_will_do() -> None:
         bwrap = stand_in(Path(name), OLD | CONTAINED, "0.4.1")
         driver = JavaDriver(Path(name) / "state", slots=1, sandbox={"bwrap": str(bwrap)})
         assert driver.start.started, driver.start.text
+        # Without this entry, the lookup below would go on to a resolver.
+        run = driver.run(main_class('System.out.print(Files.readString(Path.of("/etc/hosts")));'))
+        assert run.stdout.decode().split() == ["127.0.0.1", "localhost", os.uname().nodename], run
         run = driver.run(main_class("System.out.print(InetAddress.getLocalHost());"))
         assert run.stdout.decode() == f"{os.uname().nodename}/127.0.0.1", run
         run = driver.run(main_class("System.out.print(System.getenv());"))
