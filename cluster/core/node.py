@@ -324,7 +324,7 @@ class NodeCore:
         if self._settings.role is Role.GATEWAY:
             return self._link_monitor.tick(now)
         if self._settings.role is Role.PEER:
-            self.consensus.set_unreached(find_unreached(self.membership, self._gateways))
+            self.consensus.set_unreached(find_unreached(self.membership, self._gateways), now)
         return self._id_guard.tick(now)
 
     def _look_for_suspects(self, now: float) -> None:

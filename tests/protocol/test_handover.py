@@ -76,3 +76,24 @@ def test_l8_failed_handovers_are_repeated_with_backoff():
     assert len(world.led) == 3
     assert keeps_leader(world, 10)
     assert leader_of(world) == leader
+
+
+def test_e7_leader_that_resigned_keeps_its_priority_until_the_election_is_over():
+    world, leader = settled(3)
+    drain(world, leader)
+    assert world.run_until(lambda: world.leader() is None, 0.5)
+    drain(world, leader, drained=False)
+    assert wait_for_other_leader(world, leader, 0.5)
+    assert len(world.led) == 2
+    world.crash(leader_of(world))
+    assert world.run_until(world.has_leader, 2)
+    assert leader_of(world) == leader
+
+
+def test_l8_each_new_drain_hands_over_at_once():
+    world, leader = settled(2)
+    for _ in range(6):
+        drain(world, leader)
+        assert wait_for_other_leader(world, leader, 0.5)
+        drain(world, leader, drained=False)
+        leader = leader_of(world)

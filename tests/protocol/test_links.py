@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.core.consensus.handover import FLAPPING_S
+from cluster.config import TimingSettings
+from cluster.core.consensus.handover import FLAPPING_S, Handover, Priority
 from cluster.core.effects import CheckLink
 from cluster.core.events import FrameArrived
 from cluster.wire.health import Cause
@@ -85,3 +86,38 @@ def test_l9_silent_leader_is_checked_only_if_its_channel_survives_that(features,
     effects = world.core(gateway)._link_monitor.tick(world.now + 2)
     assert (CheckLink(leader) in effects) is is_checked
     assert CheckLink(followers_of(world)[0]) in effects
+
+
+def test_i16_link_that_heals_during_the_handover_causes_one_election():
+    world, leader = settled(3)
+    world.cut_datagrams.add((leader, world.gateways[0]))
+    assert world.run_until(lambda: world.leader() is None, 10)
+    world.heal()
+    world.core(leader).consensus.set_unreached(frozenset(), world.now)
+    assert world.run_until(world.has_leader, 1)
+    assert leader_of(world) != leader
+
+
+def measure_handover_delay(handover, start):
+    """Break the link of leader 1 at `start`, heal it when that leader resigns, and return the delay."""
+    for delay_s in range(1000):
+        now = start + delay_s
+        handover.set_unreached(frozenset({1}), now)
+        handover.acknowledged(2, Priority.NORMAL, now)
+        if handover.reason_to_resign(now):
+            handover.set_unreached(frozenset(), now)
+            return delay_s
+    raise AssertionError("the leader never resigned")
+
+
+@pytest.mark.parametrize("is_drained", [False, True])
+@pytest.mark.parametrize(("healed_s", "expected"), [(5, [2, 4, 16, 64]), (FLAPPING_S, [2, 2, 2, 2])])
+def test_l8_backoff_grows_while_the_link_flaps_and_ends_once_it_is_stable(healed_s, expected, is_drained):
+    handover = Handover(TimingSettings(follower_timeout_s=0.5), 1)
+    handover.set_drained(drained=is_drained)
+    now = 0
+    delays = []
+    for _ in expected:
+        delays.append(measure_handover_delay(handover, now))
+        now += delays[-1] + healed_s
+    assert delays == expected

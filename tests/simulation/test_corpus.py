@@ -5,6 +5,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import pytest
+
+from tests.simulation import link_sweep
+
 CORPUS = Path(__file__).parent / "corpus"
 ROOT = CORPUS.parent.parent.parent
 TEST = re.compile(r"(tests/[\w/]+\.py)::(test_\w+)")
@@ -34,8 +38,19 @@ def test_each_schedule_of_the_corpus_says_what_it_is_for() -> None:
         assert is_there(test) or test.startswith(("none: ", "the schedule itself: ")), f"{name}: {test}"
 
 
-def test_each_seed_of_a_defect_names_the_test_that_stays() -> None:
-    lines = (CORPUS / "seeds.txt").read_text(encoding="utf-8").splitlines()
+def read_link_seeds() -> list[int]:
+    lines = (CORPUS / "links.txt").read_text(encoding="utf-8").splitlines()
+    return [int(line.split()[0]) for line in lines if line and not line.startswith("#")]
+
+
+@pytest.mark.parametrize("seed", read_link_seeds())
+def test_seed_of_broken_links_violates_no_invariant(seed: int) -> None:
+    assert link_sweep.run_seed(seed) == ""
+
+
+@pytest.mark.parametrize("name", ["seeds.txt", "links.txt"])
+def test_each_seed_of_a_defect_names_the_test_that_stays(name: str) -> None:
+    lines = (CORPUS / name).read_text(encoding="utf-8").splitlines()
     named = 0
     for line, after in zip(lines, [*lines[1:], ""], strict=True):
         if not line or line.startswith("#"):

@@ -114,6 +114,8 @@ class Consensus:
         if new is State.LOOKING:
             return (log, *self.election.start(now))
         self.election.stop()
+        self.handover.end_election()
+        self.election.priority = self.handover.election_priority
         if new is State.LEADING:
             self.follower.forget_proposal()
         return (log,)
@@ -253,12 +255,12 @@ class Consensus:
     def set_drained(self, *, drained: bool) -> None:
         """While drained, rank behind the other peers, and hand over to one that can lead (E7, L8)."""
         self.handover.set_drained(drained=drained)
-        self.election.priority = self.handover.priority
+        self.election.priority = self.handover.election_priority
 
-    def set_unreached(self, peers: frozenset[NodeId]) -> None:
+    def set_unreached(self, peers: frozenset[NodeId], now: float) -> None:
         """Note the peers that no live gateway reaches: they rank last, and hand over (E7, L8)."""
-        self.handover.set_unreached(peers)
-        self.election.priority = self.handover.priority
+        self.handover.set_unreached(peers, now)
+        self.election.priority = self.handover.election_priority
 
     def stop(self, reason: str) -> Steps:
         """Never be a candidate again; resign if this node leads (W10, L5)."""

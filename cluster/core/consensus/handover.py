@@ -16,13 +16,14 @@ UNREACHED_DELAYS = 4
 """L8: an unreached leader waits this multiple of F, in which the gateways check their links once more."""
 
 BACKOFF_FACTOR = 4.0
-"""L8: each handover multiplies the delay of the next one by this, while the peer's priority is the same."""
+"""L8: each handover multiplies the delay of the next one for the same cause by this."""
 
 BACKOFF_MIN_S = 4.0
 BACKOFF_MAX_S = 600.0
 
 FLAPPING_S = 60.0
-"""L8: a drained leader does not resign for a peer that was unreached this recently, as its link may flap."""
+"""L8: the link of a peer that was unreached this recently may flap. The peer keeps its backoff, and a drained
+leader does not resign for it."""
 
 
 class Priority(enum.IntEnum):
@@ -50,15 +51,34 @@ class Handover:
         self._followers: dict[NodeId, tuple[int, float]] = {}
         self._flapping_until: dict[NodeId, float] = {}
         self._successor_since: float | None = None
-        self._backoff_s = 0.0
+        self._backoff_s = {Priority.DRAINED: 0.0, Priority.UNREACHED: 0.0}
+        self._resigned_with = Priority.NORMAL
+
+    @property
+    def election_priority(self) -> Priority:
+        """The priority as a candidate: after a handover, at most the one that caused it.
+
+        Otherwise a cause that ends during the election would let the same peer win, and resign again later.
+        """
+        return min(self.priority, self._resigned_with)
+
+    def end_election(self) -> None:
+        """Use the current priority again, as this peer now follows or leads."""
+        self._resigned_with = Priority.NORMAL
 
     def set_drained(self, *, drained: bool) -> None:
         """Note whether an operator has drained this peer."""
+        if drained != self._drained:
+            self._backoff_s[Priority.DRAINED] = 0.0
         self._drained = drained
         self._update_priority()
 
-    def set_unreached(self, peers: frozenset[NodeId]) -> None:
-        """Note the peers that no live gateway reaches."""
+    def set_unreached(self, peers: frozenset[NodeId], now: float) -> None:
+        """Note the peers that no live gateway reaches; called at each tick."""
+        if self._me in peers:
+            if now >= self._flapping_until.get(self._me, now):
+                self._backoff_s[Priority.UNREACHED] = 0.0
+            self._flapping_until[self._me] = now + FLAPPING_S
         self._unreached = peers
         self._update_priority()
 
@@ -69,7 +89,6 @@ class Handover:
         if priority is not self.priority:
             self.priority = priority
             self._successor_since = None
-            self._backoff_s = 0.0
 
     def acknowledged(self, follower: NodeId, priority: int, now: float) -> None:
         """Note the priority that a follower reported with its acknowledgement of a heartbeat."""
@@ -91,15 +110,18 @@ class Handover:
             self._successor_since = now
         if now < self._successor_since + self._delay_s():
             return ""
-        self._backoff_s = min(max(BACKOFF_MIN_S, self._backoff_s * BACKOFF_FACTOR), BACKOFF_MAX_S)
+        backoff_s = self._backoff_s[self.priority] * BACKOFF_FACTOR
+        self._backoff_s[self.priority] = min(max(BACKOFF_MIN_S, backoff_s), BACKOFF_MAX_S)
+        self._resigned_with = self.priority
         if self.priority is Priority.DRAINED:
             return "it is drained"
         return "no gateway reaches it, and one reaches another peer"
 
     def _delay_s(self) -> float:
+        backoff_s = self._backoff_s[self.priority]
         if self.priority is Priority.DRAINED:
-            return self._backoff_s
-        return max(self._backoff_s, UNREACHED_DELAYS * self._settings.follower_timeout_s)
+            return backoff_s
+        return max(backoff_s, UNREACHED_DELAYS * self._settings.follower_timeout_s)
 
     def _has_successor(self, now: float) -> bool:
         """Whether a peer of a higher priority follows. One of an earlier release always reports NORMAL."""
