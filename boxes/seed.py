@@ -50,7 +50,8 @@ def build_seed(public_keys: str, work: Path) -> Path:
     (files / "user-data").write_text(f"#cloud-config\n{json.dumps(settings, indent=2)}\n")
     # All machines may share the id: cloud-init only compares it with the one on their own disk.
     (files / "meta-data").write_text("instance-id: javacluster\n")
-    seed, tool = work / "seed.iso", find_iso_tool()
+    seed = work / "seed.iso"
+    tool = find_iso_tool()
     run_tool(
         *(tool, *ISO_TOOLS[tool], "-o", str(seed), str(files)),
         failure=f"{tool} can't write the cloud-init disk",

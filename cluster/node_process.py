@@ -259,7 +259,9 @@ class Node:
 
     def _open(self) -> None:
         """Read the record and the secrets, bind every port, start the core."""
-        config, reactor, me = self._config, self._reactor, self._me
+        config = self._config
+        reactor = self._reactor
+        me = self._me
         self._logs = NodeLogs(config.log, reactor, unix_seconds, sys.stdout)
         self._opened.append(("logs", self._logs.close))
         self._opened.append(("refusals", self._refusals.close))
@@ -350,7 +352,8 @@ class Node:
         return runner
 
     def _make_datagrams(self, boot: Boot) -> DatagramPort:
-        config, me = self._config, self._me
+        config = self._config
+        me = self._me
         keyring = load_keyring(Path(config.key_file))
         members = [NodeId(member.id) for member in config.members]
         hosts = {NodeId(member.id): member.host for member in config.members}
@@ -421,7 +424,8 @@ class Node:
             operators.require,
             self._drain_mark,
         )
-        resource, origins = node_resource(context), None
+        resource = node_resource(context)
+        origins = None
         if config.me.role is Role.GATEWAY:
             # A third of all imports, which the other nodes do without.
             from cluster.extensions import select_extensions
@@ -442,7 +446,8 @@ class Node:
             self._drain_calls = endpoints.site.drain
             self._extensions = endpoints.site.extensions
             self._callbacks = gateway.callbacks
-        bounds, responded = within_descriptors(config), self._metrics.responded
+        bounds = within_descriptors(config)
+        responded = self._metrics.responded
         self._site = site = make_site(
             *(resource, bounds, self._reactor, responded),
             *(resource.check_early, resource.refuse_body, origins),
@@ -523,7 +528,8 @@ class Node:
         """The cluster as this node sees it now."""
         snapshot = self._core.snapshot(now(self._reactor))
         config = self._config
-        step, unreached = self._start_report.text, self._channels.trouble
+        step = self._start_report.text
+        unreached = self._channels.trouble
         return view_of(snapshot, config.cluster, config.members, step, unreached)
 
     def _readings(self) -> Iterator[Reading]:
@@ -616,7 +622,8 @@ class Node:
                 self._log.failure("closing {name} failed", name=name)
 
     def _close_http(self) -> Deferred[Any]:
-        ports, self._http = self._http, []
+        ports = self._http
+        self._http = []
         return maybeDeferred(ports[0].stopListening) if ports else maybeDeferred(lambda: None)
 
     def _end(self, failure: Failure | None) -> None:

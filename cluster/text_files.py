@@ -70,7 +70,8 @@ def decode_source(data: bytes) -> SourceText:
         if max(zeros) > min(zeros) + len(data[:200]) // 8:
             text = data.decode("utf-16-le" if zeros[0] > zeros[1] else "utf-16-be", "replace")
         else:
-            text, is_legacy = data.decode("cp1252", "replace"), True
+            text = data.decode("cp1252", "replace")
+            is_legacy = True
     return SourceText(text.replace("\r\n", "\n").replace("\r", "\n"), is_legacy)
 
 

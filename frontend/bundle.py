@@ -22,7 +22,8 @@ from frontend.packages import (
 )
 
 OUTPUT = HERE.parent / "cluster" / "gateway" / "pages" / "bundle"
-SCRIPT, LICENCES = "libraries.js", "licences.txt"
+SCRIPT = "libraries.js"
+LICENCES = "licences.txt"
 ENTRIES = (HERE / SCRIPT, HERE / "katex.js", HERE / "dagre.js")
 
 _KATEX_STYLES = (

@@ -90,6 +90,7 @@ def _parse(text: str, environment: Mapping[str, str]) -> dict[str, str]:
         quoted = re.match(r"""(["'])(.*)\1""", value)
         value = quoted[2].replace("\\n", "\n") if quoted else re.split("[;#]", value)[0].strip()
         if key == "ca[]":
-            key, value = "ca", f"{values.get('ca', '')}{value}\n"
+            key = "ca"
+            value = f"{values.get('ca', '')}{value}\n"
         values[key] = "" if value == "null" else os.path.expanduser(value)
     return values

@@ -73,7 +73,8 @@ def _compile(files: Sequence[Path]) -> Iterator[str]:
     """Yield javac's warnings about these files, and all its errors."""
     jdk = find("")
     with tempfile.TemporaryDirectory() as directory:
-        work, rest = Path(directory), set(files)
+        work = Path(directory)
+        rest = set(files)
         if any(path.is_relative_to(_HARNESS) for path in files):
             compiled = compile_parts(jdk, work, _COMPILE_S, _XLINT)
             yield from _select(compiled.said, _HARNESS, files)

@@ -24,7 +24,8 @@ def find_shortfalls(
         input_bytes: size of the largest input.
         upload_bytes: size of all uploads that are needed at the same time.
     """
-    maximum, request = runtimes.limits_max or runtimes.limits, runtimes.request
+    maximum = runtimes.limits_max or runtimes.limits
+    request = runtimes.request
     is_old = request.input_bytes is None
     needs: list[tuple[str, float, float, str]] = []
     for name, value in limits.items():

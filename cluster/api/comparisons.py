@@ -7,7 +7,9 @@ from collections.abc import Iterable
 
 import msgspec
 
-ICPC, CMS, TESTLIB = "icpc", "cms", "testlib/"
+ICPC = "icpc"
+CMS = "cms"
+TESTLIB = "testlib/"
 
 _TESTLIB_CHECKERS = "acmp dcmp fcmp hcmp icmp lcmp ncmp nyesno rcmp rcmp4 rcmp6 rcmp9 rncmp uncmp wcmp yesno"
 STANDARDS = (ICPC, CMS, *(TESTLIB + name for name in _TESTLIB_CHECKERS.split()))

@@ -86,7 +86,8 @@ def _score(attempt: AttemptSummary, rules: Rules) -> StudentGrade:
     penalty = 0.0
     if rules.late_penalty and is_late(attempt, rules):
         reduced = min(round(points * (100 - rules.late_penalty) / 100, _DECIMALS), points)
-        points, penalty = reduced, round(points - reduced, _DECIMALS)
+        penalty = round(points - reduced, _DECIMALS)
+        points = reduced
     return StudentGrade(
         points, attempt.points_max or 0.0, attempt.number, penalty, kept=attempt.kept is not None
     )

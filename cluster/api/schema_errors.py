@@ -166,7 +166,8 @@ def explain_validation_error(
     """Return where a request breaks its schema, such as `$.limits.wall_s`, and what is wrong there."""
     message, separator, location = str(error).rpartition(" - at `")
     if not separator:
-        message, location = str(error), "$"
+        message = str(error)
+        location = "$"
     path = location.rstrip("`").rpartition("`")[2]
     if found := _FILE_PATH.match(path):
         files = _files(body, found[1] or "")

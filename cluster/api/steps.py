@@ -82,7 +82,8 @@ class StepLoop(Generic[S, T]):
 
     def __next__(self) -> S:
         """Complete the current step, and return the next."""
-        result, error = self.result, self._error
+        result = self.result
+        error = self._error
         self.result = self._error = None
         try:
             return self._steps.send(result) if error is None else self._steps.throw(error)

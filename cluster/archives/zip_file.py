@@ -82,7 +82,9 @@ class _GuardedFile:
         self._file = file
         self._members_max = members_max
         self.is_listed = False
-        self.seek, self.tell, self.seekable = file.seek, file.tell, file.seekable
+        self.seek = file.seek
+        self.tell = file.tell
+        self.seekable = file.seekable
         weakref.finalize(self, file.close)
 
     def read(self, size: int = -1, /) -> bytes:
@@ -145,12 +147,15 @@ class _Content(io.BufferedIOBase):
     """The content of a member. It ends at the stated size at the latest, where the checksum must match."""
 
     def __init__(self, archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> None:
-        self._left, self._expected, self._checksum = info.file_size, info.CRC, 0
+        self._left = info.file_size
+        self._expected = info.CRC
+        self._checksum = 0
         if info.compress_type in _BASIC_METHODS or not info.file_size:
             self._file: Any = archive.open(info)
         else:
             stored = copy.copy(info)
-            stored.compress_type, stored.file_size = zipfile.ZIP_STORED, info.compress_size
+            stored.compress_type = zipfile.ZIP_STORED
+            stored.file_size = info.compress_size
             del stored.CRC  # it is that of the decompressed bytes
             self._file = _open_compressed(archive.open(stored), info)
 

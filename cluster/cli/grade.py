@@ -155,7 +155,8 @@ def grade(
         found = [each for own in work for each in own.submissions]
         model = protect(model) if target.exercise.protected else model
     if listed:
-        found, warnings = add_statuses(listed, found), [*listed.warnings, *warnings]
+        found = add_statuses(listed, found)
+        warnings = [*listed.warnings, *warnings]
     output.print_summary(model, found)
     roles_are_known = check or not model.select(Role.UNDECIDED)
     if roles_are_known:
@@ -170,7 +171,8 @@ def grade(
     if check:
         ctx.exit(_check(gateway, model, folder, again=again))
     with tempfile.NamedTemporaryFile() as file:
-        grades, scores = GradeSpool(file), []
+        grades = GradeSpool(file)
+        scores = []
         try:
             graded = _grade_all(gateway, model, found, folder, again=again)
             for student, each in select_counted(graded, work) if target else zip(repeat(None), graded):

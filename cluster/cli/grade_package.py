@@ -32,9 +32,12 @@ def print_limits(limits: Mapping[str, float]) -> None:
 def print_check(problem: Problem, grades: Sequence[Grade]) -> bool:
     """Print the expected and the actual result of each jury solution; return whether all agree."""
     solutions = {solution.name: solution for solution in problem.solutions}
-    rows, accepted, agreeing = [], [], 0
+    rows = []
+    accepted = []
+    agreeing = 0
     for grade in sorted(grades, key=lambda each: each.name):
-        solution, judgement = solutions[grade.name], grade.judgement
+        solution = solutions[grade.name]
+        judgement = grade.judgement
         if judgement is None:
             rows.append((grade.name, solution.expected, "-", "-", "-", f"DIFFERS: {grade.trouble}"))
             continue

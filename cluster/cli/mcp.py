@@ -87,7 +87,8 @@ class _Gateway:
         from cluster.client.transport import Cancellation
         from cluster.gateway.mcp.server import NotTaken
 
-        call, cancellation = Call(method, path, kind, build_headers(self._token), body), Cancellation()
+        call = Call(method, path, kind, build_headers(self._token), body)
+        cancellation = Cancellation()
         try:
             return await asyncio.to_thread(send_to, self._address, call, client.PATIENCE_S, cancellation)
         except Unavailable as error:

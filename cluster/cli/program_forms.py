@@ -100,7 +100,9 @@ class ProgramForms:
                 raise JobError(f"{name}: the source on standard input has the same name: omit one of them")
             piped[name] = text
             given = [name if path == STANDARD_INPUT else path for path in given]
-        self._given, self._jars, self._coordinates = given, jars, coordinates
+        self._given = given
+        self._jars = jars
+        self._coordinates = coordinates
         self._main_class = main_class
         self._tests = set(map(os.path.realpath, tests))
         self.files = [
@@ -165,7 +167,8 @@ class ProgramForms:
         if trusted:
             found |= self._read_providers(trusted, found, roots)
         needed = {file: text for file, text in found.items() if os.path.realpath(file) not in self._tests}
-        texts, sources = self._add_sources(needed), [*self._named, *self.sources, *needed]
+        texts = self._add_sources(needed)
+        sources = [*self._named, *self.sources, *needed]
         jars = select_jars(self.files)
         names_build = any(path.name in BUILD_FILES for path in self._given)
         libraries = resolve_libraries(trusted, sources) if trusted and not names_build else []

@@ -72,7 +72,8 @@ class _PassThroughCommand(click.Command):
         """Put the arguments after `--` into `ctx.meta`."""
         if "--" in args:
             at = args.index("--")
-            args, ctx.meta["rest"] = args[:at], tuple(args[at + 1 :])
+            ctx.meta["rest"] = tuple(args[at + 1 :])
+            args = args[:at]
         return super().parse_args(ctx, args)
 
 
@@ -236,7 +237,8 @@ def run(
             return awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
 
     def send(form: Form) -> ProgramResult:
-        where, token = gateway or local_cluster(directory).gateway_url, client.token_of_environment()
+        where = gateway or local_cluster(directory).gateway_url
+        token = client.token_of_environment()
         planned = {}
         if not options.keys() & {"version", "release"}:
             planned = fetch_project_java(forms.project, where, token, preview=java["preview"])

@@ -92,7 +92,8 @@ def choose_start(
 def _class_with_entry_point(text: str, declarations: Declarations) -> str:
     """Return the public class if it has an entry point, else the first class that has one."""
     parts = _TYPE.split(strip_code(text))
-    current, starts = "", []
+    current = ""
+    starts = []
     for name, body in zip(parts[1::2], parts[2::2], strict=True):
         current = name if name in declarations.types else current
         if ENTRY_POINT.search(body):

@@ -47,7 +47,8 @@ class StepLine:
         now = self._clock()
         text = f"{now - self._began_at:.0f} s: {watch.summary()}"
         if watch.is_preparing_jdk() and not self._announced:
-            self._announced, self._printed_at = True, now
+            self._announced = True
+            self._printed_at = now
             self._print(FIRST_START)
         if self._status is not None:
             from rich.text import Text

@@ -207,7 +207,8 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
 
 def find_command() -> str:
     """Return what to type for this installation: its name alone, unless PATH lacks it or leads to another."""
-    program, on_path = Path(sys.executable).with_name("javacluster"), shutil.which("javacluster")
+    program = Path(sys.executable).with_name("javacluster")
+    on_path = shutil.which("javacluster")
     if not program.exists() or (on_path is not None and program.samefile(on_path)):
         return "javacluster"
     return shlex.quote(_relative_path(program))

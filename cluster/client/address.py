@@ -29,11 +29,13 @@ def normalize_url(text: str) -> str:
     text = text.strip()
     try:
         parts = urlsplit(text if "//" in text else f"http://{text}")
-        host, port = parts.hostname or "", parts.port
+        host = parts.hostname or ""
+        port = parts.port
         host = host if host or port is None else LOCAL
         host.encode("idna")
     except ValueError:  # an invalid port or host name
-        host, port = "", None
+        host = ""
+        port = None
     if not host or not host.isprintable() or " " in host or parts.scheme not in {"http", "https"}:
         raise RemoteProtocolError("not an address", f"write http://HOST:PORT, not `{text}`")
     if parts.username is not None:

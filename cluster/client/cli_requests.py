@@ -186,7 +186,8 @@ def follow_events(
     """Do what `follow_program` does, and also yield the compiler's result and the live results of tests."""
     headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
     call = Call("POST", "/v1/run", Response, headers, _encode(request))
-    attempts, job = create_attempts(gateway), ""
+    attempts = create_attempts(gateway)
+    job = ""
     while True:
         try:
             with _stream_lines(gateway, call, patience_s, _EVENT_STREAM) as lines:
@@ -319,7 +320,8 @@ def _extract_result(job: JobDocument) -> ProgramResult:
 
 def _parse_events(lines: Iterator[bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield the name and data of each server-sent event; the gateway writes the data in one line."""
-    name, data = "", b""
+    name = ""
+    data = b""
     for line in lines:
         field, _, value = line.partition(b": ")
         if field == b"event":
@@ -328,4 +330,5 @@ def _parse_events(lines: Iterator[bytes]) -> Iterator[tuple[str, bytes]]:
             data = value
         elif not line and name:
             yield name, data
-            name, data = "", b""
+            name = ""
+            data = b""

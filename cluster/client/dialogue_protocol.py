@@ -51,7 +51,8 @@ class DialogueProtocol:
         self.started = False
         self.result: ProgramResult | None = None
         self.error: ClusterError | None = None
-        self._url, self._call = url, call
+        self._url = url
+        self._call = call
         self._connection = WSConnection(ConnectionType.CLIENT)
         self._rejection: events.RejectConnection | None = None
         self._partial = bytearray()
@@ -94,7 +95,8 @@ class DialogueProtocol:
     def fail(self, error: ClusterError) -> None:
         """End the dialogue with an error, unless it has ended."""
         if not self.ended:
-            self.error, self.started = error, True
+            self.error = error
+            self.started = True
 
     def next_event(self) -> DialogueEvent | None:
         """Take the next event, if there is one; `Waiting` is skipped if more input was sent since."""
@@ -147,7 +149,8 @@ class DialogueProtocol:
             case events.TextMessage():
                 self._append(event.data.encode())
                 if event.message_finished:
-                    message, self._partial = bytes(self._partial), bytearray()
+                    message = bytes(self._partial)
+                    self._partial = bytearray()
                     self._take(message)
             case events.CloseConnection():
                 raise self._lost(event.reason or "")
@@ -174,7 +177,8 @@ class DialogueProtocol:
             self.result = message.result
             return
         if isinstance(message, api.Restarted):
-            self._input_bytes, self._input_ended = 0, False
+            self._input_bytes = 0
+            self._input_ended = False
         self.events.append(message)
 
     def _raise_rejection(self) -> None:

@@ -178,9 +178,11 @@ def drop_unknown(keywords: Mapping[str, Any], known: Collection[str]) -> dict[st
     for name in sorted(keywords.keys() - known):
         from difflib import get_close_matches  # rarely needed, and slow to import
 
-        frame, level = inspect.currentframe(), 1
+        frame = inspect.currentframe()
+        level = 1
         while frame and frame.f_globals.get("__package__") == __package__:
-            frame, level = frame.f_back, level + 1
+            frame = frame.f_back
+            level = level + 1
         hint = "".join(f": did you mean `{match}`?" for match in get_close_matches(name, known, 1))
         warnings.warn(f"the unknown keyword `{name}` is ignored{hint}", stacklevel=level)
     return {name: value for name, value in keywords.items() if name in known}

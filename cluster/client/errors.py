@@ -61,7 +61,8 @@ class Response(msgspec.Struct, frozen=True):
 
 def raise_for_status(response: Response, path: str = "") -> None:
     """Raise the exception for a redirect or an error status; `path` is that of the request."""
-    status, headers = response.status, response.headers
+    status = response.status
+    headers = response.headers
     if status in _REDIRECTS:  # not followed: the token would go to another server
         target = headers.get("location", "").partition("?")[0].removesuffix(path.partition("?")[0])
         raise RemoteProtocolError("not a gateway", f"it redirects to {target or '/'}: use that address")

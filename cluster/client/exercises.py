@@ -128,7 +128,9 @@ class Exercises(TeacherCalls):
         """
         from cluster.assessment.published.version import encode_version  # other calls don't need it
 
-        content, calls, rules = encode_version(version), self._calls, rules or RulesAsked()
+        content = encode_version(version)
+        calls = self._calls
+        rules = rules or RulesAsked()
         first, *others = (content[at : at + _PART_BYTES] for at in range(0, len(content), _PART_BYTES))
         needs = "courses" if course else _name_new_rules(rules) or _NEW_SETTING
         hashes: list[str] = []
@@ -294,7 +296,9 @@ class StudentClient:
         if not self._link.credential:
             raise ConfigError("the link lacks its part after `#`: copy all of it, and put it in quotes")
         self._gateways = Gateways(gateways or self._link.gateway)
-        self._retry, self._ca_file, self._sleep = retry, ca_file, sleep
+        self._retry = retry
+        self._ca_file = ca_file
+        self._sleep = sleep
 
     def view(self) -> StudentView:
         """Return the exercise, with the student's attempts."""
@@ -302,7 +306,8 @@ class StudentClient:
 
     def submit(self, files: Mapping[str, str | bytes], *, key: str = "", wait_s: int = 0) -> Attempt:
         """Submit files by their paths; they are stored on return. A retry with `key` uses no attempt."""
-        texts, binary = {}, {}
+        texts = {}
+        binary = {}
         for name, content in files.items():
             try:
                 texts[name] = content if isinstance(content, str) else content.decode()

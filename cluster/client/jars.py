@@ -61,7 +61,8 @@ def _name_paths(paths: Iterable[JarPath]) -> dict[str, Path]:
     """Name each jar after its file; a number tells equal names from different folders apart."""
     named: dict[str, Path] = {}
     for path in dict.fromkeys(map(Path, paths)):
-        name, number = path.name, 1
+        name = path.name
+        number = 1
         while name in named:
             number += 1
             name = f"{number}-{path.name}"

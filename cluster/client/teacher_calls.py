@@ -40,7 +40,8 @@ class TeacherCalls:
     """Sends requests with a tenant's token."""
 
     def __init__(self, send: Callable[[Call[Any]], Any], calls: Calls) -> None:
-        self._send, self._calls = send, calls
+        self._send = send
+        self._calls = calls
 
     def _call(self, method: str, path: str, kind: type[T], body: object = None, *, needs: str = "") -> T:
         """Send a request. `needs` names its feature if release 0.4.0 lacks that."""

@@ -113,7 +113,8 @@ class TwistedDialogue(Protocol, TimeoutMixin):
         return self._waiters[-1]
 
     def _notify(self) -> None:
-        waiters, self._waiters = self._waiters, []
+        waiters = self._waiters
+        self._waiters = []
         for waiter in waiters:
             if not waiter.called:
                 waiter.callback(None)

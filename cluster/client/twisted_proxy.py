@@ -55,7 +55,8 @@ class EnvironmentAgent:
 
     def endpointForURI(self, uri: URI) -> Any:
         """Return an endpoint for a byte stream to the gateway: through a tunnel, if there is a proxy."""
-        proxy, host = find_proxy(uri.toBytes().decode()), uri.host.decode()
+        proxy = find_proxy(uri.toBytes().decode())
+        host = uri.host.decode()
         endpoint: Any
         if proxy is None:
             endpoint = HostnameEndpoint(self._reactor, host, uri.port, CONNECT_S)
@@ -76,7 +77,8 @@ class EnvironmentAgent:
 
     def _endpoint(self, proxy: Proxy) -> Any:
         parts = urlsplit(proxy.url)
-        host, tls = parts.hostname or "", parts.scheme == "https"
+        host = parts.hostname or ""
+        tls = parts.scheme == "https"
         endpoint = HostnameEndpoint(self._reactor, host, parts.port or (443 if tls else 80), CONNECT_S)
         return wrapClientTLS(optionsForClientTLS(host), endpoint) if tls else endpoint
 
@@ -87,7 +89,9 @@ class _Tunnel(Protocol):
     transport: Any
 
     def __init__(self, reactor: Any, proxy: Any, request: bytes) -> None:
-        self._reactor, self._proxy, self._request = reactor, proxy, request
+        self._reactor = reactor
+        self._proxy = proxy
+        self._request = request
         self._head = b""
         self._inner: Any = None
         self._established: Deferred[Any] = Deferred(lambda _: self.transport.abortConnection())

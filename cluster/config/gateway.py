@@ -158,7 +158,8 @@ def origin_of(text: str) -> str:
     parts = _ORIGIN.match(text)
     if parts is None:
         return ""
-    scheme, host = parts[1].lower(), parts[2].lower()
+    scheme = parts[1].lower()
+    host = parts[2].lower()
     try:
         host = host if host.isascii() else host.encode("idna").decode()
     except UnicodeError:

@@ -21,7 +21,9 @@ def parse_origin(url: str) -> str:
     """Return the origin of a URL; empty unless it uses HTTPS or loopback, and has no user or fragment."""
     if len(url) > URL_MAX or (parts := _URL.fullmatch(url)) is None:
         return ""
-    scheme, host, port = parts[1].lower(), parts[2].lower(), parts[3] or ""
+    scheme = parts[1].lower()
+    host = parts[2].lower()
+    port = parts[3] or ""
     if scheme == "http" and not _LOOPBACK.fullmatch(host):
         return ""
     return f"{scheme}://{host}{port.removesuffix(':443' if scheme == 'https' else ':80')}"

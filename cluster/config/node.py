@@ -453,7 +453,8 @@ def _set_highest_limits(document: dict[str, Any]) -> None:
 
     In files of release 0.1.0 `limits` are also the highest that a request may ask for.
     """
-    defaults, highest = document.get("limits", {}), document.get("limits_max", {})
+    defaults = document.get("limits", {})
+    highest = document.get("limits_max", {})
     if isinstance(defaults, dict) and isinstance(highest, dict):
         document["limits_max"] = {**msgspec.structs.asdict(HIGHEST), **defaults, **highest}
         lowered = {

@@ -299,5 +299,6 @@ class Outbox:
 
     def take(self) -> Effects:
         """Return all effects collected, and start again with none."""
-        steps, self._steps = tuple(self._steps), []
+        steps = tuple(self._steps)
+        self._steps = []
         return steps

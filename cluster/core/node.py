@@ -296,7 +296,8 @@ class NodeCore:
                 return ()  # MemberRecovered: membership has logged it, and other parts ask it for the status
 
     def _on_following(self, decision: Following, now: float) -> Steps:
-        leader, epoch = decision.leader, decision.epoch
+        leader = decision.leader
+        epoch = decision.epoch
         self._last_leader = leader
         text = f"{self._me}: following node {leader} in epoch {epoch}"
         boot = self.consensus.follower.leader_boot
@@ -308,7 +309,8 @@ class NodeCore:
 
     def _on_became_leader(self, decision: BecameLeader, now: float) -> Steps:
         """Stop following, and start to collect which worker has which jobs (W7)."""
-        replaced, self._last_leader = self._last_leader, self._me
+        replaced = self._last_leader
+        self._last_leader = self._me
         self.consensus.follower.leader = None
         awaited = frozenset(
             node
@@ -368,7 +370,8 @@ class NodeCore:
 
     def _publish_metadata(self, now: float) -> None:
         """Publish this node's current state and load in gossip; never LEADING without the lease (G5, I11)."""
-        load, draining = self.work.load(), self._stopping_since is not None
+        load = self.work.load()
+        draining = self._stopping_since is not None
         state, leader, epoch = self.consensus.shown(now)
         published = (state, leader, epoch, load, draining, self.health.trouble, self.health.findings)
         if published == self._published:

@@ -26,5 +26,6 @@ class SlotCount:
 
     def __call__(self) -> int:
         if (now := self._clock.seconds()) >= self._expires:
-            self._slots, self._expires = max(1, self._read()), now + SLOTS_CACHE_S
+            self._slots = max(1, self._read())
+            self._expires = now + SLOTS_CACHE_S
         return self._slots

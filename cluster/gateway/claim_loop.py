@@ -53,7 +53,10 @@ class ClaimLoop(Generic[T]):
             key: identifies an item, which is not started again while it is in progress.
             retry_s: the delay after a failed claim. The store's monitor reports the failure.
         """
-        self._clock, self._claim, self._process, self._key = clock, claim, process, key
+        self._clock = clock
+        self._claim = claim
+        self._process = process
+        self._key = key
         self._retry_s = retry_s
         self._in_progress: dict[Hashable, tuple[T, Deferred[None]]] = {}
         self._timer: IDelayedCall | None = None
@@ -75,7 +78,8 @@ class ClaimLoop(Generic[T]):
         """Claim now, or as soon as the claim in flight has returned."""
         self._is_woken = True
         if self.is_running and not self._is_claiming:
-            self._is_claiming, self._is_woken = True, False
+            self._is_claiming = True
+            self._is_woken = False
             in_progress = [item for item, _processing in self._in_progress.values()]
             self._claim(in_progress).addCallbacks(self._start_items, self._retry)
 

@@ -161,7 +161,8 @@ def view_of(
     configured = {member.id: member for member in members}
     rows = []
     for node in sorted(seen.keys() | configured.keys()):
-        member, view = configured.get(node), seen.get(NodeId(node))
+        member = configured.get(node)
+        view = seen.get(NodeId(node))
         facts = view.facts if view is not None else None
         if facts is None and member is None:
             continue

@@ -66,7 +66,8 @@ class Dialogue:
         """Deliver events of the core; `forward` passes input and its end to their job."""
         if self._forward is None:
             self._forward = forward
-            data, self._buffer = bytes(self._buffer), bytearray()
+            data = bytes(self._buffer)
+            self._buffer = bytearray()
             if data or self._ended:
                 forward(data, self._ended)
         for event in events:
@@ -74,21 +75,26 @@ class Dialogue:
                 self._write(event)
                 continue
             if isinstance(event, Restarted):
-                self._size, self._ended = 0, False
+                self._size = 0
+                self._ended = False
                 self._partial.clear()
             self.flush()
             self._on_event(event)
 
     def flush(self) -> None:
         """Deliver incomplete characters: the program waits, or has ended."""
-        partial, self._partial = self._partial, {}
+        partial = self._partial
+        self._partial = {}
         for output in partial.values():
             self._on_event(output)
 
     def _write(self, output: Output) -> None:
-        stream, offset, data = output.stream, output.offset, output.data
+        stream = output.stream
+        offset = output.offset
+        data = output.data
         if before := self._partial.pop(stream, None):
-            offset, data = before.offset, before.data + data
+            offset = before.offset
+            data = before.data + data
         start = 0
         while size := whole_characters(data[start : start + WROTE_MAX]):
             self._on_event(Output(stream, offset + start, data[start : start + size]))

@@ -95,7 +95,9 @@ class LogStream:
     def resumeProducing(self) -> None:
         """Send the buffered lines: the client has caught up."""
         self._paused = False
-        waiting, self._backlog, self._backlog_bytes = b"".join(self._backlog), [], 0
+        waiting = b"".join(self._backlog)
+        self._backlog = []
+        self._backlog_bytes = 0
         if waiting:
             self._request.write(waiting)
 

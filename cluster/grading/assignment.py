@@ -319,7 +319,8 @@ class _Reader:
         return max(candidates, key=lambda root: named.find_folder(root) == root, default="")
 
     def _take_source(self, path: str) -> SourceFile | None:
-        settings, layout = self._settings, self._layout
+        settings = self._settings
+        layout = self._layout
         text = source_text(path, self._remaining[path].read(), [])
         declarations = read_declarations(text)
         root = path[: path.rfind("/") + 1].removesuffix(declarations.folder)
@@ -329,12 +330,14 @@ class _Reader:
             Role.STUDENT: settings.student_files,
         }
         configured = next((role for role, names in patterns.items() if matches_pattern(path, names)), None)
-        has_tests, in_main = declares_tests(text), "src/main/" in self._main_root(path)
+        has_tests = declares_tests(text)
+        in_main = "src/main/" in self._main_root(path)
         if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
             self._take(path, Role.IGNORED, "declares no class")
             return None
         if configured and (configured is Role.TEST or not has_tests):
-            role, reason = configured, _SETTING
+            role = configured
+            reason = _SETTING
         elif reason := self._exclusion(root):
             self._ignored_tests += [f"{path} ({reason})"] if has_tests else []
             self._take(path, Role.IGNORED, reason)
@@ -342,15 +345,19 @@ class _Reader:
         elif in_main and self._has_test_root:
             role = Role.UNDECIDED
         elif has_tests:
-            role, reason = Role.TEST, ""
+            role = Role.TEST
+            reason = ""
         elif path.startswith(layout.test_roots):
-            role, reason = Role.PROVIDED, IN_TEST_FOLDER
+            role = Role.PROVIDED
+            reason = IN_TEST_FOLDER
         elif declarations.imports_junit:
-            role, reason = Role.PROVIDED, "a test utility"
+            role = Role.PROVIDED
+            reason = "a test utility"
         else:
             role = Role.UNDECIDED
         del self._remaining[path]
-        name, types = expected_path(declarations, path), frozenset(declarations.types)
+        name = expected_path(declarations, path)
+        types = frozenset(declarations.types)
         return SourceFile(
             path, name, text, types, role, reason, in_main=in_main, module=layout.module_of(path)
         )
@@ -371,9 +378,11 @@ class _Reader:
 
     def _take_jars(self) -> dict[str, bytes]:
         jars: dict[str, bytes] = {}
-        layout, settings = self._layout, self._settings
+        layout = self._layout
+        settings = self._settings
         for path in [path for path in self._remaining if path.lower().endswith(".jar")]:
-            name, is_configured = path.rpartition("/")[2], matches_pattern(path, settings.jars)
+            name = path.rpartition("/")[2]
+            is_configured = matches_pattern(path, settings.jars)
             is_data = layout.is_resource(path) or matches_pattern(path, settings.files or ())
             if is_data and not is_configured and path not in layout.jars:
                 continue
@@ -476,7 +485,8 @@ class _Reader:
     def _take_data(
         self, named: NamedPaths, roots: Sequence[str], literals: Iterable[str]
     ) -> Iterator[DataFile]:
-        layout, selection = self._layout, self._settings.files
+        layout = self._layout
+        selection = self._settings.files
         nested = _locate_nested_data(self._remaining, roots, named, literals)
         for path in list(self._remaining):
             if isinstance(selection, tuple) and not matches_pattern(path, selection):

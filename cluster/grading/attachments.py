@@ -82,7 +82,8 @@ class _Selector:
     """Reads the files that may be public. Roles ignore letter case, as some file systems do."""
 
     def __init__(self, version: Version, rubric: Rubric, folder: Path) -> None:
-        self._assignment, self._folder = rubric.assignment, folder
+        self._assignment = rubric.assignment
+        self._folder = folder
         self._roles = {_fold(file.path): file.role for file in rubric.assignment.files}
         self._visible = _list_visible(version)
         self._samples = _list_samples(rubric)
@@ -143,7 +144,8 @@ def _fold(path: str) -> str:
 
 def _list_visible(version: Version) -> Mapping[str, bytes]:
     """Return the files that students have in the editor anyway, by their paths in the assignment."""
-    assignment, public = version.rubric.assignment, {each.content for each in version.files}
+    assignment = version.rubric.assignment
+    public = {each.content for each in version.files}
     contents = {each.path: each.text.encode() for each in assignment.sources}
     contents |= {each.project_path: each.content for each in assignment.data}
     return {path: content for path, content in contents.items() if content in public}

@@ -208,7 +208,8 @@ class JavaRunner:
         self.java_version = kit.version
         if not own.sandbox.confined:
             self._log.critical("{text}", text=report.text)
-        self._serving, self._restarting = True, False
+        self._serving = True
+        self._restarting = False
         toolchains = self._toolchains = Toolchains(context, own, pool, self._report_offer)
         pool.on_trouble = partial(self._note, "pool")
         pool.fill()

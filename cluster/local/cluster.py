@@ -177,7 +177,8 @@ class Layout(msgspec.Struct, frozen=True):
         end = first_outgoing_port()
         for base_port, http_port in ((self.base_port, self.http_port), (BASE_PORT, HTTP_PORT)):
             for step in range(1, MOVES_MAX + 1):
-                base, http = base_port + step * MOVE, http_port + step * MOVE
+                base = base_port + step * MOVE
+                http = http_port + step * MOVE
                 moved = msgspec.structs.replace(self, base_port=base, http_port=http)
                 ports = [port for node in moved.ids() for port in moved.ports(node)]
                 if max(port.number for port in ports) < end and not any(port.taken() for port in ports):

@@ -127,7 +127,8 @@ def _free() -> Namespaces:
 
 
 def _add(network: Namespaces, node: int) -> None:
-    name, outer = network.name(node), network.outer(node)
+    name = network.name(node)
+    outer = network.outer(node)
     run_tool("ip", "netns", "add", name)
     run_tool("ip", "link", "add", outer, "type", "veth", "peer", "name", "eth0", "netns", name)
     run_tool("ip", "link", "set", outer, "master", network.bridge, "up")

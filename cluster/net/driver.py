@@ -282,7 +282,8 @@ class Driver:
         """Hold `then` back until the record is durable (N4)."""
 
         def durable(_result: None) -> None:
-            busy, self._busy = self._busy, True  # events caused by these effects wait for all of them
+            busy = self._busy
+            self._busy = True  # events caused by these effects wait for all of them
             try:
                 self._perform_all(effect.then)
             finally:

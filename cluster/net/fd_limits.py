@@ -45,7 +45,8 @@ def within_descriptors(config: NodeConfig) -> GatewaySettings:
     files_max = _files_max()
     wanted = config.gateway.connections_max
     slots = 0 if config.me.role is Role.GATEWAY else _slots(config, files_max)
-    members, joined = len(config.members), joined_of(config)
+    members = len(config.members)
+    joined = joined_of(config)
     waiting = PER_WAITING * _waiting(config, files_max) if slots else 0
     allowed = connections_within(files_max - waiting, wanted, members=members, joined=joined, slots=slots)
     if allowed < wanted:

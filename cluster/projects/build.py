@@ -153,7 +153,8 @@ def read_checkstyle_settings(file: Path, root: Path) -> tuple[Path, CheckstyleSe
     Raises:
         DependencyError: a build file is malformed.
     """
-    file, root = Path(os.path.abspath(file)), Path(os.path.abspath(root))
+    file = Path(os.path.abspath(file))
+    root = Path(os.path.abspath(root))
     build = _evaluate(file, root)
     if isinstance(build, Script):
         return find_root_project(file.parent), gradle_checkstyle.read_checkstyle(build)

@@ -92,7 +92,8 @@ def pairs_of(files: Sequence[str], *, judged: bool, inputs: Collection[str] = ()
             stem, role = _split_role(file)
         group = grouped[stem]
         {"in": group.inputs, "out": group.outputs, "": group.others}[role].append(file)
-    found, unpaired = [], []
+    found = []
+    unpaired = []
     for stem, group in grouped.items():
         has_output = not all(map(_is_solution, group.outputs))
         given = group.inputs or (group.others if has_output else [])
@@ -136,7 +137,8 @@ def _split_extension(name: str) -> tuple[str, str]:
 
 def _split_role(name: str) -> tuple[str, str]:
     """Split a file name into its stem and its role: `in`, `out` or empty."""
-    kept, role = [], _split_extension(name)[1]
+    kept = []
+    role = _split_extension(name)[1]
     for word in _WORDS.findall(name.removesuffix(_TEXT)):
         lower = word.lower()
         if lower in _INPUT and role in {"", "in"}:

@@ -14,10 +14,12 @@ ROOT = "${javacluster.root}"
 CONFIG_DIRECTORY = "${javacluster.configDirectory}"
 """Stands for Gradle's `configDirectory` in the values of a script."""
 
-MAIN, TEST = "<main>", "<test>"
+MAIN = "<main>"
+TEST = "<test>"
 """Stand for the folders of a module's sources and of its tests."""
 
-GROUP, ARTIFACT = "com.puppycrawl.tools", "checkstyle"
+GROUP = "com.puppycrawl.tools"
+ARTIFACT = "checkstyle"
 
 
 @attrs.frozen

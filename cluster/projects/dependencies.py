@@ -34,7 +34,8 @@ class Properties:
     """Replaces Maven's `${name}` in texts, within a limit for each result and one for all together."""
 
     def __init__(self, values: Mapping[str, str], length_max: int = _VALUE_MAX) -> None:
-        self._values, self._length_max = values, length_max
+        self._values = values
+        self._length_max = length_max
         self._budget = 10 * BUILD_FILE_MAX
 
     def expand(self, text: str, owner: str, *, keeps_undefined: bool = False) -> str:

@@ -11,7 +11,8 @@ import attrs
 from cluster.projects.data_files import NamedPaths
 
 PLAIN = "plain folder"
-MAVEN, GRADLE = "Maven", "Gradle"
+MAVEN = "Maven"
+GRADLE = "Gradle"
 
 BUILD_FILES = ("pom.xml", "build.gradle", "build.gradle.kts")
 

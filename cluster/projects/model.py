@@ -58,7 +58,8 @@ class Project:
 
     def path_of(self, file: Path) -> str | None:
         """Return the path of a file or folder in the project; None if it is outside."""
-        absolute, folder = Path(os.path.abspath(file)), os.path.abspath(self.folder)
+        absolute = Path(os.path.abspath(file))
+        folder = os.path.abspath(self.folder)
         return absolute.relative_to(folder).as_posix() if absolute.is_relative_to(folder) else None
 
 

@@ -108,7 +108,8 @@ def plan_limits(
         minimum: the command's own defaults, which replace lower ones of the cluster.
         configured: the names of the limits that the user sets, which the build does not change.
     """
-    default, maximum = runtimes.limits, runtimes.limits_max or runtimes.limits
+    default = runtimes.limits
+    maximum = runtimes.limits_max or runtimes.limits
     limits = {name: max(value, getattr(default, name)) for name, value in (minimum or {}).items()}
     if build.memory_bytes and "memory_bytes" not in configured:
         limits["memory_bytes"] = max(build.memory_bytes, MEMORY_MIN)

@@ -144,7 +144,8 @@ def _resolve_cached(
 
 def _raise_recent_failure(entry: Path, now: float) -> None:
     try:
-        age_s, message = now - entry.stat().st_mtime, json.loads(entry.read_bytes())
+        age_s = now - entry.stat().st_mtime
+        message = json.loads(entry.read_bytes())
     except (OSError, ValueError):
         return
     if abs(age_s) < BACKOFF_S:  # the clock may have been set back
@@ -210,7 +211,8 @@ def _run_maven(maven: list[str], pom: str, declarations: Declarations) -> list[P
             ) from error
         except OSError as error:
             raise DependencyError(f"cannot start {arguments[0]} ({error.strerror}): reinstall it") from error
-        output, result = done.stdout.decode(errors="replace"), folder / "classpath.txt"
+        output = done.stdout.decode(errors="replace")
+        result = folder / "classpath.txt"
         # With an invalid POM, Maven succeeds but omits that artifact's dependencies.
         if done.returncode or not result.is_file() or "is invalid, transitive dependencies" in output:
             raise DependencyError(explain_failure(output, declarations.repositories))

@@ -78,10 +78,12 @@ def match_tags(expression: str, tags: Collection[str]) -> bool:
     has_tags = any(not tag.startswith(ENGINE_TAG) for tag in tags)
 
     def read_alternatives(depth: int) -> bool:
-        result, conjunction = False, read_operand(depth)
+        result = False
+        conjunction = read_operand(depth)
         while pending[-1] in {"&", "|"}:
             if pending.pop() == "|":
-                result, conjunction = result or conjunction, True
+                result = result or conjunction
+                conjunction = True
             conjunction &= read_operand(depth)
         return result or conjunction
 

@@ -113,7 +113,10 @@ def has_top_level_main(source: str) -> bool:
 def read_declarations(source: str) -> Declarations:
     """Read the top-level declarations of a source."""
     code = strip_code(source)
-    types, public, depth, position = [], "", 0, 0
+    types = []
+    public = ""
+    depth = 0
+    position = 0
     for found in _TYPE.finditer(code):
         before = code[position : found.start()]
         position = found.end()

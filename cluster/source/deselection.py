@@ -80,7 +80,8 @@ def _edit(text: str, members: list[Member], plain: Collection[Member], abstract:
             )
             if found := declaration.search(code, member.start, member.header_end):
                 edits.append((found.start(), found.end(), f"{found[1] or ''}abstract {found[2]}"))
-    parts, position = [], 0
+    parts = []
+    position = 0
     for start, end, replacement in sorted(edits):
         parts += [text[position:start], replacement]
         position = end

@@ -95,7 +95,8 @@ def find_main_classes(source: str) -> list[str]:
     if not _MAIN.search(code):
         return []
     declarations = read_declarations(source)
-    found, declared = [], ""
+    found = []
+    declared = ""
     scopes: list[str] = []
     for token in _SCOPE.finditer(code):
         if token[0] == "{":

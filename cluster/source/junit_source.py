@@ -117,7 +117,8 @@ class _Type:
     @property
     def supertypes(self) -> list[str]:
         """Simple names after `extends` and `implements`, without type arguments."""
-        names, depth = [], 0
+        names = []
+        depth = 0
         for token in self.header[self.header.index(self.name) + 1 :]:
             if token == "permits":  # noqa: S105  (a Java token)
                 break
@@ -266,7 +267,8 @@ def find_tests(sources: Iterable[str]) -> list[DeclaredTest]:
 def find_annotation_spans(source: str, member: Member) -> Iterator[tuple[int, int]]:
     """Yield the offsets of the annotations before a method's name."""
     spans = _read_tokens(source[member.start : member.end])
-    tokens, at = [token.text for token in spans], 0
+    tokens = [token.text for token in spans]
+    at = 0
     while at < len(tokens) - 2 and tokens[at] != "(":
         end = at + 1
         if tokens[at] == "@":
@@ -332,7 +334,8 @@ def _parse(source: str) -> tuple[list[_Type], list[Member]]:
         for at in range(3, len(tokens) - 2)
         if (tokens[at], tokens[at + 2]) == ("=", ";") and tokens[at - 3] == "final"
     }
-    declarations, is_jupiter = read_declarations(source), uses_jupiter(source)
+    declarations = read_declarations(source)
+    is_jupiter = uses_jupiter(source)
     types: list[_Type] = []
     stack: list[_Type] = []
     header: list[str] = []
@@ -359,7 +362,10 @@ def _parse(source: str) -> tuple[list[_Type], list[Member]]:
         elif lexeme == "}":
             if stack:
                 stack.pop().member.end = spans[at - 1].end
-            header, annotations, method, first = [], [], None, at
+            header = []
+            annotations = []
+            method = None
+            first = at
         elif lexeme in {"{", ";"}:
             outer = stack[-1] if stack else None
             name = _type_name(header) if lexeme == "{" and len(stack) < _NESTING_MAX else ""
@@ -368,7 +374,9 @@ def _parse(source: str) -> tuple[list[_Type], list[Member]]:
                 if method and outer:
                     outer.methods.append(method)
             names = (name,) if name else _declared_names(header, method, outer)
-            start, end, is_plain = spans[first].start, spans[at - 1].end, bool(names and not annotations)
+            start = spans[first].start
+            end = spans[at - 1].end
+            is_plain = bool(names and not annotations)
             parameters = method.parameters if method else None
             members.append(
                 Member(start, end, end, outer.member if outer else None, names, is_plain, parameters)
@@ -383,7 +391,10 @@ def _parse(source: str) -> tuple[list[_Type], list[Member]]:
                 types.append(stack[-1])
                 if outer:
                     outer.inner.append(stack[-1])
-            header, annotations, method, first = [], [], None, at
+            header = []
+            annotations = []
+            method = None
+            first = at
         else:
             header.append(lexeme)
             assigns = at if lexeme == "=" else assigns
@@ -404,7 +415,8 @@ def _declared_names(header: Sequence[str], method: _Method | None, outer: _Type 
 
 def _name_type(parameter: Sequence[str]) -> str:
     """Return the simple name of a parameter's type, which is the last word before its own name."""
-    outside, depth = [], 0
+    outside = []
+    depth = 0
     for lexeme in parameter:
         depth += (lexeme in {"(", "<"}) - (lexeme in {")", ">"})
         if not depth:
@@ -426,7 +438,8 @@ def _type_name(header: Sequence[str]) -> str:
 
 def _skip(tokens: Sequence[str], start: int) -> int:
     """Return the position after the bracket that closes the one at `start`."""
-    opening, depth = tokens[start], 0
+    opening = tokens[start]
+    depth = 0
     for at in range(start, len(tokens)):
         depth += (tokens[at] == opening) - (tokens[at] == _CLOSING[opening])
         if not depth:

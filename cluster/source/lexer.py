@@ -115,7 +115,8 @@ def blank_tokens(source: str) -> str:
 
 
 def _replace_tokens(source: str, replace: Callable[[Token, str], str]) -> str:
-    parts, position = [], 0
+    parts = []
+    position = 0
     for token in scan_tokens(source):
         parts += [source[position : token.start], replace(token, source[token.start : token.end])]
         position = token.end
@@ -129,7 +130,8 @@ def _scan(pattern: re.Pattern[str], source: str) -> Iterator[Token]:
             start, end = found.span()
             yield Token(start, end, source[start:end])
         return
-    text, locate = _translate(source), _map_offsets(source)
+    text = _translate(source)
+    locate = _map_offsets(source)
     for found in pattern.finditer(_blank_escapes(text), first):
         start, end = found.span()
         yield Token(locate(start), locate(end), _join_surrogates(text[start:end]))
@@ -152,7 +154,8 @@ def _find_escapes(source: str) -> Iterator[tuple[int, int, str]]:
 
 def _translate(source: str) -> str:
     """Replace each Unicode escape by one character, which may be a surrogate."""
-    parts, position = [], 0
+    parts = []
+    position = 0
     for start, end, character in _find_escapes(source):
         parts += [source[position:start], character]
         position = end
@@ -161,7 +164,8 @@ def _translate(source: str) -> str:
 
 def _map_offsets(source: str) -> Callable[[int], int]:
     """Return the function from an offset in `_translate(source)` to that in the source."""
-    escapes, shifts = [], [0]
+    escapes = []
+    shifts = [0]
     for start, end, _character in _find_escapes(source):
         escapes.append(start - shifts[-1])
         shifts.append(shifts[-1] + end - start - 1)

@@ -43,7 +43,8 @@ def find_timeouts(sources: Sequence[str], default_s: float = 0.0) -> Timeouts:
     """Return the timeouts of the tests in some sources, given JUnit's default timeout."""
     if not default_s and not any("imeout" in text for text in sources):
         return Timeouts()
-    outline, reader = Outline(sources), _Reader(find_constants(sources))
+    outline = Outline(sources)
+    reader = _Reader(find_constants(sources))
     tests = {
         number: (test, outline.find_methods(test.test_class, test.method, test.parameters))
         for number, test in enumerate(outline.list_tests())
@@ -137,7 +138,8 @@ def _read_unit(text: str) -> float:
 
 def _split_arguments(text: str) -> list[str]:
     """Return the arguments at the start of a text, up to the parenthesis that closes their list."""
-    arguments, depth = [""], 0
+    arguments = [""]
+    depth = 0
     for character in text:
         depth += (character == "(") - (character == ")")
         if depth < 0:

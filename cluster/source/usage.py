@@ -80,7 +80,8 @@ def find_used(sources: Mapping[K, str], words: Set[str], *, any_package: bool = 
 
 def find_named_classes(source: str, classes: Collection[str]) -> set[str]:
     """Return those of some qualified names that a source's code means, by the order of scopes (JLS 6.4.1)."""
-    declarations, imports = read_declarations(source), find_imports(source)
+    declarations = read_declarations(source)
+    imports = find_imports(source)
     shadowed = find_declared_types(source) | {name.rpartition(".")[2] for name in imports}
     packages = [name.removesuffix("*") for name in imports if name.endswith(".*")]
     named = {name for name in find_qualified_names(source) if name in classes}

@@ -81,7 +81,8 @@ class _RotatingFile(logging.handlers.RotatingFileHandler):
         return self.stream
 
     def _discard_stream(self) -> None:
-        stream, self.stream = self.stream, None
+        stream = self.stream
+        self.stream = None
         if stream is not None:
             with contextlib.suppress(OSError, ValueError):
                 stream.close()
@@ -103,7 +104,8 @@ class _Log:
         """Format the buffered entries, write them, and pass them to the followers."""
         if not self.buffer:
             return
-        entries, self.buffer = self.buffer, []
+        entries = self.buffer
+        self.buffer = []
         batch = "".join([_line(stamp, entry) for entry in entries])
         if not self.file.write(batch):
             self.dropped += len(entries)

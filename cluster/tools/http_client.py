@@ -38,7 +38,8 @@ class Connection:
 
     def send(self, method: str, path: str, body: str, headers: Mapping[str, str]) -> None:
         """Send a request without waiting for the response; `receive` reports any error."""
-        self._failure, connected = None, False
+        self._failure = None
+        connected = False
         try:
             if self._connection.sock is None:
                 self._connection.connect()

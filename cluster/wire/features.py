@@ -120,7 +120,8 @@ def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
         default_java: the cluster's default JDK (`java.default`). A program for this one may also go to a
             leader of release 0.1.0, which gives it to any worker, as it gives all programs.
     """
-    options, tests = program.options, program.unit_tests
+    options = program.options
+    tests = program.unit_tests
     needs = [ASSERTIONS] if options.assertions else []
     if any(getattr(options, name) for name in _JAVA_OPTIONS):
         needs.append(JAVA_OPTIONS)

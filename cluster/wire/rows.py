@@ -56,9 +56,12 @@ def _differences(entries: Iterable[GossipEntry], interval_ms: int) -> Iterator[N
     before = first_boot = first_heartbeat = 0
     first = True
     for entry in entries:
-        later, rounds = entry.boot - first_boot, entry.heartbeat - first_heartbeat
+        later = entry.boot - first_boot
+        rounds = entry.heartbeat - first_heartbeat
         if first:
-            first, first_boot, first_heartbeat = False, entry.boot, entry.heartbeat
+            first = False
+            first_boot = entry.boot
+            first_heartbeat = entry.heartbeat
         elif later:
             rounds -= -later * 1000 // interval_ms
         yield (entry.node - before) * 2 + entry.suspected, later, rounds, entry.version
@@ -80,9 +83,11 @@ def unpack(packed: PackedGossip) -> Gossip:
     node = first_boot = first_heartbeat = 0
     for step, later, rounds, version in zip(numbers, numbers, numbers, numbers, strict=True):
         node += step >> 1
-        boot, heartbeat = first_boot + later, first_heartbeat + rounds
+        boot = first_boot + later
+        heartbeat = first_heartbeat + rounds
         if not entries:
-            first_boot, first_heartbeat = boot, heartbeat
+            first_boot = boot
+            first_heartbeat = heartbeat
         elif later:
             heartbeat += -later * 1000 // interval_ms
         if not (0 <= node < LARGEST and 0 <= boot <= MAX_BOOT and 0 <= heartbeat < LARGEST and version >= 0):
@@ -100,10 +105,12 @@ def cut(
         return
     sizes = [len(_encode(numbers)) - 1 for numbers in _differences((own, *rows), interval_ms)]
     room -= sizes[0] + INTEGER_MAX  # the first node of a part is relative to `own`, not to the row before it
-    start, left = 0, room
+    start = 0
+    left = room
     for at, size in enumerate(sizes[1:]):
         if size > left:
             yield (own, *rows[start:at])
-            start, left = at, room
+            start = at
+            left = room
         left -= size
     yield (own, *rows[start:])

@@ -80,7 +80,8 @@ class Sealer:
             LocalProtocolError: the message is too large.
         """
         if message is not self._last:  # the same message often goes to several nodes; it never changes
-            self._payload, self._last = encode_datagram(message), message
+            self._payload = encode_datagram(message)
+            self._last = message
         self._sequence += 1
         header = HEADER.pack(
             MAGIC,

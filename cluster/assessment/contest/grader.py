@@ -70,7 +70,8 @@ class ContestGrader:
         main_class = next((each.main_class for each in solutions if each.name == submission.student.name), "")
         contents = contents_of(submission.files)
         program = self._tasks.prepare(contents, limit_s, main_class, is_timed=is_timed)
-        notes, whole = (*submission.notes, *contents.notes), RunResult("ok")
+        notes = (*submission.notes, *contents.notes)
+        whole = RunResult("ok")
         size = sum(len(text.encode()) for text in contents.sources.values())
         if (limit := self._problem.limits.code_bytes) and size > limit:
             run = CaseResult("compile_error", message=f"the code has {size} bytes, and the limit is {limit}")

@@ -120,7 +120,8 @@ class _Relay:
     """Copies each program's output to the other's input. It cancels the submission once that is rejected."""
 
     def __init__(self, process: subprocess.Popen[bytes], dialogue: Dialogue) -> None:
-        self._process, self._dialogue = process, dialogue
+        self._process = process
+        self._dialogue = dialogue
         self._sent = 0
         self._awaited = -1
         """The bytes that the submission had read when it last began to wait."""

@@ -105,7 +105,8 @@ def _calibrate(
 
     solutions = [each for each in problem.solutions if each.sets_time_limit]
     outcomes = yield from gather([run(each) for each in solutions])
-    accepted, times = {}, []
+    accepted = {}
+    times = []
     for solution, outcome in zip(solutions, outcomes, strict=True):
         if outcome is None:
             continue
@@ -120,7 +121,8 @@ def _calibrate(
         limit_s = derive_time_limit(problem.limits, max(times))
         origin = f"{problem.limits.time_multiplier:g} times the slowest accepted Java solution, rounded up"
     else:
-        limit_s, origin = runtimes.limits.cpu_s, "the cluster's default"
+        limit_s = runtimes.limits.cpu_s
+        origin = "the cluster's default"
     if shortfalls := find_shortfalls(runtimes, {"cpu_s": limit_s}):
         raise ConfigError(*shortfalls, f"the time limit is {origin}: {remedy}")
     warning = f"The package states no time limit, so it is {limit_s:g} s ({origin}): {remedy}"

@@ -32,7 +32,8 @@ def choose_limits(problem: Problem, settings: Settings, runtimes: Runtimes) -> d
     Raises:
         ConfigError: the cluster allows less than the package needs.
     """
-    maximum, stated = runtimes.limits_max or runtimes.limits, problem.limits
+    maximum = runtimes.limits_max or runtimes.limits
+    stated = problem.limits
     limits: dict[str, float] = {
         **dict.fromkeys(STACKS, STACK_BYTES),
         "memory_bytes": stated.memory_bytes or min(MEMORY_BYTES, maximum.memory_bytes),
@@ -66,7 +67,8 @@ def choose_limits(problem: Problem, settings: Settings, runtimes: Runtimes) -> d
 
 def describe_lowered(problem: Problem, settings: Settings, limits: Mapping[str, float]) -> list[str]:
     """Return a warning if `choose_limits` lowered the package's output limit."""
-    stated, used = problem.limits.output_bytes or 0, limits["output_bytes"]
+    stated = problem.limits.output_bytes or 0
+    used = limits["output_bytes"]
     if stated <= used or settings.limits.output_bytes:
         return []
     return [

@@ -157,7 +157,8 @@ class NativeValidator:
     def _prepare(self, test: ProblemTest, output: bytes) -> Iterator[tuple[list[str], list[str], Path]]:
         """Yield the command for a test, its mounts, and the folder with `data` and `feedback`."""
         with tempfile.TemporaryDirectory(dir=self._folder, ignore_cleanup_errors=True) as name:
-            data, feedback = Path(name, "data"), Path(name, "feedback")
+            data = Path(name, "data")
+            feedback = Path(name, "feedback")
             feedback.mkdir()
             for target, file in (
                 ("input", test.input),

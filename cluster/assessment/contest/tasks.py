@@ -79,8 +79,10 @@ class Tasks:
         cpu_max_s: float,
         validators: Sequence[NativeValidator],
     ) -> None:
-        self._problem, self._settings = problem, assignment.settings
-        self._cpu_max_s, self._validators = cpu_max_s, validators
+        self._problem = problem
+        self._settings = assignment.settings
+        self._cpu_max_s = cpu_max_s
+        self._validators = validators
         self._environment = environment
         secret = {index for index, test in enumerate(problem.tests) if test.secret}
         self._may_share_jvm = may_share_jvm(assignment, secret)
@@ -127,7 +129,8 @@ class Tasks:
         main_class = self._settings.common_main_class or main_class or _choose_main_class(provided)
         if uses_files and (main_class := main_class or _choose_main_class(contents.sources)):
             launcher = write_launcher(main_class, problem.input_file, problem.output_file)
-            files[LAUNCHER + ENDING], main_class = launcher, LAUNCHER
+            files[LAUNCHER + ENDING] = launcher
+            main_class = LAUNCHER
         return Program(files, main_class, self._may_share_jvm and not is_timed, uploads, time_limit_s)
 
     def build(
@@ -140,7 +143,8 @@ class Tasks:
             final: the run ends at the time limit, without a margin.
         """
         tests = [self._problem.tests[index] for index in indexes]
-        limit_s, stop = program.time_limit_s, self._problem.stop
+        limit_s = program.time_limit_s
+        stop = self._problem.stop
         cpu_s = limit_s if final else min(round(limit_s * TIME_MARGIN, 6), self._cpu_max_s)
         request = replace(
             merge(self._common, self._judging[tests[0].flags]),
@@ -151,7 +155,8 @@ class Tasks:
         )
         request = drop_unsupported(request, self._environment)
         key = hash_json([self._identity, request, limit_s, rerun])
-        validators, interaction = self._validators, None
+        validators = self._validators
+        interaction = None
         if validators and self._problem.interactive:
             interaction = Interaction(replace(request, stop=UNSET), tests, validators[0], stop)
             validators = ()

@@ -282,7 +282,8 @@ def _read_texts(files: Tree, notes: list[str]) -> list[str]:
     if sum(file.size for file in files if file.size <= SOURCE_MAX) > COPIES_MAX:
         raise Unreadable(_TOO_LARGE)
     distinct: dict[str, str] = {}
-    texts, size = [], 0
+    texts = []
+    size = 0
     for file in files:
         text = source_text(file.name, file.read(SOURCE_MAX), notes)
         size += 0 if text in distinct else len(text)
@@ -372,7 +373,8 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
                 notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
         else:
             older.add(source.root)
-            this, other = source.root or "the top folder", rival.root or "the top folder"
+            this = source.root or "the top folder"
+            other = rival.root or "the top folder"
             notes.append(f"{this} was left out: {other} has the same classes")
     return [source for source in chosen if source.root not in older]
 

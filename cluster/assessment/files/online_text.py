@@ -33,7 +33,8 @@ def text_in(html: str) -> str:
     for tag in _TAG.finditer(html):
         if hidden <= 0:
             parts.append(unescape(html[end : tag.start()]))
-        end, name = tag.end(), (tag["name"] or "").lower()
+        end = tag.end()
+        name = (tag["name"] or "").lower()
         if name in _LINES and not tag["end"]:
             parts.append("\n")
         elif name in _HIDDEN and not tag[0].endswith("/>"):

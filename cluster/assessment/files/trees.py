@@ -91,7 +91,8 @@ def list_folder(top: Path, locate: Callable[[Path], Path | Member | None]) -> It
                 raise ArchiveError(error.strerror) from error
             yield Member(prefix[:-1], is_cut=True, fault=error.strerror or "")
             continue
-        members, inner = [], []
+        members = []
+        inner = []
         for path in paths:
             if path in followed or (target := locate(path)) is None:  # a cycle ends at its link
                 continue
@@ -104,7 +105,8 @@ def list_folder(top: Path, locate: Callable[[Path], Path | Member | None]) -> It
                 inner.append((f"{name}/", target, followed if target == path else followed | {path}))
             elif os.path.isfile(target):
                 members.append(_describe_file(target, name))
-        files, folders = files + len(members), folders + len(inner)
+        files = files + len(members)
+        folders = folders + len(inner)
         if max(files, folders) > ENTRIES_MAX:
             raise ArchiveError(f"it has more than {ENTRIES_MAX} files or folders")
         yield from members if members or inner or not prefix else [Member(prefix)]

@@ -115,7 +115,8 @@ class Scheme:
 
 def describe_ungraded(criteria: Sequence[Criterion], reason: str) -> str:
     """Return the warning for criteria that are left out for the same reason."""
-    names, points = ", ".join(f"`{each.name}`" for each in criteria), sum(each.points for each in criteria)
+    names = ", ".join(f"`{each.name}`" for each in criteria)
+    points = sum(each.points for each in criteria)
     verb, owner = ("is", "its") if len(criteria) == 1 else ("are", "their")
     worth = f", and {owner} {number(points)} points are not in the maximum" if points else ""
     return f"{names} {verb} not graded{worth}: {reason}"

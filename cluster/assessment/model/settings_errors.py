@@ -43,7 +43,8 @@ def describe_fault(fault: Fault) -> str:
 
 
 def _describe_mismatch(mismatch: Mismatch) -> str:
-    value, kind = mismatch.value, inspect.type_info(mismatch.kind)
+    value = mismatch.value
+    kind = inspect.type_info(mismatch.kind)
     kinds = _list_members(kind)
     expected = ", or ".join(map(_describe_type, kinds))
 

@@ -42,7 +42,9 @@ class SubmissionGrader:
 
     def grade(self, submission: Submission) -> Rounds[Grade]:
         """Return the grade of a submission."""
-        requests, rubric, has_program = self._requests, self._rubric, True
+        requests = self._requests
+        rubric = self._rubric
+        has_program = True
         try:
             contents = contents_of(
                 submission.files, requests.tested_names, requests.fixed_data, requests.module_words
@@ -54,7 +56,8 @@ class SubmissionGrader:
             except NoProgram:  # if tests are asked for, they alone are a submission
                 if not (rubric.assignment.faulty and read_suite(submission.files, contents, ()).sources):
                     raise
-                (tasks, notes), has_program = requests.tasks(EMPTY), False
+                (tasks, notes) = requests.tasks(EMPTY)
+                has_program = False
         except JobError as error:
             return ungraded(rubric, submission, str(error))
         others: list[Rounds[Any]] = [scorer.score(submission, contents) for scorer in self._scorers]

@@ -59,7 +59,8 @@ def run_tasks(rubric: Rubric, requests: ModuleRequests, tasks: Sequence[Task]) -
 
 def _names_changed_class(rubric: Rubric, whole: Task, alone: Task) -> bool:
     """Whether the program names a class that differs between the tasks, and so may compile in only one."""
-    complete, visible = _select_test_sources(whole), _select_test_sources(alone)
+    complete = _select_test_sources(whole)
+    visible = _select_test_sources(alone)
     supplied = [text for name, text in visible.items() if name not in rubric.assignment.tests]
     program = [*supplied, *select_sources(alone.request.files).values()]
     words = {word for text in program for word in find_words(text)}

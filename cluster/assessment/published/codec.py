@@ -105,7 +105,8 @@ def count_values(data: bytes) -> int:
     Raises:
         ConfigError: they are damaged, or have too many.
     """
-    count, waiting = 1, [(msgspec.Raw(data), 0)]
+    count = 1
+    waiting = [(msgspec.Raw(data), 0)]
     try:
         while waiting:
             raw, depth = waiting.pop()

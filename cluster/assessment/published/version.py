@@ -76,7 +76,8 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     Raises:
         ConfigError: it is too large, or it would reveal a hidden test.
     """
-    assignment, package = rubric.assignment, rubric.assignment.problem
+    assignment = rubric.assignment
+    package = rubric.assignment.problem
     if len(statement) > STATEMENT_MAX:
         raise ConfigError(
             f"the statement has {len(statement)} characters: at most {STATEMENT_MAX} are allowed"

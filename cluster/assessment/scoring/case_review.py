@@ -42,7 +42,8 @@ class CaseReview:
         expected = decode_output(case.expected or b"")
         if case.call is None:
             return self._compare_text(case, expected, case.prompts, output)
-        wanted, found = Outcome.read(expected), Outcome.read(output)
+        wanted = Outcome.read(expected)
+        found = Outcome.read(output)
         if difference := compare_endings(wanted, found, self._compare):
             return difference
         if not wanted.printed.strip():  # so lines for debugging cost no points

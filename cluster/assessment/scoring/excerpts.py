@@ -21,7 +21,8 @@ def hide_excerpts(messages: str, rubric: Rubric) -> str:
     tests = {source.name for source in rubric.assignment.select(Role.TEST, Role.PROVIDED)}
     if not rubric.has_hidden_units or not any(name in messages for name in tests):
         return messages
-    shown, lines = _list_visible_lines(rubric), messages.split("\n")
+    shown = _list_visible_lines(rubric)
+    lines = messages.split("\n")
     headers = {at: found for at, found in enumerate(map(_HEADER.match, lines)) if found}
     places = {at: (found[1], int(found[2])) for at, found in headers.items() if found[1] in tests}
     hidden = {at + 1 for at, place in places.items() if place not in shown} - headers.keys()

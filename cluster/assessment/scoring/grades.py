@@ -222,11 +222,15 @@ def score(
             (f"{test.name}: {test.message or test.verdict}" for test in tests if test.share is None), ""
         )
     elif units.doubtful:
-        points, tests, trouble = None, [], describe_doubt(rubric.policy, units.doubtful)
+        points = None
+        tests = []
+        trouble = describe_doubt(rubric.policy, units.doubtful)
     elif limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
-        points, trouble = None, limit
+        points = None
+        trouble = limit
     elif unexpected and not _has_solution(rubric):
-        points, extra = None, [f"{each.test_class}.{each.method}" for each in unexpected]
+        points = None
+        extra = [f"{each.test_class}.{each.method}" for each in unexpected]
         trouble = (
             f"JUnit ran {abbreviate(extra)}, which the assignment's sources do not show: "
             "add a solution in the folder `solution`, so that it defines the tests"

@@ -124,7 +124,8 @@ def _describe_heirs(assignment: Assignment, solution: Collection[str]) -> Iterat
 
 
 def _check_trusted(assignment: Assignment) -> Iterator[str]:
-    trusted, sources = assignment.settings.trusted, _select_teachers_code(assignment)
+    trusted = assignment.settings.trusted
+    sources = _select_teachers_code(assignment)
     reserved = list_classes(each.text for each in sources)
     if covered := sorted(name for name in reserved.difference(trusted) if is_covered(name, trusted)):
         yield (

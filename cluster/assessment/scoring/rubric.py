@@ -284,7 +284,8 @@ def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group,
     criteria = tuple(group for group in list_criteria(assignment, items) if group.members)
     if any(group.points for group in criteria):
         return criteria
-    groups, taken = [], {at for at, item in enumerate(items) if item.disabled}
+    groups = []
+    taken = {at for at, item in enumerate(items) if item.disabled}
     for group in assignment.settings.groups:
         patterns = _patterns_of(group)
         members = tuple(at for at, item in enumerate(items) if at not in taken and item.matches(patterns))

@@ -42,13 +42,17 @@ def infer_role(
     if versions - {fingerprint(source.text)}:
         return attrs.evolve(source, role=Role.STUDENT, reason="the solution has another version")
     if is_pure_interface(source.text):
-        role, reason = supplied if layout == PLAIN else Role.FALLBACK, INTERFACE
+        role = supplied if layout == PLAIN else Role.FALLBACK
+        reason = INTERFACE
     elif solution and not versions:
-        role, reason = supplied, "the solution does not have it"
+        role = supplied
+        reason = "the solution does not have it"
     elif tests := sorted(test_names.intersection(test_classes)):
-        role, reason = Role.STUDENT, f"{tests[0]} tests it"
+        role = Role.STUDENT
+        reason = f"{tests[0]} tests it"
     else:
-        role, reason = Role.UNDECIDED, BY_SUBMISSIONS
+        role = Role.UNDECIDED
+        reason = BY_SUBMISSIONS
     return attrs.evolve(source, role=role, reason=reason, inferred=True)
 
 
@@ -168,7 +172,8 @@ def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | No
     """Return the final role of a source; None if it is ambiguous."""
     if not source.inferred or source.role is Role.FALLBACK:
         return source.role
-    changed, missing = survey.changed[source.path], survey.missing[source.path]
+    changed = survey.changed[source.path]
+    missing = survey.missing[source.path]
     most_change_it = 2 * changed > survey.total
     if source.role is Role.STUDENT:
         return None if missing > 1 and not survey.present[source.path] else Role.STUDENT

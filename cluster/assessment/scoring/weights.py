@@ -30,7 +30,8 @@ _HARMLESS_ANNOTATIONS = frozenset(
 
 def describe_points(rubric: Rubric) -> str:
     """Return where the points come from."""
-    settings, scheme = rubric.assignment.settings, rubric.assignment.scheme
+    settings = rubric.assignment.settings
+    scheme = rubric.assignment.scheme
     if settings.points is not UNSET or settings.groups:
         origin = FILE
     elif rubric.assignment.problem:

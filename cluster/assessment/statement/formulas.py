@@ -35,7 +35,8 @@ def parse_inline_formula(state: StateInline, silent: bool) -> bool:
     if not silent:
         token = state.push(FORMULA, "", 0)
         token.markup, tex = filter(None, found.groups())
-        token.content, token.info = _restore_escapes(tex), found[0]
+        token.content = _restore_escapes(tex)
+        token.info = found[0]
     state.pos = found.end()
     return True
 
@@ -55,7 +56,8 @@ def parse_block_formula(state: StateBlock, start: int, end: int, silent: bool) -
         return False
     if not silent:
         token = state.push(FORMULA, "", 0)
-        token.markup, token.content = DISPLAY, _restore_escapes(tex)
+        token.markup = DISPLAY
+        token.content = _restore_escapes(tex)
         state.line = start + len(lines)
     return True
 

@@ -20,7 +20,8 @@ CELLS_MAX = 20_000
 TAG = "tag"
 """The type of a token with an allowed HTML tag, which is `meta[TAG]`."""
 
-_COMMENT_START, _COMMENT_END = "<!--", "-->"
+_COMMENT_START = "<!--"
+_COMMENT_END = "-->"
 _MARK = "\ue000"
 """A character for private use, which encloses the position of a possible comment."""
 
@@ -54,7 +55,8 @@ def parse_statement(markdown: str) -> Document:
     for token in tokens:
         if token.type == "html_block":
             (inline,) = _HTML.parseInline(token.content, {_CONTEXT: context})
-            token.type, token.children = "inline", inline.children
+            token.type = "inline"
+            token.children = inline.children
     return Document(tokens, context.has_cut_table)
 
 
@@ -63,8 +65,10 @@ def remove_comments(markdown: str, warnings: list[str]) -> str:
     starts = [found.start() for found in _UNESCAPED_START.finditer(markdown)]
     if not starts:
         return markdown
-    verbatim, last_end = _find_verbatim_starts(markdown), markdown.rfind(_COMMENT_END)
-    parts, position = [], 0
+    verbatim = _find_verbatim_starts(markdown)
+    last_end = markdown.rfind(_COMMENT_END)
+    parts = []
+    position = 0
     for start in starts:
         if start < position or str(start) in verbatim:
             continue
@@ -138,7 +142,8 @@ def _add_inline_rules(parser: MarkdownIt) -> MarkdownIt:
 
 def _create_markdown_parser() -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"alerts": True}).enable(["table", "strikethrough"])
-    rules, interrupted = parser.block.ruler, ["paragraph", "reference", "blockquote"]
+    rules = parser.block.ruler
+    interrupted = ["paragraph", "reference", "blockquote"]
     rules.at("table", _parse_table, {"alt": ["paragraph", "reference"]})
     rules.at("html_block", _parse_html_block, {"alt": interrupted})
     rules.before("fence", FORMULA, parse_block_formula, {"alt": interrupted})

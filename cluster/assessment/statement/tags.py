@@ -21,7 +21,8 @@ _REPLACED = {
 }
 _WITHOUT_END_TAG = frozenset({"br", "hr", "p", "li", "dt", "dd", "tr", "th", "td", "BR", "HR", "LI"})
 
-_NUMBER, _LENGTH = re.compile("[0-9]{1,4}"), re.compile("[0-9]{1,4}(%|px)?")
+_NUMBER = re.compile("[0-9]{1,4}")
+_LENGTH = re.compile("[0-9]{1,4}(%|px)?")
 _KEPT = {
     "align": re.compile("left|center|right"),
     "type": re.compile("[1aAiI]"),

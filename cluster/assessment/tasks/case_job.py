@@ -217,7 +217,8 @@ class CaseJob:
         """Return the last result with the messages of all. Those on generated sources quote hidden calls."""
         if not results:
             return RunResult("compile_error", runs[0].message, runs=runs)
-        first, last = results[0], results[-1]
+        first = results[0]
+        last = results[-1]
         texts = (each.compilation.text for each in results if each.compilation)
         messages = (message for text in texts for message in split_messages(text))
         own = dict.fromkeys(text for file, text in messages if file in self._program.quotable)

@@ -119,7 +119,8 @@ class CaseTasks:
         return options
 
     def _create_judging_options(self) -> RunRequest:
-        assignment, settings = self._assignment, self._assignment.settings
+        assignment = self._assignment
+        settings = self._assignment.settings
         comparison = choose_comparison(settings.compare)
         request = replace(
             self._common,

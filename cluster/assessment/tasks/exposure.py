@@ -92,13 +92,15 @@ def _list_hidden_inputs(rubric: Rubric) -> list[str]:
         inputs[item.hidden] += [case.stdin, *map(str.encode, case.args)]
         if case.call:
             inputs[item.hidden].append(case.call.text.encode())
-    visible, hidden = b"\n".join(inputs[False]), b"\n".join(inputs[True])
+    visible = b"\n".join(inputs[False])
+    hidden = b"\n".join(inputs[True])
     names = {file.paths[0]: file.paths[0].rpartition("/")[2].encode() for file in rubric.assignment.data}
     return [path for path, name in names.items() if name in hidden and name not in visible]
 
 
 def _list_unshown(rubric: Rubric) -> list[str]:
-    assignment, shown = rubric.assignment, rubric.assignment.shown or ()
+    assignment = rubric.assignment
+    shown = rubric.assignment.shown or ()
     given = find_given(assignment)
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     included = assignment.problem.included if assignment.problem else {}

@@ -218,7 +218,8 @@ class JobQueue:
             tasks = owner.rounds.send(results) if owner.has_begun else next(owner.rounds)
         except StopIteration as end:
             return end
-        owner.has_begun, owner.results = True, [None] * len(tasks)
+        owner.has_begun = True
+        owner.results = [None] * len(tasks)
         return [each for number, task in enumerate(tasks) for each in self._look_up(owner, number, task)]
 
     def _interact(self, program: _Program, step: Interact) -> Steps:

@@ -73,7 +73,8 @@ class ModuleRequests(Requests):
     def configure(self, policy: Policy, visible: VisiblePart | None = None) -> ModuleRequests:
         """Return a builder with this policy for all modules."""
         other = copy.copy(self)
-        other._policy, other._visible = policy, visible
+        other._policy = policy
+        other._visible = visible
         other._parts = [attrs.evolve(part, requests=part.requests.configure(policy)) for part in self._parts]
         return other
 

@@ -126,7 +126,8 @@ class Requests:
     def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Requests:
         """Return a builder with this policy, which also runs the visible part alone if there is one."""
         other = copy.copy(self)
-        other._policy, other._visible = policy, visible
+        other._policy = policy
+        other._visible = visible
         return other
 
     def list_limits(self, defaults: LimitsInfo) -> dict[str, float]:
@@ -189,7 +190,10 @@ class Requests:
         self, sources: Mapping[str, str], unlocked: Collection[str]
     ) -> tuple[dict[str, str], list[str], list[str]]:
         """Return the sources to send, the names of changed locked ones, and remarks on the others."""
-        own, tests, replaced, notes = {}, {}, [], []
+        own = {}
+        tests = {}
+        replaced = []
+        notes = []
         released = list_classes(each.text for each in self._assignment.locked if each.name in unlocked)
         reserved = self._reserved.keys() - released
         for name, text in sources.items():
@@ -234,7 +238,8 @@ class Requests:
         Only such a submission needs a worker that knows stubs, so grading goes on during an update.
         """
         result = yield from self._run_with_names(task)
-        tests, sources = task.request.unit_tests, select_sources(task.request.files)
+        tests = task.request.unit_tests
+        sources = select_sources(task.request.files)
         if isinstance(tests, bool) or not result.unverified:
             return result
         excused: list[Reason] = []
@@ -272,7 +277,8 @@ class Requests:
     def _run_with_names(self, task: Task) -> Rounds[RunResult]:
         """Run a task. If its classes clash with others, run it again with the students' classes named."""
         first = yield from run_task(task)
-        request, tests = task.request, task.request.unit_tests
+        request = task.request
+        tests = task.request.unit_tests
         if isinstance(tests, bool) or tests.submitted_classes is not UNSET:
             return first
         if not protection.find_clashes(first):
@@ -331,7 +337,8 @@ class Requests:
         data = [(file, content) for file, content in self._data if files.keys().isdisjoint(file.paths)]
         supplied |= {file.paths[0]: content for file, content in data}
         aliases = {path: content for file, content in data for path in file.paths[1:]}
-        count, limit = len(files) + len(supplied) + len(self._unit_tests), self._environment.files_max
+        count = len(files) + len(supplied) + len(self._unit_tests)
+        limit = self._environment.files_max
         # An omitted path is not read-only, so under strict tests a submission's size must not decide this.
         if (self._count_usual_files() if self._policy.is_strict else count + len(aliases)) > limit:
             aliases = {path: each for path, each in aliases.items() if path.split("/")[0] in self._test_words}
@@ -348,7 +355,8 @@ class Requests:
         return paths + len(self._assignment.sources) + len(self._policy.own) + _EXTRA_FILES
 
     def _unit_task(self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads) -> Task:
-        policy, unit = self._policy, self._environment.unit
+        policy = self._policy
+        unit = self._environment.unit
         # The worker guards only the tests' files, so the writable ones go with the program.
         data = self._assignment.data if policy.writable else ()
         writable = {path for file in data for path in file.paths if policy.is_writable(file, path)}

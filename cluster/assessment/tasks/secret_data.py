@@ -51,7 +51,8 @@ def classify_data(
     exact = literals.intersection(name for each in names.values() for name in each)
     # A literal that names one file says nothing about the other files in its folder.
     only_hidden = _collect_parts(map(_split, hidden)) - _collect_parts(literals - exact)
-    secret, unknown = [], []
+    secret = []
+    unknown = []
     for file in files:
         if is_shown_data(file, shown) or not exact.isdisjoint(names[file.paths]):
             continue

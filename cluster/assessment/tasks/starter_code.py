@@ -92,7 +92,9 @@ def _identify(text: str) -> tuple[str, str]:
 
 def _split_members(text: str) -> Iterator[tuple[_Member, int, int]]:
     """Yield each member with the offsets of its first and its last token."""
-    tokens, first, depth = tokenize(text), 0, 0
+    tokens = tokenize(text)
+    first = 0
+    depth = 0
     for at, token in enumerate(tokens):
         depth += {"{": 1, "}": -1}.get(token.text, 0)
         if (depth <= 1 and token.text in {"{", "}", ";"}) or at == len(tokens) - 1:

@@ -35,7 +35,8 @@ def load_for_grading(
         if id_label:
             raise click.UsageError("--id names a column of the class list: pass that with --grades.")
         return None, {}
-    listed, current_ids = read_class_list(path.read_bytes(), str(path), id_label), {}
+    listed = read_class_list(path.read_bytes(), str(path), id_label)
+    current_ids = {}
     if target:
         known = {each.id: each for each in students if not each.platform}
         listed = adopt_id_column(

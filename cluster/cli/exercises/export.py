@@ -32,12 +32,15 @@ def export(target: Target, course: str | None, decimal: str | None, folder: Path
     FOLDER gets grades.csv, and in `students` one folder for each student, with the attempt that counts. A
     similarity checker can read these. A personal link exports only its student.
     """
-    cluster, exercise = target.exercises, target.exercise
+    cluster = target.exercises
+    exercise = target.exercise
     if target.is_personal:
         found = target.find_students(None, course)
     else:
         found = [*cluster.students(exercise.id, target.find_course(course))]
-    labels, taken, names = label_courses(exercise.courses), set[str](), []
+    labels = label_courses(exercise.courses)
+    taken = set[str]()
+    names = []
     try:
         if folder.exists() and any(folder.iterdir()):  # its older files would pass for current ones
             raise click.BadParameter(f"{folder} is not empty", param_hint="FOLDER")

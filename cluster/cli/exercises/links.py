@@ -85,7 +85,8 @@ def links(target: Target, **options: Any) -> None:
     replaced.
     """
     target.warn_of_personal()
-    cluster, exercise = target.exercises, target.exercise
+    cluster = target.exercises
+    exercise = target.exercise
     known = _select_own(cluster.students(exercise.id))
     if courses := [each.name for each in exercise.courses if not each.platform]:
         print_warnings(
@@ -94,7 +95,8 @@ def links(target: Target, **options: Any) -> None:
                 "from `courses links`. A link from this command has separate attempts and grades"
             ]
         )
-    page, enrol = str(target.link._replace(credential="")), partial(_enrol, cluster, exercise.id, known)
+    page = str(target.link._replace(credential=""))
+    enrol = partial(_enrol, cluster, exercise.id, known)
     give_links(Roster("exercise", page, exercise.id_column, known, enrol), **options)
 
 
@@ -102,7 +104,8 @@ def give_links(
     roster: Roster, class_list: Path, id_label: str, changed: str | None, output: Path | None
 ) -> None:
     """Add the students of a class list to a roster, and print or write their links."""
-    remembered, known = roster.id_column, roster.known
+    remembered = roster.id_column
+    known = roster.known
     listed = read_class_list(class_list.read_bytes(), str(class_list), id_label)
     listed = adopt_id_column(listed, remembered, known)
     _report([listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings)

@@ -82,7 +82,8 @@ def publish(
     the same link, and keeps the rules that you do not name.
     """
     url = gateway or local_cluster(directory).gateway_url
-    cluster, whole = connect(url), assignment.resolve()
+    cluster = connect(url)
+    whole = assignment.resolve()
     name = name or (whole.name if whole.is_dir() else whole.stem)
     selected = _select_course(cluster, name, course)
     version, warnings = cluster.prepare_exercise(assignment, shown=show, protected=not unprotected)

@@ -55,7 +55,9 @@ def regrade(
     repeat it to continue.
     """
     target.warn_of_personal()
-    cluster, exercise, course_id = target.exercises, target.exercise.id, target.find_course(course)
+    cluster = target.exercises
+    exercise = target.exercise.id
+    course_id = target.find_course(course)
     if discard:
         if keep_higher or give_back:
             raise click.UsageError("--discard takes neither --keep-higher nor --give-back.")
@@ -121,7 +123,8 @@ def _restore_higher(target: Target, course: str, regrade: Regrade, *, yes: bool)
 
 def _wait(target: Target, course: str, current: Regrade) -> Regrade:
     """Return a regrade once the gateway has nothing more to do for it."""
-    version, reported_at = current.version, monotonic()
+    version = current.version
+    reported_at = monotonic()
     while current.state in {"running", "applying"}:
         sleep(POLL_S)
         current = target.exercises.get_regrade(target.exercise.id, course)
@@ -149,7 +152,8 @@ def _print_preview(target: Target, students: Sequence[RegradedStudent], *, keep_
     }
     for each in students:
         after = each.after_kept if keep_higher else each.after
-        old, new = format_points(each.before), format_points(after)
+        old = format_points(each.before)
+        new = format_points(after)
         if each.failure:
             changes["failed"].append((each, (old, old, f"not regraded: {each.failure}")))
         elif old != new and (effect := compare_grades(each.before, after)) != "none":

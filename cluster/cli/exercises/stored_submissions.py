@@ -60,8 +60,10 @@ def fetch_work(
     Raises:
         JobError: nobody has an attempt.
     """
-    cluster, exercise = target.exercises, target.exercise
-    labels, found = label_courses(exercise.courses), []
+    cluster = target.exercises
+    exercise = target.exercise
+    labels = label_courses(exercise.courses)
+    found = []
     for student in students:
         if not student.attempts and student.points is None:
             continue
@@ -116,7 +118,8 @@ def select_counted(grades: Iterable[Grade], work: Sequence[StoredWork]) -> Itera
 
 def _decide(work: StoredWork, grades: Sequence[Grade]) -> Grade:
     """Return the result that counts, with the grade as its points; or one that leaves the grade unknown."""
-    maximum, stored = grades[-1].points_max, work.student.grade
+    maximum = grades[-1].points_max
+    stored = work.student.grade
     manual = None
     if stored and stored.manual:
         manual = Score(scale_points(stored.points, stored.points_max, maximum), maximum)

@@ -22,7 +22,8 @@ _ISO_TIME = re.compile(r"([\dW-]+[T ]\d\d(?::?\d\d(?::?\d\d(?:[.,]\d+)?)?)?(?:Z|
 
 _CLOCK = re.compile(r"(\d{1,2})(?::(\d\d)(?::(\d\d)(?:[.,](\d+))?)?)?")
 _OFFSET = re.compile(r"(?:UTC|GMT)? ?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
-_WESTERNMOST, _EASTERNMOST = timedelta(hours=-12), timedelta(hours=14)
+_WESTERNMOST = timedelta(hours=-12)
+_EASTERNMOST = timedelta(hours=14)
 
 _WITHOUT_SUMMER_TIME = {"EST": "America/New_York", "MST": "America/Denver"}
 """Zones with a fixed offset, whose names people also use for a zone with daylight saving time."""

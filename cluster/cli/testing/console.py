@@ -109,7 +109,8 @@ class Console:
                 title = f"{click.style(test.verdict.value.replace('_', ' '), fg='red')}: {format_name(test)}"
                 self._failures.append(f"{title}\n{describe_failure(test, sources)}".rstrip())
         for name, results in classes.items():
-            word, seconds = _judge(results), sum(test.wall_s for test in results)
+            word = _judge(results)
+            seconds = sum(test.wall_s for test in results)
             label = click.style(f"{word:8}", fg=_COLOURS[word])
             click.echo(f"{label}{name}: {summarize(results)} ({seconds:.2f} s)")
 
@@ -123,7 +124,8 @@ class Console:
             parts.append(f"{'others did not run' if self.tests else 'no test ran'}: {'; '.join(causes)}")
         word = "FAILED" if causes else _judge(self.tests)
         if self._compile_only and not causes:
-            word, parts = "ok", ["the sources compile"]
+            word = "ok"
+            parts = ["the sources compile"]
         seconds = time.monotonic() - self._began
         click.echo(
             f"\n{click.style(word, fg=_COLOURS[word], bold=True)}: {'; '.join(parts)} ({seconds:.1f} s)"

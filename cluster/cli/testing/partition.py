@@ -27,7 +27,8 @@ class Partition:
     """
 
     def __init__(self, files: ModuleFiles, bytes_max: int) -> None:
-        self._files, self._bytes_max = files, bytes_max
+        self._files = files
+        self._bytes_max = bytes_max
         self._texts = {**files.sources, **files.tests}
         self.is_needed = sum(len(text.encode()) for text in self._texts.values()) > bytes_max
         if self.is_needed:

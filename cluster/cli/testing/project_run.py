@@ -97,7 +97,9 @@ class ProjectRun:
         Raises:
             JobError: no test is found, or the gateway refuses a request.
         """
-        project, console, patterns = self._project, self._console, self._options.patterns
+        project = self._project
+        console = self._console
+        patterns = self._options.patterns
         if (project.folder / "assignment.yml").exists():
             console.note("warning: assignment.yml is ignored: only javacluster grade reads it")
         if self._options.compile_only:
@@ -162,8 +164,11 @@ class ProjectRun:
         )
 
     def _run_module(self, module: Module, cases: Sequence[Case], wanted: set[str]) -> None:
-        project, options, console = self._project, self._options, self._console
-        files, build = read_module_files(project, module), self._read_build(module)
+        project = self._project
+        options = self._options
+        console = self._console
+        files = read_module_files(project, module)
+        build = self._read_build(module)
         if options.patterns or self._place in module.tests:
             build = build.without_names()
         names = {name for name in files.tests if project.path_of(files.origins[name]) in wanted}
@@ -192,7 +197,9 @@ class ProjectRun:
     def _run_schedule(
         self, schedule: Schedule, cases: Sequence[Case], files: ModuleFiles, build: BuildSettings
     ) -> None:
-        project, options, console = self._project, self._options, self._console
+        project = self._project
+        options = self._options
+        console = self._console
         sources = Sources({**files.sources, **files.tests}, files.origins)
         suite = self._create_suite(attrs.evolve(files, tests=schedule.deselect()), build)
         partition = Partition(suite.files, self._runtimes.request.source_bytes)
@@ -225,7 +232,8 @@ class ProjectRun:
         return build
 
     def _create_suite(self, files: ModuleFiles, build: BuildSettings) -> Suite:
-        options, runtimes = self._options, self._runtimes
+        options = self._options
+        runtimes = self._runtimes
         release = self._project.layout.java_release
         java = plan_java(release, runtimes, preview=build.preview)
         if java.is_missing and "version" not in options.java:

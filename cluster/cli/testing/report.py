@@ -42,7 +42,8 @@ def count_tests(count: int) -> str:
 
 def summarize(tests: Sequence[UnitTestResult]) -> str:
     """Return a line such as `2 of 3 tests passed, 1 failed`."""
-    failed, skipped = sum(map(has_failed, tests)), sum(test.verdict in SKIPPED for test in tests)
+    failed = sum(map(has_failed, tests))
+    skipped = sum(test.verdict in SKIPPED for test in tests)
     parts = [f"{len(tests) - failed - skipped} of {count_tests(len(tests))} passed"]
     parts += [f"{count} {word}" for count, word in ((failed, "failed"), (skipped, "skipped")) if count]
     return ", ".join(parts)
@@ -72,7 +73,8 @@ class Sources:
         """Return a stack frame as a local place with its line of code; empty if it is in no source."""
         if (frame := _FRAME.match(line)) is None:
             return ""
-        package, number = frame[1].rpartition(".")[0], int(frame[3])
+        package = frame[1].rpartition(".")[0]
+        number = int(frame[3])
         for name, text in self.texts.items():
             if name.rpartition("/")[2] == frame[2] and read_declarations(text).package == package:
                 code = "".join(text.split("\n")[number - 1 : number]).strip()

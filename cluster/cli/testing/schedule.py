@@ -46,7 +46,9 @@ class Schedule:
         patterns: Sequence[str] = (),
     ) -> None:
         """Schedule the tests in `files`, which are names of the module's test `sources`."""
-        self._sources, self._build, self._patterns = sources, build, patterns
+        self._sources = sources
+        self._build = build
+        self._patterns = patterns
         tests = ModuleTests(sources, files)
         self.names = {name for test in tests.declared for name in str(test).replace("$", ".").split(".")}
         self._reported: set[str] = set()

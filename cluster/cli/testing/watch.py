@@ -21,7 +21,8 @@ def take_snapshot(
     folder: Path, is_ignored: Callable[[Path], bool], outputs: Iterable[Path | int]
 ) -> Snapshot:
     """Return the state of the files below a folder, except the `outputs`, which are paths or descriptors."""
-    own, found = [], {}
+    own = []
+    found = {}
     for output in outputs:
         with suppress(OSError):  # it is not written yet
             own.append(os.stat(output))

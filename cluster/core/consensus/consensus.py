@@ -105,7 +105,8 @@ class Consensus:
 
     def settle(self, now: float) -> Steps:
         """After each event: log a change of the state, and start or end the ballot."""
-        old, new = self._state, self.state
+        old = self._state
+        new = self.state
         if old is new:
             return ()
         self._state = new
@@ -142,7 +143,9 @@ class Consensus:
         return (Log(Level.SUMMARY, f"{self._me}: WARNING: {text} (N1)"),)
 
     def _dispatch(self, event: DatagramArrived, now: float) -> Steps:
-        sender, boot, message = event.sender, event.boot, event.message
+        sender = event.sender
+        boot = event.boot
+        message = event.message
         match message:
             case Notification():
                 return self._on_notification(sender, boot, event.sequence, message, now)

@@ -127,7 +127,8 @@ class Election:
 
     def cool_down(self, now: float) -> Steps:
         """This node's handshake reached its deadline: let other candidates try first (E4)."""
-        low, high = self._settings.cool_down_min_s, self._settings.cool_down_max_s
+        low = self._settings.cool_down_min_s
+        high = self._settings.cool_down_max_s
         self._cool_until = now + self._rng.uniform(low, high)
         return self._new_round(Round(self.round + 1), now) if self.looking else ()
 

@@ -108,7 +108,8 @@ class Follower:
         epoch = Epoch(message.epoch)
         ack = (Send(sender, HeartbeatAck(message.epoch, message.seq, priority)),) if self.may_vote else ()
         if (self.leader, self.epoch) != (sender, epoch):
-            self.leader, self.epoch = sender, epoch
+            self.leader = sender
+            self.epoch = epoch
             steps = (Following(sender, epoch),)
             if epoch > self._durable_state.record.fence_epoch:
                 steps = (*steps, self._durable_state.fence(epoch, sender, boot, ack))

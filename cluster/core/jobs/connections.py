@@ -29,7 +29,8 @@ class Connections:
 
     def follow(self, leader: NodeId, epoch: Epoch) -> Steps:
         """Dial this leader, unless that is being done already."""
-        before, self.target = self.target, (leader, epoch)
+        before = self.target
+        self.target = (leader, epoch)
         if before is not None and before[0] == leader:
             return ()
         self.dialled = None
@@ -38,7 +39,9 @@ class Connections:
 
     def leave(self, reason: str) -> Steps:
         """Stop dialling the leader, and hang up: this node leads itself."""
-        before, self.target, self.dialled = self.target, None, None
+        before = self.target
+        self.target = None
+        self.dialled = None
         return () if before is None else (HangUp(reason),)
 
     def opened(self, event: ChannelOpened) -> Steps:

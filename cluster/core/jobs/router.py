@@ -124,7 +124,8 @@ class JobRouter:
         cache: CacheSettings,
         default_java: int,
     ) -> None:
-        me, role = handshake.me, handshake.role
+        me = handshake.me
+        role = handshake.role
         self._handshake = handshake
         self._me = me
         self._durable_state = durable_state

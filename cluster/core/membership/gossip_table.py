@@ -180,9 +180,11 @@ class Table:
         elif boot < row.boot:
             self.drops["older_boot"] += 1
             return None
-        lived, spread = row.lived, boot > row.boot
+        lived = row.lived
+        spread = boot > row.boot
         if spread:
-            row.boot, row.heartbeat = boot, 0
+            row.boot = boot
+            row.heartbeat = 0
         row.since = now
         self._revive(row)
         return HeartbeatUpdate(row, was, lived, spread)

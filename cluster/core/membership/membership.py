@@ -103,7 +103,8 @@ class Membership:
         self._detector = FailureDetector(settings, now)
         self._counters = self._table.drops
         self._cycle = PeerCycle(rng)
-        self._window, self._aside = RowWindow(), RowWindow()
+        self._window = RowWindow()
+        self._aside = RowWindow()
         self._replies_left = ROUND_DATAGRAMS_MAX
         self._met_somebody = False
         self._got_gossip = False
@@ -307,13 +308,16 @@ class Membership:
         if not entries or entries[0].node != sender or entries[0].boot != boot:
             self._counters["not_own_entry_first"] += 1
             return self.heard(sender, boot, now)
-        table, metadata, detector = self._table, self._metadata, self._detector
+        table = self._table
+        metadata = self._metadata
+        detector = self._detector
         table.met(boot)
         self._got_gossip = True
         rows = " ".join([f"{e.node}={e.heartbeat}" for e in entries])
         text = f"{self._me}: received gossip from {sender}: {rows} at node time {_ms(now)}"
         steps: list[Any] = [Log(Level.VERBOSE, text)]
-        accused, lacking = False, []
+        accused = False
+        lacking = []
         for position, entry in enumerate(entries):
             node = NodeId(entry.node)
             if node == self._me:

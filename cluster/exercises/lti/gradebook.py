@@ -52,8 +52,11 @@ class GradebookClient:
     _log = Logger()
 
     def __init__(self, client: PlatformClient, context: RouteContext, key: KeyLoader) -> None:
-        self._client, self._platform, self._key = client, client.platform, key
-        self._clock, self._utc = context.node.clock, context.jobs.now
+        self._client = client
+        self._platform = client.platform
+        self._key = key
+        self._clock = context.node.clock
+        self._utc = context.jobs.now
         self._token = self._outage = ""
         self._token_until = self._renew_at = self._paused_until = -math.inf
         self._failures = 0
@@ -127,14 +130,16 @@ class GradebookClient:
                 raise _Paused
             now = self._clock.seconds()
             if rejected == self._token and now >= self._renew_at:
-                self._token_until, self._renew_at = -math.inf, now + RENEWAL_S
+                self._token_until = -math.inf
+                self._renew_at = now + RENEWAL_S
             if now >= self._token_until:
                 try:
                     token = await self._request_token()
                 except Unavailable as error:
                     self._pause(error)  # before the lock admits the next grade
                     raise
-                self._token, self._token_until = token.access_token, now + token.expires_in / 2
+                self._token_until = now + token.expires_in / 2
+                self._token = token.access_token
             return self._token
 
     async def _request_token(self) -> _AccessToken:

@@ -86,7 +86,8 @@ class VerifiedLaunch:
         return exercise
 
     def _offer(self, engine: Engine) -> Rendering:
-        launch, linking = self.launch, self.launch.linking
+        launch = self.launch
+        linking = self.launch.linking
         if not (launch.has_role("Instructor") or launch.has_role("ContentDeveloper")):
             raise HttpProblem(HTTPStatus.FORBIDDEN, "only the course's teachers can choose an exercise")
         if linking is None or "ltiResourceLink" not in linking.accept_types:
@@ -134,7 +135,9 @@ class VerifiedLaunch:
 
     def _register_course(self, engine: Engine, exercise: ExerciseRecord) -> CourseRecord:
         """Return the launch's course, which has the exercise from now on."""
-        execute, launch, issuer = engine.execute, self.launch, self.platform.issuer
+        execute = engine.execute
+        launch = self.launch
+        issuer = self.platform.issuer
         known = courses.find_on_platform(execute, exercise.tenant, issuer, launch.course)
         is_new = known is None or courses.find_offering(execute, known, exercise.id) is None
         if is_new and known and known.is_archived:

@@ -88,13 +88,15 @@ class PlatformClient:
                 return
             try:
                 response = await self.request("GET", self.platform.keys_url, {}, b"")
-                status, keys = response.status, parse_key_set(response.body) if response.is_success else {}
+                status = response.status
+                keys = parse_key_set(response.body) if response.is_success else {}
                 self._keys_error = "" if keys else f"the response has status {status}, and no usable RSA key"
             except Unavailable as error:
                 self._keys_error = str(error)
             else:
                 if keys:
-                    self._keys, self._keys_until = keys, self._clock.seconds() + KEYS_S
+                    self._keys = keys
+                    self._keys_until = self._clock.seconds() + KEYS_S
             self._refetch_at = self._clock.seconds() + REFETCH_S
             if self._keys_error:
                 self._log.warn("the keys of a learning platform can't be read: {why}", why=self._keys_error)

@@ -47,7 +47,9 @@ class GradeSender:
 
     def __init__(self, context: RouteContext, clients: Mapping[Platform, GradebookClient]) -> None:
         self.backlog = Backlog()
-        self._jobs, self._settings, self._clients = context.jobs, context.settings.lti, clients
+        self._jobs = context.jobs
+        self._settings = context.settings.lti
+        self._clients = clients
         self._clock = context.node.clock
         self._loop = ClaimLoop(self._clock, self._claim, self._deliver, lambda grade: grade, POLL_S)
         self._measuring = LoopingCall(self._measure)
@@ -69,7 +71,8 @@ class GradeSender:
         local = self._jobs.now()
 
         def measure(store: JobStore) -> Backlog:
-            execute, now = store.engine.execute, store.engine.now(local)
+            execute = store.engine.execute
+            now = store.engine.now(local)
             count, oldest_s = attempts.measure_backlog(execute, now)
             return Backlog(count, oldest_s, *lti.measure_backlog(execute, now))
 
@@ -80,7 +83,8 @@ class GradeSender:
         return self._jobs.store.do(measure).addBoth(record)
 
     def _claim(self, in_progress: Sequence[ClaimedGrade]) -> Deferred[Claim[ClaimedGrade]]:
-        free, local = CONCURRENCY_MAX - len(in_progress), self._jobs.now()
+        free = CONCURRENCY_MAX - len(in_progress)
+        local = self._jobs.now()
         if free <= 0:
             return succeed(Claim((), None))
 
@@ -103,7 +107,8 @@ class GradeSender:
             return
         if failure and not failure.pause_s and not grade.tries:  # the client logs its platform's outages
             self._log.warn("a grade for student {id} waits: {why}", id=grade.student, why=failure.reason)
-        delay_s, local = _choose_delay(grade, failure) if failure else 0.0, self._jobs.now()
+        delay_s = _choose_delay(grade, failure) if failure else 0.0
+        local = self._jobs.now()
         await self._jobs.store.do(
             lambda store: lti.release(store.engine.execute, grade, failure, store.engine.now(local), delay_s)
         )

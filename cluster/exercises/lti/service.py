@@ -30,7 +30,8 @@ from cluster.gateway.store.store import JobStore
 LOGIN = "/lti/login"
 
 FORM_BYTES_MAX = 64 * 1024
-RATE, BURST = 50.0, 2000.0
+RATE = 50.0
+BURST = 2000.0
 """Requests a second, and at once, from one address: a lecture hall may share one."""
 
 _refuse = partial(problem_reply, plain=True)
@@ -40,7 +41,8 @@ class Lti:
     """The tool, with the sender of its grades."""
 
     def __init__(self, context: RouteContext, fetch: Fetch) -> None:
-        self._context, self._jobs = context, context.jobs
+        self._context = context
+        self._jobs = context.jobs
         self._settings = context.settings.lti
         self._url = self._settings.url.rstrip("/")
         self._key = KeyLoader(self._jobs)

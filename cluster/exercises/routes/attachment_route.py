@@ -34,7 +34,8 @@ class AttachmentRoute:
     """Serves only the files that `publish` has listed, and only once the statement is visible."""
 
     def __init__(self, students: Students, catalog: Catalog) -> None:
-        self._students, self._catalog = students, catalog
+        self._students = students
+        self._catalog = catalog
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return ((ATTACHMENT, "GET", self.download),)

@@ -54,7 +54,9 @@ class CourseRoutes:
     """The endpoints."""
 
     def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
-        self._context, self._teachers, self._students = context, teachers, students
+        self._context = context
+        self._teachers = teachers
+        self._students = students
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -136,7 +138,8 @@ class CourseRoutes:
 
     async def revoke(self, request: Request, course: str, student: str) -> Reply:
         """Invalidate a student's credentials for the course and its exercises."""
-        teacher, number = self._teachers.authenticate(request), parse_number(student)
+        teacher = self._teachers.authenticate(request)
+        number = parse_number(student)
 
         def revoke(engine: Engine, record: CourseRecord) -> Rendering:
             if (member := courses.find_member(engine.execute, record.id, number)) is None:
@@ -148,7 +151,8 @@ class CourseRoutes:
 
     async def show_own(self, request: Request) -> Reply:
         """Return a student's exercises, with their deadlines, grades and credentials."""
-        credential, sign = self._students.authenticate_member(request), self._students.sign
+        credential = self._students.authenticate_member(request)
+        sign = self._students.sign
 
         def read(engine: Engine, now: float) -> CourseView | None:
             if (owner := self._students.find_member(engine.execute, credential)) is None:
@@ -176,7 +180,8 @@ class CourseRoutes:
         sign = self._students.sign
         offered = read_course_exercises(execute, course)
         columns = [standings.list_scores(execute, Selection(each.id, course.key)) for each in offered]
-        members, described = courses.list_members(execute, course), read_course(execute, course)
+        members = courses.list_members(execute, course)
+        described = read_course(execute, course)
 
         drafted = [drafts.list_unsubmitted_ids(execute, Selection(each.id, course.key)) for each in offered]
         dropped = rosters.list_dropped(execute, course)

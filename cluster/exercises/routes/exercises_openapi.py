@@ -43,7 +43,8 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
     key = describe_parameter(
         "header", "Idempotency-Key", {"type": "string", "minLength": 1, "maxLength": KEY_CHARACTERS_MAX}
     )
-    one, students = f"{api.EXERCISES}/{{exercise}}", f"{api.EXERCISES}/{{exercise}}/students"
+    one = f"{api.EXERCISES}/{{exercise}}"
+    students = f"{api.EXERCISES}/{{exercise}}/students"
     publish = describe_guarded(
         "publish", "Publish an exercise, or a new version.", api.Exercise, api.Publication, (409,)
     )

@@ -56,7 +56,9 @@ class GradebookRoutes:
     """The endpoints."""
 
     def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
-        self._context, self._teachers, self._students = context, teachers, students
+        self._context = context
+        self._teachers = teachers
+        self._students = students
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -75,7 +77,8 @@ class GradebookRoutes:
         people = list_people(asked)
 
         def enrol(scope: Scope) -> Rendering:
-            engine, record = scope.engine, scope.exercise
+            engine = scope.engine
+            record = scope.exercise
             known = exercises.select_students(engine.execute, Selection(record.id, exercises.NO_COURSE))
             if not exercises.enrol(engine, record, people, changed_ids=find_changed_ids(asked, known)):
                 text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
@@ -99,7 +102,8 @@ class GradebookRoutes:
 
         A member of a class list loses those for the whole course, whose link would give this one out again.
         """
-        teacher, number = self._teachers.authenticate(request), parse_number(student)
+        teacher = self._teachers.authenticate(request)
+        number = parse_number(student)
 
         def revoke(scope: Scope) -> Rendering:
             found = scope.find_student(number)
@@ -115,7 +119,8 @@ class GradebookRoutes:
 
     async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
         """Return a student with the attempts and the history of the grade."""
-        teacher, number = self._teachers.authenticate(request, links=True), parse_number(student)
+        teacher = self._teachers.authenticate(request, links=True)
+        number = parse_number(student)
         return line_reply(await self._teachers.on_exercise(teacher, exercise, partial(self._detail, number)))
 
     async def adjust(self, request: Request, exercise: str, student: str) -> Reply:
@@ -138,7 +143,8 @@ class GradebookRoutes:
     async def attempt(self, request: Request, exercise: str, student: str, number: str) -> Reply:
         """Return an attempt with its files, and with the details of hidden tests."""
         teacher = self._teachers.authenticate(request, links=True)
-        owner, wanted = parse_number(student), parse_number(number)
+        owner = parse_number(student)
+        wanted = parse_number(number)
 
         def read(scope: Scope) -> Rendering:
             execute = scope.engine.execute
@@ -194,7 +200,8 @@ class GradebookRoutes:
         )
 
     def _detail(self, number: int, scope: Scope) -> StudentDetails:
-        execute, exercise = scope.engine.execute, scope.exercise
+        execute = scope.engine.execute
+        exercise = scope.exercise
         standing = read_standing(execute, exercise, scope.find_student(number))
         selection = Selection(exercise.id, students=(number,))
         delivery = lti.list_deliveries(execute, selection).get(number)

@@ -24,7 +24,9 @@ class LinkRoutes:
     """The endpoints. Only a token gets a link, so a link can't extend its own life."""
 
     def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
-        self._jobs, self._teachers, self._students = context.jobs, teachers, students
+        self._jobs = context.jobs
+        self._teachers = teachers
+        self._students = students
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return ((TEACHER_LINKS, "POST", self.create), (TEACHER, "GET", self.show))
@@ -32,7 +34,8 @@ class LinkRoutes:
     async def create(self, request: Request) -> Reply:
         """Return a link for an exercise or a course of the tenant."""
         teacher, asked = await self._teachers.read(request, TeacherLinkAsked)
-        exercise, course = asked.exercise or "", asked.course or ""
+        exercise = asked.exercise or ""
+        course = asked.course or ""
         if exercise:
             await self._teachers.on_exercise(teacher, exercise, lambda _scope: None, course)
         elif course:

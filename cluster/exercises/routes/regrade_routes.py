@@ -43,7 +43,9 @@ class RegradeRoutes:
     """The endpoints. Each responds with the state after its change."""
 
     def __init__(self, context: RouteContext, teachers: Teachers, queue: AttemptQueue) -> None:
-        self._context, self._teachers, self._queue = context, teachers, queue
+        self._context = context
+        self._teachers = teachers
+        self._queue = queue
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (

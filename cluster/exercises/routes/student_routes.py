@@ -69,7 +69,10 @@ class StudentRoutes:
         queue: AttemptQueue,
     ) -> None:
         self._context = context
-        self._students, self._catalog, self._runner, self._queue = students, catalog, runner, queue
+        self._students = students
+        self._catalog = catalog
+        self._runner = runner
+        self._queue = queue
         self._waits = Quota(max(2, context.settings.connections_max // 2))
         self._practice = Quota(PRACTICE_MAX)
 
@@ -83,7 +86,9 @@ class StudentRoutes:
         """Return the exercise, with the student's attempts."""
         credential = self._students.authenticate(request, READS)
         session, history = await self._students.transact(credential, lambda each: (each, _read_history(each)))
-        exercise, student, own = session.exercise, session.student, _list_own(session)
+        exercise = session.exercise
+        student = session.student
+        own = _list_own(session)
         view = StudentView(
             *(exercise.id, exercise.title, exercise.version, exercise.points_max, session.rules),
             student=(student.name or student.external) if student else None,
@@ -105,7 +110,9 @@ class StudentRoutes:
     async def submit(self, request: Request) -> Reply:
         """Store a submission, and respond once it is graded or `wait` seconds have passed."""
         credential = self._students.authenticate(request, PROGRAMS)
-        body, key, wait_s = body_of(request), key_of(request), integer(request, b"wait", 0, WAIT_MAX_S)
+        body = body_of(request)
+        key = key_of(request)
+        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
         kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
         submitted, encoded = await self._context.offload(
             request, len(body), lambda: parse_submission(body, *kind)
@@ -127,7 +134,8 @@ class StudentRoutes:
 
     async def _wait(self, request: Request, credential: Credential, number: int, wait_s: int) -> Attempt:
         """Poll too, as another gateway may grade it. Beyond the quota of waits, respond at once."""
-        clock, holder = self._context.node.clock, self._context.holder(request)
+        clock = self._context.node.clock
+        holder = self._context.holder(request)
         polls = self._context.jobs.long_polls
         end = clock.seconds() + (wait_s if self._waits.admits(holder) else 0)
         self._waits.take(holder)
@@ -187,7 +195,9 @@ def _read(number: int, session: Session) -> tuple[Session, StoredAttempt] | Http
 
 def _accept(key: str, files: bytes, session: Session) -> int | HttpProblem:
     """Store a submission, and return its number. A retry gets that of the first, even after the deadline."""
-    engine, exercise, student = session.engine, session.exercise, session.student
+    engine = session.engine
+    exercise = session.exercise
+    student = session.student
     assert student is not None  # noqa: S101 (for the type checker: practice is not stored)
     if key and (earlier := attempts.find_by_key(engine.execute, student.id, key)):
         conflict = HttpProblem(

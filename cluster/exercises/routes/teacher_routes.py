@@ -59,8 +59,10 @@ class TeacherRoutes:
     def __init__(
         self, context: RouteContext, teachers: Teachers, students: Students, catalog: Catalog
     ) -> None:
-        self._context, self._teachers = context, teachers
-        self._sign, self._catalog = students.sign, catalog
+        self._context = context
+        self._teachers = teachers
+        self._sign = students.sign
+        self._catalog = catalog
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
@@ -82,7 +84,8 @@ class TeacherRoutes:
             loaded = await self._context.offload(request, MIB, load)
         except ConfigError as error:
             raise invalid("$.content", str(error)) from error
-        new_id, title = secrets.token_hex(ID_DIGITS // 2), describe_task(loaded.version).title
+        new_id = secrets.token_hex(ID_DIGITS // 2)
+        title = describe_task(loaded.version).title
         first = ExerciseRecord(
             new_id, teacher.tenant, asked.name, title, 1, loaded.points_max, loaded.is_protected, Rules()
         )
@@ -136,8 +139,10 @@ class TeacherRoutes:
 
     async def _join_content(self, tenant: str, asked: Publication) -> bytes:
         """Return the content with its uploaded parts."""
-        jobs, hashes = self._context.jobs, [each.lower() for each in asked.uploads]
-        size_max, now = CONTENT_REQUESTS * self._context.settings.request_bytes, jobs.now()
+        jobs = self._context.jobs
+        hashes = [each.lower() for each in asked.uploads]
+        size_max = CONTENT_REQUESTS * self._context.settings.request_bytes
+        now = jobs.now()
 
         def join(store: JobStore) -> bytes | HttpProblem:
             sizes = store.file_sizes(tenant, hashes, now)
@@ -160,7 +165,8 @@ class TeacherRoutes:
 
     async def list_exercises(self, request: Request) -> Reply:
         """List the tenant's exercises, or the one with a name."""
-        tenant, name = self._teachers.authenticate(request).tenant, argument(request, b"name")
+        tenant = self._teachers.authenticate(request).tenant
+        name = argument(request, b"name")
 
         def read(engine: Engine, _now: float) -> list[tuple[ExerciseRecord, Totals]]:
             found = (each for each in exercises.list_all(engine.execute, tenant) if name in {None, each.name})

@@ -63,7 +63,9 @@ class TrialRoutes:
 
     def __init__(self, context: RouteContext, students: Students, catalog: Catalog, runner: Runner) -> None:
         self._context = context
-        self._students, self._catalog, self._runner = students, catalog, runner
+        self._students = students
+        self._catalog = catalog
+        self._runner = runner
         self._connect = ConnectRoute(context, _StudentSessions(context, students), self._read)
         self._assist = AssistRoutes(context, self._admit_query, (api.DIAGNOSTICS, api.COMPLETIONS))
 

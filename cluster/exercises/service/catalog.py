@@ -49,7 +49,8 @@ def load_version(content: bytes, cpu_max_s: float) -> LoadedVersion:
     Raises:
         ConfigError: it is invalid.
     """
-    size, version = measure_version(content), decode_version(content)
+    size = measure_version(content)
+    version = decode_version(content)
     try:
         assignment = version.rubric.assignment
         files = tuple(

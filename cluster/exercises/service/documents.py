@@ -183,7 +183,10 @@ def describe_student(
     standing: Standing, sign: Sign | None, delivery: Delivery | None, unsubmitted: datetime | None
 ) -> Student:
     """Return a student with their grade; `delivery` is None if they have no line item."""
-    record, own, course, grade = standing.student, standing.attempts, standing.course, standing.grade
+    record = standing.student
+    own = standing.attempts
+    course = standing.course
+    grade = standing.grade
     credential = Credential(record.exercise, record.id, record.generation)
     state, undelivered = _describe_delivery(delivery, is_expected=bool(record.platform and grade))
     last = own[-1] if own else None

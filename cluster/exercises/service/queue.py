@@ -52,7 +52,9 @@ class AttemptQueue:
 
     def __init__(self, context: RouteContext, catalog: Catalog, runner: Runner) -> None:
         self.key = b""
-        self._jobs, self._catalog, self._runner = context.jobs, catalog, runner
+        self._jobs = context.jobs
+        self._catalog = catalog
+        self._runner = runner
         self._waiters: dict[tuple[int, int], list[Deferred[None]]] = {}
         self._loop = ClaimLoop(
             context.node.clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
@@ -83,12 +85,14 @@ class AttemptQueue:
 
     def _claim(self, in_progress: Sequence[ClaimedAttempt]) -> Deferred[Claim[ClaimedAttempt]]:
         """Claim further attempts, and renew the claims of those in progress."""
-        slots, local = self._jobs.requests.slots(), self._jobs.now()
+        slots = self._jobs.requests.slots()
+        local = self._jobs.now()
         held = [each.id for each in in_progress if not each.is_regrade]
         regrading = [each.id for each in in_progress if each.is_regrade]
 
         def claim(store: JobStore) -> tuple[bytes, list[ClaimedAttempt]]:
-            execute, now = store.engine.execute, store.engine.now(local)
+            execute = store.engine.execute
+            now = store.engine.now(local)
             free = max(max(PER_SLOT * slots, 1) - len(held), 0)
             claimed = attempts.claim(execute, free, now, now + HOLD_S, held)
             idle = max(max(slots, 1) - len(in_progress) - len(claimed), 0)
@@ -134,7 +138,8 @@ class AttemptQueue:
         return await self._runner.grade(attempt.tenant, loaded, files, correlation)
 
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
-        now, postpone = self._jobs.now(), regrades.postpone if attempt.is_regrade else attempts.postpone
+        now = self._jobs.now()
+        postpone = regrades.postpone if attempt.is_regrade else attempts.postpone
         return self._jobs.store.do(
             lambda store: postpone(store.engine.execute, attempt, store.engine.now(now) + delay_s, tries)
         )
@@ -143,7 +148,8 @@ class AttemptQueue:
 def _finish(
     attempt: ClaimedAttempt, graded: Graded, local: float, uploads_in_use: Container[str], store: JobStore
 ) -> None:
-    execute, encoded = store.engine.execute, msgspec.msgpack.encode(graded.results)
+    execute = store.engine.execute
+    encoded = msgspec.msgpack.encode(graded.results)
     finish = regrades.finish if attempt.is_regrade else attempts.finish
     is_stored = finish(execute, attempt, graded.results.public, encoded, is_free=graded.is_free)
     if not is_stored:  # the student may have been erased meanwhile

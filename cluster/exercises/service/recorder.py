@@ -98,7 +98,8 @@ def _record(
     reason: Reason,
     now: float,
 ) -> None:
-    student, grade = standing.student, standing.grade
+    student = standing.student
+    grade = standing.grade
     points, points_max = (grade.points, grade.points_max) if grade else (None, None)
     counted = next((each for each in standing.attempts if grade and each.number == grade.attempt), None)
     source = f"{counted.number}.{counted.version}" if counted else ""

@@ -194,7 +194,8 @@ def _describe_failure(message: str) -> StoredResults:
 
 
 def _describe(grade: Grade) -> Graded:
-    public, revealed = describe_grade(grade, reveal=False), describe_grade(grade, reveal=True)
+    public = describe_grade(grade, reveal=False)
+    revealed = describe_grade(grade, reveal=True)
     is_lost = not grade.inconclusive.isdisjoint({"", "expired", "worker_lost", "internal_error"})
     results = StoredResults(public, None if revealed == public else revealed)
     # A tenant's version may have values of any type, and the store must not get them.

@@ -34,8 +34,11 @@ from cluster.gateway.store.store import JobStore
 
 T = TypeVar("T")
 
-PROGRAMS, READS, QUERIES = "programs", "requests", "diagnostics and completions"
-DOWNLOADS, DRAFTS = "downloads", "drafts"
+PROGRAMS = "programs"
+READS = "requests"
+QUERIES = "diagnostics and completions"
+DOWNLOADS = "downloads"
+DRAFTS = "drafts"
 _RATES = {
     PROGRAMS: (0.5, 10.0),
     READS: (10.0, 100.0),
@@ -81,7 +84,9 @@ class Students:
     """Checks a credential's signature at once, and its student in the store."""
 
     def __init__(self, context: RouteContext, get_key: Callable[[], bytes]) -> None:
-        self._access, self._jobs, self._get_key = context.access, context.jobs, get_key
+        self._access = context.access
+        self._jobs = context.jobs
+        self._get_key = get_key
 
     def sign(self, credential: AnyCredential) -> str:
         """Return the text of a credential.

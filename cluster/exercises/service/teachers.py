@@ -36,7 +36,8 @@ from cluster.gateway.store.store import JobStore
 T = TypeVar("T")
 AskedT = TypeVar("AskedT", bound=Asked)
 
-LINK_RATE, LINK_BURST = 20.0, 200.0
+LINK_RATE = 20.0
+LINK_BURST = 200.0
 """Requests a second, and at once, with the links for one exercise or course."""
 LINK_BYTES_MAX = 64 * 1024
 """Bytes of a request with a link."""
@@ -149,7 +150,9 @@ class Teachers:
     """Checks a token or a link's signature at once, and the ownership in the store."""
 
     def __init__(self, context: RouteContext, students: Students) -> None:
-        self._context, self._access, self._students = context, context.access, students
+        self._context = context
+        self._access = context.access
+        self._students = students
 
     def guard(self, path: str) -> GuardedRoute:
         """Return the check of a path's token or link, before its body is read."""
@@ -182,10 +185,8 @@ class Teachers:
             teacher = self.authenticate(request, links=True)
         else:
             teacher = self._require_tenant(sender_of(request, self._access))
-        body, kind = (
-            body_of(request),
-            (request.getHeader("Content-Type"), request.getHeader("Content-Encoding")),
-        )
+        body = body_of(request)
+        kind = (request.getHeader("Content-Type"), request.getHeader("Content-Encoding"))
         asked = await self._context.offload(
             request, len(body), lambda: decode_json(json_of(body, *kind), schema)
         )
@@ -269,7 +270,8 @@ class Teachers:
 
     def find_scope(self, engine: Engine, teacher: Teacher, exercise: str, course: str, now: float) -> Scope:
         """Return an exercise, limited to this course or to that of the teacher's link; see `on_exercise`."""
-        record, offering = self.find_exercise(engine, teacher, exercise), None
+        record = self.find_exercise(engine, teacher, exercise)
+        offering = None
         if course := course or (teacher.link.course if teacher.link else ""):
             offering = courses.find_offering(
                 engine.execute, self.find_course(engine, teacher, course), exercise

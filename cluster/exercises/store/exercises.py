@@ -272,7 +272,8 @@ def has_room(engine: Engine, tenant: str, size: int) -> bool:
         " UNION ALL SELECT tenant, size FROM courses) AS held GROUP BY tenant"
     )
     held = dict(engine.execute(query).fetchall())
-    total, own = int(sum(held.values())), int(held.get(tenant, 0))
+    total = int(sum(held.values()))
+    own = int(held.get(tenant, 0))
     return size <= 0 or admits(engine.settings.exercises_bytes, total, own, size)
 
 
@@ -297,7 +298,8 @@ def enrol(
     Args:
         changed_ids: the new id of known students, by their old one. Each new id is among `people`.
     """
-    execute, source = engine.execute, (exercise.id, platform, context)
+    execute = engine.execute
+    source = (exercise.id, platform, context)
     where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
     query = f"SELECT 1 FROM students WHERE {where}"  # noqa: S608 (constants)
     changed_ids = changed_ids or {}

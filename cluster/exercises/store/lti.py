@@ -118,7 +118,8 @@ def use_nonce(execute: Execute, nonce: str, expires: float, now: float) -> bool:
 
 def add_line_item(engine: Engine, exercise: ExerciseRecord, student: int, url: str, client_id: str) -> bool:
     """Record where a student's grades go; return False if that exceeds a limit."""
-    execute, size = engine.execute, OVERHEAD + len(url)
+    execute = engine.execute
+    size = OVERHEAD + len(url)
     known = [
         row[0] for row in execute("SELECT line_item FROM grades WHERE student = ?", (student,)).fetchall()
     ]
@@ -187,14 +188,16 @@ def release(
     execute: Execute, grade: ClaimedGrade, failure: Undelivered | None, now: float, delay_s: float
 ) -> None:
     """Record the result of a delivery. A score that has changed meanwhile stays due."""
-    where, cell = "student = ? AND line_item = ? AND held = ?", (grade.student, grade.line_item, grade.held)
+    where = "student = ? AND line_item = ? AND held = ?"
+    cell = (grade.student, grade.line_item, grade.held)
     values: tuple[object, ...] = ()
     changes = "since = NULL, due = NULL, error = '', refused = 0"
     if failure:
         changes = "due = ?, tries = tries + ?, error = ?, refused = ?"
         values = (now + delay_s, int(failure.was_tried), failure.reason, int(failure.is_refused))
         if failure.is_stale:
-            changes, values = f"{changes}, stamp = {_NEXT_STAMP}", (*values, now, now)
+            changes = f"{changes}, stamp = {_NEXT_STAMP}"
+            values = (*values, now, now)
     execute(f"UPDATE grades SET {changes} WHERE {where} AND stamp = ?", (*values, *cell, grade.next_stamp))  # noqa: S608 (constants)
     reported = grade.reported if failure else grade.submitted
     execute(f"UPDATE grades SET held = 0, reported = ? WHERE {where}", (reported, *cell))  # noqa: S608 (constants)

@@ -152,10 +152,8 @@ def set_kept(execute: Execute, student: int, attempt: AttemptSummary) -> None:
 
 def discard(execute: Execute, selection: Selection, *, except_version: int = 0) -> None:
     """Delete the new results of some students."""
-    rows, values = (
-        f"regrades WHERE version <> ? AND {_restrict(selection)}",
-        (except_version, *selection.values),
-    )
+    rows = f"regrades WHERE version <> ? AND {_restrict(selection)}"
+    values = (except_version, *selection.values)
     (size,) = execute(f"SELECT coalesce(sum(length(results)), 0) FROM {rows}", values).fetchone()  # noqa: S608 (constants)
     execute(f"DELETE FROM {rows}", values)  # noqa: S608 (constants)
     exercises.charge(execute, selection.exercise, -int(size))

@@ -97,7 +97,8 @@ class Origins:
 
         For requests that browsers send to other sites without a preflight, such as those for WebSockets.
         """
-        origin, site = header("Origin"), header("Sec-Fetch-Site")
+        origin = header("Origin")
+        site = header("Sec-Fetch-Site")
         if site in {"same-origin", "none"} or (origin is None and site is None):
             return True
         if origin is None:

@@ -235,7 +235,8 @@ class Access:
 
     def _look_at(self, address: str) -> _Bucket:
         """Return what an address may still send without a token."""
-        rate, now = self._anonymous_rate, self._clock()
+        rate = self._anonymous_rate
+        now = self._clock()
         burst = max(1.0, ADDRESS_BURST * rate)
         bucket = _find_bucket(self._addresses, _subscriber(address), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
@@ -251,7 +252,8 @@ class Access:
         """
         if caller.name is None or (token := self._by_name.get(caller.name)) is None:
             return
-        rate, burst = max(READS * token.rate, READS_LEAST), max(READS * token.burst, READS_BURST_LEAST)
+        rate = max(READS * token.rate, READS_LEAST)
+        burst = max(READS * token.burst, READS_BURST_LEAST)
         bucket = self._reads.setdefault(token.name, _Bucket(burst, self._clock()))
         if (wait_s := bucket.fill(self._clock(), rate, burst)) is not None:
             raise self._limited(token.name, f"may ask for {rate:g} jobs and logs a second", wait_s)
@@ -267,7 +269,8 @@ class Access:
         rate = UPLOADS * (token.rate if token else self._anonymous_rate)
         if not rate:
             return
-        burst, now = max(UPLOADS * token.burst if token else 0, UPLOADS_BURST_LEAST), self._clock()
+        burst = max(UPLOADS * token.burst if token else 0, UPLOADS_BURST_LEAST)
+        now = self._clock()
         bucket = _find_bucket(self._uploads, _bucket_key(caller), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
             what = f"may upload {burst:g} files at once, and {rate:g} a second"
@@ -282,7 +285,8 @@ class Access:
         """
         if not (rate := self._query_rate):
             return
-        burst, now = max(1.0, ADDRESS_BURST * rate), self._clock()
+        burst = max(1.0, ADDRESS_BURST * rate)
+        now = self._clock()
         bucket = _find_bucket(self._queries, _bucket_key(caller), burst, now)
         if (wait_s := bucket.fill(now, rate, burst)) is not None:
             who = caller.name or "one address"

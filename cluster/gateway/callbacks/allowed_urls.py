@@ -36,7 +36,8 @@ class Policy:
             return NOT_ALLOWED
         try:
             parts = urlsplit(url)
-            host, _port = parts.hostname or "", parts.port
+            host = parts.hostname or ""
+            _port = parts.port
         except ValueError:
             return "is not a valid URL"
         plain = url.isascii() and url.isprintable() and " " not in url and "\\" not in url

@@ -102,7 +102,8 @@ class Callbacks:
 
     def serve(self, jobs: Jobs) -> None:
         """Start delivering the callbacks of these jobs, first those left over from before a restart."""
-        claim, attempt = partial(self._claim, jobs), partial(self._attempt, jobs)
+        claim = partial(self._claim, jobs)
+        attempt = partial(self._attempt, jobs)
         loop = self._loop = ClaimLoop(self._clock, claim, attempt, lambda call: call.job, POLL_S)
         jobs.on_end.append(lambda job: None if job.callback_state is None else loop.wake())
         loop.start()
@@ -116,7 +117,8 @@ class Callbacks:
         capacity = CONCURRENCY_MAX - len(in_progress)
         if capacity <= 0:
             return succeed(Claim((), None))
-        now, hold_s = jobs.now(), self._settings.callback_timeout_s + HOLD_MARGIN_S
+        now = jobs.now()
+        hold_s = self._settings.callback_timeout_s + HOLD_MARGIN_S
 
         def claim(store: JobStore) -> Claim[CallbackAttempt]:
             calls = store.claim_callbacks(capacity, now, hold_s)
@@ -139,7 +141,8 @@ class Callbacks:
             self.dropped += 1
             return
         response = result if isinstance(result, CallbackResponse) else None
-        now, again_s = jobs.now(), None
+        now = jobs.now()
+        again_s = None
         if response is not None and response.status in _OK:
             state = CallbackState.DELIVERED
             self.sent += 1

@@ -335,7 +335,8 @@ def explain_first_error(compilation: Compilation) -> Hint | None:
     error = next((each for each in compilation.diagnostics if each.severity == "error"), None)
     if error is None or not (line := _find_line(error, compilation.text)):
         return None
-    key, message = error.code.removeprefix("compiler.err."), error.message[:_CHARACTERS_MAX]
+    key = error.code.removeprefix("compiler.err.")
+    message = error.message[:_CHARACTERS_MAX]
     for rule in _RULES:
         if (groups := rule.match(key, message, line)) is not None:
             text = rule.text.format_map(groups | _derive_words(groups))
@@ -348,12 +349,14 @@ def _find_line(error: Diagnostic, text: str) -> str:
     lines = text.partition(f"{error.file}:{error.line}: error: ")[2].split("\n", 3)
     if len(lines) < 3 or lines[2].strip() != "^":
         return ""
-    line, column = lines[1], lines[2].index("^")
+    line = lines[1]
+    column = lines[2].index("^")
     return f"{line[:column][-_CHARACTERS_MAX:]}{_CARET}{line[column:][:_CHARACTERS_MAX]}"
 
 
 def _derive_words(groups: dict[str, str]) -> dict[str, str]:
-    name, type_name = groups.get("name", ""), groups.get("type", "")
+    name = groups.get("name", "")
+    type_name = groups.get("type", "")
     return {
         "capitalized": name.capitalize(),
         "package": _PACKAGES.get(name, ""),

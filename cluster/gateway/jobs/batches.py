@@ -93,7 +93,8 @@ class JobBatches:
         return await shielded(Deferred.fromCoroutine(self._delete_all(wanted)))
 
     async def _delete_all(self, wanted: JobFilter) -> int:
-        number, cursor = 0, START
+        number = 0
+        cursor = START
         while True:
             page = await self._step(wanted, cursor, DELETE_BATCH)
             in_memory = frozenset(self._jobs.pending())

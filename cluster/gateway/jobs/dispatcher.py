@@ -231,7 +231,8 @@ class Dispatcher:
     def _send(self, claimed: ClaimedJob) -> None:
         if claimed.record.id in self._sent:  # reclaimed under a new lease while it still runs here
             return
-        job, spec = self._job_of(claimed), claimed.spec
+        job = self._job_of(claimed)
+        spec = claimed.spec
         sent = self._sent[job.id] = _Sent(job, claimed.needs, job.size, max(0.0, self._utc() - job.created))
         self._kinds[claimed.needs] += 1
         self._bytes += sent.size
@@ -249,7 +250,8 @@ class Dispatcher:
         )
 
     def _submit(self, sent: _Sent, spec: JobSpec, run_s: float) -> Deferred[JobResponse]:
-        job, sent.in_time = sent.job, run_s <= RUN_MAX_S
+        job = sent.job
+        sent.in_time = run_s <= RUN_MAX_S
         sent.is_protected = spec.program.unit_tests is not None and spec.program.unit_tests.protected
         options = SubmitOptions(
             read_cache=spec.use_cache,
@@ -276,7 +278,8 @@ class Dispatcher:
     # --- and back -----------------------------------------------------------------------------------------
 
     def _on_response(self, sent: _Sent, response: JobResponse) -> None:
-        job, result = sent.job, response.result
+        job = sent.job
+        result = response.result
         if isinstance(result, Refusal):
             self._refused(sent, result)
             return

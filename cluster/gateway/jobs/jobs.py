@@ -136,7 +136,8 @@ class Jobs:
 
         A job may be queued for `wait_s`, and is kept for `jobs_s` after it ends.
         """
-        clock, offloader = requests.clock, requests.offloader
+        clock = requests.clock
+        offloader = requests.offloader
         self.requests = requests
         """Runs all programs, also those of synchronous requests."""
         self.store = store
@@ -279,7 +280,8 @@ class Jobs:
         Raises:
             Unsupported: the job is to be `queued`, and no worker has what its program needs.
         """
-        program, options = request.program, request.options
+        program = request.program
+        options = request.options
 
         def check_and_digest() -> str:
             if queued and (refusal := self.unsupported(program)) is not None:
@@ -480,7 +482,8 @@ class Jobs:
 
     def _finish(self, job: StoredJob, response: JobResponse, then: Callable[[], None]) -> None:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
-        outcome, now = response.result, self.now()
+        outcome = response.result
+        now = self.now()
         assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
         stored = StoredResult(outcome, response.cached, response.age_s)
 

@@ -41,7 +41,8 @@ class PurgeWatcher:
             await jobs.store.do(lambda _database: None)  # each transaction updates the version
             if (version := self._engine.data_version) == self._version:
                 return
-            pending, now = jobs.pending(), jobs.now()
+            pending = jobs.pending()
+            now = jobs.now()
             gone = await jobs.store.do(
                 lambda database: [job for job in pending if database.find(job, now) is None]
             )

@@ -108,5 +108,6 @@ class MonitoredStore:
         if failure.check(StorageError) and not self._stopped:
             if not self._error:
                 self._log.error("the job store fails: {why}", why=failure.getErrorMessage())
-            self._error, self._failed_at = failure.getErrorMessage(), self._clock.seconds()
+            self._error = failure.getErrorMessage()
+            self._failed_at = self._clock.seconds()
         return failure

@@ -98,7 +98,8 @@ class StoredJob:
         self.log.end(result if isinstance(result, Outcome) else None)
         if self.output_quota is not None:
             self.output_quota.close()
-        waiters, self.waiters = self.waiters, []
+        waiters = self.waiters
+        self.waiters = []
         for waiter in waiters:
             waiter.callback(None)
 

@@ -184,13 +184,15 @@ class RunJUnit(Common, frozen=True, kw_only=True):
     only: Patterns = ()
 
     def request(self) -> RunRequest:
-        files, tests = self.files, {} if isinstance(self.test_files, UnsetType) else self.test_files
+        files = self.files
+        tests = {} if isinstance(self.test_files, UnsetType) else self.test_files
         if not _sources(files | tests):
             raise JobError(f"there are no Java files: {_SHAPE}")
         if self.protected and not (_sources(files) and _sources(tests)):
             raise JobError(f"protected tests must be separate from the program: {_SHAPE}")
         if not _sources(files):  # tests that bring all they need
-            files, tests = files | tests, {}
+            files = files | tests
+            tests = {}
         if self.protected and self.is_traced:
             raise JobError("protected tests have no trace: leave out `protected`")
         candidates = tests if _sources(tests) else files

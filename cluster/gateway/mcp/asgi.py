@@ -105,8 +105,10 @@ class Bridge:
             self._reactor.callFromThread(self._begin, None, error)
 
     def _begin(self, application: Application | None, failure: Exception | None) -> None:
-        self._application, self.failure = application, failure
-        waiting, self._waiting = self._waiting, []
+        self._application = application
+        self.failure = failure
+        waiting = self._waiting
+        self._waiting = []
         for one in waiting:
             one.callback(None)
 
@@ -116,7 +118,8 @@ class Bridge:
 
     async def _respond(self, scope: Message, body: bytes) -> Response:
         assert self._application is not None  # noqa: S101 (for the type checker: `answer` has waited for it)
-        response, parts = Response(), [body]
+        response = Response()
+        parts = [body]
 
         async def receive() -> Message:
             if parts:

@@ -126,7 +126,8 @@ class Mcp:
         finally:
             self._calls -= 1
             if not self._calls and self._drained is not None:
-                drained, self._drained = self._drained, None
+                drained = self._drained
+                self._drained = None
                 self._context.node.clock.callLater(0, drained.callback, None)  # after the response
         return Reply(response.status, response.body, response.headers.get("content-type", TEXT))
 
@@ -152,7 +153,8 @@ class Mcp:
         """Run a request as `/v1/run` does; called in the thread of the bridge."""
         from cluster.gateway.mcp.server import NotTaken
 
-        known, caller = self._context, context.scope[_CALLER]
+        known = self._context
+        caller = context.scope[_CALLER]
         assert self._bridge is not None  # noqa: S101 (for the type checker: its application calls this)
         try:
             asked = read_request(encode_request(request), JSON, None)

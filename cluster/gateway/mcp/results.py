@@ -372,7 +372,8 @@ def _failure_summary(run: RunResult, sources: Mapping[str, str]) -> str:
             code = run.exit_code
             return f"The program ended with exit code {code}, as `System.exit({code})` does."
         case Verdict.RUNTIME_ERROR:
-            cause, location = cause_of(run.stderr), find_location(run.stderr, sources)
+            cause = cause_of(run.stderr)
+            location = find_location(run.stderr, sources)
             thrown = cause or run.message
             return _sentences(
                 f"The program failed with {message}"
@@ -411,7 +412,8 @@ def format_junit_result(
     tests = () if isinstance(result.unit_tests, msgspec.UnsetType) else result.unit_tests
     compiler = _compiler_text(result)
     if refusals := list_refusals(result):
-        summary, tests = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX])), ()
+        summary = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX]))
+        tests = ()
     elif tests:
         passed = sum(test.verdict is TestVerdict.PASSED for test in tests)
         summary = f"{passed} of {len(tests)} tests passed."
@@ -502,7 +504,8 @@ def truncate_middle(text: str, limit: int) -> str:
     text = _without_repeats(text)
     if len(text) <= limit:
         return text
-    head, tail = text[: limit * 2 // 3], text[-(limit // 3) :]
+    head = text[: limit * 2 // 3]
+    tail = text[-(limit // 3) :]
     if len(head) - (end := head.rfind("\n") + 1) < _PARTIAL_MAX:
         head = head[:end]
     if (begin := tail.find("\n") + 1) < _PARTIAL_MAX:

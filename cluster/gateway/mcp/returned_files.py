@@ -42,10 +42,12 @@ def select_images(result: ProgramResult) -> list[ReturnedFile]:
 def format_files(result: ProgramResult) -> tuple[FileAnswer, ...]:
     """Describe each returned and each omitted file."""
     images = [image.name for image in select_images(result)]
-    answers, free = [], TEXT_MAX
+    answers = []
+    free = TEXT_MAX
     for run in result.runs:
         for file in run.files or ():
-            note, content = f"{file.media_type}, {file.size} bytes", ""
+            note = f"{file.media_type}, {file.size} bytes"
+            content = ""
             if file.name in images:
                 note += f"; attached image {images.index(file.name) + 1}"
             elif file.media_type == "text/plain":

@@ -44,7 +44,9 @@ def _find_cursor(request: CompletionsRequest, sources: Sequence[Source]) -> Curs
     names = [source.name for source in sources]
     if (name := match_name(request.file, names)) is None:
         raise invalid("$.file", f"{quoted(request.file)} is not among the sources in `files`")
-    number, line, column = names.index(name), int(request.line), int(request.column)
+    number = names.index(name)
+    line = int(request.line)
+    column = int(request.column)
     lines = _AFTER_LINE_END.split(sources[number].text.removeprefix("\ufeff"))
     if line > len(lines):
         raise invalid("$.line", f"the last line of {quoted(name)} is {len(lines)}")

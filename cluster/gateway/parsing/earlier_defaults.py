@@ -16,7 +16,8 @@ def apply_earlier_defaults(requested: LimitsAsked, default: Limits, program: Pro
 
     There `wall_s` did not follow `cpu_s`, and tests that are not judged shared the output limit.
     """
-    limits, judging = program.limits, program.judging
+    limits = program.limits
+    judging = program.judging
     share = OUTPUTS_MAX // (STREAMS * len(program.inputs))
     if requested.wall_s is UNSET:
         limits = replace(limits, wall_s=default.wall_s)

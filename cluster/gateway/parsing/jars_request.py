@@ -24,7 +24,8 @@ def parse_jars(jars: Mapping[str, DataAsked] | UnsetType) -> tuple[tuple[Upload,
     Raises:
         HttpProblem: 422 for an invalid name or content.
     """
-    uploads, inline = [], {}
+    uploads = []
+    inline = {}
     for name, jar in ({} if isinstance(jars, UnsetType) else jars).items():
         where = f"$.jars[{quoted(name)}]"
         if not _NAME.fullmatch(name):

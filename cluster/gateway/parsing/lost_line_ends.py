@@ -24,7 +24,8 @@ def hint_for(source: str) -> str:
         if token.text.startswith('"""'):
             return TEXT_BLOCK_HINT
         if token.text.startswith("//"):
-            code, swallowed = strip_code(source), token.text[2:]
+            code = strip_code(source)
+            swallowed = token.text[2:]
             cause = "}" in swallowed if code.count("{") > code.count("}") else has_type(swallowed)
             return COMMENT_HINT if cause else ""
     return ""

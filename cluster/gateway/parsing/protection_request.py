@@ -26,7 +26,8 @@ def parse_protection(requested: UnitTestsAsked) -> UnitTests:
     Raises:
         HttpProblem: 422 for a malformed name, or if a field needs separate tests and there are none.
     """
-    protected, submitted = requested.protected, requested.submitted_classes
+    protected = requested.protected
+    submitted = requested.submitted_classes
     if requested.files is UNSET and protected is not False:
         raise invalid("$.unit_tests.protected", _SEPARATE_TESTS)
     if requested.files is UNSET and submitted is not UNSET:

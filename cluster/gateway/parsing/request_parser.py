@@ -57,7 +57,8 @@ class RequestParser:
             HttpProblem: the sender may not send programs, or the request is wrong.
         """
         caller = sender_of(request, self._access)
-        body, kind = body_of(request), _kind_of(request)
+        body = body_of(request)
+        kind = _kind_of(request)
         asked, program = await self._decode(request, len(body), lambda: read_request(body, *kind))
         return self._sent(request, caller, asked, program, key_of(request))
 
@@ -81,7 +82,8 @@ class RequestParser:
             HttpProblem: as `read` does.
         """
         caller = sender_of(request, self._access)
-        sent, kind = body_of(request), _kind_of(request)
+        sent = body_of(request)
+        kind = _kind_of(request)
         body: bytes = await self._offload(request, len(sent), lambda: json_of(sent, *kind))
         if body.lstrip(b" \t\r\n")[:1] == b"[":
             return body

@@ -132,14 +132,16 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
 
 def _parse_uses(requested: UsesAsked) -> UseSearch:
     """Return the names sorted, so that their order does not make a retry another request."""
-    apis, provided = tuple(sorted(set(requested.apis))), tuple(sorted(set(requested.provided)))
+    apis = tuple(sorted(set(requested.apis)))
+    provided = tuple(sorted(set(requested.provided)))
     return UseSearch(apis, provided, requested.check_names, requested.optional)
 
 
 def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:
     chosen = {}
     for name in Limits.__struct_fields__:
-        value, cap = getattr(requested, name), getattr(maximum, name)
+        value = getattr(requested, name)
+        cap = getattr(maximum, name)
         if value is not UNSET and value > cap:
             text = f"{written(value)} is more than this gateway allows ({written(cap)})"
             raise invalid(f"$.limits.{name}", f"{text}: its setting is `limits_max.{name}`")

@@ -83,7 +83,8 @@ def tests_of(request: RunRequest, output_bytes: int, maximum: Limits) -> Tests:
     elif request.args is not UNSET or request.stdin is not UNSET or request.stdin_base64 is not UNSET:
         raise invalid("$.tests", "give each test its own args and stdin, not the request")
     else:
-        requested, paths = request.tests, [f"$.tests[{number}]" for number in range(len(request.tests))]
+        requested = request.tests
+        paths = [f"$.tests[{number}]" for number in range(len(request.tests))]
     uploads: list[Upload] = []
     inputs: list[Input] = []
     cases: list[TestCase] = []
@@ -143,7 +144,8 @@ def _judging(
 ) -> Judging | None:
     """Return how the runs are judged and truncated; None where neither is needed."""
     compared = is_uploaded or any(case.expected is not None for case in cases)
-    checker, interactor = request.checker, request.interactor
+    checker = request.checker
+    interactor = request.interactor
     if checker is not UNSET and interactor is not UNSET:
         raise invalid("$.checker", "the interactor judges already: leave out one of the two")
     if request.compare is not UNSET:

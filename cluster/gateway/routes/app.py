@@ -213,7 +213,8 @@ class NodeSite:
         return None
 
     def _add(self, path: str, methods: set[str], endpoint: Endpoint) -> None:
-        observer, clock = self._context.observer, self._context.clock
+        observer = self._context.observer
+        clock = self._context.clock
         known = self.query_parameters.get((min(methods), path))
 
         async def handle(request: IRequest, **variables: str) -> bytes | None:

@@ -124,7 +124,8 @@ class AssistRoutes:
     async def _query(
         self, request: Request, schema: type[DiagnosticsRequest]
     ) -> tuple[DiagnosticsRequest, QueryResult]:
-        gateway, body = self._context, body_of(request)
+        gateway = self._context
+        body = body_of(request)
         asker = await self._admit(request, len(body))
         if len(body) > BODY_BYTES_MAX:
             text = f"the request has {len(body)} bytes: at most {BODY_BYTES_MAX} are allowed here"

@@ -87,7 +87,8 @@ class FileRoutes:
         if (encoding := request.getHeader("Content-Encoding")) not in {None, "", "identity"}:
             text = f"Content-Encoding {encoding[:80]} is not supported"
             raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, text)
-        data, now = body_of(request), self._jobs.now()
+        data = body_of(request)
+        now = self._jobs.now()
 
         def store(database: JobStore) -> bool | str | None:
             found = hashlib.sha256(data).hexdigest()
@@ -107,7 +108,8 @@ class FileRoutes:
         """Return a file of the caller's."""
         caller = caller_of(request, self._access)
         self._access.read(caller)
-        name, now = sha256.lower(), self._jobs.now()
+        name = sha256.lower()
+        now = self._jobs.now()
 
         def read(database: JobStore) -> tuple[int, bytes] | None:
             sizes = database.file_sizes(caller.name or "", [name], now)
@@ -133,7 +135,8 @@ class FileRoutes:
 
     async def delete(self, request: Request, sha256: str) -> Reply:
         """Delete a file of the caller's, unless an unfinished job needs it."""
-        tenant, name = self._authorize(request), sha256.lower()
+        tenant = self._authorize(request)
+        name = sha256.lower()
         found = await self._delete(tenant, [name]) if _HASH.fullmatch(name) else {}
         if name not in found:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "you have no file with this SHA-256")
@@ -188,7 +191,8 @@ class FileRoutes:
         self, tenant: str, parsed: ParsedRequest, request: Request | None = None
     ) -> ParsedRequest:
         """Do the same with a tenant's uploads. The programs of one `request` share a limit."""
-        uploads, now = parsed.program.uploads, self._jobs.now()
+        uploads = parsed.program.uploads
+        now = self._jobs.now()
         for data in parsed.program.contents:  # inline jars: as uploads they reach each worker only once
             if await self._do(partial(_store, tenant, data, now)) is None:
                 raise await self._explain_quota(tenant, len(data))
@@ -292,7 +296,8 @@ def _with_files(program: Program, contents: Mapping[str, bytes]) -> Program:
     def with_uploads(place: str, helper: Helper | None) -> Helper | None:
         return helper and msgspec.structs.replace(helper, files=files(place, helper.files))
 
-    tests, judging = program.unit_tests, program.judging
+    tests = program.unit_tests
+    judging = program.judging
     if not contents:
         return program
     if tests is not None:

@@ -131,7 +131,8 @@ def status_of(result: Outcome | Refusal) -> HTTPStatus:
 
 def job_reply(response: JobResponse, hint: str = "") -> Reply:
     """The response of `POST /compileandrun`; `hint` is its last line."""
-    headers, result = job_headers(response), response.result
+    headers = job_headers(response)
+    result = response.result
     status = status_of(result)
     if isinstance(result, Refusal):
         if result.reason is Reason.UNSUPPORTED:
@@ -175,7 +176,8 @@ def _failure_text(outcome: Outcome, run: Run, hint: str) -> Iterator[bytes]:
         text = outcome.compilation.text.replace(OR_NAME_IT, "") if outcome.compilation else ""
         rest = iter((text.encode(errors="replace"),))
     elif outcome.verdict is Verdict.RUNTIME_ERROR:
-        first, rest = message or f"exit code {run.exit_code}", text_of(run.stderr)
+        first = message or f"exit code {run.exit_code}"
+        rest = text_of(run.stderr)
     else:
         first = f"{outcome.verdict.value}: {message}" if message else outcome.verdict.value
         rest = text_of(run.stderr)
@@ -294,9 +296,11 @@ def json_reply(response: JobResponse, view: View = None) -> Reply:
     large = large_outcome(response)
     result = result_of(response, view, runs=large is None)
     body = encode_line(result)
-    status, kind = HTTPStatus.OK, JSON
+    status = HTTPStatus.OK
+    kind = JSON
     if isinstance(result, Problem):
-        status, kind = status_of(response.result), PROBLEM
+        status = status_of(response.result)
+        kind = PROBLEM
     if large is not None:
         chunks = BodyChunks(with_runs(body, large), large, outcome_bytes(large))
         return Reply(status, b"", kind, job_headers(response), chunks)

@@ -46,7 +46,8 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
 
 
 def _libraries(offers: Iterable[Offer]) -> Iterator[LibraryInfo]:
-    copies, jdks = defaultdict[str, list[Library]](list), defaultdict[str, set[str]](set)
+    copies = defaultdict[str, list[Library]](list)
+    jdks = defaultdict[str, set[str]](set)
     for offer in offers:
         for library in offer.libraries:
             copies[library.name].append(library)

@@ -72,7 +72,8 @@ class SocketSessions:
         Raises:
             HttpProblem: its token is unknown or over its rate.
         """
-        access, authorization = self.context.access, self.authorization(request.getHeader)
+        access = self.context.access
+        authorization = self.authorization(request.getHeader)
         if authorization is None and access.needed and request.getHeader("Upgrade"):
             return False
         access.look(access.caller(authorization, address_of(request)))
@@ -89,7 +90,9 @@ class SocketSessions:
         Raises:
             HttpProblem: the handshake is invalid, or its token is unknown or over its rate.
         """
-        context, quota, channel = self.context, self._unidentified, request.channel
+        context = self.context
+        quota = self._unidentified
+        channel = request.channel
         if self.check_handshake(request) and isinstance(channel, HttpConnection):
             quota = channel.site.bodies
         async with accept(request, self.start_bytes, quota, context.holder(request)) as socket:
@@ -148,7 +151,8 @@ class SocketSession:
         Raises:
             ClusterError: 401, 429, or the client has too many sessions.
         """
-        request, access = self._request, self._context.access
+        request = self._request
+        access = self._context.access
         if token:  # so the request is the client's for all that looks at it later, such as uploads
             request.requestHeaders.setRawHeaders("Authorization", [f"Bearer {token}"])
         caller = self._sessions.admit(request)

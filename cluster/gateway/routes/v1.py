@@ -34,7 +34,9 @@ class Api:
 
     def __init__(self, context: RouteContext) -> None:
         self._context = context
-        access, settings, maximum = context.access, context.settings, context.limits_max
+        access = context.access
+        settings = context.settings
+        maximum = context.limits_max
         self._reader = RequestParser(
             access,
             settings,

@@ -242,7 +242,8 @@ class HttpConnection(HTTPChannel):
         """Whether a request for this path must be refused because the connection is not encrypted."""
         if self.site.tls_options is None or self._tls is not None:
             return False
-        peer, local = cast(Any, self.getPeer()).host, cast(Any, self.getHost()).host
+        peer = cast(Any, self.getPeer()).host
+        local = cast(Any, self.getHost()).host
         return not allows_plain(path, peer, local, has_token=has_token)
 
     def close_transport(self) -> None:
@@ -374,7 +375,8 @@ class HttpConnection(HTTPChannel):
         super().resumeProducing()
         if self.upgraded is not None:
             self.upgraded.resumeProducing()
-        untaken, self._untaken = self._untaken, None
+        untaken = self._untaken
+        self._untaken = None
         if untaken is not None:
             self.requestDone(untaken)
 
@@ -568,7 +570,8 @@ class BoundedRequest(Request):
         settings = self._server.settings
         self._limit = settings.request_bytes if self._takes_json else settings.source_bytes
         if length != 0 and (refusal := self._server.refuse_body(path)) is not None:
-            self._body_refusal, self._limit = refusal, IGNORED_BODY_BYTES
+            self._body_refusal = refusal
+            self._limit = IGNORED_BODY_BYTES
         if length is not None and length > self._limit:
             self._refuse_large()
         elif length != 0:
@@ -638,7 +641,8 @@ class BoundedRequest(Request):
 
         Any other page gets the headers by which it can read whatever the response will be.
         """
-        origins, method = self._server.origins, self.channel._command
+        origins = self._server.origins
+        method = self.channel._command
         here: Any = self.channel.getHost()
         if (problem := origins.refusal(method, path, self.header, here.host, here.port)) is not None:
             self._refuse(problem)
@@ -651,7 +655,8 @@ class BoundedRequest(Request):
             self.responseHeaders.addRawHeader(name, value)
         if further:
             self._refused = True
-            self.method, self.clientproto = method, b"HTTP/1.1"
+            self.method = method
+            self.clientproto = b"HTTP/1.1"
             self.setResponseCode(HTTPStatus.NO_CONTENT)
             self._server.count_response(OTHER, HTTPStatus.NO_CONTENT)
         return bool(further)
@@ -671,7 +676,8 @@ class BoundedRequest(Request):
         self._release()
         self.content = self._body = BytesIO()
         self.channel.persistent = 0
-        self.method, self.clientproto = self.channel._command, b"HTTP/1.1"
+        self.method = self.channel._command
+        self.clientproto = b"HTTP/1.1"
         self.setResponseCode(reply.status, HTTPStatus(reply.status).phrase.encode())
         for name, value in (
             ("Cached-Response", "false"),

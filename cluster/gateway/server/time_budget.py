@@ -63,7 +63,8 @@ class TimeBudget:
         self._spent = 0.0
 
     def _perform(self, work: Callable[[], None]) -> None:
-        began, spent = self._reactor.seconds(), self._spent
+        began = self._reactor.seconds()
+        spent = self._spent
         try:
             work()
         finally:

@@ -61,7 +61,8 @@ class WebSocket:
 
     def __init__(self, channel: HttpConnection, message_bytes: int, quota: Quota, holder: str) -> None:
         self.message_bytes = message_bytes
-        self.quota, self.holder = quota, holder
+        self.quota = quota
+        self.holder = holder
         self._channel = channel
         self._clock = channel.site.reactor
         self._wire: Any = None
@@ -125,7 +126,8 @@ class WebSocket:
         self._channel.site.table.idle(self._channel)
         self._set_timer(LINGER_S, self._close_transport)
         shortened = reason.encode()[:_REASON_BYTES].decode(errors="ignore")
-        transport, self._wire.transport = self._wire.transport, _Transport(self._channel.write, lambda: None)
+        transport = self._wire.transport
+        self._wire.transport = _Transport(self._channel.write, lambda: None)
         self._wire.loseConnection(code, shortened)
         self._wire.transport = transport
 
@@ -162,7 +164,8 @@ class WebSocket:
         self._close_transport()
 
     def connectionLost(self, reason: Failure) -> None:
-        self._closing, self._parsing = True, False
+        self._closing = True
+        self._parsing = False
         self._backlog.clear()
         self._discard()
         self._set_timer(None, self._ping)
@@ -265,7 +268,8 @@ class WebSocket:
     def _close_transport(self) -> None:
         """Close the connection once all is written: the closing handshake is complete, or never will be."""
         if self._parsing:
-            self._closing, self._parsing = True, False
+            self._closing = True
+            self._parsing = False
             self._backlog.clear()
             self._discard()
             self._set_timer(STALLED_S, self._channel.disconnect)
@@ -281,7 +285,8 @@ class _Transport:
     """The part of a transport that Twisted's protocol uses."""
 
     def __init__(self, write: Callable[[bytes], None], close: Callable[[], None]) -> None:
-        self.write, self.loseConnection = write, close
+        self.write = write
+        self.loseConnection = close
 
 
 class _Buffer:

@@ -70,7 +70,8 @@ def _deal(program: Program, shards: int) -> tuple[range, ...]:
 
 def _upload_bytes(program: Program) -> tuple[int, list[int]]:
     """Return the bytes of the uploads that all tests have, and of those of each test."""
-    of_all, of_tests = 0, [0] * len(program.inputs)
+    of_all = 0
+    of_tests = [0] * len(program.inputs)
     for upload in program.uploads:
         if upload.jar:  # frames have separate capacity for jars
             continue

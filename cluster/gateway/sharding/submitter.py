@@ -235,7 +235,8 @@ def _make_sharing_shards(program: Program, count: int) -> list[_Shard]:
         may_leave_rest = rest_shards > 1 and allows_sharing(shard.program)
         sharing = Sharing.WHILE_FAST if may_leave_rest else Sharing.ON
         shard.program = msgspec.structs.replace(shard.program, sharing=sharing)
-        shard.stage, shard.rest_shards = int(may_leave_rest), rest_shards
+        shard.stage = int(may_leave_rest)
+        shard.rest_shards = rest_shards
     return shards
 
 
@@ -281,7 +282,8 @@ class _Submission:
 
     def _send(self, shard: _Shard) -> None:
         shard.retry = None
-        options, progress = self._options, self._progress
+        options = self._options
+        progress = self._progress
         queue_s, run_s = self._times()
         resends = shard.resends + shard.jdk_waits
         options = attrs.evolve(
@@ -341,7 +343,8 @@ class _Submission:
         if self._progress is not None:
             self._progress.forget(shard.tests)
         rest = _make_rest(self._program, shard.tests[done:], shard.rest_shards)
-        shard.tests, shard.response = shard.tests[:done], response
+        shard.tests = shard.tests[:done]
+        shard.response = response
         at = self._shards.index(shard)
         self._shards = [*self._shards[: at + bool(done)], *rest, *self._shards[at + 1 :]]
         for one in rest:
@@ -363,7 +366,8 @@ class _Submission:
         them. If it is busy, another may get the shard and lack other uploads: then it is sent with all. A
         large input is sent part by part, so that neither this gateway nor the leader ever holds all of it.
         """
-        shard.worker, missing = outcome.worker, outcome.missing
+        shard.worker = outcome.worker
+        missing = outcome.missing
         if has_large_input(shard.program):
             missing = next_batch(shard.program, missing)
         elif shard.resends:
@@ -394,7 +398,8 @@ class _Submission:
 
     def _release_uploads(self, shard: _Shard) -> None:
         """Release a shard's upload bytes, which the core no longer holds."""
-        held, shard.held = shard.held, 0
+        held = shard.held
+        shard.held = 0
         if held:
             shard.program = msgspec.structs.replace(shard.program, contents=())
             self._owner.upload_budget.release(held)
@@ -438,7 +443,8 @@ class _Submission:
             if shard.retry is not None:
                 shard.retry.cancel()
                 shard.retry = None
-            abandon, shard.abandon = shard.abandon, None
+            abandon = shard.abandon
+            shard.abandon = None
             if abandon is not None:
                 abandon()
             self._release_uploads(shard)

@@ -83,7 +83,8 @@ class JobStore:
 
     def totals(self) -> Totals:
         """Return the job counts. Thread-safe, and does not block."""
-        (count, size), pending = self._usage.stored, self._usage.pending[0].held
+        (count, size) = self._usage.stored
+        pending = self._usage.pending[0].held
         return Totals(pending, max(0, count.held - pending), size.held)
 
     def transaction(self) -> AbstractContextManager[None]:

@@ -45,7 +45,8 @@ def put(
             execute("INSERT INTO contents VALUES (?, ?)", (known[0], data))
         return False
     held = dict(execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
-    total, mine = int(sum(held.values())), int(held.get(tenant, 0))
+    total = int(sum(held.values()))
+    mine = int(held.get(tenant, 0))
     while not admits(bytes_max, total, mine, size):
         oldest = execute(
             f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_UNPINNED} ORDER BY used LIMIT 1",  # noqa: S608 (constant text)
@@ -54,7 +55,8 @@ def put(
         if oldest is None:
             return None
         execute("DELETE FROM files WHERE id = ?", (oldest[0],))
-        total, mine = total - oldest[1], mine - oldest[1]
+        total = total - oldest[1]
+        mine = mine - oldest[1]
     execute("INSERT INTO files (sha256, tenant, size, used) VALUES (?, ?, ?, ?)", (sha256, tenant, size, now))
     (number,) = execute(_FIND_ID, (sha256, tenant)).fetchone()
     execute("INSERT INTO contents VALUES (?, ?)", (number, data))

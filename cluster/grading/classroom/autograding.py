@@ -162,7 +162,8 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
         if _REPORTER.fullmatch(step.uses)
         for name in step.inputs.get("runners", "").split(",")
     }
-    tests, unknown = [], []
+    tests = []
+    unknown = []
     for step in steps:
         inputs = step.inputs
         if _GRADER.fullmatch(step.uses) and inputs.keys() <= _COMMAND_INPUTS | _OUTPUT_INPUTS:
@@ -214,7 +215,8 @@ def _interpret(
         Unsupported: with the reason why it cannot be graded.
     """
     try:
-        before, checks = parse_command(test.setup or "", read), parse_command(test.run or "", read)
+        before = parse_command(test.setup or "", read)
+        checks = parse_command(test.run or "", read)
     except Unsupported as error:
         raise Unsupported(f"`{str(error)[:_SHOWN_MAX]}` in its command is not supported") from error
     selections = tuple(each for each in (*before, *checks) if isinstance(each, Selection))

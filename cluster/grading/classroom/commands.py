@@ -122,13 +122,15 @@ class _Shell:
 
     def parse(self, text: str, folder: str) -> None:
         """Add the commands of one shell, which starts in `folder`."""
-        checks, output_file = self.checks, ""
+        checks = self.checks
+        output_file = ""
         stops_at_failure = may_have_failed = False
         for commands in _split(_tokenize(text), ";", "\n"):
             if may_have_failed:
                 raise Unsupported(" ".join(commands))  # the shell's status is that of the last line
             for words in _split(commands, "&&"):
-                may_have_failed, count = may_have_failed or output_file != "", len(checks)
+                may_have_failed = may_have_failed or output_file != ""
+                count = len(checks)
                 stages = list(_split(words, "|"))
                 if _STOP_AT_FAILURE.fullmatch(" ".join(words)):
                     stops_at_failure = True
@@ -136,7 +138,8 @@ class _Shell:
                     folder = _locate(folder, words[1])
                 elif output_file and isinstance(checks[-1], Program):
                     expected_file = _parse_diff(words, folder, output_file)
-                    checks[-1], output_file = attrs.evolve(checks[-1], expected_file=expected_file), ""
+                    checks[-1] = attrs.evolve(checks[-1], expected_file=expected_file)
+                    output_file = ""
                 elif len(stages) > 1 or "<" in words or words[-2:-1] == [">"]:
                     program, output_file = _parse_pipeline(stages, folder)
                     checks += filter(None, [program])
@@ -203,7 +206,9 @@ def _tokenize(text: str) -> list[str]:
         raise Unsupported(f"more than {COMMAND_MAX} characters")
     text = _FILE_SEARCH.sub("*.java", text.replace("\r\n", "\n").replace("\\\n", ""))
     lexer = shlex.shlex(re.sub(r"(?m)^[ \t]*#.*", "", text), posix=True, punctuation_chars="();<>|&\n")
-    lexer.whitespace, lexer.whitespace_split, lexer.commenters = " \t", True, ""
+    lexer.whitespace = " \t"
+    lexer.whitespace_split = True
+    lexer.commenters = ""
     try:
         return [(word.strip("\n") or "\n") if _OPERATOR.fullmatch(word) else word for word in lexer]
     except ValueError as error:
@@ -227,12 +232,17 @@ def _parse_pipeline(stages: list[list[str]], folder: str) -> tuple[Program | Non
     whole = " | ".join(map(" ".join, stages))
     if whole.startswith("find ") and re.search(r"> \S+\.txt$|\| xargs javac", whole):
         return None, ""  # the list of sources for javac
-    stdin, stdin_file, expected_file, output_file = None, "", "", ""
+    stdin = None
+    stdin_file = ""
+    expected_file = ""
+    output_file = ""
     match stages[0]:
         case ["cat", path] if len(stages) > 1:
-            stdin_file, stages = _locate(folder, path), stages[1:]
+            stdin_file = _locate(folder, path)
+            stages = stages[1:]
         case ["echo", *words] if len(stages) > 1 and not re.search(r"^-[a-z]|[\\$`*<>]", " ".join(words)):
-            stdin, stages = " ".join(words) + "\n", stages[1:]
+            stdin = " ".join(words) + "\n"
+            stages = stages[1:]
     lower_case = len(stages) > 1 and " ".join(stages[1]) in _TO_LOWER_CASE
     if lower_case:
         del stages[1]
@@ -337,7 +347,8 @@ def _parse_tags(names: Sequence[str]) -> frozenset[str]:
 
 def _parse_gradle(words: Iterator[str], folder: str) -> Selection | Program | None:
     tasks: dict[str, list[str]] = {"test": [], "run": [], "build": []}
-    patterns, arguments = [], ""
+    patterns = []
+    arguments = ""
     is_quiet = skips_tests = False
     for word in words:
         is_quiet |= word in {"-q", "--quiet"}

@@ -58,7 +58,9 @@ def _is_named(group: str) -> bool:
 
 def _check_structure(tokens: list[re.Match[str]]) -> None:
     groups: list[str] = []
-    lookbehinds, previous, has_operand = 0, "", False
+    lookbehinds = 0
+    previous = ""
+    has_operand = False
     for token in tokens:
         text = token[0]
         if token["quantifier"] and not has_operand:
@@ -116,7 +118,8 @@ def _decode(item: str) -> str:
     """Return the characters that a literal or an escape stands for."""
     if not item.startswith("\\"):
         return item
-    kind, rest = item[1], item[2:]
+    kind = item[1]
+    rest = item[2:]
     if kind in "0123456789" and (octal := _OCTAL.fullmatch(item[1:])):
         return (chr(int(octal[1], 8)) if octal[1] else "") + octal[2]
     if kind == "c":

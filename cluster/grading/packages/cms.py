@@ -135,11 +135,13 @@ def _build_sum(count: int, points: float) -> Group:
 def _build_subtasks(subtasks: Sequence[tuple[float, Any]], aggregation: Aggregation, count: int) -> Group:
     """Build the groups. A subtask names its tests by their number, a regular expression or a list."""
     names = [f"{index:03}" for index in range(count)]
-    groups, start = [], 0
+    groups = []
+    start = 0
     for number, (points, tests) in enumerate(subtasks, 1):
         indexes: Sequence[int] = ()
         if isinstance(tests, int) and 0 <= tests <= count - start:
-            indexes, start = range(start, start + tests), start + tests
+            indexes = range(start, start + tests)
+            start = start + tests
         elif isinstance(tests, str) and _SIMPLE_PATTERN.fullmatch(tests):
             try:
                 indexes = [index for index, name in enumerate(names) if re.match(tests, name)]

@@ -20,7 +20,8 @@ _TOLERANCE = 1e-6
 
 def matches_glob(path: str, pattern: str) -> bool:
     """Whether a pattern with `*` and `{a,b}` matches a path or one of its parents."""
-    parts, patterns = path.split("/"), [pattern]
+    parts = path.split("/")
+    patterns = [pattern]
     for each in patterns:
         if braces := _BRACES.search(each):
             patterns += [

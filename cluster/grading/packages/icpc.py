@@ -119,7 +119,9 @@ def _check_support(settings: Document, files: Files) -> None:
 
 
 def _read_ini(file: File | None, replaced: Replaced) -> Document:
-    text, position, values = file.text().rstrip() if file else "", 0, {}
+    text = file.text().rstrip() if file else ""
+    position = 0
+    values = {}
     while position < len(text):
         if not (line := _INI_LINE.match(text, position)):
             raise ConfigError(f"{DOMJUDGE_SETTINGS}: expected lines such as `timelimit = 2`")

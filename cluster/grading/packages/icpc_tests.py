@@ -19,7 +19,8 @@ from cluster.projects.case_files import natural_key
 DEPTH_MAX = 20
 """Levels of folders in `data/`."""
 
-_LEGACY_FILE, _MODERN_FILE = "testdata.yaml", "test_group.yaml"
+_LEGACY_FILE = "testdata.yaml"
+_MODERN_FILE = "test_group.yaml"
 _LEGACY_KEYS = (
     *("on_reject", "grading", "grader_flags", "input_validator_flags", "output_validator_flags"),
     *("accept_score", "reject_score", "range"),
@@ -74,7 +75,8 @@ class _Tests:
 
     def _add(self, stem: str, flags: Sequence[str], **fields: Any) -> int:
         fields.setdefault("secret", stem.startswith("data/secret/"))
-        given, answer = self._files[f"{stem}.in"], self._files[f"{stem}.ans"]
+        given = self._files[f"{stem}.in"]
+        answer = self._files[f"{stem}.ans"]
         name = stem.removeprefix("data/")
         self.tests.append(ProblemTest(name, given, answer, flags=(*self._flags, *flags), **fields))
         return len(self.tests) - 1
@@ -215,7 +217,9 @@ class ModernTests(_Tests):
         return range(first, len(self.tests))
 
     def _read_group(self, folder: str, settings: Document) -> Group:
-        is_secret, name, first = folder == "data/secret", folder.removeprefix("data/"), len(self.tests)
+        is_secret = folder == "data/secret"
+        name = folder.removeprefix("data/")
+        first = len(self.tests)
         mode = settings.get(
             "score_aggregation", Literal["pass-fail", "sum", "min"], "sum" if is_secret else "pass-fail"
         )

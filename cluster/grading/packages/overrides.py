@@ -44,7 +44,8 @@ def read_overrides(files: Files, warnings: list[str]) -> Settings | None:
     name = find_settings_file(files)
     if not name:
         return None
-    settings, defaults = read_settings(files[name].read(), name, warnings), Settings()
+    settings = read_settings(files[name].read(), name, warnings)
+    defaults = Settings()
     for key in settings.__struct_fields__:
         if key not in _KEYS and getattr(settings, key) != getattr(defaults, key):
             raise ConfigError(f"{name}: {key}: does not apply to a problem package: remove it")

@@ -51,7 +51,8 @@ def read_polygon(files: Files, replaced: Replaced) -> Problem:
         ConfigError: it is invalid, or uses a feature that is not supported.
     """
     root = _parse(files[SETTINGS])
-    judging, testset = root.find("judging"), root.find("judging/testset[@name='tests']")
+    judging = root.find("judging")
+    testset = root.find("judging/testset[@name='tests']")
     if judging is None or testset is None:
         raise ConfigError(f"{SETTINGS}: there is no testset `tests`")
     if root.find("assets/interactor") is not None and not replaced.interaction:
@@ -147,7 +148,8 @@ def _read_scoring(testset: Element, elements: Sequence[Element]) -> Group:
 
 
 def _find_dependencies(name: str, declared: Mapping[str, Element]) -> set[str]:
-    found, pending = set(), [name]
+    found = set()
+    pending = [name]
     while pending:
         for dependency in declared.get(pending.pop(), Element("group")).iterfind("dependencies/dependency"):
             if (other := dependency.get("group", "")) not in found:
@@ -190,7 +192,8 @@ def _read_graders(files: Files, root: Element) -> Iterator[tuple[str, File]]:
 
 def _read_solutions(files: Files, root: Element) -> Iterator[JurySolution]:
     for solution in root.iterfind("assets/solutions/solution"):
-        source, tag = solution.find("source"), solution.get("tag", "")
+        source = solution.find("source")
+        tag = solution.get("tag", "")
         if source is not None and language_of(source.get("path", "")) == "Java" and tag != "do-not-run":
             path = _find_file(files, source).path
             requirements = (_TAGS[tag],) if tag in _TAGS else ()

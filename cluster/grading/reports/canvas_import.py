@@ -79,7 +79,8 @@ def _fill_gradebook(book: Gradebook, listed: ClassList, column: int | None) -> T
             continue
         cells = dict(zip(listed.header, row, strict=False))
         name = ", ".join(cells[key] for key in ("Student", "LastName", "FirstName") if cells.get(key))
-        who, old = f"{name} ({cells['ID']})", "" if column is None else row[column]
+        who = f"{name} ({cells['ID']})"
+        old = "" if column is None else row[column]
         if old.strip() == _NOT_ASSIGNED:
             book.warnings.append(f"Canvas may skip {who}: the assignment is not assigned, or still anonymous")
         else:

@@ -54,7 +54,8 @@ class Gradebook:
 
     def report_replaced(self, file: str, who: str, grade: Grade, old: str, old_comment: str = "") -> None:
         """Warn if importing a row changes an existing grade, or replaces `old_comment`."""
-        points, previous = number(grade.points or 0.0), parse_number(old)
+        points = number(grade.points or 0.0)
+        previous = parse_number(old)
         changes = []
         if old.strip() and number(previous) != points:
             changes.append(

@@ -147,7 +147,8 @@ def _distribution(grades: Sequence[Grade]) -> Iterator[str]:
     if not points or not (maximum := grades[0].points_max):
         yield "</div>"
         return
-    mean, median = number(statistics.mean(points)), number(statistics.median(points))
+    mean = number(statistics.mean(points))
+    median = number(statistics.median(points))
     yield f" Mean {mean}, median {median}, out of {number(maximum)}.</div>"
     counts = Counter(min(int(round(each * _BINS / maximum, 6)), _BINS - 1) for each in points)
     labels = {

@@ -61,7 +61,8 @@ def _write_import_files(folder: Path, book: Gradebook, dialect: Dialect) -> list
         moodle_import.TABLE: moodle_import.build_table(book),
         canvas_import.TABLE: canvas_import.build_table(book),
     }
-    written, dialect = [], dialect.follow(book.class_list.separator if book.class_list else "")
+    written = []
+    dialect = dialect.follow(book.class_list.separator if book.class_list else "")
     for name, rows in tables.items():
         if rows is not None:
             _write(folder / name, encode_rows(rows, dialect if name == _PLAIN_LIST else Dialect()))
@@ -94,7 +95,8 @@ def choose_name(text: str, taken: set[str]) -> str:
     """Return a file name that every operating system allows, and add it to the names of its folder."""
     name = _FORBIDDEN.sub("_", text)[:_NAME_MAX].strip(". ") or "_"
     name = f"_{name}" if _DEVICES.fullmatch(name) else name
-    count, plain = 1, name
+    count = 1
+    plain = name
     while name.casefold() in taken:
         count += 1
         name = f"{plain} {count}"

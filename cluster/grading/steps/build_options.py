@@ -157,7 +157,8 @@ def choose_unit_options(
     assignment: Assignment, build: BuildSettings, runtimes: Runtimes, warnings: list[str]
 ) -> UnitOptions:
     """Return the options of the unit tests' requests, within the cluster's maximums."""
-    settings, highest = assignment.settings.limits, runtimes.limits_max or runtimes.limits
+    settings = assignment.settings.limits
+    highest = runtimes.limits_max or runtimes.limits
     configured = {name for name, value in msgspec.structs.asdict(settings).items() if value is not UNSET}
     for option, field, size in (
         ("-Xmx", "memory_bytes", build.memory_bytes),

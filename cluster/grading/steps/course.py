@@ -146,7 +146,8 @@ def _review(rubric: Rubric) -> Rubric:
 
 
 def _survey(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
-    words, modules = find_test_words(assignment), dict.fromkeys(assignment.modules, ())
+    words = find_test_words(assignment)
+    modules = dict.fromkeys(assignment.modules, ())
 
     def read() -> Iterator[Mapping[str, str]]:
         for submission in submissions:

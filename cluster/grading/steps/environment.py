@@ -39,8 +39,10 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
     builds = build_options.read_builds(assignment)
     assignment = build_options.select_tests(assignment, builds)
     build = build_options.merge_builds(assignment, builds)
-    jars, warnings = dict(assignment.jars), [*assignment.warnings, *build_options.list_warnings(build)]
-    java, missing_preview = _choose_java(assignment, runtimes, warnings), ""
+    jars = dict(assignment.jars)
+    warnings = [*assignment.warnings, *build_options.list_warnings(build)]
+    java = _choose_java(assignment, runtimes, warnings)
+    missing_preview = ""
     if build.parameters:
         java = msgspec.structs.replace(java, parameters=True)
     if build.preview:
@@ -98,7 +100,8 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
 
 
 def _choose_java(assignment: Assignment, runtimes: Runtimes, warnings: list[str]) -> JavaSettings:
-    configured, release = assignment.settings.java, assignment.java_release
+    configured = assignment.settings.java
+    release = assignment.java_release
     java = configured if isinstance(configured, JavaSettings) else JavaSettings(version=configured)
     if java.version:
         return java

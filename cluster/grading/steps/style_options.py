@@ -64,13 +64,15 @@ def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings
 
 
 def _read_modules(assignment: Assignment) -> Iterator[_Module]:
-    root, own = Path(assignment.folder), assignment.settings.style_settings
+    root = Path(assignment.folder)
+    own = assignment.settings.style_settings
     is_requested = assignment.settings.style is not UNSET
     files = [Path(file).relative_to(root).as_posix() for file in assignment.build_files]
     has_plugin = False
     for name in _list_modules(assignment):
         file = find_build_file(name, files)
-        top, settings = Path(os.path.abspath(root)), None
+        top = Path(os.path.abspath(root))
+        settings = None
         try:
             if file:
                 top, settings = read_checkstyle_settings(root / file, root)
@@ -130,7 +132,8 @@ def _create_style(
     java: JavaSettings,
     warnings: list[str],
 ) -> Style:
-    first, has_points = modules[0], bool(assignment.settings.style_settings.points)
+    first = modules[0]
+    has_points = bool(assignment.settings.style_settings.points)
     for module in modules:
         if module.settings.error:
             raise ConfigError(f"{module.file}: {module.settings.error}")

@@ -32,15 +32,18 @@ _REFLECTION = re.compile(
 
 def review_trusted_jars(rubric: Rubric) -> Rubric:
     """Withdraw the trust in jars that reflect, and name each jar in a warning unless `trusted` covers it."""
-    policy, jars = rubric.policy, _Jars(rubric.assignment.jars)
+    policy = rubric.policy
+    jars = _Jars(rubric.assignment.jars)
     derived = policy.trusted.difference(rubric.assignment.settings.trusted)
     if not policy.is_protected or not derived:
         return rubric
-    warnings, unverified = [], []
+    warnings = []
+    unverified = []
     for jar in rubric.assignment.jars:
         if not (classes := jars.select_classes(jar, derived)):
             continue
-        names, setting = abbreviate(classes), f"`trusted: [{', '.join(classes)}]` in assignment.yml"
+        names = abbreviate(classes)
+        setting = f"`trusted: [{', '.join(classes)}]` in assignment.yml"
         if jars.reflects(jar):
             unverified += classes
             warnings.append(

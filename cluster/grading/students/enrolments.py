@@ -85,7 +85,8 @@ def _count_known(
     A column of seats or partners may have some of their IDs too. So a column that is not known to be an ID
     counts only if it has most of the students, and their names agree.
     """
-    names, ids = _list_names(known), {fold_id(each) for each in known}
+    names = _list_names(known)
+    ids = {fold_id(each) for each in known}
     counts = dict.fromkeys(columns, 0)
     for column in counts:
         if column in trusted or any(fold_id(listed.read_id(row, column)) in ids for row in listed.rows):
@@ -224,13 +225,15 @@ def _is_same_student(listed: ClassList, first: Entry, second: Entry, rows: tuple
 
 def _enrol_known(entry: Entry, student: Enrolled | CourseStudent) -> Enrolment:
     """Keep the stored spelling of an ID, so that gateways and commands of 0.4.0 find the student too."""
-    identifier, name = student.id if entry.has_id(student.id) else entry.id, entry.name or student.name
+    identifier = student.id if entry.has_id(student.id) else entry.id
+    name = entry.name or student.name
     is_unchanged = (identifier, name) == (student.id, student.name)
     return Enrolment(identifier, name, number=0 if is_unchanged else student.number)
 
 
 def _list_warnings(listed: ClassList, column: int, rows: Mapping[int, int]) -> Iterator[str]:
-    label, notes = listed.label_column(column), _find_notes(listed, column)
+    label = listed.label_column(column)
+    notes = _find_notes(listed, column)
     for at, row in enumerate(listed.rows):
         if at not in rows and not (
             listed.platform == "canvas" and listed.read_name(row) in {"", POINTS_POSSIBLE}
@@ -270,7 +273,8 @@ def identify(enrolled: Enrolled, current_ids: Mapping[str, str], course: str = "
 
     Names repeat across courses and on platforms, so there the name ends with the ID and the course.
     """
-    name, identifier = enrolled.name or enrolled.id, current_ids.get(enrolled.id, enrolled.id)
+    name = enrolled.name or enrolled.id
+    identifier = current_ids.get(enrolled.id, enrolled.id)
     if enrolled.platform:
         student = Student(name, enrolled.id, platform="lti")
     elif found := _PLATFORM_ID.fullmatch(identifier):

@@ -76,7 +76,9 @@ def find_name_columns(header: Sequence[str]) -> tuple[int, ...]:
     def find(pattern: re.Pattern[str]) -> list[int]:
         return [at for at, key in enumerate(keys) if pattern.fullmatch(key)][:1]
 
-    given, family, full = find(_GIVEN_NAME), find(_FAMILY_NAME), find(_FULL_NAME)
+    given = find(_GIVEN_NAME)
+    family = find(_FAMILY_NAME)
+    full = find(_FULL_NAME)
     if given and family:
         return tuple(sorted(given + find(_MIDDLE_NAME) + family))
     plain = find(_NAME)

@@ -104,7 +104,8 @@ def _is_page(file: Entry) -> bool:
 
 def _read_canvas(tree: Tree) -> list[Submission]:
     found: dict[Student, list[Entry]] = defaultdict(list)
-    others, late = set(), set()
+    others = set()
+    late = set()
     for file in sorted(tree, key=lambda file: file.name):
         first, slash, rest = file.name.partition("/")
         if parsed := _parse_canvas(first):
@@ -126,13 +127,17 @@ def _parse_canvas(name: str) -> tuple[Student, str, bool] | None:
     match = _CANVAS.fullmatch(name)
     if match is None:
         return None
-    author, number, file = match["name"], match["number"], match["file"] or f"{match['entry']}.html"
+    author = match["name"]
+    number = match["number"]
+    file = match["file"] or f"{match['entry']}.html"
     if not author and number.isdigit():
         return None
     rest = _CANVAS.fullmatch(f"_{match['upload']}_{file}") if match["upload"] and number.isdigit() else None
     is_short = len(number) < _CANVAS_ID_DIGITS - 1 and len(match["upload"] or "") >= _CANVAS_ID_DIGITS
     if rest and not rest["name"] and (is_short or GROUP_NAME.search(author.rpartition("_")[2])):
-        author, number, file = f"{author}_{number}", rest["number"], rest["file"] or f"{rest['entry']}.html"
+        author = f"{author}_{number}"
+        number = rest["number"]
+        file = rest["file"] or f"{rest['entry']}.html"
     return Student(author or number, number, platform="canvas"), file, bool(match["late"])
 
 

@@ -186,7 +186,8 @@ class _Index:
 
     def _has_name(self, columns: Columns, row: int, student: Student) -> bool:
         """Whether a row has the student's whole name. In an anonymous export that is `Participant`."""
-        cells, name = self._list.rows[row], _base_name(student)
+        cells = self._list.rows[row]
+        name = _base_name(student)
         label = _joined(_NUMBER.sub("", cells[columns.identifier].strip()))
         others = {columns.group, *columns.possible_groups}
         known = {label, *(_joined(cell) for at, cell in enumerate(cells) if at not in others)} - {""}

@@ -104,7 +104,8 @@ def find_submissions(
         elif is_other_archive(path.name):
             raise Unreadable(f"{path}: only zip files can be read: unpack it, and name the folder")
         else:
-            file, is_repeat = entry_of(path), False
+            file = entry_of(path)
+            is_repeat = False
             submissions = read_export([file]) or [Submission(Student(Path(name).stem), (file,))]
         found += [(each, is_repeat) for each in submissions]
     if not found:

@@ -160,7 +160,8 @@ def _arrange(records: Sequence[_Record], separator: str, file: str) -> Table:
         for each in records[:start]
     ]
     if any(map(ADDRESS.fullmatch, header)):  # the first row is a student's
-        header, body = [f"Column {at + 1}" for at in range(len(header))], records[start:]
+        header = [f"Column {at + 1}" for at in range(len(header))]
+        body = records[start:]
     rows = []
     for record in body:
         if [cell.strip().lstrip("\ufeff") for cell in record.cells[: len(header) + 1]] == header:

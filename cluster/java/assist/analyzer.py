@@ -166,7 +166,10 @@ class Analyzer:
         except OSError as error:
             self._back_off(str(error))
             return
-        self._jvm, self._buffer, self._stderr, self._served = jvm, AnswerBuffer(), b"", 0
+        self._jvm = jvm
+        self._buffer = AnswerBuffer()
+        self._stderr = b""
+        self._served = 0
         self._is_ready = self._is_killed = False
         self.starts += 1
         self._set_timer(START_S)
@@ -202,7 +205,8 @@ class Analyzer:
         self._advance()
 
     def _finish(self, outcome: Outcome) -> None:
-        pending, self._current = self._current, None
+        pending = self._current
+        self._current = None
         if pending is not None and not pending.result.called:
             pending.result.callback(outcome)
 
@@ -220,7 +224,8 @@ class Analyzer:
             self._jvm.kill()
 
     def _handle_end(self, ending: Ending) -> Ending:
-        jvm, self._jvm = self._jvm, None
+        jvm = self._jvm
+        self._jvm = None
         self._set_timer(None)
         if not self._is_ready and not self._is_stopping:
             stderr = self._stderr.decode(errors="replace").strip()

@@ -21,7 +21,10 @@ DUP = 0x59
 HOOK_BYTES = 4
 _POOL_COUNT_AT = 8
 _INVOKESTATIC = 0xB8
-_TABLESWITCH, _LOOKUPSWITCH, _WIDE, _IINC = 0xAA, 0xAB, 0xC4, 0x84
+_TABLESWITCH = 0xAA
+_LOOKUPSWITCH = 0xAB
+_WIDE = 0xC4
+_IINC = 0x84
 _USES_MEMBER = range(0xB2, 0xBA)
 _SHORT_BRANCHES = frozenset({*range(0x99, 0xA9), 0xC6, 0xC7})
 _LONG_BRANCHES = frozenset({0xC8, 0xC9})
@@ -33,9 +36,13 @@ _LENGTHS = {
     **dict.fromkeys((0xB9, 0xBA, *_LONG_BRANCHES), 5),
 }
 """Bytes of the instructions that have operands of a fixed size (JVMS 6.5)."""
-_SAME_WITH_ITEM, _SAME_WITH_ITEM_EXTENDED, _SAME_EXTENDED, _FULL = 64, 247, 251, 255
+_SAME_WITH_ITEM = 64
+_SAME_WITH_ITEM_EXTENDED = 247
+_SAME_EXTENDED = 251
+_FULL = 255
 """Kinds of stack map frames (JVMS 4.7.4)."""
-_OBJECT, _UNINITIALIZED = 7, 8
+_OBJECT = 7
+_UNINITIALIZED = 8
 
 
 @attrs.frozen
@@ -92,12 +99,15 @@ class _Editor:
     def __init__(self, data: bytes, at_handler: Callable[[bytes], Hook | None]) -> None:
         self._data = data
         self._at_handler = at_handler
-        self._reader, self._pool = Reader(data), Pool()
+        self._reader = Reader(data)
+        self._pool = Pool()
         self._member_hooks: dict[int, Hook] = {}
         self._constants: AddedConstants
 
     def edit(self, at_member: Callable[[Member], Hook | None]) -> Generator[None, None, bytes]:
-        data, reader, pool = self._data, self._reader, self._pool
+        data = self._data
+        reader = self._reader
+        pool = self._pool
         yield from beginning(reader, pool)
         copied = reader.position
         self._constants = AddedConstants(data, copied)
@@ -133,13 +143,16 @@ class _Editor:
                 reader.take(6)
                 yield None
                 for _ in range(reader.u2()):
-                    name, body = self._pool.texts[reader.u2()], reader.take(reader.u4())
+                    name = self._pool.texts[reader.u2()]
+                    body = reader.take(reader.u4())
                     yield body if name == b"Code" else None
 
     def _edit_code(self, attribute: bytes) -> Generator[None, None, bytes | None]:
         """Return a `Code` attribute with its hooks; None if it needs none."""
         body = Reader(attribute)
-        stack, variables, code = body.u2(), body.u2(), body.take(body.u4())
+        stack = body.u2()
+        variables = body.u2()
+        code = body.take(body.u4())
         handlers = list(struct.iter_unpack(">4H", body.take(8 * body.u2())))
         hooks = {}
         for _start, _end, at, exception in handlers:
@@ -187,7 +200,8 @@ class _Editor:
         }
         kept = []
         for _ in range(body.u2()):
-            name, table = body.u2(), Reader(body.take(body.u4()))
+            name = body.u2()
+            table = Reader(body.take(body.u4()))
             if mover := movers.get(self._pool.texts[name]):
                 count = table.u2()
                 rows = bytearray(struct.pack(">H", count))
@@ -329,7 +343,8 @@ class Layout:
     def move_variables(self, table: Reader, count: int) -> Iterator[bytes]:
         """Yield the rows of a `LocalVariableTable`."""
         for _ in range(count):
-            start, length = table.u2(), table.u2()
+            start = table.u2()
+            length = table.u2()
             moved = self.move(start)
             yield struct.pack(">HH", moved, self.move(start + length) - moved) + table.take(6)
 
@@ -344,9 +359,11 @@ class Layout:
         for _ in range(count):
             kind = table.u1()
             if kind < _SAME_WITH_ITEM:
-                distance, kind = kind, _SAME_EXTENDED
+                distance = kind
+                kind = _SAME_EXTENDED
             elif kind < 2 * _SAME_WITH_ITEM:
-                distance, kind = kind - _SAME_WITH_ITEM, _SAME_WITH_ITEM_EXTENDED
+                distance = kind - _SAME_WITH_ITEM
+                kind = _SAME_WITH_ITEM_EXTENDED
             else:
                 distance = table.u2()
             offset += distance + 1

@@ -223,7 +223,8 @@ def run_steps(steps: Generator[None, None, T]) -> T:
 
 def parsing(data: bytes) -> Generator[None, None, ClassFile]:
     """Do the work of `parse` in steps of about a millisecond: a class file can take a tenth of a second."""
-    reader, pool = Reader(data), Pool()
+    reader = Reader(data)
+    pool = Pool()
     minor, major = yield from beginning(reader, pool)
     flags = reader.u2()
     this = pool.class_name(reader.u2())
@@ -262,7 +263,8 @@ def read_attributes(
     if reader.pauses():
         yield
     for _ in range(reader.u2()):
-        index, body = reader.u2(), reader.take(reader.u4())
+        index = reader.u2()
+        body = reader.take(reader.u4())
         if wanted and (name := pool.text(index)) in wanted:
             found.append((name, Reader(body)))
         if reader.pauses():
@@ -295,7 +297,8 @@ def _class_attributes(reader: Reader, pool: Pool, this: str) -> Generator[None, 
 
     A class file has at most one of each.
     """
-    nested, source = False, ""
+    nested = False
+    source = ""
     seen: set[str] = set()
     for _ in range(reader.u2()):
         name = pool.text(reader.u2())

@@ -198,13 +198,16 @@ class Compiler:
 
     def _replace_slow(self) -> None:
         """Give the queue to the spare if the active process is slow; that one ends after its compilation."""
-        active, spare = self._active, self._spare
+        active = self._active
+        spare = self._spare
         if active is not None and active.slow and self._lacks_spare():
             self._start_spare()
         if active is None or spare is None or not (active.slow and spare.ready and self._queue):
             return
         if self._replaced is None:  # one at a time, so that slow ones don't take all the memory
-            self._replaced, self._active, self._spare = active, spare, None
+            self._replaced = active
+            self._active = spare
+            self._spare = None
 
     def _lacks_spare(self) -> bool:
         """Whether there should be a spare, and none is there, is being retried, or has to wait for memory."""
@@ -249,7 +252,8 @@ class Compiler:
 
     def _end_idle_spare(self) -> None:
         """Give back the spare's memory; the next program starts another one."""
-        active, spare = self._active, self._spare
+        active = self._active
+        spare = self._spare
         if spare is None or not spare.ready:
             return  # `_promote` starts the timer again
         if active is None or not active.ready or active.ticket is not None:
@@ -286,7 +290,8 @@ class Compiler:
             self._failures = 0
             self._ever_ready = True
             if self._active is None:
-                self._active, self._spare = self._spare, None
+                self._active = self._spare
+                self._spare = None
                 self._start_spare_later()
         self._restart_idle_timer()
         self._report_ready()

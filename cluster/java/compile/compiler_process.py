@@ -182,7 +182,8 @@ class CompilerProcess:
             self.warm()
             return
         self._cancel_timers()
-        ticket, self.ticket = self.ticket, None
+        ticket = self.ticket
+        self.ticket = None
         self.compilations += 1
         if ticket is not None:
             self.on_answer(ticket, answer)

@@ -46,7 +46,8 @@ NAMED_MAX = 10
 
 _WORDS = ((PUBLIC, "public"), (PRIVATE, "private"), (STATIC, "static"), (ABSTRACT, "abstract"))
 
-_FILE_NAME_MAX, _PATH_MAX = 255, 4000
+_FILE_NAME_MAX = 255
+_PATH_MAX = 4000
 """Maximum bytes of a file's name, as in most file systems, and of the path to a class file."""
 _SHOWN = 60
 """Characters shown of a class name that is too long for a file."""
@@ -330,7 +331,8 @@ def _explaining(
     if miss is None:
         hint = Hint(NO_ENTRY_POINT, f"{subject} has no `main` method. Add {_USUAL_MAIN}.")
         return NoEntry(quote_code(f"{lead}: write {_USUAL_MAIN}, or {_USUAL_RUN}"), hint)
-    place, name = None, miss.method.name
+    place = None
+    name = miss.method.name
     if miss.owner.name in contents:
         with suppress(MalformedClass):
             lines = yield from read_lines(contents[miss.owner.name])
@@ -370,7 +372,8 @@ def _run_kind_without_main(started: _Offering, by_name: Mapping[str, _Offering])
 
 
 def _main_kind(started: _Offering, by_name: Mapping[str, _Offering]) -> str:
-    found, chain = started.found, tuple(_class_chain(started, by_name))
+    found = started.found
+    chain = tuple(_class_chain(started, by_name))
     if any(each.main for each in chain):
         return MAIN
     if _has_short_forms(found):

@@ -84,7 +84,8 @@ class LazyCompiler:
     def rest(self) -> Deferred[None]:
         """Stop the compiler until the next request; fires when none of its processes is left."""
         self._stop_timer()
-        compiler, self._compiler = self._compiler, None
+        compiler = self._compiler
+        self._compiler = None
         if compiler is not None:
             self._before = total((self._before, compiler.snapshot()))
             self._ending = compiler.stop()

@@ -10,8 +10,13 @@ import attrs
 
 from cluster.java.compile.classfile import MalformedClass, Pool, Reader, beginning, read_attributes
 
-_LDC, _IINC, _TABLESWITCH, _LOOKUPSWITCH, _WIDE = 0x12, 0x84, 0xAA, 0xAB, 0xC4
-_LDC_W, _GOTO_W = 0x13, 0xC8
+_LDC = 0x12
+_IINC = 0x84
+_TABLESWITCH = 0xAA
+_LOOKUPSWITCH = 0xAB
+_WIDE = 0xC4
+_LDC_W = 0x13
+_GOTO_W = 0xC8
 _JUMPS = frozenset({*range(0x99, 0xA8), 0xC6, 0xC7, _GOTO_W})
 _WITH_CONSTANT = frozenset({_LDC_W, 0x14, *range(0xB2, 0xBC), 0xBD, 0xC0, 0xC1, 0xC5})
 """Instructions whose first two operand bytes are an index of the constant pool."""
@@ -126,7 +131,8 @@ def _read(reader: Reader, pool: Pool) -> Generator[None, None, Lines]:
         arguments = bootstraps[pool.call_sites[index]] if index in pool.call_sites else [index]
         literals = preceding if index in pool.members else 0
         for constant in arguments:
-            owner, member = pool.handles.get(constant, constant), ("", "")
+            owner = pool.handles.get(constant, constant)
+            member = ("", "")
             if owner in pool.members:
                 owner, signature = pool.members[owner]
                 member = (pool.text(pool.signatures[signature][0]), pool.text(pool.signatures[signature][1]))

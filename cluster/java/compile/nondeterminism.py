@@ -49,7 +49,8 @@ def find_unlisted(
         packages: those whose classes `rules` decides on. The program must define all other classes.
         is_guarded: the JDK's members and the handlers for errors are checked at run time instead.
     """
-    scan, checks = _Scan(rules, packages), count(1)
+    scan = _Scan(rules, packages)
+    checks = count(1)
     for data in classes:
         try:
             references = yield from read_references(data)

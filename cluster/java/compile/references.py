@@ -100,7 +100,8 @@ def read_superclass(data: bytes) -> str:
     Raises:
         MalformedClass: the bytes are no class file, or one without a superclass.
     """
-    reader, pool = Reader(data), Pool()
+    reader = Reader(data)
+    pool = Pool()
     for _ in beginning(reader, pool):
         pass
     reader.take(4)
@@ -141,7 +142,8 @@ def _read(reader: Reader, pool: Pool) -> Generator[None, None, References]:
         for _ in range(reader.u2()):
             yield from _read_handlers(reader, texts, classes, found)
     for _ in range(reader.u2()):
-        attribute, body = texts[reader.u2()], Reader(reader.take(reader.u4()))
+        attribute = texts[reader.u2()]
+        body = Reader(reader.take(reader.u4()))
         yield from _read_annotations(attribute, body, texts, found)
     return found
 
@@ -202,7 +204,8 @@ def _read_handlers(
     if reader.pauses():
         yield
     for _ in range(reader.u2()):
-        name, body = texts[reader.u2()], Reader(reader.take(reader.u4()))
+        name = texts[reader.u2()]
+        body = Reader(reader.take(reader.u4()))
         if reader.pauses():
             yield
         yield from _read_annotations(name, body, texts, found)

@@ -32,11 +32,14 @@ def has_assertions(classes: Iterable[bytes]) -> bool:
 
 def describe_assertions(sources: Sequence[Source]) -> tuple[Hint, ...]:
     """Return the hint that the `assert` statements of these sources were not checked, if there are any."""
-    count, file, line = 0, "", 0
+    count = 0
+    file = ""
+    line = 0
     for source in sources:
         code = blank_tokens(source.text) if "assert" in source.text else ""
         if not count and (first := _ASSERT.search(code)):
-            file, line = source.name, code.count("\n", 0, first.start()) + 1
+            file = source.name
+            line = code.count("\n", 0, first.start()) + 1
         count += len(_ASSERT.findall(code))
     if not count:
         return ()

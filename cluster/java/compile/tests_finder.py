@@ -110,7 +110,9 @@ def finding(
     Raises:
         MalformedClass: one is no class file.
     """
-    classes, beside, wanted = tuple(classes), tuple(beside), frozenset(sources)
+    classes = tuple(classes)
+    beside = tuple(beside)
+    wanted = frozenset(sources)
     by_name: dict[str, _Class] = {}
     for data in classes:
         found = yield from _reading(data)
@@ -123,7 +125,9 @@ def finding(
             by_name.setdefault(found.name, found)
         yield
     program = _Program(by_name)
-    with_tests, suites, secret = [], [], set()
+    with_tests = []
+    suites = []
+    secret = set()
     counting = [found for found in own if not wanted or _source(found) in wanted]
     for found in counting:
         if _is_container(found):
@@ -303,7 +307,8 @@ def _is_old_test(method: _Method) -> bool:
 
 
 def _reading(data: bytes) -> Generator[None, None, _Class]:
-    reader, pool = Reader(data), Pool()
+    reader = Reader(data)
+    pool = Pool()
     yield from beginning(reader, pool)
     own_flags = reader.u2()
     name = pool.class_name(reader.u2())
@@ -315,18 +320,25 @@ def _reading(data: bytes) -> Generator[None, None, _Class]:
         yield from read_attributes(reader, pool, ())
     methods = []
     for _ in range(reader.u2()):
-        flags, called, descriptor = reader.u2(), pool.text(reader.u2()), pool.text(reader.u2())
+        flags = reader.u2()
+        called = pool.text(reader.u2())
+        descriptor = pool.text(reader.u2())
         marks = yield from _annotations(reader, pool)
         if marks or (flags & PUBLIC and called != "<init>") or called == "suite":
             methods.append(_Method(flags, called, descriptor, marks))
-    outer, source, annotations = None, "", frozenset[str]()
+    outer = None
+    source = ""
+    annotations = frozenset[str]()
     wanted = ("InnerClasses", "SourceFile", "RuntimeVisibleAnnotations")
     for kind, body in (yield from read_attributes(reader, pool, wanted)):
         if kind == "SourceFile":
             source = pool.text(body.u2())
         elif kind == "InnerClasses":
             for _ in range(body.u2()):
-                inner, of, called_index, flags = body.u2(), body.u2(), body.u2(), body.u2()
+                inner = body.u2()
+                of = body.u2()
+                called_index = body.u2()
+                flags = body.u2()
                 if pool.class_name(inner) == name:
                     outer = pool.class_name(of) if of and called_index else ""
                     own_flags = flags

@@ -107,7 +107,8 @@ class DialogueRun:
 
     def attach(self, one_shot: OneShot) -> None:
         """Take the JVM for the next start of the program; each start has a new number, and no input."""
-        previous, self._one_shot = self._one_shot, one_shot
+        previous = self._one_shot
+        self._one_shot = one_shot
         one_shot.stays_open = True
         one_shot.on_read = self._on_read
         if previous is None:
@@ -156,7 +157,8 @@ class DialogueRun:
         self.reports.report()
 
     def _accept(self, one_shot: OneShot, frame: Feed) -> None:
-        state, stop = self._state, frame.offset + len(frame.data)
+        state = self._state
+        stop = frame.offset + len(frame.data)
         if state.ended or not frame.offset <= state.received <= stop <= DIALOGUE_INPUT_MAX:
             return
         if stop == state.received and not frame.end:
@@ -165,7 +167,8 @@ class DialogueRun:
         if frame.end:
             one_shot.end_input()
         self.active_at = self._clock.seconds()
-        self._fed_since_sample, self._park_due = True, False
+        self._fed_since_sample = True
+        self._park_due = False
         self._cancel_idle_timer()
         self._update(received=stop, ended=frame.end, waiting=False)
 
@@ -173,7 +176,8 @@ class DialogueRun:
 
     def _on_read(self, consumed: int) -> None:
         """Handle the launcher's report of a read or of polling on empty input, after `consumed` bytes."""
-        one_shot, fed = self._one_shot, self._prepared + self._state.received
+        one_shot = self._one_shot
+        fed = self._prepared + self._state.received
         if one_shot is None:
             return
         if not self._reported_read < consumed <= fed:  # forged: a flood of reports would occupy the node
@@ -195,14 +199,17 @@ class DialogueRun:
             self.reports.report()
 
     def _end_hold(self) -> None:
-        due, self._park_due, self._hold_timer = self._park_due, False, None
+        due = self._park_due
+        self._park_due = False
+        self._hold_timer = None
         if due and self._one_shot is not None and self._one_shot.running:
             self._park(self._one_shot)
 
     def _cancel_hold(self) -> None:
         if self._hold_timer is not None:
             self._hold_timer.cancel()
-        self._hold_timer, self._park_due = None, False
+        self._hold_timer = None
+        self._park_due = False
 
     def _park(self, one_shot: OneShot) -> None:
         self._cpu_parked = one_shot.jvm.cpu_s()
@@ -217,8 +224,10 @@ class DialogueRun:
         if one_shot is None or not one_shot.running:
             return
         cpu_s = one_shot.jvm.cpu_s()
-        quiet, self._cpu_sampled = cpu_s - self._cpu_sampled < QUIET_S, cpu_s
-        fed, self._fed_since_sample = self._fed_since_sample, False
+        quiet = cpu_s - self._cpu_sampled < QUIET_S
+        self._cpu_sampled = cpu_s
+        fed = self._fed_since_sample
+        self._fed_since_sample = False
         state = self._state
         if state.slot is not SlotUse.WANTED and quiet != self._was_quiet:  # a stopped program is always quiet
             self._was_quiet = quiet

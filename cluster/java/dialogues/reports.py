@@ -44,7 +44,8 @@ class DialogueReports(LiveOutput):
         pieces = self._unsent()
         if compilation is None and not pieces and not self._due:
             return
-        self._compiled_told, self._due = self._compilation is not None, False
+        self._compiled_told = self._compilation is not None
+        self._due = False
         self._timer = self._clock.callLater(PAUSE_S, self._send)
         state = self._describe()
         if written := self._runs.get(0):

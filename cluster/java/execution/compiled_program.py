@@ -34,7 +34,8 @@ class CompiledProgram:
     def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
         """Return the program with one input and these data files, for a JVM with this key."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
-        files, jars = with_binaries(work.program, files), jars_of(work.program)
+        files = with_binaries(work.program, files)
+        jars = jars_of(work.program)
         return Task(
             entry,
             self.classes,
@@ -69,7 +70,8 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
         compilation, message = add_jar_hint(program, compilation, first_error(answer))
         return Outcome(Verdict.COMPILE_ERROR, message, compilation)
     files = [source.name for source in program.sources]
-    wanted, expected = program.main_class, program.options.expected_class
+    wanted = program.main_class
+    expected = program.options.expected_class
     if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):
         is_provided = yield work.in_thread(provides, program.support, expected)
         wanted = expected if is_provided else ""

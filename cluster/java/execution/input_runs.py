@@ -49,7 +49,8 @@ def _run_tests(
     work: JobRun, judge: Judge, tests: SharedRuns
 ) -> Generator[Deferred[Any], Any, tuple[list[Run], int]]:
     """Return the runs that were begun, and how many the job needs to be complete."""
-    program, progress = work.program, work.progress
+    program = work.program
+    progress = work.progress
     cases = program.judging.cases if program.judging is not None else ()
     runs: list[Run] = []
     for number, given in enumerate(program.inputs):

@@ -269,7 +269,8 @@ class JobRun:
             shared: the sources are the worker's own, so all tenants may use the cached classes.
         """
         scope = "" if shared else self.cache_scope
-        began, limit_s = self._reactor.seconds(), limit_s or self.limits.compile_s
+        began = self._reactor.seconds()
+        limit_s = limit_s or self.limits.compile_s
         waiting = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
         self._stop = waiting.cancel
         try:
@@ -310,7 +311,8 @@ class JobRun:
 
     def run_tests(self, task: Task) -> Deferred[Run]:
         """Run unit tests in one JVM, whose end decides nothing here: the task's listener has the results."""
-        key, tests = self.pool_key(task.limits, task.options), self.program.unit_tests
+        key = self.pool_key(task.limits, task.options)
+        tests = self.program.unit_tests
         if tests is not None and tests.variants:  # C2 would double their CPU time by compiling JUnit
             key = attrs.evolve(key, uses_c2=False)
         if tests is None or not tests.junit:  # a waiting JVM must not open the jars of a request

@@ -96,7 +96,8 @@ class SharedRuns:
 
     @inlineCallbacks
     def _run_shared(self, number: int, given: Input) -> Generator[Deferred[Any], Any, Run | None]:
-        work, shareable = self._work, self._shareable
+        work = self._work
+        shareable = self._shareable
         if shareable is None or len(given.stdin) > STREAM_BYTES_MAX:
             return None
         if self._jvm is not None and self._jvm.cpu_s > work.caps.cpu_s:  # the kernel's limit comes soon
@@ -121,7 +122,8 @@ class SharedRuns:
 
     def close(self) -> Deferred[Run | None]:
         """End the shared JVM, if there is one; fires when it is reaped."""
-        jvm, self._jvm = self._jvm, None
+        jvm = self._jvm
+        self._jvm = None
         return succeed(None) if jvm is None else jvm.close()
 
 

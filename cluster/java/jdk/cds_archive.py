@@ -90,7 +90,8 @@ def ensure(java: Sequence[str], plans: Sequence[Plan], trainer: Trainer, kind: s
     They share one training run, which has the jars of the first. A dump skips the classes that its own jars
     lack. `kind` names the work directory: those of one kind are made under the same lock.
     """
-    java, directory = (*java, *archive_flags()), plans[0].path.parent
+    java = (*java, *archive_flags())
+    directory = plans[0].path.parent
     working: list[Plan] = []
     with suppress(OSError):
         clear_unfinished(directory, kind)
@@ -128,7 +129,8 @@ def _train(jdk: Jdk, work: Path) -> Training | None:
 
 def _record(java: Sequence[str], training: Training, jars: Sequence[str], work: Path) -> bool:
     """Have the JVM list the classes that the training run loads; return whether the run succeeds."""
-    classes, names = work / "app", work / _CLASS_LIST
+    classes = work / "app"
+    names = work / _CLASS_LIST
     classes.mkdir()
     record = ("-Xshare:off", f"-XX:DumpLoadedClassList={names}")
     launcher = ("-cp", os.pathsep.join((*jars, str(classes))), LAUNCHER, "here")
@@ -136,7 +138,9 @@ def _record(java: Sequence[str], training: Training, jars: Sequence[str], work: 
 
 
 def _dump(java: Sequence[str], plan: Plan, training: Training, work: Path) -> bool:
-    empty, names, fresh = work / "empty", work / _CLASS_LIST, work / plan.path.name
+    empty = work / "empty"
+    names = work / _CLASS_LIST
+    fresh = work / plan.path.name
     empty.mkdir(exist_ok=True)
     dump = ("-Xshare:dump", f"-XX:SharedClassListFile={names}", f"-XX:SharedArchiveFile={fresh}")
     if not succeeds((*java, *training.dump_flags, *dump, "-cp", os.pathsep.join(plan.jars) or str(empty))):

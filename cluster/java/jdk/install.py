@@ -69,7 +69,8 @@ def install(url: str, sha256: str, directory: Path, release: int = 0, name: str 
     try:
         directory.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(prefix=".download-", dir=directory) as staging:
-            archive, unpacked = Path(staging, "archive"), Path(staging, "unpacked")
+            archive = Path(staging, "archive")
+            unpacked = Path(staging, "unpacked")
             _download(url, sha256.lower(), archive)
             _unpack(archive, unpacked)
             home = _find_home(unpacked)

@@ -49,7 +49,8 @@ def _make(jdk: Jdk, jars: Sequence[Path], path: Path) -> bool:
     if not program:
         return False
     with building(path.parent, _KIND) as work:
-        classes, copies = work / "program", work / "copies"
+        classes = work / "program"
+        copies = work / "copies"
         write_classes(program, classes)
         copies.mkdir()
         command = (jdk.java, *QUICK, *access(LAMBDAS), "-cp", classes, "Lambdas", copies, *jars)

@@ -112,11 +112,15 @@ def _extract(jdk: Jdk, pattern: str, directory: Path) -> dict[str, bytes]:
 
 def _copied(jdk: Jdk, directory: Path, program: dict[str, bytes], own: dict[str, bytes], work: Path) -> Path:
     """Make the image from the JDK's modules file, with the patches that this JDK has."""
-    linked, linkage = classes_of(jdk, directory, LINKED), classes_of(jdk, directory, LINKAGE)
+    linked = classes_of(jdk, directory, LINKED)
+    linkage = classes_of(jdk, directory, LINKAGE)
     flags = (*QUICK, *access(IMAGE))
     main = "Image"
     if linked and linkage:
-        own, program, flags, main = own | linked, program | linkage, (*flags, *access(LINKAGE)), "Linkage"
+        own = own | linked
+        program = program | linkage
+        flags = (*flags, *access(LINKAGE))
+        main = "Linkage"
     write_classes(own, work / "own")
     write_classes(program, work / "program")
     if lambdas := classes_of(jdk, directory, LAMBDAS):
@@ -129,7 +133,10 @@ def _copied(jdk: Jdk, directory: Path, program: dict[str, bytes], own: dict[str,
 
 def _linked(jdk: Jdk, own: dict[str, bytes], work: Path) -> Path:
     """Make the image from the JDK's `jmods` directory, in four times as much CPU time."""
-    tools, jmods, base, packed = jdk.home / "bin", jdk.home / "jmods", work / "base", work / "packed"
+    tools = jdk.home / "bin"
+    jmods = jdk.home / "jmods"
+    base = work / "base"
+    packed = work / "packed"
     _run(tools / "jmod", "extract", "--dir", base, jmods / "java.base.jmod")
     write_classes(own, base / "classes")
     packed.mkdir()

@@ -197,7 +197,8 @@ class Launch:
 
         def attempt(linked: Artifact | None) -> list[junit_archive.JunitArchive]:
             java = self._java(origin, bwrap, libraries, linked)
-            inside, in_image = self._libraries_inside, self._image is not None
+            inside = self._libraries_inside
+            in_image = self._image is not None
             return junit_archive.prepare(
                 java, base, self._jdk, libraries, inside, in_image=in_image, linked=linked
             )

@@ -174,7 +174,8 @@ def _place(text: bytes, at: int) -> str:
 
 def _tolerant(relative: float, absolute: float) -> Callable[[bytes, bytes], bool]:
     """Return a predicate for whether a token that differs in its bytes is right all the same."""
-    of_value, of_all = _tolerance(relative), _tolerance(absolute)
+    of_value = _tolerance(relative)
+    of_all = _tolerance(absolute)
     return partial(_near, of_value, of_all) if of_value or of_all else lambda _wanted, _got: False
 
 
@@ -190,7 +191,8 @@ def _near(relative: Decimal, absolute: Decimal, wanted: bytes, got: bytes) -> bo
     if _surely_near(float(relative), float(absolute), float(wanted), float(got)):
         return True
     try:
-        right, number = Decimal(wanted.decode()), Decimal(got.decode())
+        right = Decimal(wanted.decode())
+        number = Decimal(got.decode())
     except InvalidOperation:  # an exponent of more than 18 digits
         return False
     off = _EXACT.abs(_EXACT.subtract(right, number))

@@ -11,7 +11,8 @@ import attrs
 from cluster.java.vm.verdict import own_exit_code
 from cluster.wire.jobs import Run, Verdict
 
-RIGHT, WRONG = frozenset({0, 42}), frozenset({1, 2, 43})
+RIGHT = frozenset({0, 42})
+WRONG = frozenset({1, 2, 43})
 """Exit codes, as a person would choose them and as DOMjudge and Kattis have them."""
 
 MESSAGE_MAX = 500
@@ -78,7 +79,8 @@ def judgement_of(helper: Run, role: str, output: bytes = b"", *, heard: bool = T
         return code
     right = code in RIGHT
     part = 1.0 if right else 0.0
-    message, quoted_max = "", 1.0
+    message = ""
+    quoted_max = 1.0
     texts = (helper.stderr, helper.stdout if heard else b"")
     if any(map(_has_late_points, texts)):
         return failed(role, f"it printed `points` after more than {_HEARD // 1024} KiB of other text")

@@ -20,7 +20,9 @@ from cluster.limits import HIGHEST, INPUT_MAX, Limits
 from cluster.wire.features import has_large_input
 from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Run, Verdict
 
-INPUT, OUTPUT, ANSWER = "input.txt", "output.txt", "answer.txt"
+INPUT = "input.txt"
+OUTPUT = "output.txt"
+ANSWER = "answer.txt"
 """Files in a helper's working directory: what the program was given, its output, and the right one."""
 
 _OF_THE_JOB = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})

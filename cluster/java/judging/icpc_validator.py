@@ -9,11 +9,13 @@ from cluster.java.judging.helper_verdict import MESSAGE_MAX, Judgement, failed, 
 from cluster.limits import MIB
 from cluster.wire.jobs import DataFile, ReturnFiles, Run, Verdict
 
-ACCEPTED, REJECTED = 42, 43
+ACCEPTED = 42
+REJECTED = 43
 
 FEEDBACK = "feedback/"
 _MESSAGES = ("judgemessage.txt", "teammessage.txt")
-_SCORE, _MULTIPLIER = "score.txt", "score_multiplier.txt"
+_SCORE = "score.txt"
+_MULTIPLIER = "score_multiplier.txt"
 
 FEEDBACK_FOLDER = DataFile(FEEDBACK + _MESSAGES[0], b"")
 """An empty file that makes the folder exist."""

@@ -138,7 +138,9 @@ class InteractiveRun:
 
 def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> None:
     """Write to a JVM what another one has written and will write to its standard output; call `passed`."""
-    written, changed, sent = source.written(Stream.STDOUT), source.on_output, 0
+    written = source.written(Stream.STDOUT)
+    changed = source.on_output
+    sent = 0
 
     def pass_on() -> None:
         nonlocal sent
@@ -171,7 +173,8 @@ def interact(
         interactor: the interactor.
         files: what it finds in its working directory.
     """
-    tries, reruns = TRIES, RERUNS
+    tries = TRIES
+    reruns = RERUNS
     while tries:
         if work.cancelled:
             return _unjudged(Run(Verdict.CANCELLED, message="cancelled"))
@@ -261,7 +264,8 @@ def _unjudged(run: Run) -> tuple[Run, Judgement]:
 
 def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
     """Return the program's run and the judgement; whoever failed first is to blame."""
-    run, judged = talk.told, talk.judged
+    run = talk.told
+    judged = talk.judged
     if run is None or judged is None:
         raise RuntimeError("both have to end first")
     if talk.slow:

@@ -5,7 +5,8 @@ from __future__ import annotations
 import unicodedata
 from itertools import groupby
 
-BEFORE, AFTER = 24, 48
+BEFORE = 24
+AFTER = 48
 """Bytes that are shown before and after the place where two texts begin to differ."""
 
 _CUT = "..."
@@ -24,7 +25,8 @@ _LOOK = str.maketrans(
 
 def alike(one: bytes, other: bytes) -> int:
     """Return how many bytes both begin with."""
-    low, high = 0, min(len(one), len(other))
+    low = 0
+    high = min(len(one), len(other))
     while low < high:
         middle = (low + high + 1) // 2
         if one[low:middle] == other[low:middle]:
@@ -46,10 +48,13 @@ def apart(one: bytes, other: bytes) -> tuple[str, str]:
     look the same, as `é` does that consists of two characters.
     """
     if one.translate(None, _WHITE) == other.translate(None, _WHITE):
-        spaces, at = True, alike(one, other)
+        spaces = True
+        at = alike(one, other)
     else:
-        one, other = _line(one), _line(other)
-        spaces, at = False, alike(one, other)
+        one = _line(one)
+        other = _line(other)
+        spaces = False
+        at = alike(one, other)
     parts = [_part(text, at) for text in (one, other)]
     normal = {unicodedata.normalize("NFKC", part).translate(_LOOK) for part in parts}
     found = [_named(part, spaces=spaces, foreign=len(normal) == 1 and not spaces) for part in parts]

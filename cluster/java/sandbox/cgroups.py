@@ -19,7 +19,8 @@ import attrs
 
 from twisted.internet.defer import Deferred, DeferredList, succeed
 
-LEAF, JVMS = "node", "machines"
+LEAF = "node"
+JVMS = "machines"
 """Names of the two groups below the delegated one; an updated node must find those that an old one left."""
 
 _GONE_S = 1.0
@@ -140,7 +141,8 @@ def divide(path: Path, me: int) -> str:
     for name in ("cgroup.procs", "cgroup.subtree_control"):
         if not os.access(path / name, os.W_OK):
             return f"this node may not divide its control group: {FIX}"
-    leaf, jvms = path / LEAF, path / JVMS
+    leaf = path / LEAF
+    jvms = path / JVMS
     members = f"{_read(path / 'cgroup.procs')} {_read(leaf / 'cgroup.procs')}"
     if problem := obstacle(_read(path / "cgroup.controllers"), members, me):
         return problem
@@ -201,10 +203,12 @@ NEEDED = ("cpu", "memory", "pids")
 FIX = "run the node as a service of its own with systemd's `Delegate=cpu memory pids`"
 PERIOD_US = 100_000
 """Period of `cpu.max` in microseconds: the kernel's default."""
-NODE_WEIGHT, JVMS_WEIGHT = 500, 100
+NODE_WEIGHT = 500
+JVMS_WEIGHT = 100
 """Shares of CPU time when there is not enough: the node comes first (W12)."""
 
-_ROOT, _POINT = 3, 4
+_ROOT = 3
+_POINT = 4
 """Fields of a line in mountinfo: which directory of the file system is mounted, and where."""
 
 
@@ -292,7 +296,8 @@ def locate(own: str, mounts: str) -> Path | None:
         if rest.split(" ", 1)[0] != "cgroup2":
             continue
         parts = fields.split()
-        root, point = Path(parts[_ROOT]), Path(parts[_POINT])
+        root = Path(parts[_ROOT])
+        point = Path(parts[_POINT])
         if group.is_relative_to(root) and (best is None or len(root.parts) >= best[0]):
             best = len(root.parts), point / group.relative_to(root)
     return best[1] if best else None

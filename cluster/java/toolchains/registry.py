@@ -154,7 +154,8 @@ class Toolchains:
 
     @inlineCallbacks
     def _prepare_home(self, home: str) -> Generator[Deferred[Any], Any, None]:
-        retry_rule, wait = RetryRule(), AGAIN_S
+        retry_rule = RetryRule()
+        wait = AGAIN_S
         while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
             yield self._rest(wait)
             wait = min(2 * wait, AGAIN_MAX_S)

@@ -138,13 +138,15 @@ class Toolchain:
         self, errors: Sequence[Diagnostic], sources: Sequence[Source], used: Sequence[str]
     ) -> Hint | None:
         """Return the hint for compile errors that are about one of the `used` libraries; blocks."""
-        directory, offered = self._context.libraries, self._context.offered
+        directory = self._context.libraries
+        offered = self._context.offered
         return None if directory is None else find_library_hint(errors, sources, used, offered, directory)
 
     @inlineCallbacks
     def open(self) -> Generator[Deferred[Any], Any, None]:
         """Build the harness and make the sandbox. Fails with one of `START_FAULTS`."""
-        shared, kit = self._context, self._kit
+        shared = self._context
+        kit = self._kit
         open_directory = partial(shared.cache.open_for_jdk, kit, shared.libraries, further=self._further)
         directory = yield in_thread(shared.reactor, open_directory)
         if shared.sandbox.mode == "bubblewrap":
@@ -211,7 +213,8 @@ class Toolchain:
         answer = yield self.compile((PROBE,), DEFAULT_OPTIONS, FIRST_COMPILE_S, CHECK_S)
         if not isinstance(answer, Answer) or not answer.classes:
             raise EnvironmentFault("its compiler does not work")
-        limits, namespaces = self._context.default_limits, self.sandbox.confined
+        limits = self._context.default_limits
+        namespaces = self.sandbox.confined
         yield run_probe(pool, self.default_key, limits, answer, RetryRule(), namespaces=namespaces)
 
     def _do_step(self, name: str, work: Callable[..., T], *args: object) -> Deferred[T]:

@@ -33,7 +33,8 @@ def list_uses(
 
 
 def _locate(finding: Finding, source: int, extent: str) -> Iterator[ForbiddenUse]:
-    message, type_name = describe(finding.reason), _simplify(finding.owner)
+    message = describe(finding.reason)
+    type_name = _simplify(finding.owner)
     if extent == "CLASS":
         yield ForbiddenUse(extent, source, 0, "", finding.user.rpartition("/")[2], message)
         return

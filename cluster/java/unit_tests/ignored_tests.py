@@ -30,7 +30,8 @@ def warn_of_ignored(
         name = test.test_class.replace(".", "/")
         if name not in lines:
             lines[name] = yield from read_lines(answer.classes[name])
-        file, line = sources[answer.origins[name]].name, lines[name].methods.get(test.method, 0)
+        file = sources[answer.origins[name]].name
+        line = lines[name].methods.get(test.method, 0)
         warnings.append(Diagnostic(file, line, 1, "warning", IGNORED_TEST, describe_ignored(test)))
     if (more := len(found.ignored) - WARNINGS_MAX) > 0:
         warnings.append(Diagnostic("", 0, 0, "warning", IGNORED_TEST, f"{more} more tests do not run"))

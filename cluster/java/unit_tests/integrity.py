@@ -159,7 +159,8 @@ def analyze(
         uses += [_Use(name, each, "") for each in mentioned if not is_covered(each, trusted)]
         yield
     classes = {name: each.data for name, each in jar_classes.items()} | {**answer.beside, **answer.classes}
-    checks, members = count(1), OwnMembers(classes, scan.list_subtypes)
+    checks = count(1)
+    members = OwnMembers(classes, scan.list_subtypes)
     for use in chain(scan.check(), scan.check_traces() if protected else ()):
         if use is not None and not (use.reference and (yield from members.has(*use.reference))):
             uses.append(use)
@@ -466,7 +467,8 @@ class _Scan:
 
 
 def _reach(start: set[str], edges: Mapping[str, Sequence[str]]) -> set[str]:
-    reached, pending = set(start), list(start)
+    reached = set(start)
+    pending = list(start)
     for name in pending:
         new = set(edges.get(name, ())) - reached
         reached |= new

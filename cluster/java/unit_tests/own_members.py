@@ -27,7 +27,8 @@ class OwnMembers:
 
     def has(self, owner: str, member: str) -> Generator[None, None, bool]:
         """Return whether a use of `name:descriptor` through this type can only reach code outside the JDK."""
-        references, wanted = (yield from self._read(owner)), member.encode()
+        references = yield from self._read(owner)
+        wanted = member.encode()
         if references is None or len(wanted) >= TEXT_MAX:
             return False
         if references.superclass:

@@ -138,7 +138,8 @@ def compiled_with_tests(
         why = f"no class has unit tests (classes: {_some(names)}); write methods with @Test"
         why = error or next(map(describe_ignored, found.ignored), why)  # such as a missing library
     else:
-        own, loss = len(tests.sources), ""
+        own = len(tests.sources)
+        loss = ""
         analysis = yield _analyze(work, answer, found, sources)
         if tests.stubs_forbidden and analysis.needs_only_stubs:
             stubbed = yield _stub_forbidden(work, sources, options, answer, analysis)
@@ -171,7 +172,8 @@ def compiled_with_tests(
 def _analyze(
     work: JobRun, answer: Answer, found: TestClasses, sources: Sequence[Source]
 ) -> Generator[Deferred[Any], Any, Analysis]:
-    tests, names = work.program.unit_tests or UnitTests(), [source.name for source in sources]
+    tests = work.program.unit_tests or UnitTests()
+    names = [source.name for source in sources]
     start = partial(
         analyze,
         answer,
@@ -207,7 +209,9 @@ def _compare_with_task(answer: Answer, tests: UnitTests) -> tuple[set[str], set[
 
     The compiler accepts a simple name in any package, and takes a missing class from a jar.
     """
-    asked, simple, own = qualify_submitted(tests), set(tests.submitted or ()), len(tests.sources)
+    asked = qualify_submitted(tests)
+    simple = set(tests.submitted or ())
+    own = len(tests.sources)
     submitted = {name for name, source in answer.origins.items() if source >= own}
     of_tests = b"".join(data for name, data in answer.classes.items() if name not in submitted)
     absent = asked - answer.classes.keys() - answer.beside.keys()
@@ -227,7 +231,8 @@ def _stub_forbidden(
     work: JobRun, sources: Sequence[Source], options: CompilerOptions, first: Answer, reported: Analysis
 ) -> Generator[Deferred[Any], Any, Outcome | tuple[Answer, Analysis]]:
     """Compile with stubs until no reason is left; if that fails, return the first result."""
-    answer, analysis = first, reported
+    answer = first
+    analysis = reported
     for extent in PASSES:
         uses = yield work.in_thread(list_uses, analysis.findings, answer.origins, extent)
         options = msgspec.structs.replace(options, forbidden=(*options.forbidden, uses))

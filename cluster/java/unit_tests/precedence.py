@@ -63,7 +63,8 @@ class Chosen:
 
 def choose(program: Program, tests: UnitTests) -> Chosen:
     """Return what counts of a program and its tests' files."""
-    sources, moved = program.sources, None
+    sources = program.sources
+    moved = None
     if tests.sources:
         sources = tuple(source for source in sources if _file_name(source) != _MODULE)
         moved = _move(sources, tests.sources)
@@ -230,10 +231,12 @@ def _moved(source: Source, old: str, new: str) -> Source:
     code = mask_code(text)
     edits = [(found.span(), declared) for found in islice(_PACKAGE.finditer(code), 1)]
     for found in _IMPORT.finditer(code, edits[0][0][1] if edits else 0):
-        static, name = "static " if found[1] else "", "".join(found[2].split())
+        static = "static " if found[1] else ""
+        name = "".join(found[2].split())
         if name.startswith(f"{old}.") and (new or not static):  # classes of one package need no import
             edits.append((found.span(), f"import {static}{new}{name.removeprefix(old)};" if new else ""))
-    parts, position = [], 0
+    parts = []
+    position = 0
     for (start, end), replacement in edits:
         parts += [text[position:start], replacement, _NOT_LINE_END.sub("", text[start:end])]
         position = end

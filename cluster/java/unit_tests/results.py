@@ -230,7 +230,8 @@ class Results:
                 self._over = self._parted = True
             case SetupFailed() if self._protected:
                 message = f"this worker can't protect the tests: {told.message[:_SHORT]}"
-                self.stopped, self._parted = Run(Verdict.INTERNAL_ERROR, message=message), True
+                self.stopped = Run(Verdict.INTERNAL_ERROR, message=message)
+                self._parted = True
         return not self._parted
 
     def _begin(self, told: Began) -> None:
@@ -284,7 +285,8 @@ class Results:
         growth = len(stderr) + len(stack) - len(test.stderr) - len(test.stack)
         if growth <= self._evidence_room:
             self._evidence_room -= growth
-            test.stderr, test.stack = stderr, stack
+            test.stderr = stderr
+            test.stack = stack
 
     def _cut(self, told: Ended, size: int) -> Ended:
         """Return a result of so many bytes, in short if the tests before have used up the capacity."""
@@ -323,7 +325,8 @@ class Results:
         return True
 
     def _end(self, told: Ended, cpu_s: float) -> bool:
-        self._running, self._accompanied = None, told.accompanied
+        self._running = None
+        self._accompanied = told.accompanied
         if 0 <= told.number < len(self._numbered):
             test = self._numbered[told.number]
             if test.ended is None:
@@ -408,7 +411,8 @@ class Results:
 
     def _judge(self, run: Run) -> None:
         """Find the test that ended the JVM; it has its result unless something else may be the reason."""
-        verdict, message = _ENDS.get(run.verdict, TestVerdict.CRASHED), _why(run)
+        verdict = _ENDS.get(run.verdict, TestVerdict.CRASHED)
+        message = _why(run)
         # Beyond a JVM's capacity for CPU time, the program can choose when the kernel kills it.
         is_bounded = self._protected and self._cpu_s > self._cpu_room
         killed = run.verdict is Verdict.SIGNALLED and run.signal == signal.SIGKILL and not is_bounded
@@ -531,7 +535,8 @@ def _why(run: Run) -> str:
 
 
 def _result(test: _Test) -> UnitTest:
-    found, ended = test.found, test.ended
+    found = test.found
+    ended = test.ended
     if ended is None:
         ended = _blame(test, TestVerdict.NOT_RUN, "the job ended before it")
     worth = 0.0 if ended.verdict is TestVerdict.SKIPPED else points_of(found.tags)

@@ -120,7 +120,8 @@ def create_results(work: JobRun, placed: Placed) -> Results:
 @inlineCallbacks
 def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | bytes]:
     """Return the order that prepares a JVM for unit tests, or an outcome if there can't be any."""
-    libraries, tests = work.options.libraries, work.program.unit_tests
+    libraries = work.options.libraries
+    tests = work.program.unit_tests
     if tests is not None and tests.junit:
         jars = tuple(jar for jar in jar_files(work.program.support) if jar.name in tests.junit)
         own: Outcome | bytes = yield _open_own_junit(work, jars)
@@ -154,7 +155,8 @@ def _open_own_junit(
 
 @inlineCallbacks
 def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred[Any], Any, Results]:
-    limits, tests = work.limits, work.program.unit_tests
+    limits = work.limits
+    tests = work.program.unit_tests
     results = create_results(work, placed)
     sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
     mode = ("*",) if tests is not None and tests.limits_per_invocation else ()
@@ -190,7 +192,8 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Ou
     # Not `compile_error`: clients take that to mean that no test ran, and the cache keeps it (C2).
     verdict = Verdict.TESTS_FAILED if message else Verdict.OK
     if results.stopped is not None:
-        verdict, message = results.stopped.verdict, results.stopped.message
+        verdict = results.stopped.verdict
+        message = results.stopped.message
         if verdict is Verdict.EXPIRED:
             done = sum(test.verdict is not TestVerdict.NOT_RUN for test in tests)
             message = f"stopped at the job's deadline after {done} of {len(tests)} tests"

@@ -97,7 +97,8 @@ def find_obstacle(classes: Iterable[bytes]) -> Generator[None, None, bytes | Non
 def _find_rule(class_name: bytes) -> Rule | None:
     if class_name.startswith(_LIBRARY_PACKAGES):
         return _LIBRARY_RULES.get(class_name)
-    deterministic, shareable = allowlist.find_rule(class_name), find_shared_rule(class_name)
+    deterministic = allowlist.find_rule(class_name)
+    shareable = find_shared_rule(class_name)
     if deterministic is None or shareable is None or _REDIRECTED.fullmatch(class_name):
         return None
     rules = [deterministic, shareable]

@@ -98,7 +98,8 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     variants: list[Placed] = []
     for number, changes in enumerate(tests.variants):
         variants.append((yield _compile(work, tests, number, changes)))
-        first, last = variants[0], variants[-1]
+        first = variants[0]
+        last = variants[-1]
         if (last.test_classes, last.left_out) != (first.test_classes, first.left_out):
             raise _Undecided("the variants have different test classes or files", number)
     order = [*range(len(variants))] * tests.variant_repeats
@@ -195,7 +196,8 @@ class _Follower:
         """Take an event; see `TestListener`."""
         variant = self._order[len(self._runs)]
         self._first_cpu_s = self._first_cpu_s or cpu_s
-        used_s, self._last_cpu_s = cpu_s - self._last_cpu_s, cpu_s
+        used_s = cpu_s - self._last_cpu_s
+        self._last_cpu_s = cpu_s
         try:
             if self._runs and used_s > self._allowed_cpu_s:
                 raise _Undecided("a test came near its time limit", variant)

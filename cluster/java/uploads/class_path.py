@@ -76,7 +76,8 @@ class ClassPath:
             jars.insert(0, settings)
         if not jars and not self._clashes(program):
             return program
-        in_front, has_jars = [], bool(jars)
+        in_front = []
+        has_jars = bool(jars)
         for name in program.options.libraries:
             library = self._cache.find_library(name)
             if junit and library.has_junit_5:

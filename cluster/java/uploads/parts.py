@@ -19,7 +19,9 @@ from cluster.java.uploads.class_path import ClassPath, needs_linking
 from cluster.java.uploads.store import UploadStore
 from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, TestCase, Verdict
 
-STDIN, EXPECTED, FILES = "stdin", "expected", "files"
+STDIN = "stdin"
+EXPECTED = "expected"
+FILES = "files"
 """Places of `Upload`."""
 
 Perform = Callable[[JobRun], Deferred[Outcome]]

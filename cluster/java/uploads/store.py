@@ -72,7 +72,8 @@ class UploadStore:
         sha256 = hashlib.sha256(data).hexdigest()
         name = scoped_key(sha256, tenant)
         with self._lock:
-            known, size = self._known(), _size(len(data))
+            known = self._known()
+            size = _size(len(data))
             if name not in known:
                 with suppress(OSError):
                     if self._make_room(size):

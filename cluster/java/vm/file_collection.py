@@ -43,7 +43,8 @@ class FileCollection:
 
     def add_to(self, run: Run) -> Deferred[Run]:
         """Return the run with its files; call this once, after the JVM's end. Never fails."""
-        directory, share = self._directory, self._wanted.bytes_max
+        directory = self._directory
+        share = self._wanted.bytes_max
         if directory is None:
             return succeed(_with_files(UNREADABLE, run))
         outputs = sum(min(len(data), share) for data in (run.stdout, run.stderr, run.value or b""))

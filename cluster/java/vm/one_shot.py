@@ -127,7 +127,8 @@ class Task:
 
 def _of_listing(limits: Limits) -> Limits:
     """Return the limits that hold until JUnit lists the first test."""
-    cpu_s, wall_s = max(limits.cpu_s, LISTING_S), max(limits.wall_s, LISTING_S)
+    cpu_s = max(limits.cpu_s, LISTING_S)
+    wall_s = max(limits.wall_s, LISTING_S)
     return msgspec.structs.replace(limits, cpu_s=cpu_s, wall_s=wall_s)
 
 
@@ -309,9 +310,11 @@ class OneShot:
         if self.idle and self._task is None:
             self._warming_up = True
             if self._opening and not self._opened:
-                order, self._opened = self._opening + WARM_TESTS_ORDER, True
+                order = self._opening + WARM_TESTS_ORDER
+                self._opened = True
             else:
-                order, self._jar_warmup = self._jar_warmup or WARM_ORDER, b""
+                order = self._jar_warmup or WARM_ORDER
+                self._jar_warmup = b""
             self._jvm.write(CONTROL, order)
 
     def written(self, stream: Stream) -> bytearray:
@@ -476,13 +479,16 @@ class OneShot:
 
     def _hand_over(self) -> None:
         if self._detaching is not None and self._cause is None and not self._jvm.gone():
-            detached, self._detaching, self._handed = self._detaching, None, True
+            detached = self._detaching
+            self._detaching = None
+            self._handed = True
             detached.callback(self._jvm)
         if self._task is None or self._cause is not None:
             return
         if self._jvm.gone():
             return  # the JVM died while it waited: `_ended` follows, and the program can use another
-        task, limits = self._task, self._task.limits
+        task = self._task
+        limits = self._task.limits
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
         self._limits = limits if task.listener is None else _of_listing(limits)
         self._usage_before = self._usage = self._jvm.usage() or Usage()
@@ -629,7 +635,8 @@ class OneShot:
         """End the run. Its verdict, output and times are final now, even if a thread dump follows."""
         if self._dump is not None:
             return
-        task, was_running = self._task, self.running and not self._left
+        task = self._task
+        was_running = self.running and not self._left
         self._record_cause(cause)
         if task is None or not task.reports_stack or not was_running or self._collecting:
             self._jvm.kill()
@@ -700,12 +707,14 @@ class OneShot:
             self.starvation = self._timeouts.undecided
 
     def _broken(self) -> Run:
-        why, number = self._jvm.complaint or self.complaint.strip(), None
+        why = self._jvm.complaint or self.complaint.strip()
+        number = None
         if not why and self._ending is not None and self._cause is None:
             code = self._ending.exit_code
             why = f"it printed nothing and ended with exit code {code}" if code else "it printed nothing"
             if self._ending.killed:
-                why, number = "it was killed", SIGKILL.value
+                why = "it was killed"
+                number = SIGKILL.value
         message = f"the JVM did not start: {why or 'it printed nothing'}"
         return Run(Verdict.INTERNAL_ERROR, message=message, signal=number)
 
@@ -737,7 +746,8 @@ class OneShot:
             collecting=self._collecting,
         )
         self.killed_externally = killed_externally(evidence) and not self._left
-        out, err = self._streams[Stream.STDOUT], self._streams[Stream.STDERR]
+        out = self._streams[Stream.STDOUT]
+        err = self._streams[Stream.STDERR]
         stack = self._dump.format_stack(task.classes) if self._dump is not None else ""
         return msgspec.structs.replace(
             judge(evidence, limits),

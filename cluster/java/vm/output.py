@@ -44,10 +44,12 @@ class Demultiplexer:
 
     def feed(self, data: bytes) -> list[tuple[Stream, bytes]]:
         """Add received bytes, and return the non-empty segments that they complete."""
-        data, self._pending = self._pending + data, b""
+        data = self._pending + data
+        self._pending = b""
         start = data.rfind(_FIRST, -(MARKER_BYTES - 1))
         if start >= 0 and self.marker.startswith(data[start:]):
-            data, self._pending = data[:start], data[start:]
+            self._pending = data[start:]
+            data = data[:start]
         markers = data.count(self.marker)
         self._markers += markers
         # Joining adjacent frames saves segments, unless the bytes around them would form a new marker.
@@ -66,5 +68,6 @@ class Demultiplexer:
 
     def flush(self) -> list[tuple[Stream, bytes]]:
         """Return the bytes that were held back. Call it if the pipe is empty: frames arrive whole."""
-        data, self._pending = self._pending, b""
+        data = self._pending
+        self._pending = b""
         return [(self._stream, data)] if data else []

@@ -152,7 +152,8 @@ def collector_of(pid: int) -> Collector:
     Only the threads with the lowest ids are read, which are those that a JVM starts with. So a program's own
     threads are not taken for the collector's, whatever their names.
     """
-    ticks, working = 0, False
+    ticks = 0
+    working = False
     with contextlib.suppress(OSError):
         threads = sorted(os.listdir(f"/proc/{pid}/task"), key=int)
         for thread in threads[:JVM_THREADS]:

@@ -36,9 +36,11 @@ ANSWER_MAX = 32 * MIB
 """Maximum bytes of one compilation's response; the compiler itself stops at 24 MiB of classes."""
 NONCE_BYTES = 16
 """Length of each of a task's two nonces: the outcome's is well hidden from programs, the exit's less so."""
-WARM_ORDER, RUN_ORDER = b"w", b"t"
+WARM_ORDER = b"w"
+RUN_ORDER = b"t"
 """Orders to a waiting launcher: perform the next warm-up step; read the task, which follows."""
-OPEN_ORDER, WARM_TESTS_ORDER = b"o", b"u"
+OPEN_ORDER = b"o"
+WARM_TESTS_ORDER = b"u"
 """Orders to a launcher for unit tests: open the libraries and define the driver that follows; run samples."""
 SHARE_ORDER = b"s"
 """Order to a waiting launcher: read a program, and then any number of its tests."""
@@ -275,7 +277,9 @@ def decode_answer(data: bytes) -> Answer:
         RemoteProtocolError: the bytes are not a valid response.
     """
     cursor = _Cursor(data)
-    number, status, crash = cursor.number(), cursor.take(1)[0], cursor.text()
+    number = cursor.number()
+    status = cursor.take(1)[0]
+    crash = cursor.text()
     if status > CRASHED:
         raise RemoteProtocolError("bad_status")
     diagnostics = tuple(_diagnostic(cursor) for _ in range(cursor.number()))
@@ -453,13 +457,16 @@ def decode_shared_result(payload: bytes, output_max: int) -> Run:
         raise RemoteProtocolError("bad_result")
     if not _is_valid(Record("V", value)):
         raise RemoteProtocolError("bad_value")
-    interleaving, errors_before, output_before = Interleaving(), 0, 0
+    interleaving = Interleaving()
+    errors_before = 0
+    output_before = 0
     for errors, output in (*struct.iter_unpack(">II", marks), (len(stderr), len(stdout))):
         if errors < errors_before or output < output_before:
             raise RemoteProtocolError("bad_order")
         interleaving.add(Stream.STDERR, errors - errors_before)
         interleaving.add(Stream.STDOUT, output - output_before)
-        errors_before, output_before = errors, output
+        errors_before = errors
+        output_before = output
     return Run(
         Verdict.OK,
         value=value if has_value else None,
@@ -490,7 +497,11 @@ class Record:
     payload: bytes
 
 
-_BEFORE, _OUTCOMES, _EXIT, _EVENT, _OUTPUT = b"RW", b"VLDX", b"E", b"T", b"OP"
+_BEFORE = b"RW"
+_OUTCOMES = b"VLDX"
+_EXIT = b"E"
+_EVENT = b"T"
+_OUTPUT = b"OP"
 _READ = b"I"
 _STEPS = b"S"
 _HEADER = 5
@@ -526,7 +537,8 @@ class RecordReader:
         self, nonces: bytes, payload_max: int, *, unit_tests: bool = False, reads: bool = False
     ) -> None:
         """Expect the records that follow a task: a nonce, then at most `payload_max` bytes."""
-        self._outcome, self._exit = nonces[:NONCE_BYTES], nonces[NONCE_BYTES:]
+        self._outcome = nonces[:NONCE_BYTES]
+        self._exit = nonces[NONCE_BYTES:]
         self._kinds = (
             _OUTCOMES + _EXIT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
         )
@@ -542,7 +554,8 @@ class RecordReader:
             return
         self._data += data
         while len(self._data) >= _HEADER:
-            kind, length = self._data[0], int.from_bytes(self._data[1:_HEADER], "big")
+            kind = self._data[0]
+            length = int.from_bytes(self._data[1:_HEADER], "big")
             nonce = (
                 self._exit if kind in _EXIT else b"" if kind in _OUTPUT + _READ + _STEPS else self._outcome
             )

@@ -116,7 +116,8 @@ class _Collector:
     def _add(self, folder: int, path: tuple[str, ...]) -> None:
         name = "/".join(path)
         with open(os.open(path[-1], _FLAGS, dir_fd=folder), "rb") as file:
-            status, given = os.fstat(file.fileno()), self._unchanged.get(name)
+            status = os.fstat(file.fileno())
+            given = self._unchanged.get(name)
             size = status.st_size
             if not stat.S_ISREG(status.st_mode):
                 self._omit(path, OmissionReason.NOT_REGULAR)
@@ -151,7 +152,8 @@ def _expand(pattern: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
 
 def _advance(pattern: tuple[str, ...], name: str) -> Iterator[tuple[str, ...]]:
     """Yield what remains of a pattern after a name; as in a shell, no wildcard matches a leading dot."""
-    first, rest = pattern[0], pattern[1:]
+    first = pattern[0]
+    rest = pattern[1:]
     if name.startswith(".") and not first.startswith("."):
         return
     if first == _ANY_FOLDERS:

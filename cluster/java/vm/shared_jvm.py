@@ -95,8 +95,10 @@ class PeakEstimator:
             peak: of the JVM.
             allocated: the test's bytes on the heap; negative if a garbage collection hides them.
         """
-        growth, self._peak = peak - self._peak, peak
-        is_first, self._is_first = self._is_first, False
+        growth = peak - self._peak
+        self._peak = peak
+        is_first = self._is_first
+        self._is_first = False
         if allocated < 0:
             return peak
         if is_first:  # each JVM needs what this test needed outside the heap, such as the JDK's classes
@@ -238,6 +240,7 @@ class SharedJvm:
     def _finish(self, run: Run | None) -> None:
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
-        pending, self._pending = self._pending, None
+        pending = self._pending
+        self._pending = None
         if pending is not None:
             pending.callback(run)

@@ -48,7 +48,8 @@ class ThreadDump:
 def _describe_thread(text: str, classes: Container[str]) -> Iterator[str]:
     """Yield a thread's name and state, the library method that the program has called, and its own frames."""
     lines = [line[:_LINE_MAX] for line in text.strip("\n").split("\n")]
-    name, state = _THREAD.match(lines[0]), _STATE.match("".join(lines[1:2]))
+    name = _THREAD.match(lines[0])
+    state = _STATE.match("".join(lines[1:2]))
     frames = [frame for line in lines if (frame := _FRAME.fullmatch(line))]
     hooks = [at for at, frame in enumerate(frames) if frame[1].startswith(_TRACE_HOOKS)]
     frames = frames[max(hooks, default=-1) + 1 :]

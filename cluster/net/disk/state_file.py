@@ -52,11 +52,13 @@ class GroupCommit(Generic[T]):
 
     def done(self) -> tuple[list[T], T | None]:
         """End a write, whether it failed or not; return its requests, in order, and the next one to write."""
-        answered, self.under_way = self.under_way, []
+        answered = self.under_way
+        self.under_way = []
         return answered, self._begin() if self._waiting else None
 
     def _begin(self) -> T:
-        self.under_way, self._waiting = self._waiting, []
+        self.under_way = self._waiting
+        self._waiting = []
         return self.under_way[-1]
 
 

@@ -278,7 +278,8 @@ class Channel(Protocol):
         self.transport.loseConnection()
 
     def _report(self, reason: str, fault: str) -> None:
-        owner, self._owner = self._owner, None
+        owner = self._owner
+        self._owner = None
         if owner is not None:
             owner.channel_broken(self, reason, fault)
 

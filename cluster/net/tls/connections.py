@@ -118,7 +118,8 @@ class Dialling:
         """Cancel the attempt and the wait, if there are any."""
         if self.wait is not None and self.wait.active():
             self.wait.cancel()
-        attempt, self.attempt = self.attempt, None
+        attempt = self.attempt
+        self.attempt = None
         if attempt is not None:
             attempt.cancel()
 
@@ -220,7 +221,8 @@ class Channels:
 
     def hang_up(self, reason: str) -> None:
         """Stop dialling, and close the dialled channel."""
-        dialling, self._dialling = self._dialling, None
+        dialling = self._dialling
+        self._dialling = None
         if dialling is None:
             return
         dialling.cancel()
@@ -274,7 +276,8 @@ class Channels:
             channel.close()
         self._half_open.clear()
         self._open.clear()
-        port, self._port = self._port, None
+        port = self._port
+        self._port = None
         return succeed(None) if port is None else port.stopListening() or succeed(None)
 
     def _accepted(self, address: str) -> Channel:

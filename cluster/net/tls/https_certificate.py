@@ -58,10 +58,13 @@ class HttpsCertificate:
         self.reload_ok = False
         options, leaf = _load(*self._files)
         self._require_current(leaf)
-        self.options, self._leaf, self.reload_ok = options, leaf, True
+        self.options = options
+        self._leaf = leaf
+        self.reload_ok = True
 
     def _require_current(self, leaf: x509.Certificate) -> None:
-        first, last = leaf.not_valid_before_utc, leaf.not_valid_after_utc
+        first = leaf.not_valid_before_utc
+        last = leaf.not_valid_after_utc
         if not first.timestamp() <= self._utc() <= last.timestamp():
             raise EnvironmentFault(
                 f"{self._files[0]}: valid only from {first:%Y-%m-%d %H:%M} to {last:%Y-%m-%d %H:%M} UTC; "

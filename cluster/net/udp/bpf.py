@@ -26,8 +26,15 @@ SAMPLE = 64
 SOURCES_MAX = 300
 """Maximum sources in a program; the kernel takes at most 4,096 instructions, and a source needs up to 11."""
 
-_LOAD_WORD, _LOAD_HALF, _LOAD_BYTE, _LOAD_LENGTH = 0x20, 0x28, 0x30, 0x80
-_AND, _IF_EQUAL, _IF_GREATER, _IF_AT_LEAST, _RETURN = 0x54, 0x15, 0x25, 0x35, 0x06
+_LOAD_WORD = 0x20
+_LOAD_HALF = 0x28
+_LOAD_BYTE = 0x30
+_LOAD_LENGTH = 0x80
+_AND = 0x54
+_IF_EQUAL = 0x15
+_IF_GREATER = 0x25
+_IF_AT_LEAST = 0x35
+_RETURN = 0x06
 _NETWORK_HEADER = 0xFFF00000
 """SKF_NET_OFF: operands from here on count from the IP header."""
 _RANDOM = 0xFFFFF000 + 56
@@ -54,7 +61,8 @@ def program(
     `family` is `AF_INET` or `AF_INET6`; a source is a literal address and a port. Sources of another family,
     and those beyond `SOURCES_MAX`, are sampled like unknown ones.
     """
-    least, most = HEADER.size + TAG_BYTES + _UDP_HEADER_BYTES, DATAGRAM_MAX + _UDP_HEADER_BYTES
+    least = HEADER.size + TAG_BYTES + _UDP_HEADER_BYTES
+    most = DATAGRAM_MAX + _UDP_HEADER_BYTES
     made = [
         (_LOAD_LENGTH, 0, 0, 0),
         *((_IF_AT_LEAST, 1, 0, least), _DROP),
@@ -112,7 +120,8 @@ class _Program(ctypes.Structure):
     _fields_ = (("len", ctypes.c_uint16), ("filter", ctypes.POINTER(_Filter)))
 
 
-_SO_ATTACH_FILTER, _SO_DETACH_FILTER = 26, 27
+_SO_ATTACH_FILTER = 26
+_SO_DETACH_FILTER = 27
 
 
 def attach(sock: socket.socket, instructions: tuple[Instruction, ...]) -> None:

@@ -103,7 +103,8 @@ class DatagramPort(DatagramProtocol):
         self._addresses.stop()
         if self._rebinding is not None and self._rebinding.active():
             self._rebinding.cancel()
-        port, self._port = self._port, None
+        port = self._port
+        self._port = None
         return succeed(None) if port is None else port.stopListening() or succeed(None)
 
     def rekey(self, keyring: Keyring) -> None:

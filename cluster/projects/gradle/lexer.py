@@ -40,7 +40,9 @@ def split_script(text: str) -> list[Node]:
     check_size(text, "the Gradle script")
     root = Node(0)
     enclosing: list[tuple[Node, int]] = []
-    owner, line, depth = root, 1, 0
+    owner = root
+    line = 1
+    depth = 0
     tokens: list[str] = []
     for match in _LEXEME.finditer(re.sub(r"\r\n?", "\n", text.lstrip("\ufeff"))):
         lexeme = match[0]
@@ -54,7 +56,9 @@ def split_script(text: str) -> list[Node]:
             if not owner.block:
                 owner.block.append(Node(line))
             enclosing.append((owner, depth))
-            owner, depth, tokens = owner.block[-1], 0, []
+            owner = owner.block[-1]
+            depth = 0
+            tokens = []
             if len(enclosing) > _DEPTH_MAX:
                 raise DependencyError(
                     f"Gradle script, line {line}: blocks are nested too deeply: simplify it"
@@ -62,7 +66,8 @@ def split_script(text: str) -> list[Node]:
         elif lexeme == "}":
             if not enclosing:
                 raise DependencyError(f"Gradle script, line {line}: unmatched closing brace: correct it")
-            (owner, depth), tokens = enclosing.pop(), []
+            (owner, depth) = enclosing.pop()
+            tokens = []
         else:
             if not tokens:
                 owner.block.append(Node(line, tokens))

@@ -106,7 +106,8 @@ class Script:
         Raises:
             DependencyError: a script is malformed.
         """
-        self.folder, self.gradle_version = f"{ROOT}/{folder}", gradle_version
+        self.folder = f"{ROOT}/{folder}"
+        self.gradle_version = gradle_version
         self.catalog_error: DependencyError | None = None
         self._evaluator = Evaluator(properties or {}, self.folder)
         try:
@@ -150,7 +151,8 @@ class Script:
     ) -> tuple[Statement, ...]:
         """Evaluate statements in order. A block that may not run leaves its variables unknown."""
         constants = self._evaluator.constants
-        statements, local = [], []
+        statements = []
+        local = []
         for node in nodes:
             statement, variable = self._evaluate_statement(file, node)
             flat_length = prefix_length + len(statement.text)
@@ -198,7 +200,8 @@ def _split_call(groups: list[list[str]]) -> tuple[str, list[list[str]]]:
         groups = groups[:-1]
     for at, group in enumerate(groups):
         if group in _OPERATORS:
-            target, value = [each for each in groups[:at] if each != [SPACE]], groups[at + 1 :]
+            target = [each for each in groups[:at] if each != [SPACE]]
+            value = groups[at + 1 :]
             if len(target) > 1 and target[-1][0] == "[":  # `map[key] = value`
                 return _join(groups[: groups.index(target[-1], len(target) - 1)]), [target[-1], [","], *value]
             return _join(groups[:at]).strip(), value

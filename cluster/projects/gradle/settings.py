@@ -61,7 +61,8 @@ class _Reader:
         self._patterns: dict[tuple[Literal["files", "names"], bool], list[str]] = {}
 
     def read(self, statement: Statement) -> None:
-        skip, text = self.builder.skip, statement.text
+        skip = self.builder.skip
+        text = statement.text
         if len(text) > VALUE_MAX:
             skip(_head(text))
         elif (task := _TEST.match(text)) and _COMPILE.match(text, task.end()):

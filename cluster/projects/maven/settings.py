@@ -18,7 +18,8 @@ from cluster.projects.settings import BuildSettings, SettingsBuilder
 _PROFILES_MAX = 30
 """Inactive profiles that are examined. Further ones are named unread."""
 _VALUE_MAX = 4000
-_SUREFIRE, _COMPILER = "maven-surefire-plugin", "maven-compiler-plugin"
+_SUREFIRE = "maven-surefire-plugin"
+_COMPILER = "maven-compiler-plugin"
 _DEFAULT_EXECUTIONS = frozenset({"default-test", "default-compile", "default-testCompile"})
 _DEFAULT_NAMES = NameFilter("surefire", ("Test*", "*Test", "*Tests", "*TestCase"))
 

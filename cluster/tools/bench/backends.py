@@ -92,7 +92,8 @@ class Alone:
         """See `Backend`."""
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
         program = Program((Source("", workload.source(tag)),), inputs=inputs)
-        arrived, box = threading.Event(), list[Outcome]()
+        arrived = threading.Event()
+        box = list[Outcome]()
         with self._lock:
             self._waiting[self._runner.submit(program)] = (arrived, box)
         if not arrived.wait(TIMEOUT_S) or not box:

@@ -102,7 +102,8 @@ def measure(
     """
     with _Client(address, connections, request, expected) as client:
         client.send(WARM_UP_REQUESTS)
-        used, begin = cpu_s(), time.perf_counter()
+        used = cpu_s()
+        begin = time.perf_counter()
         seconds, wrong = client.send(REQUESTS)
         took = time.perf_counter() - begin
         cpu_ms = (cpu_s() - used) / REQUESTS * 1000
@@ -146,7 +147,8 @@ class _Client:
 
     def _send(self, times: int) -> tuple[list[float], int]:
         seconds: list[float] = []
-        received, sent = dict.fromkeys(self._open, b""), dict.fromkeys(self._open, 0.0)
+        received = dict.fromkeys(self._open, b"")
+        sent = dict.fromkeys(self._open, 0.0)
         wrong = 0
         for connection in self._open:
             sent[connection] = time.perf_counter()
@@ -166,7 +168,8 @@ class _Client:
                     continue
                 now = time.perf_counter()
                 seconds.append(now - sent[connection])
-                response, received[connection] = received[connection], b""
+                response = received[connection]
+                received[connection] = b""
                 wrong += not is_correct(response, self._told)
                 if left > 0:
                     left -= 1

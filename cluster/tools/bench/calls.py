@@ -147,7 +147,8 @@ def calls(number: int, kinds: Sequence[Kind] = (GOOD,), inputs: int = 1) -> Iter
     order = [kind for kind in kinds for _ in range(kind.share)]
     for at in range(number):
         if at % inputs == 0:
-            kind, tag = order[at // inputs % len(order)], secrets.token_hex(8)
+            kind = order[at // inputs % len(order)]
+            tag = secrets.token_hex(8)
             source = _SOURCE.replace("BODY", kind.body).replace("TAG", tag)
         yield Call(kind, source, tuple(range(at % inputs + 1, at % inputs + 20)))
 
@@ -204,10 +205,12 @@ def _burst(
     perform: Callable[[Call], tuple[float, str]],
     cpu_s: Callable[[], float],
 ) -> Burst:
-    cpu, began = cpu_s(), time.perf_counter()
+    cpu = cpu_s()
+    began = time.perf_counter()
     with ThreadPoolExecutor(concurrency) as pool:
         done = list(pool.map(perform, todo))
-    seconds, cpu = time.perf_counter() - began, cpu_s() - cpu
+    seconds = time.perf_counter() - began
+    cpu = cpu_s() - cpu
     kinds = Counter(call.kind.name for call in todo)
     spread = Percentiles.of([took for took, _ in done])
     return Burst(seconds, spread, kinds, cpu, tuple(why for _, why in done if why))
@@ -251,7 +254,8 @@ def _checked(burst: Burst) -> Burst:
 
 def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
-    mixed, (at_first, at_last) = report.mixed, report.memory_mib
+    mixed = report.mixed
+    (at_first, at_last) = report.memory_mib
     endless = mixed.kinds.get("endless", 0)
     rows = []
     for name, burst in (
@@ -259,7 +263,8 @@ def format_page(report: Report) -> str:
         ("`/run_code`, each program once", report.distinct),
         (f"`/run_code`, each program with {INPUTS} inputs", report.inputs),
     ):
-        count, times = burst.spread.count, burst.per_s / report.cold.per_s
+        count = burst.spread.count
+        times = burst.per_s / report.cold.per_s
         cpu_ms = 1000 * burst.cpu_s / count
         rows.append((name, count, f"{burst.per_s:.1f}", f"{cpu_ms:.0f}", f"{times:.1f}"))
     return markdown.page(

@@ -109,7 +109,8 @@ def _measure_phase(client: Client, nodes: Sequence[int], waiting: int, samples: 
         time.sleep(PAUSE_S)
         seconds.append(_run_hello(client))
     time.sleep(IDLE_S)
-    used, began = cpu_seconds(nodes), time.perf_counter()
+    used = cpu_seconds(nodes)
+    began = time.perf_counter()
     time.sleep(IDLE_S)
     cores = (cpu_seconds(nodes) - used) / (time.perf_counter() - began)
     return Phase(waiting, Percentiles.of(seconds), memory_mib(nodes), cores)
@@ -131,7 +132,9 @@ def _expect(output: object, expected: str) -> None:
 
 def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
-    before, during, line = report.before, report.during, report.line
+    before = report.before
+    during = report.during
+    line = report.line
     header = (
         "waiting programs",
         "memory, MiB",

@@ -150,7 +150,8 @@ class _Failover:
 
     def _fail_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         view = self._cluster.wait_until_serving(RETURN_S)
-        leader, epoch = view.leader, view.epoch
+        leader = view.leader
+        epoch = view.epoch
         assert leader is not None  # noqa: S101 - what `wait_until_serving` waits for
         with self._inject(kind, leader) as begin, self._submit(tag, 0) as response:
             first = self._first(begin, lambda line: (_parse_assignment(line) or (0, 0, 0))[2] > epoch)
@@ -173,7 +174,8 @@ class _Failover:
     @contextlib.contextmanager
     def _inject(self, kind: Kind, node: int) -> Iterator[float]:
         """Cause a fault at a node, and yield its time; afterwards the node is back."""
-        network, nodes = self._layout.network, self._layout.ids()
+        network = self._layout.network
+        nodes = self._layout.ids()
         others = [other for other in nodes if other != node]
         links = [link for other in others for link in ((node, other), (other, node))]
         begin = time.time()

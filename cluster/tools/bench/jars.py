@@ -49,9 +49,11 @@ def measure(count: int, base_port: int, log: Callable[[str], None]) -> Report:
     Raises:
         ClusterError: the cluster does not start, or a program fails.
     """
-    before, latencies = load(), []
+    before = load()
+    latencies = []
     with temporary_directory() as directory, temporary_cluster(base_port) as cluster:
-        client, jar = Client(cluster.gateway_url), _build_jar(directory)
+        client = Client(cluster.gateway_url)
+        jar = _build_jar(directory)
         _time_programs(client, jar, 5, 0.0)
         time.sleep(SETTLE_S)
         for pause_s in PAUSES_S:

@@ -174,7 +174,8 @@ def _cell(way: Backend, workload: Workload, clients: int, pause_s: float, count:
                     wrong.append(output)
             time.sleep(pause_s)
 
-    cpu, begin = way.cpu_s(), time.perf_counter()
+    cpu = way.cpu_s()
+    begin = time.perf_counter()
     threads = [threading.Thread(target=client) for _ in range(clients)]
     for thread in threads:
         thread.start()

@@ -134,7 +134,8 @@ def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     rows = []
     for row in report.rows:
-        engine, commands = Percentiles.of(row.engine_s), Percentiles.of(row.commands_s)
+        engine = Percentiles.of(row.engine_s)
+        commands = Percentiles.of(row.commands_s)
         ours = f"{engine.p50_ms:.1f}", f"{1000 * row.engine_cpu_s / engine.count:.0f}"
         plain = f"{commands.p50_ms:.0f}", f"{1000 * row.commands_cpu_s / commands.count:.0f}"
         rows.append((row.java, row.program, *ours, *plain, f"{commands.p50_ms / engine.p50_ms:.1f}"))

@@ -23,7 +23,11 @@ _MANY = """Programs a second and, in brackets, the 99th percentile of the times 
 is the highest rate that the [CPU time](#cpu-time) of the cluster's programs allows."""
 _CPU = "CPU milliseconds for each program, one after another."
 
-_LEFT, _WIDTH, _BAR, _GAP, _TOP = 190, 640, 15, 26, 64
+_LEFT = 190
+_WIDTH = 640
+_BAR = 15
+_GAP = 26
+_TOP = 64
 _COLOURS = {
     "javac, java": "#9aa5b1",
     "java File.java": "#cbd2d9",
@@ -132,7 +136,8 @@ def _bars(cells: Iterable[Cell], workloads: list[str], height: int) -> Iterator[
 
 
 def _scaled(value: float) -> int:
-    low, high = math.log10(_DECADES[0]), math.log10(_DECADES[-1])
+    low = math.log10(_DECADES[0])
+    high = math.log10(_DECADES[-1])
     return max(1, round((math.log10(max(value, 1.0)) - low) / (high - low) * _WIDTH))
 
 

@@ -151,7 +151,8 @@ def soak(jobs: int, every: int, seed: int, log: Callable[[str], None]) -> SoakRe
     with tempfile.TemporaryDirectory(prefix="javacluster-soak-") as directory:
         Path(directory).chmod(0o755)
         run = _Soak(Path(directory), seed)
-        samples, wrong = [], list[str]()
+        samples = []
+        wrong = list[str]()
         try:
             samples.append(run.sample_when_idle())
             log(format_line(samples[-1]))
@@ -222,8 +223,10 @@ class _Soak:
             if seen["running"] == 0 and seen["rehearsed"] == 2 and seen["compiler_spare"]:
                 break
             time.sleep(0.1)
-        node, below = psutil.Process(self._node.pid), tree([self._node.pid])
-        times, self._times = self._times, []
+        node = psutil.Process(self._node.pid)
+        below = tree([self._node.pid])
+        times = self._times
+        self._times = []
         return Sample(
             jobs=self._done,
             seconds=round(time.monotonic() - self._began, 1),

@@ -146,7 +146,8 @@ def _hits(cluster: LocalCluster) -> tuple[cache_hits.Hits, ...]:
 
 def _timed(gateway: str, tags: list[str]) -> tuple[list[float], int]:
     """Run a program for each tag; returns the seconds of each response, and how many were wrong."""
-    seconds, wrong = [], 0
+    seconds = []
+    wrong = 0
     for tag in tags:
         begin = time.perf_counter()
         wrong += not _run_and_check(gateway, tag)

@@ -27,7 +27,8 @@ class Process:
 
 def tree(roots: Iterable[int]) -> list[Process]:
     """Return the processes with these ids and all their descendants; any of them may exit meanwhile."""
-    processes, found = list[psutil.Process](), list[Process]()
+    processes = list[psutil.Process]()
+    found = list[Process]()
     for pid in roots:
         with contextlib.suppress(psutil.Error):
             root = psutil.Process(pid)

@@ -101,7 +101,8 @@ def measure(home: str, programs: int, base_port: int, log: Callable[[str], None]
     Raises:
         ClusterError: the cluster does not start, or a result is wrong.
     """
-    before, jdk = load(), find(home)
+    before = load()
+    jdk = find(home)
     log(f"starting a cluster with JDK {jdk.version}")
     with temporary_cluster(base_port, {"java.home": str(jdk.home), **PATIENCE}) as cluster:
         workloads = list_workloads(cluster.gateway_url, jdk)
@@ -115,7 +116,8 @@ def measure(home: str, programs: int, base_port: int, log: Callable[[str], None]
 
 def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     """Return the workloads whose throughput is measured."""
-    send, exercise = partial(send_submission, gateway), Exercise(gateway)
+    send = partial(send_submission, gateway)
+    exercise = Exercise(gateway)
     compiled = {
         "`javac`, `java`": partial(plain.run_classes, jdk, ()),
         "`javac`, `java -XX:+UseSerialGC`": partial(plain.run_classes, jdk, ("-XX:+UseSerialGC",)),
@@ -164,11 +166,13 @@ def _compare(workload: Workload, count: int) -> Throughput:
     """Alternate both sides, so that a change of the host's speed affects them alike."""
     warm_up = 2 * count  # compilers and warm pools adapt to a workload
     workload.prepare(warm_up + REPETITIONS * count)
-    commands, plain_count = workload.commands, CORES * math.ceil(count / PLAIN_DIVISOR / CORES)
+    commands = workload.commands
+    plain_count = CORES * math.ceil(count / PLAIN_DIVISOR / CORES)
     trials = {name: measure_rate(run, workload.make, plain_count, CORES) for name, run in commands.items()}
     fastest = max(trials, key=trials.__getitem__)
     measure_rate(workload.send, workload.make, warm_up, CLIENTS)
-    ours, theirs = [measure_rate(workload.send, workload.make, count, CLIENTS)], [trials[fastest]]
+    ours = [measure_rate(workload.send, workload.make, count, CLIENTS)]
+    theirs = [trials[fastest]]
     for _round in range(REPETITIONS - 1):
         theirs.append(measure_rate(commands[fastest], workload.make, plain_count, CORES))
         ours.append(measure_rate(workload.send, workload.make, count, CLIENTS))
@@ -186,7 +190,8 @@ def measure_rate(perform: Callable[[Any], None], make: Callable[[], Any], count:
 
 def _measure_cpu_time(gateway: str, jdk: Jdk, program: ComputeProgram) -> CpuTime:
     stdin = make_input().decode() if program.reads else ""
-    ours, theirs = [], []
+    ours = []
+    theirs = []
     with plain.compile_files(jdk, {"Main.java": program.source}) as directory:
         for number in range(REPETITIONS):
             before = children_cpu_seconds()

@@ -23,7 +23,8 @@ from cluster.tools.bench.usage import cpu_seconds
 from cluster.tools.capacity import WINDOW
 
 HOST = "127.0.0.1"
-GATEWAY, LEADER = 0, 1
+GATEWAY = 0
+LEADER = 1
 
 READY_S = 60.0
 STOP_S = 10.0
@@ -168,10 +169,12 @@ def _count(
     if not wait_until(lambda: _finished(base_port) > 0, READY_S):
         raise ClusterError("no job finished")
     time.sleep(WARM_UP_S)
-    begin, jobs = time.monotonic(), _finished(base_port)
+    begin = time.monotonic()
+    jobs = _finished(base_port)
     used = [cpu_seconds([process.pid]) for process in started]
     time.sleep(seconds)
-    elapsed, jobs = time.monotonic() - begin, _finished(base_port) - jobs
+    elapsed = time.monotonic() - begin
+    jobs = _finished(base_port) - jobs
     leader_s, workers_s, gateway_s = (
         cpu_seconds([process.pid]) - before for process, before in zip(started, used, strict=True)
     )

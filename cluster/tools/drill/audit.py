@@ -174,7 +174,9 @@ def failovers(
     requests: Sequence[Request], outages: Iterable[Outage], history: History, utc_offset: float
 ) -> tuple[list[float], list[float], list[float]]:
     """Return the seconds from each fault to the next leader, its first assignment, and the next response."""
-    to_leading, to_assignment, to_answer = [], [], []
+    to_leading = []
+    to_assignment = []
+    to_answer = []
     for outage in outages:
         killed = outage.begin + utc_offset
         led = [term.begin - killed for term in history.terms if term.begin >= killed]

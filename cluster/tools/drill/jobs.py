@@ -192,7 +192,8 @@ class JobLoad:
         while not self._stopping.wait(max(0.0, turn - time.monotonic())):
             turn = max(turn + self._period, time.monotonic())
             for job in [self._send(client) for _ in range(BURST)]:
-                accepted, ended = job.accepted, job
+                accepted = job.accepted
+                ended = job
                 if accepted is not None:
                     if job.key and job.number % SENT_TWICE == 0:
                         ended = self._send_until_accepted(job, self._next_gateway(accepted.gateway))

@@ -65,7 +65,8 @@ def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int |
         ends[end] += 1
         if end in {"lost", "wrong"}:
             violations.append(f"{who} {why}")
-        accepted, result = job.accepted, next((poll for poll in job.polls if poll.outcome), None)
+        accepted = job.accepted
+        result = next((poll for poll in job.polls if poll.outcome), None)
         if accepted is None or result is None:
             continue
         latency.append(result.end - accepted.end)

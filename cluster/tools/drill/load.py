@@ -192,7 +192,8 @@ def exchange(
     """Send one request on a new connection; return the attempt and the response body."""
     begin = time.monotonic()
     response = http_client.request(address, method, path, body, headers, REQUEST_TIMEOUT_S)
-    end, message = time.monotonic(), response.text.partition("\n")[0]
+    end = time.monotonic()
+    message = response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
     return Attempt(
         gateway, begin, end, response.status, message, retry_after, job, response.connected

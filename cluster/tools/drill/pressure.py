@@ -36,7 +36,9 @@ from cluster.tools.drill import history
 from cluster.tools.drill.pressure_report import Exchange, Phase, Pressure, phase_of
 from cluster.tools.http_client import OK, Connection, parse_address, read_metric
 
-PEERS, SLOTS, QUEUE = 3, 2, 8
+PEERS = 3
+SLOTS = 2
+QUEUE = 8
 """Two followers of one slot each work; the leader does not."""
 
 SETTINGS = {"work.slots": 1, "work.queue_max": QUEUE, "limits.wall_s": 30, "log.rotate_bytes": 512 * MIB}
@@ -72,10 +74,12 @@ class _Client:
         with contextlib.closing(connection):
             response = connection.receive()
         seconds = time.monotonic() - begin
-        status, headers = response.status, response.headers
+        status = response.status
+        headers = response.headers
         message = _value(response.text) if status == OK else response.text
         if status == OK and message != number:
-            status, message = -1, f"{message!r} instead of {number!r}"
+            status = -1
+            message = f"{message!r} instead of {number!r}"
         return Exchange(seconds, status, message, headers.get("Retry-After", ""), headers.get("X-Job-Id", ""))
 
     def send(self, milliseconds: int, tenant: str = "") -> tuple[Connection, str]:

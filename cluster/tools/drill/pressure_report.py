@@ -12,7 +12,8 @@ FREED_MS = 100.0
 SLOWER = 1.5
 """How many times as long an accepted job may take under overload as with a full queue."""
 
-UNAVAILABLE, TOO_MANY = 503, 429
+UNAVAILABLE = 503
+TOO_MANY = 429
 
 
 class Exchange(msgspec.Struct, frozen=True):

@@ -247,9 +247,11 @@ class Drill:
     def _inject_faults(self, until: float) -> int:
         """Cause one fault after another until the time is over; returns how many there were."""
         injected = 0
-        plan, cuts = self._plan, self._layout.network is not None
+        plan = self._plan
+        cuts = self._layout.network is not None
         size = {"peers": plan.peers, "gateways": plan.gateways}
-        shared, restarts = bool(plan.jobs_store), self._database_commands is not None
+        shared = bool(plan.jobs_store)
+        restarts = self._database_commands is not None
         for fault in faults(
             plan.seed, **size, cuts=cuts, shared=shared, database=restarts, kinds=self._kinds
         ):
@@ -459,7 +461,8 @@ class Drill:
     def _timeline(
         self, load: Load, logs: history.History, utc_offset: float, seconds: float
     ) -> timeline.Timeline:
-        begin, utc = self._begin, self._begin + utc_offset
+        begin = self._begin
+        utc = self._begin + utc_offset
         names = {node: f"peer {node}" for node in range(1, self._plan.peers + 1)}
         names |= {node: f"gateway {node}" for node in self._layout.gateway_ids()}
         return timeline.Timeline(

@@ -23,8 +23,13 @@ GAP = 34
 LATENCY_S = (0.05, 0.1, 0.5, 1.0, 5.0, 10.0, 50.0)
 """Lines of the logarithmic latency scale; the first and the last are its ends."""
 
-ALIVE, LEADING, AWAY, STOPPED, CUT = "#d9e2ec", "#2f855a", "#c53030", "#dd6b20", "#6b46c1"
-REFUSED, INK = "#dd6b20", "#243b53"
+ALIVE = "#d9e2ec"
+LEADING = "#2f855a"
+AWAY = "#c53030"
+STOPPED = "#dd6b20"
+CUT = "#6b46c1"
+REFUSED = "#dd6b20"
+INK = "#243b53"
 
 
 class Mark(msgspec.Struct, frozen=True):
@@ -65,7 +70,8 @@ def draw(line: Timeline) -> str:
         canvas.text(canvas.x(second), top, f"{second} s", size=10, anchor="middle")
     top += 22
     for at, mark in enumerate(line.marks):
-        column, row = at % 3, at // 3
+        column = at % 3
+        row = at // 3
         text = f"{mark.number}: {mark.label}, {mark.begin:.0f} to {mark.end:.0f} s"
         canvas.text(LEFT + column * 370, top + 14 * row, text, size=10)
     height = top + 14 * math.ceil(len(line.marks) / 3) + 10
@@ -117,7 +123,8 @@ def _rates(canvas: _Canvas, line: Timeline, top: float) -> float:
 
 def _latencies(canvas: _Canvas, line: Timeline, top: float) -> float:
     """Draw one dot per request at the time of its end, on a logarithmic scale; returns the lower edge."""
-    low, high = math.log(LATENCY_S[0]), math.log(LATENCY_S[-1])
+    low = math.log(LATENCY_S[0])
+    high = math.log(LATENCY_S[-1])
 
     def y(seconds: float) -> float:
         share = (math.log(min(max(seconds, LATENCY_S[0]), LATENCY_S[-1])) - low) / (high - low)

@@ -93,7 +93,8 @@ def read_versions(
     for name in sorted(weights.keys() - folders.keys()):
         hint = "".join(f": did you mean {near}?" for near in difflib.get_close_matches(name, [*folders], 1))
         raise error("faulty.points", f"there is no folder `{FOLDER}/{name}`{hint}")
-    versions, warnings = [], []
+    versions = []
+    warnings = []
     for name, files in folders.items():
         contents = contents_of([file.named(file.name.split("/", 2)[2]) for file in files])
         sources = {path: text for path, text in contents.sources.items() if not is_test(text)}

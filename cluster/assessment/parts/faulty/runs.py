@@ -156,7 +156,8 @@ class Versions:
         """Return a task for each version and number. Tasks with different numbers are independent runs."""
         side = self._prepare(suite)
         tests = replace(side.tests, classes=(_name_prelude(side.package), *side.tests.classes))
-        digest, tasks = hash_json([self._secret, side.request.files]), []
+        digest = hash_json([self._secret, side.request.files])
+        tasks = []
         for version, number in runs:
             prelude = _create_prelude(side.package, side.names, hash_json([digest, version, number]))
             files = {**self._data, **self._sources[version], **prelude}
@@ -171,7 +172,8 @@ class Versions:
 
     def build_shared_task(self, suite: Suite, versions: Sequence[str], repeats: int) -> Task:
         """Return a task that runs each version so often in one JVM. Its result may lack `variants`."""
-        side, correct = self._prepare(suite), self._sources[CORRECT]
+        side = self._prepare(suite)
+        correct = self._sources[CORRECT]
         changes = tuple(
             {name: text for name, text in self._sources[version].items() if text != correct.get(name)}
             for version in versions

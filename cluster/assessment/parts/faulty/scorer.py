@@ -115,7 +115,9 @@ class TestsScorer:
         self, submission: Submission, contents: Contents, *, keep_copies: bool
     ) -> Rounds[tuple[Part, set[str]]]:
         """Return the part, and the names of the versions that are caught."""
-        maximum, report, caught = sum(self._points.values()), _Report(), set[str]()
+        maximum = sum(self._points.values())
+        report = _Report()
+        caught = set[str]()
         try:
             suite = self._select(submission, contents, report, keep_copies=keep_copies)
             caught = yield from self._detect(suite, report)
@@ -288,7 +290,8 @@ def _describe_wrong(test: UnitResult | None, *, is_terse: bool) -> str:
 
 def _find_slowest(passed: Mapping[TestName, UnitResult]) -> set[TestName]:
     """Return the slowest tests, without which the others fit into the suite's time."""
-    total_s, slow = 0.0, set()
+    total_s = 0.0
+    slow = set()
     for name in sorted(passed, key=lambda each: passed[each].wall_s):
         total_s += passed[name].wall_s
         if total_s > SUITE_MAX_S:

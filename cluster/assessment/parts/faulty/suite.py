@@ -74,10 +74,12 @@ def create_suite(sources: Mapping[str, str], data: Mapping[str, bytes]) -> Suite
 def _find_lines(sources: Mapping[str, str], outline: Outline) -> dict[Member, tuple[str, int]]:
     lines = {}
     for (name, text), members in zip(sources.items(), outline.members, strict=True):
-        line, position = 1, 0
+        line = 1
+        position = 0
         for member in members:
             line += text.count("\n", position, member.start)
-            lines[member], position = (name, line), member.start
+            lines[member] = (name, line)
+            position = member.start
     return lines
 
 

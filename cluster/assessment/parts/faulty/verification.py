@@ -199,7 +199,8 @@ def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents)
 
 def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:
     """Warn of the versions that tests catch which students may have: only unchanged copies are left out."""
-    assignment, shown = rubric.assignment, rubric.assignment.shown
+    assignment = rubric.assignment
+    shown = rubric.assignment.shown
     tests = find_visible_part(assignment, rubric.items).tests if rubric.has_hidden_units else assignment.tests
     sources = {
         each.name: tests.get(each.name, each.text)
@@ -207,7 +208,8 @@ def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[s
         if each.reason in {STARTER_TEST, IN_TEST_FOLDER}
         or (each.role is Role.TEST and (shown is None or matches_pattern(each.path, shown)))
     }
-    scorer, nobody = TestsScorer(rubric, environment), Submission(Student(""), ())
+    scorer = TestsScorer(rubric, environment)
+    nobody = Submission(Student(""), ())
     _part, caught = yield from scorer.assess(nobody, Contents(sources, {}, ()), keep_copies=True)
     warning = (
         f"your visible tests catch {abbreviate(sorted(caught))}: students who have them earn these points "

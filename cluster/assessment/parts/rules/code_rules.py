@@ -52,7 +52,8 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     Raises:
         ConfigError: a name means nothing, or the rules cannot be checked.
     """
-    assignment, rules = rubric.assignment, rubric.assignment.settings.rules
+    assignment = rubric.assignment
+    rules = rubric.assignment.settings.rules
     if not rules:
         return rubric
     if not rubric.items:

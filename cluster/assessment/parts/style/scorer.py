@@ -83,7 +83,8 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     Raises:
         ConfigError: style has points, and a configuration cannot be loaded.
     """
-    assignment, style = rubric.assignment, rubric.assignment.style
+    assignment = rubric.assignment
+    style = rubric.assignment.style
     if style is None:
         return rubric
     jobs = _Jobs(style, environment)
@@ -157,10 +158,8 @@ class StyleScorer:
         points: float | None = max(0.0, self._settings.points - count * self._settings.penalty)
         trouble = ""
         if unparsed := [name for name, failure in failures if not failure.line]:
-            version, cause = (
-                self._style.version,
-                next(each.message for _name, each in failures if not each.line),
-            )
+            version = self._style.version
+            cause = next(each.message for _name, each in failures if not each.line)
             details.append(f"Checkstyle {version} cannot process {abbreviate(unparsed)}: {_NOT_CHECKED}.")
             trouble = (
                 f"Checkstyle {version} cannot process {abbreviate(unparsed)}, although javac accepts the "
@@ -170,9 +169,11 @@ class StyleScorer:
             points = None if points else points
         if broken := [f"{name}:{failure.line}" for name, failure in failures if failure.line]:
             details.append(f"Not checked, because of a syntax error: {abbreviate(broken)}.")
-            points, summary = 0, summary if count else "a syntax error"
+            points = 0
+            summary = summary if count else "a syntax error"
         if not any(each.is_work for _report, files in reports for each in files):
-            points, summary = 0, "no code of your own"
+            points = 0
+            summary = "no code of your own"
         return self._create_part(points, summary, details, findings, trouble)
 
     def _create_part(

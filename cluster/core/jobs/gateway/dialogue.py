@@ -101,7 +101,8 @@ class Dialogue:
         """Send unacknowledged input again, or else ask the run for its state."""
         self.poll_at = now + POLL_S
         self._polled = bool(self._state.run)
-        self._in_flight, self._recovering = None, False
+        self._in_flight = None
+        self._recovering = False
         return self._feed() or [Feed(0, self._job, self._state.run)]
 
     def finish(self, outcome: Outcome) -> list[Step]:
@@ -129,7 +130,8 @@ class Dialogue:
     def _follow(self, run: int) -> list[Step]:
         """Change to another run: a replay, or a restart if the program is nondeterministic (D4)."""
         self._transcript.rewind()
-        self._waited_at, self._in_flight = -1, None
+        self._waited_at = -1
+        self._in_flight = None
         self._polled = self._recovering = False
         varies = self._compilation is not None and self._compilation.varies
         if varies and run not in self._void and (self._fed or not self._transcript.empty):
@@ -140,13 +142,16 @@ class Dialogue:
         self._void |= self._fed
         self._fed = set()
         self._transcript = Transcript()
-        self._log, self._ended = bytearray(), False
-        self._pauses, self._announced = [], -1
+        self._log = bytearray()
+        self._ended = False
+        self._pauses = []
+        self._announced = -1
         return Restarted(reason)
 
     def _advance(self, pieces: tuple[Piece, ...]) -> list[Step]:
         """Show the run's new output, and send it the next input."""
-        state, transcript = self._state, self._transcript
+        state = self._state
+        transcript = self._transcript
         if self._compilation is None:
             return self._recover(Action.REPEAT)
         steps: list[Step] = []

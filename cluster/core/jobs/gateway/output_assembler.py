@@ -96,7 +96,8 @@ class OutputAssembler:
         if not same_job or attempt > self._attempt:
             if self._attempt != (0, 0):
                 found.extend(self._restart())
-            self._job, self._attempt = progress.key.job, attempt
+            self._job = progress.key.job
+            self._attempt = attempt
             found.append(Assigned(progress.worker, *attempt))
         if progress.compilation is not None and not self._compiled:
             self._compiled = True
@@ -181,7 +182,8 @@ class OutputAssembler:
 
     def _give(self, key: tuple[int, Stream], end: int, *, final: bool) -> Iterator[Happening]:
         """Give out a stream up to `end`; unless that is final, an incomplete character waits for its rest."""
-        held, start = self._held[key], self._given.get(key, 0)
+        held = self._held[key]
+        start = self._given.get(key, 0)
         if not final:
             end = start + whole_characters(bytes(memoryview(held)[start:end]))
         while start < end:

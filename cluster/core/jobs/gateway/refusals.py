@@ -17,7 +17,8 @@ RETRY_UNSUPPORTED_S = 60.0
 """`Retry-After` where another worker, or other options, must come first."""
 
 
-_VERSION, _LIBRARIES = "java.version", "libraries"
+_VERSION = "java.version"
+_LIBRARIES = "libraries"
 """Options of a request that no worker may meet."""
 _ADD_LIBRARY = "To add one, name its jars in java.libraries; `javacluster doctor` shows how to install JUnit"
 
@@ -82,10 +83,12 @@ def _has_jdk(offer: Offer, release: int) -> bool:
 
 def _missing(options: Options, offers: Sequence[Offer], by_default: bool) -> tuple[str, str]:
     """Return the option that can't be met, and what is missing."""
-    java, wanted = f"Java {options.java}", set(options.libraries)
+    java = f"Java {options.java}"
+    wanted = set(options.libraries)
     releases = {offer: {feature_release(version) for version in offer.java} for offer in offers}
     libraries = {offer: {library.name for library in offer.libraries} for offer in offers}
-    all_releases, all_libraries = set().union(*releases.values()), set().union(*libraries.values())
+    all_releases = set().union(*releases.values())
+    all_libraries = set().union(*libraries.values())
     if options.java and options.java not in all_releases:
         whose = ", the cluster's default" if by_default else ""
         return _VERSION, f"{java}{whose}; {_available(sorted(all_releases))}"

@@ -189,7 +189,8 @@ def with_queue_time(outcome: Outcome, seconds: float) -> Outcome:
 
 def patience_s(program: Program, deadline_s: float) -> float:
     """Return how long a client waits: longer for a program that may run longer than by default."""
-    default, limits = Limits(), program.limits
+    default = Limits()
+    limits = program.limits
     more = max(limits.wall_s - default.wall_s, 0.0) + max(limits.compile_s - default.compile_s, 0.0)
     return min(deadline_s + more, WAIT_MAX_S)
 
@@ -321,7 +322,8 @@ class Requests:
         self._follow(epoch)
         if self._channel is not None:
             self._channel_lost(now)
-        self._channel, self._unsent = channel, FairQueue()
+        self._channel = channel
+        self._unsent = FairQueue()
         self._leader_features = features
         self._window = SendWindow(self._work.window_bytes)
         cancellations = self._send_cancellations(now)
@@ -336,7 +338,8 @@ class Requests:
         """Handle the loss of the leader's channel: all jobs wait for the next, with new timeouts (W11)."""
         if self._channel is None:
             return ()
-        self._channel, self._unsent = None, FairQueue()
+        self._channel = None
+        self._unsent = FairQueue()
         self._channel_lost(now)
         for job, pending in self._jobs.items():
             self._timers.set(("wait", job), pending.wait_until)
@@ -451,7 +454,8 @@ class Requests:
 
     def next_deadline(self) -> float | None:
         """When `tick` has something to do."""
-        deadline, poll = self._timers.next(), self._dialogues.next_deadline()
+        deadline = self._timers.next()
+        poll = self._dialogues.next_deadline()
         return deadline if poll is None or (deadline is not None and deadline < poll) else poll
 
     def snapshot(self) -> RequestsSnapshot:
@@ -574,7 +578,8 @@ class Requests:
             tenant=_owner_of(event),
             worker=event.worker,
         )
-        tenant, share = event.tenant[:TENANT_MAX], min(max(event.share, 1), SHARE_MAX)
+        tenant = event.tenant[:TENANT_MAX]
+        share = min(max(event.share, 1), SHARE_MAX)
         if event.interactive:
             job = msgspec.structs.replace(job, progress=True, interactive=True)
         wait_until = now + (event.queue_s or self._work.queue_timeout_s)

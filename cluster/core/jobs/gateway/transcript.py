@@ -61,7 +61,8 @@ class Transcript:
 
     def take(self, stream: Stream, offset: int, data: bytes) -> Output | None:
         """Take output that begins at or before `seen`; return the part that is new to the client."""
-        seen, shown = self._seen[stream], self._shown[stream]
+        seen = self._seen[stream]
+        shown = self._shown[stream]
         data = data[seen.length - offset :]
         repeated = shown.length - seen.length
         seen.extend(data[:repeated])

@@ -101,7 +101,8 @@ class Assignments:
                 self.delivery.refuse(connection.node, job, self._explain_dropped(frame.job.needs))
                 return
         self._job_table.reopen(job)
-        patience, deadline = now + frame.queue_s, now + frame.remaining_s
+        patience = now + frame.queue_s
+        deadline = now + frame.remaining_s
         request = JobRequest(
             frame.job, connection.node, patience, deadline, frame.tenant, frame.share, lease=frame.lease
         )
@@ -147,7 +148,9 @@ class Assignments:
         Waiting jobs are no reason to turn away a job that an earlier leader had accepted, nor one that a
         worker can take at once: if others wait although a worker is ready, they wait for other workers.
         """
-        needs, tenant, table = frame.job.needs, frame.tenant, self._job_table
+        needs = frame.job.needs
+        tenant = frame.tenant
+        table = self._job_table
         if table.full(self._workers.slots() + self._workers.parked):
             return True
         if frame.again or self._workers.any_ready(needs):
@@ -435,12 +438,11 @@ class Assignments:
         assert state.request is not None
         needs = state.request.job.needs
         slots = sum(pool.slots for pool in self._workers.pools(needs))
-        reason, text = (
-            Reason.NO_WORKER,
-            "no worker can run programs now: `javacluster status` or /cluster-info shows why",
-        )
+        reason = Reason.NO_WORKER
+        text = "no worker can run programs now: `javacluster status` or /cluster-info shows why"
         if slots:
-            reason, text = Reason.QUEUE_TIMEOUT, f"all {slots} slots stayed busy: try again later"
+            reason = Reason.QUEUE_TIMEOUT
+            text = f"all {slots} slots stayed busy: try again later"
         elif self._workers.slots():
             text = self._missing(needs)
         self.delivery.refuse(state.request.gateway, job, Refusal(reason, text, self._retry_after(needs)))

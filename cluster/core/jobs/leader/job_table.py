@@ -121,7 +121,8 @@ class JobTable:
         those count that wait for the `same` workers as this one: a long queue for one worker is no reason to
         refuse what others can run.
         """
-        places, waiting = PLACES_FACTOR * self._settings.queue_max, self.waiting()
+        places = PLACES_FACTOR * self._settings.queue_max
+        waiting = self.waiting()
         if admits(places, waiting, self.queue.of(tenant)):
             return True
         rivals = None if same is None else self.queue.of(tenant, same)

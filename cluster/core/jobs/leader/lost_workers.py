@@ -80,7 +80,8 @@ class LostWorkers:
         state = self._job_table.jobs.get(job)
         if state is None or state.workers or state.outcome is not None:
             return
-        node, absence = NodeId(location.node), Absence(location.boot, (job,))
+        node = NodeId(location.node)
+        absence = Absence(location.boot, (job,))
         worker = self._workers.worker(node)
         if worker is None:
             self.gone(node, absence, now)

@@ -452,7 +452,8 @@ class Workers:
 
         While jobs wait, only workers with a free slot count.
         """
-        best, fewest = None, QUERIES_MAX
+        best = None
+        fewest = QUERIES_MAX
         for worker in map(self._workers.__getitem__, self._order):
             takes = worker.ready() if jobs_wait else worker.window.open
             if (
@@ -463,7 +464,8 @@ class Workers:
                 continue
             queries = sum(attempt.is_query for attempt in worker.attempts.values())
             if queries < fewest:
-                best, fewest = worker, queries
+                best = worker
+                fewest = queries
             if fewest < QUERIES_PREFERRED:
                 break
         return best

@@ -158,7 +158,8 @@ class Executor:
         """Set which JDKs and libraries this host has from now on."""
         if offer == self.offer:
             return ()
-        self.offer, self._has = offer, capabilities(FEATURES, "", offer)
+        self.offer = offer
+        self._has = capabilities(FEATURES, "", offer)
         return self._send_slots()
 
     def _capacity(self) -> Slots:
@@ -323,7 +324,8 @@ class Executor:
 
     def next_deadline(self) -> float | None:
         """When `tick` has something to do."""
-        deadline, expiry = self._timers.next(), self._results.next_deadline()
+        deadline = self._timers.next()
+        expiry = self._results.next_deadline()
         if deadline is None or expiry is None:
             return expiry if deadline is None else deadline
         return min(deadline, expiry)

@@ -156,7 +156,8 @@ class Jobe:
 
     async def put_file(self, request: Request, file: str) -> Reply:
         """Keep a file under its id, for its tenant; it counts towards the tenant's rate of uploads."""
-        access, authorization = self._context.access, self._context.authorization
+        access = self._context.access
+        authorization = self._context.authorization
         try:
             caller = sender_of(request, access, authorization, Access.spend_upload)
         except HttpProblem as problem:

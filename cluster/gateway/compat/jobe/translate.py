@@ -45,8 +45,14 @@ from cluster.wire.jobs import (
 MB = 1_000_000
 """Jobe's megabytes, for memory, streams and disk."""
 
-COMPILATION_ERROR, RUNTIME_ERROR, TIME_LIMIT, SUCCESS = 11, 12, 13, 15
-MEMORY_LIMIT, ILLEGAL_SYSCALL, INTERNAL_ERROR, SERVER_OVERLOAD = 17, 19, 20, 21
+COMPILATION_ERROR = 11
+RUNTIME_ERROR = 12
+TIME_LIMIT = 13
+SUCCESS = 15
+MEMORY_LIMIT = 17
+ILLEGAL_SYSCALL = 19
+INTERNAL_ERROR = 20
+SERVER_OVERLOAD = 21
 
 OUTCOMES: Mapping[Verdict, int] = {
     Verdict.OK: SUCCESS,
@@ -125,7 +131,8 @@ def program_of(
         Overload: the source asks for that.
     """
     spec = _run_spec(body)
-    text, language = _text(spec, "sourcecode"), _text(spec, "language_id")
+    text = _text(spec, "sourcecode")
+    language = _text(spec, "language_id")
     named = [(name, _found(file, file_id)) for file_id, name in _file_list(spec)]
     if text == _OVERLOAD:
         raise Overload

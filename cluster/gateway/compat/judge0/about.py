@@ -144,7 +144,8 @@ def workers(view: ClusterView) -> list[dict[str, Any]]:
         for node in view.nodes
         if node.role is not Role.GATEWAY and node.status in {Status.ALIVE, Status.SUSPECT}
     ]
-    slots, running = sum(node.slots for node in nodes), sum(node.running for node in nodes)
+    slots = sum(node.slots for node in nodes)
+    running = sum(node.running for node in nodes)
     return [
         {
             "queue": "default",

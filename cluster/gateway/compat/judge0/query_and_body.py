@@ -84,7 +84,8 @@ def _url_encoded(body: bytes) -> dict[str, list[str]]:
 
 def _unquote(data: bytes) -> str:
     """Decode as Werkzeug does, but in slices: one call for a million escapes would hold the GIL too long."""
-    parts, start = [], 0
+    parts = []
+    start = 0
     while start < len(data):
         end = data.find(b"%", start + CHUNK_BYTES)
         end = len(data) if end < 0 else end

@@ -94,7 +94,8 @@ def ended_of(response: JobResponse, submission: Submission) -> Ended:
     if run is None:
         return Ended(status=INTERNAL_ERROR, message=(result.message or result.verdict.value).encode())
     merged = submission.redirect_stderr_to_stdout
-    stdout, stderr = _written(run, merged=merged), b"" if merged else run.stderr
+    stdout = _written(run, merged=merged)
+    stderr = b"" if merged else run.stderr
     status = _status(run)
     cpu_s = max(one.cpu_s for one in result.runs)
     if submission.cpu_extra_time and cpu_s > submission.cpu_time_limit and status in {ACCEPTED, NZEC}:
@@ -253,7 +254,8 @@ def _written(run: Run, *, merged: bool) -> bytes:
 
 def _as_expected(outcome: Outcome, submission: Submission) -> bool:
     """Whether every run wrote what was expected, white space at the ends of lines and of the text aside."""
-    expected, merged = submission.expected_output, submission.redirect_stderr_to_stdout
+    expected = submission.expected_output
+    merged = submission.redirect_stderr_to_stdout
     if expected is None:
         return True
     wanted = _stripped(expected)
@@ -261,7 +263,8 @@ def _as_expected(outcome: Outcome, submission: Submission) -> bool:
 
 
 def _stripped(text: bytes) -> bytes:
-    blocks, start = [], 0
+    blocks = []
+    start = 0
     while start < len(text):  # in blocks, as there may be millions of lines
         end = text.find(b"\n", start + CHUNK_BYTES)
         end = len(text) if end < 0 else end

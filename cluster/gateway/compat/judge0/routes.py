@@ -349,7 +349,8 @@ class Judge0:
     def _reply_with(
         self, job: StoredJob, fields: tuple[str, ...], *, base64: bool, status: int = HTTPStatus.OK
     ) -> Deferred[Reply]:
-        build, headers = self._prepare_document(job, fields, base64=base64), _headers([job])
+        build = self._prepare_document(job, fields, base64=base64)
+        headers = _headers([job])
         return self._context.jobs.offloader.run(
             job.size, job.tenant, lambda: encode_large_reply(build(), status, headers)
         )
@@ -360,13 +361,15 @@ class Judge0:
         builders = [
             None if job is None else self._prepare_document(job, fields, base64=base64) for job in jobs
         ]
-        known, headers = [job for job in jobs if job is not None], _headers(jobs)
+        known = [job for job in jobs if job is not None]
+        headers = _headers(jobs)
 
         def encode() -> Reply:
             documents = [None if build is None else build() for build in builders]
             return encode_large_reply({"submissions": documents, **more}, headers=headers)
 
-        size, tenant = sum(job.size for job in known), known[0].tenant if known else ""
+        size = sum(job.size for job in known)
+        tenant = known[0].tenant if known else ""
         try:
             return await self._context.jobs.offloader.run(size, tenant, encode)
         except NotText as error:
@@ -387,8 +390,11 @@ class Judge0:
         """Return work for the offloader that builds the document of a submission as it is now."""
         note = _note_of(job)
         assert note is not None  # noqa: S101 (for the type checker: `_known` has looked)
-        token, submission, response = _token(job), note.submission, job.response
-        times, version = Timestamps(job.created, job.ended), self._version(job, submission.language_id)
+        token = _token(job)
+        submission = note.submission
+        response = job.response
+        times = Timestamps(job.created, job.ended)
+        version = self._version(job, submission.language_id)
 
         def build() -> dict[str, Any]:
             ended = None if response is None else judge0_results.ended_of(response, submission)

@@ -64,7 +64,9 @@ class Statistics:
 
 def _written(size: int) -> str:
     """Return a size such as `17 MB`."""
-    amount, unit = size, 0
+    amount = size
+    unit = 0
     while amount >= _MOST and unit < len(_UNITS) - 1:
-        amount, unit = amount // _STEP, unit + 1
+        amount = amount // _STEP
+        unit = unit + 1
     return f"{amount} {_UNITS[unit]}"

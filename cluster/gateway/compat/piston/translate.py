@@ -110,7 +110,9 @@ def program_of(
         PistonError: the request is refused, with Piston's words.
     """
     asked = decode_object(body)
-    language, selector, files = asked.get("language"), asked.get("version"), asked.get("files")
+    language = asked.get("language")
+    selector = asked.get("version")
+    files = asked.get("files")
     if not language or not isinstance(language, str):
         raise PistonError("language is required as a string")
     if not selector or not isinstance(selector, str):
@@ -166,7 +168,8 @@ def package_of(body: bytes, versions: Sequence[str]) -> str | None:
         PistonError: the body is no JSON object.
     """
     asked = decode_object(body)
-    language, selector = asked.get("language"), asked.get("version")
+    language = asked.get("language")
+    selector = asked.get("version")
     if language != LANGUAGE or not isinstance(selector, str):
         return None
     return newest_matching(versions, selector)

@@ -9,7 +9,9 @@ from cluster.wire.jobs import TestVerdict, UnitTest
 
 _MARKS = {TestVerdict.PASSED: "\u2714", TestVerdict.SKIPPED: "\u21b7", TestVerdict.ABORTED: "\u25a0"}
 _FAILED = "\u2718"
-_FORK, _END, _STEM = "\u251c\u2500", "\u2514\u2500", "\u2502 "
+_FORK = "\u251c\u2500"
+_END = "\u2514\u2500"
+_STEM = "\u2502 "
 
 
 def has_failed(test: UnitTest) -> bool:
@@ -57,7 +59,8 @@ def _failures(tests: Sequence[UnitTest]) -> Iterator[str]:
 
 def _sums(tests: Sequence[UnitTest], classes: int, seconds: float) -> Iterator[str]:
     count = Counter(test.verdict for test in tests)
-    skipped, containers = count[TestVerdict.SKIPPED], classes + 1  # one is the engine
+    skipped = count[TestVerdict.SKIPPED]
+    containers = classes + 1  # one is the engine
     yield f"Test run finished after {seconds * 1000:.0f} ms"
     for number, what in (
         (containers, "containers found"),

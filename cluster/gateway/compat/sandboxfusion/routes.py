@@ -121,9 +121,11 @@ class SandboxFusion:
 
     async def _run(self, call: Call, options: SubmitOptions) -> JobResponse:
         """Run a program, again if its end was not its own fault."""
-        context, core = self._context, self._context.requests
+        context = self._context
+        core = self._context.requests
         clock = context.node.clock
-        until, faults = clock.seconds() + OUTAGE_S, 0
+        until = clock.seconds() + OUTAGE_S
+        faults = 0
         while True:
             longest = await context.jobs.offloader.run(
                 weigh_program(call.program), options.tenant, partial(longest_s, call.program)

@@ -45,11 +45,15 @@ from cluster.wire.jobs import (
     Verdict,
 )
 
-JAVA, JUNIT = "java", "junit"
+JAVA = "java"
+JUNIT = "junit"
 LANGUAGES = (JAVA, JUNIT)
 
-SUCCESS, FAILED, SANDBOX_ERROR = "Success", "Failed", "SandboxError"
-FINISHED, TIME_LIMIT = "Finished", "TimeLimitExceeded"
+SUCCESS = "Success"
+FAILED = "Failed"
+SANDBOX_ERROR = "SandboxError"
+FINISHED = "Finished"
+TIME_LIMIT = "TimeLimitExceeded"
 
 WALL_MIN_S = 0.01
 """The shortest limit on a run's time: one of 0 or less ends it at once there, too."""
@@ -336,10 +340,12 @@ def answer_of(response: JobResponse, call: Call) -> Answer:
     if isinstance(result, Refusal):
         return error_of(result.message)
     result = _refuse_ambiguous_start(result)
-    compiled, ran = _compiled(result), None
+    compiled = _compiled(result)
+    ran = None
     if compiled is None:
         return error_of(result.message or result.verdict.value)
-    counted, fault = junit.select_tests(result.unit_tests, call.test_classes), ""
+    counted = junit.select_tests(result.unit_tests, call.test_classes)
+    fault = ""
     if compiled.status == FINISHED and compiled.return_code == 0:
         tests = call.program.unit_tests
         if tests is not None and (counted or result.verdict is Verdict.TESTS_FAILED):
@@ -404,7 +410,8 @@ def _compiled(outcome: Outcome) -> CommandResult | None:
     text = compilation.text.removesuffix(f"error: {outcome.message}\n")  # that nothing can be started
     code = int(any(found.severity == "error" for found in compilation.diagnostics))
     if compilation.crashed:
-        code, text = CRASHED, text or outcome.message
+        code = CRASHED
+        text = text or outcome.message
     return CommandResult(execution_time=compilation.seconds, return_code=code, stdout="", stderr=text)
 
 

@@ -66,7 +66,8 @@ def measure(homes: Sequence[str], log: Callable[[str], None]) -> Report:
 
 
 def _measure_program(jdk: Jdk, runner: RunnerProcess, program: ComputeProgram, stdin: bytes) -> Row:
-    engine_s, plain_s = [], []
+    engine_s = []
+    plain_s = []
     with tempfile.TemporaryDirectory(prefix="javacluster-bench-") as name:
         directory = Path(name)
         (directory / "Main.java").write_text(program.source)

@@ -22,7 +22,9 @@ from cluster.tools.bench.plain import JARS
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
 from cluster.wire.jobs import Options, Program, Source, UnitTests, Verdict
 
-COMMANDS, SUSTAINED, PACED = "commands", "engine, sustained", "engine, with pauses"
+COMMANDS = "commands"
+SUSTAINED = "engine, sustained"
+PACED = "engine, with pauses"
 CONSOLE = JARS / "junit-platform-console-standalone.jar"
 TESTS = 10
 COLD_DIVISOR = 8
@@ -88,7 +90,8 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
     Raises:
         ClusterError: an engine does not start, or a test fails.
     """
-    before, cores = load(), os.cpu_count() or 1
+    before = load()
+    cores = os.cpu_count() or 1
     fewer = max(count // COLD_DIVISOR // cores, 1) * cores
     rows = []
     with start_engines(homes, slots=cores) as engines:
@@ -106,7 +109,8 @@ def measure(homes: Sequence[str], count: int, log: Callable[[str], None]) -> Rep
 
 
 def _measure_sustained(jdk: Jdk, runner: RunnerProcess, count: int, at_once: int) -> Row:
-    cpu, began = cpu_seconds([runner.pid]), time.perf_counter()
+    cpu = cpu_seconds([runner.pid])
+    began = time.perf_counter()
     seconds: list[float] = []
     sent = 0
     while len(seconds) < count:
@@ -120,7 +124,8 @@ def _measure_sustained(jdk: Jdk, runner: RunnerProcess, count: int, at_once: int
 
 def _measure_paced(jdk: Jdk, runner: RunnerProcess, count: int) -> Row:
     _wait_until_warm(runner)
-    cpu, seconds = cpu_seconds([runner.pid]), []
+    cpu = cpu_seconds([runner.pid])
+    seconds = []
     for _ in range(count):
         runner.submit(_make_submission())
         seconds.append(_receive(runner))
@@ -129,7 +134,8 @@ def _measure_paced(jdk: Jdk, runner: RunnerProcess, count: int) -> Row:
 
 
 def _measure_commands(jdk: Jdk, count: int, at_once: int) -> Row:
-    cpu, began = children_cpu_seconds(), time.perf_counter()
+    cpu = children_cpu_seconds()
+    began = time.perf_counter()
     with ThreadPoolExecutor(at_once) as pool:
         seconds = tuple(pool.map(_run_commands, [jdk] * count))
     per_s = count / (time.perf_counter() - began)

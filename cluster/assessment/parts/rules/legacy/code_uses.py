@@ -91,7 +91,8 @@ class _WordIndex:
         self._has_known_lines = not _ESCAPED_LINE_END.search(source)
         self._statements: dict[int, list[set[str]]] = {}
         self._first_lines: dict[str, int] = {}
-        code, line = blank_tokens(_LINE_END.sub("\n", source)), 1
+        code = blank_tokens(_LINE_END.sub("\n", source))
+        line = 1
         for statement in _STATEMENT_END.split(_IMPORT.sub(lambda found: "\n" * found[0].count("\n"), code)):
             words: set[str] = set()
             for at, text in enumerate(statement.split("\n"), line):
