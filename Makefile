@@ -98,7 +98,7 @@ test-hosts: test-machines test-containers ## test Vagrant, Ansible and Compose o
 test-machines: $(VENV)/.hosts
 	@if [ "$$(id -u)" != 0 ]; then echo 'test-hosts needs root: it makes machines and a bridge' >&2; exit 69; fi
 	@if ! command -v apt-get >/dev/null; then echo 'test-hosts makes its machines on Debian only' >&2; exit 69; fi
-	@scripts/prepare packages $(HOSTS_PACKAGES)
+	@. tests/hosts/machines.sh && install_packages $(HOSTS_PACKAGES)
 	@HOSTS_TESTS='$(if $(ALL),by_hand or not by_hand,$(MARKERS))' tests/hosts/run
 
 .PHONY: test-containers

@@ -21,8 +21,22 @@ destroy_dead_machines() {
   done
 }
 
-start_bridge() { # start_bridge ID: uses the host's own bridge if it has one
-  if ip -4 -oneline address show dev lxcbr0 2>/dev/null | grep -q inet; then return; fi
+install_packages() { # install_packages PACKAGE...: under systemd, a new package lxc starts its bridge at once
+  had_lxc=$(command -v lxc-ls || true)
+  scripts/prepare packages "$@" || return
+  if [ -z "$had_lxc" ] && systemctl --quiet is-active lxc-net 2>/dev/null; then systemctl stop lxc-net; fi
+}
+
+is_bridge_in_use() { # it has an address, or machines
+  { ip -4 -oneline address show dev lxcbr0 || true; ip -oneline link show master lxcbr0; } 2>/dev/null | grep -q .
+}
+
+start_bridge() { # start_bridge ID: refuses the host's own, where other machines may have the tests' addresses
+  if is_bridge_in_use; then
+    echo "test-hosts: the bridge lxcbr0 exists already, and the tests use only one that they made." >&2
+    echo "Stop its machines, and then run: systemctl stop lxc-net (without systemd: $lxc_net stop)" >&2
+    return 69
+  fi
   touch "/run/$bridge_claim.$1"
   "$lxc_net" stop >/dev/null || true # what is left of one that was stopped under running machines
   "$lxc_net" start

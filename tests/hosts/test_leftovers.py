@@ -48,9 +48,9 @@ def test_the_bridge_of_a_dead_run_is_removed_even_if_its_start_was_incomplete() 
     assert run(script) == ["bridge", "none", "bridge"]
 
 
-def test_the_hosts_own_bridge_stays() -> None:
+def test_the_hosts_own_bridge_is_refused_and_stays() -> None:
     script = """
         "$lxc_net" start
-        start_bridge "$dead"; stop_dead_bridge; stop_bridge "$dead"; has_bridge
+        start_bridge "$dead" || echo refused; stop_dead_bridge; stop_bridge "$dead"; has_bridge
     """
-    assert run(script) == ["bridge"]
+    assert run(script) == ["refused", "bridge"]
