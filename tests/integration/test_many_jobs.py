@@ -16,6 +16,7 @@ import pytest
 
 from cluster.local.processes import Process, stop, wait_until
 from cluster.tools.capacity import measure
+from tests.integration.live import free_base_port
 
 pytestmark = [pytest.mark.integration, pytest.mark.by_hand]
 
@@ -23,20 +24,24 @@ JOBS = 10_000
 CLIENTS = 16
 GROWTH_MIB = 30
 """More than the gateway's memory may grow: the jobs themselves are 20 MB."""
-BASE_PORT = 17_400
 
 
 @pytest.fixture
-def gateway(tmp_path: Path) -> Iterator[Process]:
+def base_port() -> int:
+    return free_base_port()
+
+
+@pytest.fixture
+def gateway(tmp_path: Path, base_port: int) -> Iterator[Process]:
     """A gateway, a leader, and two stand-in workers of one slot each."""
-    files = measure.make_nodes(tmp_path, 2, 1, BASE_PORT)
+    files = measure.make_nodes(tmp_path, 2, 1, base_port)
     started: list[Process] = []
     try:
         started.append(measure.start_nodes(tmp_path, "leader", files[1:2]))
         started.append(measure.start_nodes(tmp_path, "workers", files[2:]))
-        measure.wait_for_workers(BASE_PORT, 2, tmp_path)
+        measure.wait_for_workers(base_port, 2, tmp_path)
         started.append(measure.start_nodes(tmp_path, "gateway", files[:1]))
-        assert wait_until(lambda: measure.serves(BASE_PORT + 1), 60)
+        assert wait_until(lambda: measure.serves(base_port + 1), 60)
         yield started[-1]
     finally:
         stop(reversed(started), 20)
@@ -48,11 +53,11 @@ def memory_of(process: Process) -> int:
     return next(int(line.split()[1]) for line in lines if line.startswith("VmRSS")) // 1024
 
 
-def each(work: Callable[[http.client.HTTPConnection, int], None]) -> None:
+def each(base_port: int, work: Callable[[http.client.HTTPConnection, int], None]) -> None:
     """Do some work for each job, by several clients at once."""
 
     def some(first: int) -> None:
-        connection = http.client.HTTPConnection("127.0.0.1", BASE_PORT + 1, timeout=90)
+        connection = http.client.HTTPConnection("127.0.0.1", base_port + 1, timeout=90)
         for number in range(first, JOBS, CLIENTS):
             work(connection, number)
 
@@ -60,7 +65,7 @@ def each(work: Callable[[http.client.HTTPConnection, int], None]) -> None:
         list(clients.map(some, range(CLIENTS)))
 
 
-def test_ten_thousand_jobs_finish_and_take_no_memory(gateway: Process) -> None:
+def test_ten_thousand_jobs_finish_and_take_no_memory(gateway: Process, base_port: int) -> None:
     """The second tenant comes when the first one has sent everything, and takes turns with it."""
     jobs, ages, before = [""] * JOBS, [0.0] * JOBS, memory_of(gateway)
 
@@ -83,9 +88,9 @@ def test_ten_thousand_jobs_finish_and_take_no_memory(gateway: Process) -> None:
         ages[number] = told["result"]["queue_s"]
 
     began = time.monotonic()
-    each(send)
+    each(base_port, send)
     accepted, most = time.monotonic() - began, memory_of(gateway)
-    each(wait)
+    each(base_port, wait)
     answered, most = time.monotonic() - began, max(most, memory_of(gateway))
     print(f"\naccepted in {accepted:.0f} s, answered in {answered:.0f} s, {before} to {most} MiB")
     assert most - before < GROWTH_MIB

@@ -1,6 +1,6 @@
 """Grades the reference solutions of exercism's Java track, each with the track's own unit tests.
 
-`python -m tests.manual.exercism TRACK` needs a checkout of https://github.com/exercism/java and a gateway.
+`python -m tests.manual.exercism TRACK --gateway URL` needs a checkout of https://github.com/exercism/java.
 The exercises are no part of this project.
 """
 
@@ -64,7 +64,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.manual.exercism", description=__doc__)
     parser.add_argument("track", type=Path)
     parser.add_argument("exercise", nargs="*")
-    parser.add_argument("--gateway", default="http://127.0.0.1:8888")
+    parser.add_argument("--gateway", required=True, metavar="URL", help="of a cluster that you started")
     asked = parser.parse_args()
     verdicts: Counter[str] = Counter()
     tests = 0

@@ -1,7 +1,7 @@
 """Compares the manual's reward function for verl with one that makes a SandboxFusion call for each test.
 
 javacluster up --set 'gateway.compat.interfaces=[sandboxfusion]'
-python -m tests.manual.reward_throughput [GATEWAY [SOLUTIONS]]
+python -m tests.manual.reward_throughput GATEWAY [SOLUTIONS]
 """
 
 import json
@@ -56,7 +56,7 @@ def measure(score, count):
     return IO_TESTS * count / (time.perf_counter() - began)
 
 
-def main(gateway="http://127.0.0.1:8888", solutions="12"):
+def main(gateway, solutions="12"):
     by_job = partial(score_by_job, load_reward_function(gateway))
     measure(by_job, AT_ONCE)  # warms up the compilers
     calls, job = (measure(score, int(solutions)) for score in (partial(score_by_calls, gateway), by_job))
@@ -67,4 +67,6 @@ def main(gateway="http://127.0.0.1:8888", solutions="12"):
 
 
 if __name__ == "__main__":
+    if not sys.argv[1:]:
+        sys.exit(__doc__)
     main(*sys.argv[1:])

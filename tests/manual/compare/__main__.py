@@ -1,6 +1,6 @@
 """Run each Java program of a folder on a cluster and with plain `java`, and list the differences by kind.
 
-Usage: python -m tests.manual.compare FOLDER [--gateway URL] [--most N] [--seed N]
+Usage: python -m tests.manual.compare FOLDER --gateway URL [--most N] [--seed N]
 
 A program is a file that has a `main` and compiles alone; other files are skipped. Exit status 1 if there are
 differences other than those of chance, network and display.
@@ -31,7 +31,7 @@ def main() -> int:
     """Compare, print, and return the exit status."""
     parser = argparse.ArgumentParser(prog="python -m tests.manual.compare")
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--gateway", default="http://127.0.0.1:8888")
+    parser.add_argument("--gateway", required=True, metavar="URL", help="of a cluster that you started")
     parser.add_argument("--most", type=int, default=1_000_000, help="how many programs, drawn by chance")
     parser.add_argument("--seed", type=int, default=1)
     given = parser.parse_args()
