@@ -9,6 +9,7 @@ from typing import Literal
 
 import msgspec
 
+from cluster.backoff import compute_backoff
 from cluster.client.address import normalize_url
 from cluster.client.errors import Refused, Rejected
 from cluster.errors import ClusterError
@@ -33,7 +34,7 @@ class Retry(msgspec.Struct, frozen=True):
     def pauses(self) -> Iterator[float]:
         """Yield the delay before each retry."""
         for number in range(self.tries - 1):
-            yield min(self.longest_s, self.first_s * 2**number)
+            yield compute_backoff(number, first_s=self.first_s, max_s=self.longest_s)
 
     def pause(self, planned_s: float, error: ClusterError) -> float:
         """Return the longer of the planned delay and `Retry-After`, at most `longest_s`."""

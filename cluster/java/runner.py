@@ -16,6 +16,7 @@ from twisted.internet.task import deferLater
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.backoff import increase_backoff
 from cluster.config import JavaSettings, SandboxSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.errors import EnvironmentFault, HostExhausted
@@ -170,7 +171,7 @@ class JavaRunner:
                 self._note("start", f"{fault}; trying again in {wait:g} s")
                 self._pause = deferLater(self._reactor, wait)
                 yield self._pause
-                wait = min(2 * wait, AGAIN_MAX_S)
+                wait = increase_backoff(wait, max_s=AGAIN_MAX_S)
             else:
                 return report
 

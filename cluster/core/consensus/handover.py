@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import enum
 
+from cluster.backoff import increase_backoff
 from cluster.config import TimingSettings
 from cluster.ids import NodeId
 
@@ -110,8 +111,9 @@ class Handover:
             self._successor_since = now
         if now < self._successor_since + self._delay_s():
             return ""
-        backoff_s = self._backoff_s[self.priority] * BACKOFF_FACTOR
-        self._backoff_s[self.priority] = min(max(BACKOFF_MIN_S, backoff_s), BACKOFF_MAX_S)
+        self._backoff_s[self.priority] = increase_backoff(
+            self._backoff_s[self.priority], min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S, factor=BACKOFF_FACTOR
+        )
         self._resigned_with = self.priority
         if self.priority is Priority.DRAINED:
             return "it is drained"

@@ -12,6 +12,7 @@ import msgspec
 from twisted.internet.defer import DeferredLock
 from twisted.logger import Logger
 
+from cluster.backoff import compute_backoff
 from cluster.errors import Unavailable
 from cluster.exercises.lti import scores
 from cluster.exercises.lti.http_client import FetchResponse
@@ -22,6 +23,7 @@ from cluster.exercises.store.lti import ClaimedGrade, Undelivered
 from cluster.gateway.callbacks.backoff import RETRY_AFTER_MAX_S, parse_retry_after
 from cluster.gateway.routes.context import RouteContext
 
+BACKOFF_S = 1.0
 BACKOFF_MAX_S = 300.0
 RENEWAL_S = 60.0
 """Time between two renewals of a rejected token: a grade that is refused for good looks the same."""
@@ -39,11 +41,6 @@ class _AccessToken(msgspec.Struct):
 
 class _Paused(Exception):
     """The platform's backoff has not ended."""
-
-
-def compute_backoff(failures: int, limit_s: float) -> float:
-    """Return the seconds until a retry, given the number of failures before this one."""
-    return min(2.0 ** min(failures, 20), limit_s)
 
 
 class GradebookClient:
@@ -93,7 +90,8 @@ class GradebookClient:
                 self._log.warn(
                     "grades for {issuer} wait: {why}", issuer=self._platform.issuer, why=str(error)
                 )
-            delay_s = max(delay_s, compute_backoff(self._failures, BACKOFF_MAX_S))
+            backoff_s = compute_backoff(self._failures, first_s=BACKOFF_S, max_s=BACKOFF_MAX_S)
+            delay_s = max(delay_s, backoff_s)
             self._failures += 1
         self._outage = str(error)
         self._paused_until = max(self._paused_until, self._clock.seconds() + delay_s)

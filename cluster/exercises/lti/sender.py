@@ -12,8 +12,9 @@ from twisted.internet.task import LoopingCall
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.backoff import compute_backoff
 from cluster.config.lti import Platform
-from cluster.exercises.lti.gradebook import BACKOFF_MAX_S, GradebookClient, compute_backoff
+from cluster.exercises.lti.gradebook import BACKOFF_MAX_S, BACKOFF_S, GradebookClient
 from cluster.exercises.store import attempts, lti
 from cluster.exercises.store.lti import ClaimedGrade, Undelivered
 from cluster.gateway.claim_loop import Claim, ClaimLoop
@@ -119,4 +120,4 @@ def _choose_delay(grade: ClaimedGrade, failure: Undelivered) -> float:
     if not failure.was_tried:
         return failure.pause_s
     limit_s = REFUSED_BACKOFF_MAX_S if failure.is_refused else BACKOFF_MAX_S
-    return max(compute_backoff(grade.tries, limit_s), failure.pause_s)
+    return max(compute_backoff(grade.tries, first_s=BACKOFF_S, max_s=limit_s), failure.pause_s)

@@ -14,6 +14,7 @@ from twisted.internet.defer import Deferred
 from twisted.logger import Logger
 
 from cluster.api.job_log import Correlation
+from cluster.backoff import compute_backoff
 from cluster.errors import ConfigError, Unavailable
 from cluster.exercises.service.catalog import Catalog
 from cluster.exercises.service.recorder import EARLIER_RELEASE, Reason, record_grades
@@ -112,7 +113,7 @@ class AttemptQueue:
             await self._postpone(attempt, error.retry_after_s, attempt.tries)
             return
         if graded.has_host_fault and attempt.tries + 1 < HOST_TRIES_MAX:
-            await self._postpone(attempt, RETRY_S * 2**attempt.tries, attempt.tries + 1)
+            await self._postpone(attempt, compute_backoff(attempt.tries, first_s=RETRY_S), attempt.tries + 1)
             return
         if not graded.is_final and attempt.tries + 1 < TRIES_MAX:
             await self._postpone(attempt, RETRY_S, attempt.tries + 1)

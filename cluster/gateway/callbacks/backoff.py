@@ -6,6 +6,7 @@ from http import HTTPStatus
 
 from werkzeug.http import parse_date
 
+from cluster.backoff import compute_backoff
 from cluster.gateway.callbacks.http_client import CallbackResponse
 
 BACKOFF_S = 1.0
@@ -24,7 +25,7 @@ def choose_delay(attempt: int, response: CallbackResponse | None, now: float) ->
         response: None if there was none.
         now: Unix time.
     """
-    backoff_s: float = BACKOFF_S * BACKOFF_FACTOR ** (attempt - 1)
+    backoff_s = compute_backoff(attempt - 1, first_s=BACKOFF_S, factor=BACKOFF_FACTOR)
     if response is None:
         return backoff_s
     if response.status == HTTPStatus.GONE:

@@ -19,6 +19,7 @@ from twisted.internet.interfaces import (
 )
 from twisted.logger import Logger
 
+from cluster.backoff import increase_backoff
 from cluster.config import CompatSettings
 from cluster.core.shared.private_text import PRIVATE
 from cluster.errors import ConfigError, EnvironmentFault
@@ -185,12 +186,12 @@ class Callbacks:
     def _back_off(self, host: str) -> None:
         """Send nothing to a host for a while."""
         now = self._clock.seconds()
-        until, pause_s = self._backoffs.get(host, (0.0, HOST_BACKOFF_S / 2))
+        until, pause_s = self._backoffs.get(host, (0.0, 0.0))
         if until > now:  # another one that was under way at the same time
             return
         if len(self._backoffs) >= BACKOFF_HOSTS_MAX:
             self._backoffs.clear()
-        pause_s = min(2 * pause_s, HOST_BACKOFF_MAX_S)
+        pause_s = increase_backoff(pause_s, min_s=HOST_BACKOFF_S, max_s=HOST_BACKOFF_MAX_S)
         self._backoffs[host] = now + pause_s, pause_s
 
 

@@ -23,6 +23,7 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_log import PREFIX_DIGITS
+from cluster.backoff import increase_backoff
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.requests import with_queue_time
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
@@ -308,7 +309,8 @@ class Dispatcher:
             return
         else:
             backoff = self._backoffs.get(sent.needs)
-            pause_s = min(pause_s if backoff is None else 2 * backoff.pause_s, BACKOFF_MAX_S)
+            if backoff is not None:
+                pause_s = increase_backoff(backoff.pause_s, max_s=BACKOFF_MAX_S)
             self._backoffs[sent.needs] = Backoff(self._clock.seconds() + pause_s, pause_s)
         self._requeue(sent)
 

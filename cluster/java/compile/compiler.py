@@ -18,6 +18,7 @@ from twisted.internet.defer import Deferred, DeferredList
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 
+from cluster.backoff import compute_backoff, increase_backoff
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler_process import Compiled, CompilerProcess, Ticket
 from cluster.java.host.errors import fault_of, is_transient
@@ -261,7 +262,7 @@ class Compiler:
             return
         self._spare = None
         self._needs_spare = False
-        self._spare_idle_s = min(2 * self._spare_idle_s, SPARE_IDLE_MAX_S)
+        self._spare_idle_s = increase_backoff(self._spare_idle_s, max_s=SPARE_IDLE_MAX_S)
         spare.kill()
 
     def _retry_later(self, *, transient: bool) -> None:
@@ -274,8 +275,8 @@ class Compiler:
         if self._ever_ready and self._active is None:
             self._give_up_waiting()
         most = _RETRY_MAX_S if self._active is None else _SPARE_RETRY_MAX_S
-        delay = min(_RETRY_S * 2**self._failures, most)
-        self._failures = min(self._failures + 1, 10)
+        delay = compute_backoff(self._failures, first_s=_RETRY_S, max_s=most)
+        self._failures += 1
         if self._retry_timer is None and not self._stopping:
             self._retry_timer = self._clock.callLater(delay, self._start_spare)
 

@@ -13,6 +13,7 @@ from twisted.internet.defer import CancelledError, Deferred, inlineCallbacks
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
+from cluster.backoff import increase_backoff
 from cluster.errors import HostExhausted
 from cluster.java.host.errors import START_FAULTS, start_fault
 from cluster.java.host.startup_steps import in_thread
@@ -158,7 +159,7 @@ class Toolchains:
         wait = AGAIN_S
         while not self._stopping and not (yield self._try_to_add(home, retry_rule)):
             yield self._rest(wait)
-            wait = min(2 * wait, AGAIN_MAX_S)
+            wait = increase_backoff(wait, max_s=AGAIN_MAX_S)
 
     @inlineCallbacks
     def _try_to_add(self, home: str, retry_rule: RetryRule) -> Generator[Deferred[Any], Any, bool]:
@@ -241,7 +242,7 @@ class Toolchains:
                 if self._withdraw(toolchain):
                     self._log.error("JDK {version}: {why}", version=toolchain.version, why=start_fault(error))
                 yield self._rest(wait)
-                wait = min(2 * wait, AGAIN_MAX_S)
+                wait = increase_backoff(wait, max_s=AGAIN_MAX_S)
             else:
                 if toolchain.release not in self._offered:
                     self._offer(toolchain)

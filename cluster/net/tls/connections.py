@@ -27,6 +27,7 @@ from twisted.protocols.tls import TLSMemoryBIOFactory
 from twisted.python.failure import Failure
 from zope.interface import implementer
 
+from cluster.backoff import compute_backoff
 from cluster.config import Member
 from cluster.core.events import (
     ChannelClosed,
@@ -333,7 +334,7 @@ class Channels:
 
     def _try_later(self, dialling: Dialling) -> None:
         dialling.channel = None
-        wait = min(REDIAL_MAX_S, REDIAL_MIN_S * 2 ** min(dialling.failures, 16))
+        wait = compute_backoff(dialling.failures, first_s=REDIAL_MIN_S, max_s=REDIAL_MAX_S)
         dialling.failures += 1
         wait *= 1 + self._rng.uniform(-JITTER, JITTER)
         dialling.wait = self._reactor.callLater(wait, self._try, dialling)

@@ -11,6 +11,7 @@ from math import inf
 
 import attrs
 
+from cluster.backoff import increase_backoff
 from cluster.config import WorkSettings
 from cluster.core.effects import Level, Outbox
 from cluster.core.jobs.leader.latencies import Latencies
@@ -359,7 +360,7 @@ class Ejections:
 
     def _back_off(self, node: NodeId, now: float) -> None:
         history = self._histories[node]
-        history.backoff_s = min(BACKOFF_MAX_S, max(BACKOFF_MIN_S, 2 * history.backoff_s))
+        history.backoff_s = increase_backoff(history.backoff_s, min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S)
         self._timers.set(("ejection", "", node), now + history.backoff_s)
 
     def _get_worker(self, check: _Check) -> Worker:
