@@ -36,10 +36,11 @@ def leave_out(document: dict[str, Any], newer: list[str]) -> list[str]:
     """Remove the newer settings that the release does not know; return their names."""
     left_out = []
     for path in newer:
-        *sections, name = path.split(".")
+        sections = path.split(".")
+        name = sections.pop()
         while sections and not is_known(".".join(sections)):  # the release would refuse the empty section too
             name = sections.pop()
-        unknown = ".".join((*sections, name))
+        unknown = ".".join([*sections, name])
         section: Any = document
         for each in sections:
             section = section.get(each)

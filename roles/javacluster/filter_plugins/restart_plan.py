@@ -143,7 +143,9 @@ def _find_conflicts(node: Node, run: Run) -> list[str]:
 
 def _find_left_out(nodes: Sequence[Node], run: Run, *roles: str) -> list[int]:
     """Return the ids of the members with these roles that `--limit` excludes."""
-    wanted = set().union(*(_ids(run.members, role) for role in roles))
+    wanted: set[int] = set()
+    for role in roles:
+        wanted |= _ids(run.members, role)
     return sorted(wanted - {node.id for node in nodes} - set(run.unreachable))
 
 
@@ -219,7 +221,8 @@ def _warn_of_other_store(nodes: Sequence[Node]) -> list[str]:
 
 def _is_needed(node: Node, nodes: Sequence[Node]) -> bool:
     """Whether the quorum would need the node in its turn, when the run has started all peers that it can."""
-    votes = {*node.other_votes, *(each.id for each in nodes if each.role == "peer")} - {node.id}
+    peers_of_run = {other.id for other in nodes if other.role == "peer"}
+    votes = peers_of_run.union(node.other_votes) - {node.id}
     return len(votes) < node.required_votes
 
 

@@ -76,8 +76,8 @@ def check_idle(params: dict[str, Any]) -> dict[str, Any]:
     """Return if the node has no job, and leads only because it is the only live peer."""
     info = probes.read_cluster(params["member"])
     (own,) = (row for row in info["nodes"] if row["id"] == info["node"])
-    live_peers = sum(row["role"] == "peer" and row["status"] == "ALIVE" for row in info["nodes"])
-    if own["running"] or own["waiting"] or (info["leader"] == info["node"] and live_peers > 1):
+    live_peers = [row for row in info["nodes"] if row["role"] == "peer" and row["status"] == "ALIVE"]
+    if own["running"] or own["waiting"] or (info["leader"] == info["node"] and len(live_peers) > 1):
         raise probes.ProbeError("the node still runs jobs or leads")
     return {}
 

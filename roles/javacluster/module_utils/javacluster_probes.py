@@ -81,5 +81,5 @@ def find_other_votes(me: Member, members: list[Member]) -> list[int]:
 
 def count_required_votes(me: Member, members: list[Member]) -> int:
     """Return how many other peers must be able to vote before this node may stop."""
-    peers = sum(each["role"] == "peer" for each in members)
+    peers = len([member for member in members if member["role"] == "peer"])
     return peers // 2 + 1 if me["role"] == "peer" and peers >= FAULT_TOLERANT_PEERS else 0
