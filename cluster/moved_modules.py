@@ -1,8 +1,9 @@
-"""Keeps moved modules of earlier releases importable."""
+"""Keeps moved modules and renamed names of earlier releases importable."""
 
 from __future__ import annotations
 
 import importlib
+import sys
 from collections.abc import Mapping
 from functools import partial
 from importlib.machinery import ModuleSpec
@@ -69,6 +70,43 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
 }
 """Each earlier module, with the modules that have its names now."""
 
+RENAMED_NAMES: Mapping[str, Mapping[str, str]] = {
+    "cluster.wire.dialogues": {"Action": "FeedAction"},
+    "cluster.wire.features": {"needs_of": "list_needs"},
+    "cluster.wire.framing": {"prefix": "encode_length_prefix"},
+    "cluster.wire.jobs": {
+        "DETERMINISTIC": "DETERMINISTIC_VERDICTS",
+        "IGNORED_TEST": "IGNORED_TEST_CODE",
+        "MOVED": "MOVED_PACKAGE_CODE",
+        "OR_NAME_IT": "MAIN_CLASS_ADVICE",
+        "Outcome": "JobResult",
+        "Reason": "RefusalReason",
+        "Retry": "JobRetry",
+        "deterministic": "has_deterministic_verdict",
+        "varies": "compilation_varies",
+    },
+    "cluster.wire.messages": {
+        "AttemptKey": "DispatchKey",
+        "Attempts": "DispatchCount",
+        "Finding": "ObservedFault",
+        "NodeFacts": "NodeMetadata",
+        "Place": "WorkerBoot",
+        "Slot": "NumberOfSlots",
+        "Wait": "WaitSeconds",
+        "kind_of": "classify_datagram",
+    },
+    "cluster.wire.queries": {"Candidate": "CompletionCandidate"},
+    "cluster.wire.rows": {"cut": "split_rows"},
+    "cluster.wire.runtimes": {
+        "capabilities": "collect_capabilities",
+        "in_order": "sort_versions",
+        "in_words": "format_need",
+        "is_of_host": "is_runtime_need",
+        "numbers_of": "parse_version",
+    },
+}
+"""Each module that calls `forward_renamed_names`, with its earlier names and their successors."""
+
 
 class MovedModuleFinder:
     """Creates an earlier module, whose attributes are looked up in its successors."""
@@ -92,3 +130,15 @@ def _find_attribute(module: str, name: str) -> Any:
             if hasattr(successor, name):
                 return getattr(successor, name)
     raise AttributeError(f"module {module!r} has no attribute {name!r}")
+
+
+def forward_renamed_names(module: str) -> None:
+    """Make a module's earlier names importable at run time. The type checker still refuses them."""
+    vars(sys.modules[module])["__getattr__"] = partial(_find_renamed_attribute, module)
+
+
+def _find_renamed_attribute(module: str, name: str) -> Any:
+    successor = RENAMED_NAMES[module].get(name)
+    if successor is None:
+        raise AttributeError(f"module {module!r} has no attribute {name!r}")
+    return getattr(sys.modules[module], successor)

@@ -31,7 +31,7 @@ from twisted.python.failure import Failure
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
 from cluster.config import tokens as tokens_file
-from cluster.core.effects import Answer, Level
+from cluster.core.effects import Level, Respond
 from cluster.core.events import (
     CapacityChanged,
     DrainChanged,
@@ -98,7 +98,7 @@ from cluster.telemetry.readings import (
 )
 from cluster.telemetry.refusal_report import RefusalReport
 from cluster.telemetry.start_report import StartReport
-from cluster.wire.jobs import Job, Outcome
+from cluster.wire.jobs import Job, JobResult
 from cluster.wire.messages import Datagram, Feed
 from cluster.wire.runtimes import Offer
 from cluster.wire.sealing import Opener, Sealer
@@ -122,7 +122,7 @@ class RunnerRuns:
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job, and report its end to the core."""
 
-        def finished(outcome: Outcome | None) -> None:
+        def finished(outcome: JobResult | None) -> None:
             if self.driver is not None:
                 self.driver.feed(RunUnstarted(job.id) if outcome is None else RunFinished(job.id, outcome))
 
@@ -516,7 +516,7 @@ class Node:
         """Pass an event to the driver, which drops it once stopped; none comes before the driver exists."""
         self._driver.feed(event)
 
-    def _answer(self, effect: Answer) -> None:
+    def _answer(self, effect: Respond) -> None:
         self._refusals.answered(effect)
         self._metrics.count_verdict(effect)
         self._requests.answered(effect)

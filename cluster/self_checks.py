@@ -15,7 +15,7 @@ from cluster.core.events import FaultChanged
 from cluster.net.disk.periodic_check import RETRY_S, PeriodicCheck, RunInThread
 from cluster.net.disk.write_check import check_writable
 from cluster.wire.health import Cause
-from cluster.wire.jobs import HostFault, Job, Outcome, Verdict, build_host_fault
+from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 
 if TYPE_CHECKING:
     from cluster.java.toolchains.integrity import JdkIntegrity
@@ -84,17 +84,17 @@ class SelfChecks:
         if self._store_poll.running:
             self._store_poll.stop()
 
-    def supervise(self, job: Job, run: Deferred[Outcome | None]) -> Deferred[Outcome | None]:
+    def supervise(self, job: Job, run: Deferred[JobResult | None]) -> Deferred[JobResult | None]:
         """Replace the outcome of a job that begins now with a host fault, if the job fails by damage."""
         changes = self._jdks.count_changes(job.program) if self._jdks else 0
         return run.addCallback(self._review, job, changes)
 
-    def _review(self, outcome: Outcome | None, job: Job, changes: int) -> Deferred[Outcome | None]:
+    def _review(self, outcome: JobResult | None, job: Job, changes: int) -> Deferred[JobResult | None]:
         jdks = self._jdks
         if jdks is None or outcome is None or not _needs_review(job, outcome):
             return succeed(outcome)
 
-        def judge_jdk(error: str) -> Outcome | Deferred[Outcome]:
+        def judge_jdk(error: str) -> JobResult | Deferred[JobResult]:
             if damage := error if self._jdk_check.is_hung else jdks.find_damage(job.program):
                 return build_host_fault(HostFault.DAMAGED, f"the worker's JDK is damaged: {damage}")
             if jdks.count_changes(job.program) != changes:
@@ -104,7 +104,7 @@ class SelfChecks:
                 return self._disk_check.check_now().addCallback(judge_disk)
             return outcome
 
-        def judge_disk(error: str) -> Outcome:
+        def judge_disk(error: str) -> JobResult:
             return (
                 build_host_fault(HostFault.DAMAGED, f"the worker's disk fails: {error}") if error else outcome
             )
@@ -122,7 +122,7 @@ class SelfChecks:
         self._feed(FaultChanged(cause, detail))
 
 
-def _needs_review(job: Job, outcome: Outcome) -> bool:
+def _needs_review(job: Job, outcome: JobResult) -> bool:
     """Whether the job has failed. Unit tests may fail within an `ok`, if they run with several variants."""
     if outcome.host_fault or outcome.missing or outcome.verdict in _INTERRUPTED:
         return False

@@ -51,7 +51,7 @@ class JobLine(msgspec.Struct, frozen=True, omit_defaults=True):
         total_s: the time from the job's arrival at the gateway to its result.
         retried: `WORKER:CAUSE` of the first retries.
         cached: the result is from the cache, so nothing ran.
-        host_fault: see `Outcome`.
+        host_fault: see `JobResult`.
         shared_with: the job whose run this one joined, if its client has seen both ids (C4).
     """
 

@@ -15,7 +15,7 @@ from cluster.core.dialogue_events import DialogueEvent
 from cluster.core.events import Address, ChannelId
 from cluster.core.record import Record
 from cluster.ids import Epoch, NodeId
-from cluster.wire.jobs import Job, Outcome, Refusal
+from cluster.wire.jobs import Job, JobResult, Refusal
 from cluster.wire.messages import Datagram, Feed, Frame, Progressed
 
 
@@ -96,7 +96,7 @@ class StopRun(msgspec.Struct, frozen=True):
     job: str
 
 
-class Answer(msgspec.Struct, frozen=True):
+class Respond(msgspec.Struct, frozen=True):
     """The one response to an HTTP request.
 
     Attributes:
@@ -106,7 +106,7 @@ class Answer(msgspec.Struct, frozen=True):
 
     request: int
     job: str
-    result: Outcome | Refusal
+    result: JobResult | Refusal
     cached: bool = False
     age_s: float = 0.0
 
@@ -173,7 +173,7 @@ Effect = (
     | StartRun
     | StopRun
     | RepeatProgress
-    | Answer
+    | Respond
     | ShowProgress
     | FeedRun
     | ResumeRun

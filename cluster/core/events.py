@@ -7,7 +7,7 @@ import msgspec
 from cluster.ids import Boot, NodeId, Role
 from cluster.wire.dialogues import DialogueState
 from cluster.wire.health import Cause
-from cluster.wire.jobs import Compilation, LiveResults, Outcome, Piece, Program, Refusal
+from cluster.wire.jobs import Compilation, JobResult, LiveResults, Piece, Program, Refusal
 from cluster.wire.messages import Datagram, Frame
 from cluster.wire.runtimes import Offer
 
@@ -101,7 +101,7 @@ class RunFinished(msgspec.Struct, frozen=True):
     """The runner is done with a job that `StartRun` gave it; its slot is free."""
 
     job: str
-    outcome: Outcome
+    outcome: JobResult
 
 
 class RunUnstarted(msgspec.Struct, frozen=True):

@@ -19,7 +19,6 @@ from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     DECISIONS,
-    Answer,
     BecameLeader,
     Decision,
     Effect,
@@ -35,6 +34,7 @@ from cluster.core.effects import (
     LostLeader,
     LostLeadership,
     MemberFailed,
+    Respond,
     SendFrame,
     Steps,
     Stopped,
@@ -53,7 +53,7 @@ from cluster.core.snapshots import NodeSettings, NodeSnapshot
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Program
-from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeMetadata
 
 RESIGN_LINGER_PERIODS = 3
 """W10: heartbeat periods that a leader keeps running after its RESIGN, which it repeats meanwhile."""
@@ -67,7 +67,7 @@ class NodeCore:
     """The core of one node: events in, effects out."""
 
     def __init__(
-        self, settings: NodeSettings, record: Record, metadata: NodeFacts, rng: random.Random, now: float
+        self, settings: NodeSettings, record: Record, metadata: NodeMetadata, rng: random.Random, now: float
     ) -> None:
         me = settings.me
         electorate = Electorate.of(settings.cluster, settings.voters)
@@ -173,7 +173,7 @@ class NodeCore:
         for step in steps:
             if type(step) in DECISIONS:
                 self._absorb(self._on_decision(cast("Decision", step), now), effects, now)
-            elif type(step) is Answer:
+            elif type(step) is Respond:
                 effects.append(self._health_monitor.add_causes(step, now))
             else:
                 effects.append(cast("Effect", step))

@@ -22,7 +22,7 @@ from cluster.core.membership.snapshot import MembershipSnapshot
 from cluster.core.record import Record
 from cluster.ids import Epoch, NodeId, Role, State
 from cluster.version import __version__
-from cluster.wire.messages import NodeFacts
+from cluster.wire.messages import NodeMetadata
 
 
 @attrs.frozen
@@ -112,10 +112,10 @@ class NodeSnapshot:
     health: ClusterHealth
 
 
-def initial_metadata(config: NodeConfig, boot: int) -> NodeFacts:
+def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:
     """Build the metadata that a node publishes at the start of an incarnation (G5)."""
     me = config.me
-    return NodeFacts(
+    return NodeMetadata(
         node=me.id,
         boot=boot,
         version=1,

@@ -15,8 +15,8 @@ from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
 from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.wire.health import Cause
-from cluster.wire.messages import NodeFacts
-from cluster.wire.runtimes import Offer, feature_release, in_order
+from cluster.wire.messages import NodeMetadata
+from cluster.wire.runtimes import Offer, feature_release, sort_versions
 
 
 class ShownState(enum.StrEnum):
@@ -121,7 +121,7 @@ class ClusterView:
                 continue
             for version in node.jdks or ((node.java,) if node.java else ()):
                 found.setdefault(version, []).append(node)
-        return {version: found[version] for version in in_order(found)}
+        return {version: found[version] for version in sort_versions(found)}
 
     @property
     def slots(self) -> int:
@@ -166,7 +166,7 @@ def view_of(
         facts = view.facts if view is not None else None
         if facts is None and member is None:
             continue
-        reported = facts or NodeFacts(node, 0, 0, member.role if member else Role.WORKER)
+        reported = facts or NodeMetadata(node, 0, 0, member.role if member else Role.WORKER)
         me = node == snapshot.me
         status = Status.ALIVE if me else view.status if view is not None else Status.UNKNOWN
         rows.append(
@@ -230,7 +230,7 @@ def describe_missing_default(default_java: int, offers: Sequence[Offer]) -> str:
     )
 
 
-def _describe_trouble(facts: NodeFacts, step: str) -> str:
+def _describe_trouble(facts: NodeMetadata, step: str) -> str:
     """Return what a node's host lacks to run programs, and the step of its start: `step`, if that is set."""
     causes = {Cause.HOST}
     if not step:
@@ -244,7 +244,7 @@ def _describe_trouble(facts: NodeFacts, step: str) -> str:
 
 
 def _state_of(
-    node: int, facts: NodeFacts | None, status: Status, snapshot: NodeSnapshot
+    node: int, facts: NodeMetadata | None, status: Status, snapshot: NodeSnapshot
 ) -> ShownState | None:
     """Return a node's state; of itself and its leader this node knows more than gossip has reported (I11)."""
     if node == snapshot.me:

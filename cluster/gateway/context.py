@@ -12,13 +12,13 @@ from twisted.internet.interfaces import IReactorTime
 
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.logs import Logs
-from cluster.wire.jobs import Outcome, Refusal
+from cluster.wire.jobs import JobResult, Refusal
 
 
 class Observer(Protocol):
     """Counts requests and responses for the metrics."""
 
-    def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
+    def answered(self, result: JobResult | Refusal, cached: bool, seconds: float) -> None:
         """A job's response went out, `seconds` after its request came in."""
         ...
 

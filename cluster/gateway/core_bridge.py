@@ -18,10 +18,10 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_log import NO_CORRELATION, PREFIX_DIGITS, Correlation
-from cluster.core.effects import Answer, ShowDialogue, ShowProgress
+from cluster.core.effects import Respond, ShowDialogue, ShowProgress
 from cluster.core.events import Event, InputArrived, ProgramScan, RequestAbandoned, RequestArrived
 from cluster.gateway.dialogue import Dialogue
-from cluster.wire.jobs import Outcome, Program, Refusal, Retry, Verdict
+from cluster.wire.jobs import JobResult, JobRetry, Program, Refusal, Verdict
 from cluster.wire.messages import Progressed
 
 
@@ -48,7 +48,7 @@ class JobResponse:
     """
 
     job: str
-    result: Outcome | Refusal
+    result: JobResult | Refusal
     cached: bool = False
     age_s: float = 0.0
     placement: Placement | None = attrs.field(default=None, eq=False)
@@ -97,7 +97,7 @@ class SubmitOptions:
     owner: str | None = None
 
 
-def _describe_retry(retry: Retry) -> str:
+def _describe_retry(retry: JobRetry) -> str:
     return f"{retry.worker}:{retry.cause}"
 
 
@@ -109,7 +109,7 @@ def report_failure(job_id: str, failure: Failure) -> JobResponse:
     """Log an unexpected failure, and return the response by which its job still ends (W8)."""
     Logger().failure("internal error while job {job} was prepared", failure, job=job_id[:PREFIX_DIGITS])
     return JobResponse(
-        job_id, Outcome(Verdict.INTERNAL_ERROR, "internal error of the gateway: its log shows why")
+        job_id, JobResult(Verdict.INTERNAL_ERROR, "internal error of the gateway: its log shows why")
     )
 
 
@@ -179,8 +179,8 @@ class CoreBridge:
         scanned.addCallback(feed).addErrback(fail)
         return waiter
 
-    def answered(self, effect: Answer) -> None:
-        """Perform an `Answer`; one that nobody waits for is counted and dropped."""
+    def answered(self, effect: Respond) -> None:
+        """Perform an `Respond`; one that nobody waits for is counted and dropped."""
         waiter = self._waiters.pop(effect.request, None)
         self._watchers.pop(effect.request, None)
         if dialogue := self._dialogues.pop(effect.request, None):

@@ -42,7 +42,7 @@ from cluster.gateway.routes.v1 import Api
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
 from cluster.ids import Role
 from cluster.wire.hints import BARE_STATEMENTS, NEWER_JAVA, RELEASE_TOO_LOW
-from cluster.wire.jobs import Outcome, Program, Verdict
+from cluster.wire.jobs import JobResult, Program, Verdict
 
 
 class GatewaySite(NodeSite):
@@ -165,13 +165,13 @@ class GatewaySite(NodeSite):
 
     async def _hint(self, request: Request, program: Program, response: JobResponse) -> str:
         result = response.result
-        failed = isinstance(result, Outcome) and result.verdict is Verdict.COMPILE_ERROR
+        failed = isinstance(result, JobResult) and result.verdict is Verdict.COMPILE_ERROR
         source = program.sources[0].text
         if failed and (
             lost_line_ends := await self._gateway.offload(request, len(source), lambda: hint_for(source))
         ):
             return lost_line_ends
-        found = find_hints(result, self._context.view) if isinstance(result, Outcome) else ()
+        found = find_hints(result, self._context.view) if isinstance(result, JobResult) else ()
         if statements := next((each for each in found if each.code == BARE_STATEMENTS), None):
             return f"Hint: {statements.message}\n"  # its remedy is a field of `/v1`
         hint = format_first(found, {NEWER_JAVA, RELEASE_TOO_LOW, *IN_LIBRARY_HINT})

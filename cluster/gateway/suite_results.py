@@ -9,10 +9,10 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.protection import explain
 from cluster.api.schemas import UnverifiedReason
-from cluster.wire.jobs import Outcome, Refusal, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import JobResult, Refusal, Run, TestVerdict, UnitTest, Verdict
 
 
-def points_of(outcome: Outcome) -> tuple[float | UnsetType | None, float | UnsetType]:
+def points_of(outcome: JobResult) -> tuple[float | UnsetType | None, float | UnsetType]:
     """Return the points that all tests earned together, and those that they are worth.
 
     The first is None if a checker failed, so that nobody knows; both are unset where nothing is counted.
@@ -32,7 +32,7 @@ def points_of(outcome: Outcome) -> tuple[float | UnsetType | None, float | Unset
     return (sum(known) if is_known else None), worth
 
 
-def list_reasons(outcome: Outcome) -> tuple[UnverifiedReason, ...] | UnsetType:
+def list_reasons(outcome: JobResult) -> tuple[UnverifiedReason, ...] | UnsetType:
     """Return how the program could have influenced its unit tests; unset if it was not analyzed."""
     if outcome.unverified is None:
         return UNSET
@@ -42,7 +42,7 @@ def list_reasons(outcome: Outcome) -> tuple[UnverifiedReason, ...] | UnsetType:
     )
 
 
-def as_run(result: Outcome | Refusal) -> Outcome | Refusal:
+def as_run(result: JobResult | Refusal) -> JobResult | Refusal:
     """Return the result of unit tests as that of a program that prints them, and fails if one of them does.
 
     The drop-in interfaces know no unit tests, and get them where a program has nothing else to run.

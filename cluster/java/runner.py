@@ -49,7 +49,7 @@ from cluster.java.uploads.store import UploadStore
 from cluster.java.vm.live_output import LiveOutput, Tell
 from cluster.java.vm.pool import RunnerPool
 from cluster.limits import Limits, bounded
-from cluster.wire.jobs import Job, Outcome, Verdict
+from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Feed
 from cluster.wire.runtimes import Offer
 
@@ -137,7 +137,7 @@ class JavaRunner:
         self._toolchains: Toolchains | None = None
         self._pool: RunnerPool | None = None
         self._works: dict[str, JobRun] = {}
-        self._queries: dict[str, Deferred[Outcome]] = {}
+        self._queries: dict[str, Deferred[JobResult]] = {}
         self._awaiting_jdk: dict[str, Deferred[None]] = {}
         self._uploads = UploadStore(state_directory / UPLOADS)
         self._style_pool = StylePool(reactor, slots)
@@ -302,7 +302,7 @@ class JavaRunner:
             self._reported_trouble = told
             self._on_trouble(told)
 
-    def run(self, job: Job, remaining_s: float) -> Deferred[Outcome | None]:
+    def run(self, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
         """Compile and run a job; never fails. None: this host can't work on it now, another worker may.
 
         Args:
@@ -336,16 +336,16 @@ class JavaRunner:
             perform = trace_runs.perform
         done: Deferred[Any] = with_uploads(work, self._uploads, perform)
 
-        def broken(failure: Failure) -> Outcome | None:
+        def broken(failure: Failure) -> JobResult | None:
             if failure.check(WorkerUnavailable):
                 return None
             self._log.failure("internal error while a job ran", failure)
-            return Outcome(
+            return JobResult(
                 Verdict.INTERNAL_ERROR,
                 "internal error of the worker: its log shows why (`javacluster logs ID`)",
             )
 
-        def settled(outcome: Outcome | None) -> Outcome | None:
+        def settled(outcome: JobResult | None) -> JobResult | None:
             pool.end()
             if work.progress is not None:
                 work.progress.end()
@@ -355,12 +355,12 @@ class JavaRunner:
 
         return done.addBoth(work.attribute_starvation).addErrback(broken).addCallback(settled)
 
-    def _analyze(self, job: Job) -> Deferred[Outcome | None]:
+    def _analyze(self, job: Job) -> Deferred[JobResult | None]:
         toolchain = _started(self._toolchains).choose(job.program.options.java)
         if toolchain is None:
             return succeed(None)
 
-        def forget(outcome: Outcome) -> Outcome | None:
+        def forget(outcome: JobResult) -> JobResult | None:
             del self._queries[job.id]
             return outcome
 
@@ -370,20 +370,20 @@ class JavaRunner:
     @inlineCallbacks
     def _run_when_prepared(
         self, subject: str, waiter: Deferred[None], job: Job, remaining_s: float
-    ) -> Generator[Deferred[Any], Any, Outcome | None]:
+    ) -> Generator[Deferred[Any], Any, JobResult | None]:
         deadline = self._reactor.seconds() + remaining_s
         self._awaiting_jdk[job.id] = waiter
         try:
             # The program needs the other half. The gateway sends it again, with a new deadline.
             yield waiter.addTimeout(max(0.0, remaining_s / 2), self._reactor)
         except CancelledError:
-            return Outcome(Verdict.CANCELLED, "cancelled")
+            return JobResult(Verdict.CANCELLED, "cancelled")
         except DeferredTimeoutError:
             message = f"{subject} is being prepared for its first use: retry"
-            return Outcome(Verdict.EXPIRED, message, preparing=True)
+            return JobResult(Verdict.EXPIRED, message, preparing=True)
         finally:
             del self._awaiting_jdk[job.id]
-        outcome: Outcome | None = yield self.run(job, deadline - self._reactor.seconds())
+        outcome: JobResult | None = yield self.run(job, deadline - self._reactor.seconds())
         return outcome
 
     def cancel(self, job_id: str) -> None:

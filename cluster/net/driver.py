@@ -18,7 +18,6 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.core.effects import (
-    Answer,
     CheckLink,
     Close,
     Dial,
@@ -29,6 +28,7 @@ from cluster.core.effects import (
     Log,
     Persist,
     RepeatProgress,
+    Respond,
     ResumeRun,
     Send,
     SendFrame,
@@ -43,7 +43,7 @@ from cluster.core.events import Address, ChannelId, Event, LoopLagged, Persisted
 from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.net.clock import now
-from cluster.wire.jobs import Job, Outcome, Verdict
+from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Datagram, Feed, Frame
 
 LAG_S = 0.05
@@ -135,7 +135,7 @@ class Ports:
     channels: Channels
     store: Store
     runs: Runs
-    answer: Callable[[Answer], None]
+    answer: Callable[[Respond], None]
     log: Callable[[Log], None]
     stopped: Callable[[], None]
     show: Callable[[ShowProgress], None] = lambda _progress: None
@@ -255,7 +255,7 @@ class Driver:
                 self._persist(effect)
             case StartRun() | StopRun() | RepeatProgress() | FeedRun() | ResumeRun():
                 self._to_runner(effect)
-            case Answer():
+            case Respond():
                 ports.answer(effect)
             case ShowProgress():
                 ports.show(effect)
@@ -316,7 +316,7 @@ class Driver:
             self._ports.runs.start(job, remaining_s)
         except Exception:
             # `RunFinished` must always follow a `StartRun`, or its slot would be lost for good.
-            self.feed(RunFinished(job.id, Outcome(Verdict.INTERNAL_ERROR, "the run could not be started")))
+            self.feed(RunFinished(job.id, JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")))
             raise
 
     def _note_lag(self) -> None:

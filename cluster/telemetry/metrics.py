@@ -14,8 +14,8 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, gene
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from cluster.core.effects import Answer
-from cluster.wire.jobs import Outcome, Refusal
+from cluster.core.effects import Respond
+from cluster.wire.jobs import JobResult, Refusal
 
 PHASE_BUCKETS_S = (
     *(0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5),
@@ -126,7 +126,7 @@ class Metrics:
         self._opened = cache(opened.labels)
         self._duration = cache(durations.labels)
 
-    def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
+    def answered(self, result: JobResult | Refusal, cached: bool, seconds: float) -> None:
         """Count a job's response; `seconds` is the time since its request arrived."""
         self._phase("total").observe(seconds)
         if isinstance(result, Refusal):
@@ -142,7 +142,7 @@ class Metrics:
         for run in result.runs:
             self._phase("run").observe(run.wall_s)
 
-    def count_verdict(self, answer: Answer) -> None:
+    def count_verdict(self, answer: Respond) -> None:
         """Count the verdict of a job or a shard for its worker."""
         result = answer.result
         if answer.cached or isinstance(result, Refusal) or result.worker < 0:

@@ -10,9 +10,9 @@ from collections.abc import Callable
 
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.core.shared.private_text import PRIVATE
-from cluster.wire.jobs import Reason, Refusal, Verdict
+from cluster.wire.jobs import Refusal, RefusalReason, Verdict
 
 EVERY_S = 60.0
 """Seconds between two lines."""
@@ -36,7 +36,7 @@ class RefusalReport:
         self._last = ""
         self._timer: IDelayedCall | None = None
 
-    def answered(self, answer: Answer) -> None:
+    def answered(self, answer: Respond) -> None:
         """Count a response, unless it reports how the program itself ended."""
         result = answer.result
         if isinstance(result, Refusal):
@@ -49,7 +49,7 @@ class RefusalReport:
             return
         # These messages can quote the request or the program.
         private = (
-            result.reason is Reason.UNSUPPORTED
+            result.reason is RefusalReason.UNSUPPORTED
             if isinstance(result, Refusal)
             else result.verdict is Verdict.INTERNAL_ERROR
         )

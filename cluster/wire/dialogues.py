@@ -7,6 +7,8 @@ from typing import Annotated
 
 import msgspec
 
+from cluster.moved_modules import forward_renamed_names
+
 Offset = Annotated[int, msgspec.Meta(ge=0)]
 
 
@@ -18,7 +20,7 @@ class SlotUse(enum.IntEnum):
     WANTED = 2
 
 
-class Action(enum.IntEnum):
+class FeedAction(enum.IntEnum):
     """A gateway's order to a run, beside its input. The worker responds to each with its `DialogueState`."""
 
     REPORT = 0
@@ -46,3 +48,6 @@ class DialogueState(msgspec.Struct, frozen=True, omit_defaults=True):
     stderr: Offset = 0
     waiting: bool = False
     slot: SlotUse = SlotUse.HELD
+
+
+forward_renamed_names(__name__)

@@ -7,6 +7,7 @@ A node lists its features in HELLO, a leader its own in WELCOME. A job that uses
 
 from __future__ import annotations
 
+from cluster.moved_modules import forward_renamed_names
 from cluster.wire.jobs import Judging, Options, Program
 from cluster.wire.runtimes import java_need, library_need
 
@@ -109,7 +110,7 @@ FEATURES = (
 _JAVA_OPTIONS = ("release", "preview", "lint", "parameters", "stack_bytes")
 
 
-def needs_of(program: Program, default_java: int = 0) -> tuple[str, ...]:
+def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
     """Name what a node needs to run the program as its client asked.
 
     `expected_class` needs no feature. Every request to a drop-in API has it, and these requests must be
@@ -177,3 +178,6 @@ def _options_of_helpers(program: Program) -> tuple[Options, ...]:
     judging = program.judging
     helpers = (judging.checker, judging.interactor) if judging is not None else ()
     return tuple(helper.options for helper in helpers if helper is not None)
+
+
+forward_renamed_names(__name__)

@@ -6,6 +6,7 @@ import struct
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import FRAME_MAX, MIB
+from cluster.moved_modules import forward_renamed_names
 from cluster.wire.jobs import JARS_BYTES_MAX
 
 FRAME_WITH_JARS_MAX = FRAME_MAX + JARS_BYTES_MAX
@@ -17,7 +18,7 @@ FIRST_FRAME_MAX = MIB
 _LENGTH = struct.Struct(">I")
 
 
-def prefix(body: bytes) -> bytes:
+def encode_length_prefix(body: bytes) -> bytes:
     """Give the length prefix of a frame's body.
 
     Raises:
@@ -79,3 +80,6 @@ class FrameDecoder:
             raise RemoteProtocolError("frame_too_long", f"{length} bytes, at most {self._bound}")
         del self._buffer[:start]
         return frames
+
+
+forward_renamed_names(__name__)

@@ -11,6 +11,7 @@ from typing import Annotated
 import msgspec
 
 from cluster.limits import MIB, RUNS_MAX, Limits
+from cluster.moved_modules import forward_renamed_names
 from cluster.wire.hints import Hint
 from cluster.wire.queries import Query, QueryResult
 from cluster.wire.traces import Tracing
@@ -22,7 +23,7 @@ JARS_BYTES_MAX = 64 * MIB
 ANONYMOUS = "@anonymous"
 """`Job.tenant` of clients without a tenant; no tenant's name has an `@`."""
 
-OR_NAME_IT = ", or name it as the main class"
+MAIN_CLASS_ADVICE = ", or name it as the main class"
 """End of the message about several classes that could be started. An interface whose requests can't name one
 removes it."""
 
@@ -407,13 +408,15 @@ class Verdict(enum.StrEnum):
     EXPIRED = "expired"
 
 
-DETERMINISTIC = frozenset({Verdict.OK, Verdict.WRONG_ANSWER, Verdict.COMPILE_ERROR, Verdict.RUNTIME_ERROR})
+DETERMINISTIC_VERDICTS = frozenset(
+    {Verdict.OK, Verdict.WRONG_ANSWER, Verdict.COMPILE_ERROR, Verdict.RUNTIME_ERROR}
+)
 """The verdicts that a cache may keep (C2); see `deterministic`."""
 
 
-MOVED = "javacluster.package"
+MOVED_PACKAGE_CODE = "javacluster.package"
 """The code of the warning that a program was compiled in the package of its tests, and not in its own."""
-IGNORED_TEST = "javacluster.ignored_test"
+IGNORED_TEST_CODE = "javacluster.ignored_test"
 """The code of the warning that JUnit does not run a method which is marked as a test."""
 
 
@@ -680,7 +683,7 @@ class LiveResults(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class HostFault(enum.StrEnum):
-    """The known values of `Outcome.host_fault`.
+    """The known values of `JobResult.host_fault`.
 
     `starved`: a time limit expired while the job waited for a CPU. `damaged`: the JDK, JUnit or the disk
     failed.
@@ -697,7 +700,7 @@ RETRIES_LISTED_MAX = 32
 """Length of a job's list of retries."""
 
 
-class Retry(msgspec.Struct, frozen=True):
+class JobRetry(msgspec.Struct, frozen=True):
     """A run that gave no result, so that its job was queued again (W6, W16).
 
     Attributes:
@@ -709,10 +712,10 @@ class Retry(msgspec.Struct, frozen=True):
     cause: Annotated[str, msgspec.Meta(max_length=CAUSE_MAX)]
 
 
-Retries = Annotated[tuple[Retry, ...], msgspec.Meta(max_length=RETRIES_LISTED_MAX)]
+Retries = Annotated[tuple[JobRetry, ...], msgspec.Meta(max_length=RETRIES_LISTED_MAX)]
 
 
-class Outcome(msgspec.Struct, frozen=True):
+class JobResult(msgspec.Struct, frozen=True):
     """The one final result of a job (W8).
 
     Attributes:
@@ -758,16 +761,16 @@ class Outcome(msgspec.Struct, frozen=True):
     trace: bytes | msgspec.UnsetType = msgspec.UNSET
 
 
-def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> Outcome:
+def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:
     """Return the outcome of a job that its worker's host has failed.
 
     It has no runs and no tests, and its verdict is `internal_error`, which every release decodes, and none
     caches or grades.
     """
-    return Outcome(Verdict.INTERNAL_ERROR, message, worker=worker, host_fault=fault.value)
+    return JobResult(Verdict.INTERNAL_ERROR, message, worker=worker, host_fault=fault.value)
 
 
-def describe_verdict(outcome: Outcome) -> str:
+def describe_verdict(outcome: JobResult) -> str:
     """Return the verdict for logs.
 
     A request for uploads travels as `internal_error`, because earlier releases can't decode a new verdict.
@@ -775,18 +778,18 @@ def describe_verdict(outcome: Outcome) -> str:
     return "missing_uploads" if outcome.missing else outcome.verdict.value
 
 
-def deterministic(outcome: Outcome) -> bool:
+def has_deterministic_verdict(outcome: JobResult) -> bool:
     """Return whether the program alone decided the outcome, and no limit or fault (C2); see also `varies`."""
     crashed = outcome.compilation is not None and outcome.compilation.crashed
-    return outcome.verdict in DETERMINISTIC and not crashed
+    return outcome.verdict in DETERMINISTIC_VERDICTS and not crashed
 
 
-def varies(outcome: Outcome) -> bool:
+def compilation_varies(outcome: JobResult) -> bool:
     """Return whether chance or time may have decided what the program did."""
     return outcome.compilation is not None and outcome.compilation.varies
 
 
-class Reason(enum.StrEnum):
+class RefusalReason(enum.StrEnum):
     """Why a job was refused or given up without an outcome (W4, W11): not the program's fault.
 
     Another try may help, except for `unsupported`: no worker has the JDK or the libraries that the request
@@ -810,7 +813,10 @@ class Refusal(msgspec.Struct, frozen=True):
         option: which option of the program can't be met, such as `java.version`; only if it is unsupported.
     """
 
-    reason: Reason
+    reason: RefusalReason
     message: str
     retry_after_s: float = 1.0
     option: str = ""
+
+
+forward_renamed_names(__name__)

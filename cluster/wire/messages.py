@@ -12,21 +12,22 @@ import msgspec
 
 from cluster.ids import MAX_BOOT, Role, State
 from cluster.limits import ATTEMPTS_MAX, LEASE_MAX, OFFERS_MAX, SHARE_MAX, SLOTS_MAX, TENANT_MAX, WAIT_MAX_S
-from cluster.wire.dialogues import Action, DialogueState, Offset
-from cluster.wire.jobs import Compilation, Features, Job, LiveResults, Outcome, Piece, Refusal, Retries
+from cluster.moved_modules import forward_renamed_names
+from cluster.wire.dialogues import DialogueState, FeedAction, Offset
+from cluster.wire.jobs import Compilation, Features, Job, JobResult, LiveResults, Piece, Refusal, Retries
 from cluster.wire.runtimes import Offer
 
 BootNumber = Annotated[int, msgspec.Meta(ge=0, le=MAX_BOOT)]
 """A node's boot; bounded, so that no message can make all real boots of a node look outdated (X1)."""
 
 
-Slot = Annotated[int, msgspec.Meta(ge=0, le=SLOTS_MAX)]
+NumberOfSlots = Annotated[int, msgspec.Meta(ge=0, le=SLOTS_MAX)]
 """Number of slots; a negative one would reduce the sum over all workers."""
 
-Wait = Annotated[float, msgspec.Meta(ge=0, le=WAIT_MAX_S)]
+WaitSeconds = Annotated[float, msgspec.Meta(ge=0, le=WAIT_MAX_S)]
 """Seconds from now; the bounds exclude NaN, as a timer set to it would keep every later timer from firing."""
 
-Attempts = Annotated[int, msgspec.Meta(ge=0, le=ATTEMPTS_MAX)]
+DispatchCount = Annotated[int, msgspec.Meta(ge=0, le=ATTEMPTS_MAX)]
 """How often a job was sent, or lost; bounded, so that the next number still fits a message."""
 
 ADDRESS_MAX = 80
@@ -157,7 +158,7 @@ class GossipEntry(msgspec.Struct, frozen=True, array_like=True):
     suspected: bool = False
 
 
-class Finding(msgspec.Struct, frozen=True, array_like=True):
+class ObservedFault(msgspec.Struct, frozen=True, array_like=True):
     """A fault that one node sees in another, such as an ejection (G8). `cause` is a value of `Cause`."""
 
     node: int
@@ -165,7 +166,7 @@ class Finding(msgspec.Struct, frozen=True, array_like=True):
     detail: str = ""
 
 
-class NodeFacts(msgspec.Struct, frozen=True):
+class NodeMetadata(msgspec.Struct, frozen=True):
     """A node's metadata (G5); owned and versioned by that node, at most 700 bytes encoded.
 
     Attributes:
@@ -194,7 +195,7 @@ class NodeFacts(msgspec.Struct, frozen=True):
     udp: int = 0
     tcp: int = 0
     http: int = 0
-    slots: Slot = 0
+    slots: NumberOfSlots = 0
     running: int = 0
     queued: int = 0
     java: str = ""
@@ -207,8 +208,8 @@ class NodeFacts(msgspec.Struct, frozen=True):
     jdks: tuple[str, ...] = ()
     libraries: tuple[str, ...] = ()
     waiting: int = 0
-    leader_slots: Slot = 0
-    findings: tuple[Finding, ...] | None = None
+    leader_slots: NumberOfSlots = 0
+    findings: tuple[ObservedFault, ...] | None = None
 
 
 class Gossip(Message, tag="g", frozen=True):
@@ -237,7 +238,7 @@ class FactsWanted(Message, tag="w", frozen=True):
 class FactsDelta(Message, tag="d", frozen=True):
     """Metadata that the receiver lacks; as much as fits one datagram."""
 
-    facts: tuple[NodeFacts, ...]
+    facts: tuple[NodeMetadata, ...]
 
 
 class IdInUse(Message, tag="u", frozen=True):
@@ -269,7 +270,7 @@ ELECTION_KIND = 1
 GOSSIP_KIND = 2
 
 
-def kind_of(message: Datagram) -> int:
+def classify_datagram(message: Datagram) -> int:
     """Return the kind byte of a datagram's header (N6): election and leadership, or gossip."""
     return GOSSIP_KIND if isinstance(message, Gossip | FactsWanted | FactsDelta) else ELECTION_KIND
 
@@ -277,12 +278,12 @@ def kind_of(message: Datagram) -> int:
 # --- channel frames (W1-W11) -----------------------------------------------------------------------
 
 
-class AttemptKey(msgspec.Struct, frozen=True, array_like=True):
+class DispatchKey(msgspec.Struct, frozen=True, array_like=True):
     """Identifies one attempt: one sending of a job to a worker (W5)."""
 
     job: str
     epoch: int
-    attempt: Attempts
+    attempt: DispatchCount
 
 
 class Hello(Message, tag="hello", frozen=True):
@@ -309,10 +310,10 @@ class Hello(Message, tag="hello", frozen=True):
     epoch: int
     voters: str
     timing: str
-    slots: Slot = 0
+    slots: NumberOfSlots = 0
     java: str = ""
-    running: tuple[AttemptKey, ...] = ()
-    kept: tuple[AttemptKey, ...] = ()
+    running: tuple[DispatchKey, ...] = ()
+    kept: tuple[DispatchKey, ...] = ()
     draining: bool = False
     features: Features = ()
     offer: Offer = Offer()
@@ -331,7 +332,7 @@ class Fenced(Message, tag="fenced", frozen=True):
     epoch: int
 
 
-class Place(msgspec.Struct, frozen=True, array_like=True):
+class WorkerBoot(msgspec.Struct, frozen=True, array_like=True):
     """A worker, and the boot that it was in."""
 
     node: int
@@ -355,12 +356,12 @@ class Submit(Message, tag="submit", frozen=True):
 
     job: Job
     again: bool
-    losses: Attempts
-    queue_s: Wait
-    remaining_s: Wait
+    losses: DispatchCount
+    queue_s: WaitSeconds
+    remaining_s: WaitSeconds
     tenant: Annotated[str, msgspec.Meta(max_length=TENANT_MAX)] = ""
     share: Annotated[int, msgspec.Meta(ge=1, le=SHARE_MAX)] = 1
-    placed: Place | None = None
+    placed: WorkerBoot | None = None
     lease: Annotated[int, msgspec.Meta(ge=0, le=LEASE_MAX)] = 0
     retries: Retries = ()
 
@@ -379,9 +380,9 @@ class Assign(Message, tag="assign", frozen=True):
     """
 
     epoch: int
-    attempt: Attempts
+    attempt: DispatchCount
     job: Job
-    remaining_s: Wait
+    remaining_s: WaitSeconds
 
 
 class CancelRun(Message, tag="cancel", frozen=True):
@@ -394,8 +395,8 @@ class CancelRun(Message, tag="cancel", frozen=True):
 class Finished(Message, tag="finished", frozen=True):
     """A worker's result; the worker stores it until `Release` (W5)."""
 
-    key: AttemptKey
-    outcome: Outcome
+    key: DispatchKey
+    outcome: JobResult
 
 
 class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
@@ -409,7 +410,7 @@ class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
         results: set if `UnitTests.live_results` asks for them.
     """
 
-    key: AttemptKey
+    key: DispatchKey
     compilation: Compilation | None = None
     pieces: tuple[Piece, ...] = ()
     dialogue: DialogueState | None = None
@@ -421,7 +422,7 @@ class Progressed(Message, tag="progressed", frozen=True, omit_defaults=True):
 
     epoch: int
     worker: int
-    key: AttemptKey
+    key: DispatchKey
     compilation: Compilation | None = None
     pieces: tuple[Piece, ...] = ()
     dialogue: DialogueState | None = None
@@ -443,7 +444,7 @@ class Feed(Message, tag="feed", frozen=True, omit_defaults=True):
     offset: Offset = 0
     data: bytes = b""
     end: bool = False
-    action: Action = Action.REPORT
+    action: FeedAction = FeedAction.REPORT
 
 
 class Recount(Message, tag="recount", frozen=True):
@@ -465,7 +466,7 @@ class Returned(Message, tag="returned", frozen=True):
     The worker has no free slot, drains, can't run the job now, or has stopped a cancelled run.
     """
 
-    key: AttemptKey
+    key: DispatchKey
 
 
 class Slots(Message, tag="slots", frozen=True):
@@ -475,7 +476,7 @@ class Slots(Message, tag="slots", frozen=True):
         offer: all its JDKs and libraries from now on; release 0.1.0 sends none, and its JDK stays the same.
     """
 
-    slots: Slot
+    slots: NumberOfSlots
     draining: bool = False
     offer: Offer = Offer()
 
@@ -499,7 +500,7 @@ class Result(Message, tag="result", frozen=True):
 
     epoch: int
     job: str
-    outcome: Outcome
+    outcome: JobResult
 
 
 class ResultAck(Message, tag="ack", frozen=True):
@@ -526,7 +527,7 @@ class LossCounted(Message, tag="loss", frozen=True):
 
     epoch: int
     job: str
-    losses: Attempts
+    losses: DispatchCount
     worker: int = -1
     retries: Retries = ()
 
@@ -538,7 +539,7 @@ class Placed(Message, tag="placed", frozen=True):
     """
 
     epoch: int
-    jobs: tuple[tuple[str, Place], ...]
+    jobs: tuple[tuple[str, WorkerBoot], ...]
 
 
 class Ping(Message, tag="ping", frozen=True):
@@ -562,7 +563,7 @@ class FactsRequest(Message, tag="facts?", frozen=True):
 class FactsReply(Message, tag="facts", frozen=True):
     """All metadata newer than the request's."""
 
-    facts: tuple[NodeFacts, ...]
+    facts: tuple[NodeMetadata, ...]
 
 
 Frame = (
@@ -592,3 +593,6 @@ Frame = (
     | FactsRequest
     | FactsReply
 )
+
+
+forward_renamed_names(__name__)

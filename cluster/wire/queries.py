@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 import msgspec
 
+from cluster.moved_modules import forward_renamed_names
 from cluster.wire.hints import Hint
 
 Position = Annotated[int, msgspec.Meta(ge=0, lt=2**31)]
@@ -47,7 +48,7 @@ class RangeDiagnostic(msgspec.Struct, frozen=True):
     imports: tuple[str, ...] = ()
 
 
-class Candidate(msgspec.Struct, frozen=True):
+class CompletionCandidate(msgspec.Struct, frozen=True):
     """A completion; `imported` is the class that must be imported for it, or empty."""
 
     name: str
@@ -68,7 +69,10 @@ class QueryResult(msgspec.Struct, frozen=True, omit_defaults=True):
 
     diagnostics: tuple[RangeDiagnostic, ...] = ()
     prefix: str = ""
-    completions: tuple[Candidate, ...] = ()
+    completions: tuple[CompletionCandidate, ...] = ()
     truncated: bool = False
     crashed: bool = False
     hints: tuple[Hint, ...] = ()
+
+
+forward_renamed_names(__name__)

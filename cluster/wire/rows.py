@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import msgspec
 
 from cluster.ids import MAX_BOOT
+from cluster.moved_modules import forward_renamed_names
 from cluster.wire.messages import Gossip, GossipEntry, Message
 
 NUMBERS = 4
@@ -96,7 +97,7 @@ def unpack(packed: PackedGossip) -> Gossip:
     return Gossip(tuple(entries), packed.ask, packed.reply, interval_ms)
 
 
-def cut(
+def split_rows(
     own: GossipEntry, rows: Sequence[GossipEntry], interval_ms: int, room: int
 ) -> Iterator[tuple[GossipEntry, ...]]:
     """Split `rows`, ascending by node, into parts of at most `room` packed bytes; each begins with `own`."""
@@ -114,3 +115,6 @@ def cut(
             left = room
         left -= size
     yield (own, *rows[start:])
+
+
+forward_renamed_names(__name__)

@@ -10,6 +10,7 @@ import msgspec
 from msgspec import Meta
 
 from cluster.limits import JDKS_MAX, LIBRARIES_MAX, LIBRARY_NAME
+from cluster.moved_modules import forward_renamed_names
 
 LibraryName = Annotated[str, Meta(pattern=LIBRARY_NAME)]
 Version = Annotated[str, Meta(max_length=64)]
@@ -64,18 +65,18 @@ def library_need(name: str) -> str:
     return f"library:{name}"
 
 
-def in_words(need: str) -> str:
+def format_need(need: str) -> str:
     """Return a need as people say it: `Java 21`, `the library junit5`, or the name of a feature."""
     kind, _, name = need.partition(":")
     return {"java": f"Java {name}", "library": f"the library {name}"}.get(kind, need)
 
 
-def is_of_host(need: str) -> bool:
+def is_runtime_need(need: str) -> bool:
     """Return whether a need names something that a host has, not an ability of a release."""
     return ":" in need
 
 
-def capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[str]:
+def collect_capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[str]:
     """Return everything that jobs may ask of a worker.
 
     Args:
@@ -92,12 +93,15 @@ def capabilities(features: Iterable[str], java: str, offer: Offer) -> frozenset[
 Numbers = tuple[int, ...]
 
 
-def numbers_of(version: str) -> Numbers:
+def parse_version(version: str) -> Numbers:
     """Return a version such as `17.0.15` as numbers, up to the first part that is no number."""
     found = re.match(r"[0-9]{1,9}(\.[0-9]{1,9})*", version)
     return tuple(int(part) for part in found[0].split(".")) if found else ()
 
 
-def in_order(versions: Iterable[str]) -> list[str]:
+def sort_versions(versions: Iterable[str]) -> list[str]:
     """Sort versions by their numbers, the oldest first."""
-    return sorted(versions, key=lambda version: (numbers_of(version), version))
+    return sorted(versions, key=lambda version: (parse_version(version), version))
+
+
+forward_renamed_names(__name__)

@@ -25,7 +25,7 @@ from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import UNDECODABLE, decode_datagram, encode_datagram
 from cluster.wire.keyring import KEY_BYTES, Keyring
-from cluster.wire.messages import GOSSIP_KIND, Datagram, kind_of
+from cluster.wire.messages import GOSSIP_KIND, Datagram, classify_datagram
 
 MAGIC = b"jc"
 HEADER = struct.Struct(">2sBB8sIQQIB")
@@ -92,7 +92,7 @@ class Sealer:
             self._boot,
             self._sequence,
             to,
-            kind_of(message),
+            classify_datagram(message),
         )
         return header + self._cipher.encrypt(_NONCE.pack(self._sequence), self._payload, header)
 
@@ -241,7 +241,7 @@ class Opener:
             self._strangers.add(sender)
         incarnation.ciphers[key_id] = cipher
         message = decode_datagram(payload)
-        if kind_of(message) != kind:
+        if classify_datagram(message) != kind:
             raise RemoteProtocolError(UNDECODABLE, "its kind is not its header's")
         return Opened(NodeId(sender), Boot(boot), sequence, message)
 

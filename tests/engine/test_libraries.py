@@ -11,7 +11,7 @@ import pytest
 from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
-from cluster.wire.jobs import Options, Outcome, Program, Source, Support, UnitTests, Verdict
+from cluster.wire.jobs import JobResult, Options, Program, Source, Support, UnitTests, Verdict
 from tests.support.java_driver import JavaDriver
 
 JARS = Path("/usr/share/java")
@@ -90,7 +90,7 @@ IMPOSTOR = """package lib; public class Words implements Speaker {
     public String say() { return "impostor"; } public static void fail(Object of) { } }"""
 
 
-def run(java: JavaDriver, libraries: tuple[str, ...], *sources: str | Source, **options: object) -> Outcome:
+def run(java: JavaDriver, libraries: tuple[str, ...], *sources: str | Source, **options: object) -> JobResult:
     given = tuple(Source("", each) if isinstance(each, str) else each for each in sources)
     asked = Options(libraries=libraries, **options)  # type: ignore[arg-type]
     limits = Limits(cpu_s=20, wall_s=40)  # AssertJ generates classes for seconds
@@ -119,7 +119,7 @@ def steady(text: str) -> str:
     return re.sub(r"\d+ ms|Time: [\d.,]+", "some time", text)
 
 
-def ended(outcome: Outcome) -> tuple[int | None, str, str]:
+def ended(outcome: JobResult) -> tuple[int | None, str, str]:
     assert outcome.runs, outcome
     run = outcome.runs[0]
     return run.exit_code, steady(run.stdout.decode()), steady(run.stderr.decode())

@@ -12,7 +12,17 @@ import pytest
 from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
-from cluster.wire.jobs import DataFile, Input, Options, Outcome, Program, Source, Support, UnitTests, Verdict
+from cluster.wire.jobs import (
+    DataFile,
+    Input,
+    JobResult,
+    Options,
+    Program,
+    Source,
+    Support,
+    UnitTests,
+    Verdict,
+)
 from tests.support.java_driver import JavaDriver
 
 LIMITS = Limits(wall_s=30.0, cpu_s=5.0)
@@ -25,13 +35,13 @@ PROCESSOR = """package lib; import java.util.*; import javax.annotation.processi
         throw new Error("called"); } }"""
 
 
-def run(java: JavaDriver, text: str, support: Support, **options: object) -> Outcome:
+def run(java: JavaDriver, text: str, support: Support, **options: object) -> JobResult:
     asked = Options(**options)  # type: ignore[arg-type]
     program = Program((Source("Main.java", text),), limits=LIMITS, options=asked, support=support)
     return java.outcome(program)
 
 
-def printed(outcome: Outcome) -> bytes:
+def printed(outcome: JobResult) -> bytes:
     assert outcome.verdict is Verdict.OK, outcome
     return outcome.runs[0].stdout
 

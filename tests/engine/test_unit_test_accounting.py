@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.wire.jobs import IGNORED_TEST, Verdict
+from cluster.wire.jobs import IGNORED_TEST_CODE, Verdict
 from tests.support.submissions import JUNIT4, JUNIT5, list_verdicts, submit, sum_points
 
 CALC = {
@@ -119,7 +119,7 @@ def test_tests_that_junit_ignores_are_named_with_their_lines(java):
         class In { @Test void inner() {} } }
         abstract class Base { @Test void orphan() {} }"""
     outcome = submit(java, RIGHT, {"ATest.java": JUNIT5 + tests, **TESTNG})
-    warnings = [each for each in outcome.compilation.diagnostics if each.code == IGNORED_TEST]
+    warnings = [each for each in outcome.compilation.diagnostics if each.code == IGNORED_TEST_CODE]
     assert sorted((each.file, each.line, each.message.split()[2]) for each in warnings) == [
         ("ATest.java", 2, "ATest.hidden"),
         ("ATest.java", 3, "ATest.fixed"),

@@ -15,7 +15,7 @@ from zope.interface import implementer
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.server.site import make_site
 from tests.fuzz.bodies import BYTES_MAX, JOBE, JUDGE0, PISTON, SOURCE, V1
@@ -111,7 +111,7 @@ def _connection(gateway: Gateway, logged: _Logged, data: bytes, held_max: int) -
 
 
 def _answer(gateway: Gateway, request: int) -> None:
-    gateway.requests.answered(Answer(request, "ab" * 16, returned(b"x"), False, 0.0))
+    gateway.requests.answered(Respond(request, "ab" * 16, returned(b"x"), False, 0.0))
 
 
 def _request(method: str, path: str, body: bytes = b"", *headers: str) -> bytes:

@@ -22,8 +22,8 @@ from cluster.errors import RemoteProtocolError
 from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, encode_frame
-from cluster.wire.jobs import Outcome, Program, Source, Verdict
-from cluster.wire.messages import Gossip, Heartbeat, Hello, NodeFacts
+from cluster.wire.jobs import JobResult, Program, Source, Verdict
+from cluster.wire.messages import Gossip, Heartbeat, Hello, NodeMetadata
 from tests.fuzz.target import Target, require
 from tests.support.messages import DATAGRAMS, FRAMES, OUTCOME
 
@@ -66,7 +66,7 @@ class _Mind:
             cache=CacheSettings(),
             timing_digest="same",
         )
-        facts = NodeFacts(ME, BOOT, 1, role, host="10.0.0.1", udp=1, tcp=2, http=3)
+        facts = NodeMetadata(ME, BOOT, 1, role, host="10.0.0.1", udp=1, tcp=2, http=3)
         self.now = BEGIN
         self.core = NodeCore(settings, self.record, facts, random.Random(1), self.now)
         self.channels: dict[NodeId, int] = {}
@@ -97,7 +97,7 @@ class _Mind:
                 case fx.StartRun(job):
                     self.feed(ev.RunFinished(job.id, OUTCOME))
                 case fx.StopRun(job_id):
-                    self.feed(ev.RunFinished(job_id, Outcome(Verdict.CANCELLED)))
+                    self.feed(ev.RunFinished(job_id, JobResult(Verdict.CANCELLED)))
                 case fx.Close(channel, reason):
                     self.closed(channel, reason)
                 case fx.Log(_level, text):

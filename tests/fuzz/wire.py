@@ -10,7 +10,7 @@ from cluster.ids import Boot, NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, encode_frame
-from cluster.wire.framing import FrameDecoder, prefix
+from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import ELECTION_KIND, GOSSIP_KIND
 from cluster.wire.sealing import DATAGRAM_MAX, HEADER, MAGIC, Opener, Sealer, cluster_hash, derive
@@ -154,12 +154,12 @@ def _cut(pieces: list[bytes]) -> tuple[list[bytes], bool]:
 
 def _seeds_stream() -> Iterator[bytes]:
     bodies = [encode_frame(message) for message in FRAMES]
-    yield b"\x00" + b"".join(prefix(body) + body for body in bodies[:6])
-    yield b"\x06" + b"".join(prefix(body) + body for body in bodies[6:12])
-    yield b"\xff" + prefix(bytes(FIRST_MAX)) + bytes(FIRST_MAX)
+    yield b"\x00" + b"".join(encode_length_prefix(body) + body for body in bodies[:6])
+    yield b"\x06" + b"".join(encode_length_prefix(body) + body for body in bodies[6:12])
+    yield b"\xff" + encode_length_prefix(bytes(FIRST_MAX)) + bytes(FIRST_MAX)
     yield b"\x40" + struct.pack(">I", FIRST_MAX + 1) + bytes(20)
-    yield b"\x01" + prefix(b"") * 20
-    yield b"\xc8" + prefix(b"") + struct.pack(">I", FRAME_MAX + 1) + bytes(2 * FRAME_MAX)
+    yield b"\x01" + encode_length_prefix(b"") * 20
+    yield b"\xc8" + encode_length_prefix(b"") + struct.pack(">I", FRAME_MAX + 1) + bytes(2 * FRAME_MAX)
 
 
 TARGETS = (

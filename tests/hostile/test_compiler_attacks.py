@@ -6,13 +6,13 @@ import time
 
 import pytest
 
-from cluster.wire.jobs import Outcome, Program, Source, Verdict
+from cluster.wire.jobs import JobResult, Program, Source, Verdict
 from tests.support.java_driver import ANSWER_S, JavaDriver, program
 
 RUN = 'public String run() { return "fine"; }'
 
 
-def compiled(java: JavaDriver, *sources: tuple[str, str]) -> Outcome:
+def compiled(java: JavaDriver, *sources: tuple[str, str]) -> JobResult:
     return java.outcome(Program(tuple(Source(name, text) for name, text in sources)))
 
 

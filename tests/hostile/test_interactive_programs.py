@@ -12,7 +12,7 @@ import pytest
 
 from cluster.java.vm.one_shot import WATCH_S
 from cluster.limits import MIB
-from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import Input, Stream, Verdict
 from cluster.wire.messages import Feed
 from tests.hostile.catalogue import UNSAFE
@@ -184,7 +184,7 @@ def test_a_new_jvm_is_a_new_run_without_input(talks, how):
     talks.wait(job, 2)
     first = talks.states[job].run
     if how == "order":
-        talks.feed(job, action=Action.RESTART)
+        talks.feed(job, action=FeedAction.RESTART)
     else:
         os.kill(find_jvm(talks.java, "marked").pid, signal.SIGKILL)
     assert text_of(talks.wait(job)) == b"? "

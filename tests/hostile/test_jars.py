@@ -12,7 +12,7 @@ import pytest
 
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
-from cluster.wire.jobs import DataFile, Options, Outcome, Program, Source, UnitTests, Upload, Verdict
+from cluster.wire.jobs import DataFile, JobResult, Options, Program, Source, UnitTests, Upload, Verdict
 from tests.support.jars import make_jar, read_jar, sha256
 from tests.support.java_driver import JavaDriver
 from tests.support.libraries import needs_libraries
@@ -51,7 +51,7 @@ def classes(tmp_path_factory: pytest.TempPathFactory) -> dict[str, bytes]:
     return {str(path.relative_to(base)): path.read_bytes() for path in base.rglob("*.class")}
 
 
-def run(java: JavaDriver, text: str, *jars: bytes, inline: bool = True, **fields: Any) -> Outcome:
+def run(java: JavaDriver, text: str, *jars: bytes, inline: bool = True, **fields: Any) -> JobResult:
     uploads = tuple(
         Upload("files", sha256(jar), name=f"{number}.jar", size=len(jar), jar=True)
         for number, jar in enumerate(jars)
@@ -60,7 +60,7 @@ def run(java: JavaDriver, text: str, *jars: bytes, inline: bool = True, **fields
     return java.outcome(Program(sources, limits=LIMITS, uploads=uploads, contents=contents, **fields))
 
 
-def printed(outcome: Outcome) -> str:
+def printed(outcome: JobResult) -> str:
     assert outcome.verdict is Verdict.OK, outcome
     return outcome.runs[0].stdout.decode()
 

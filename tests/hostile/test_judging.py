@@ -14,8 +14,8 @@ from cluster.wire.jobs import (
     Comparison,
     Helper,
     Input,
+    JobResult,
     Judging,
-    Outcome,
     Program,
     Source,
     TestCase,
@@ -59,7 +59,7 @@ NEAR = """
 """
 
 
-def _judged(java: JavaDriver, body: str, judging: Judging, *inputs: str, wall_s: float = 20.0) -> Outcome:
+def _judged(java: JavaDriver, body: str, judging: Judging, *inputs: str, wall_s: float = 20.0) -> JobResult:
     given = tuple(Input(stdin=text.encode()) for text in inputs) or (Input(),)
     limits = Limits(wall_s=wall_s * java.stretch, output_bytes=8 * MIB)
     return java.outcome(

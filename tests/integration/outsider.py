@@ -15,7 +15,7 @@ from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.net.tls.identity import load_keyring
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.codec import encode_frame
-from cluster.wire.framing import FrameDecoder, prefix
+from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Datagram, Frame, Hello
 from cluster.wire.sealing import DATAGRAM_MAX, Sealer
@@ -138,7 +138,7 @@ def talk(channel: ssl.SSLSocket, *frames: Frame, most: int = 1000) -> list[bytes
     with contextlib.suppress(ConnectionResetError, BrokenPipeError, ssl.SSLError):
         for frame in frames:
             body = encode_frame(frame)
-            channel.sendall(prefix(body) + body)
+            channel.sendall(encode_length_prefix(body) + body)
         while len(bodies) < most and (data := channel.recv(65536)):
             bodies += decoder.feed(data)
     return bodies

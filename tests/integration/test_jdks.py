@@ -14,7 +14,7 @@ import pytest
 from cluster.java.jdk.find import Jdk
 from cluster.limits import MIB
 from cluster.tools.bench.driver import ANSWER_S
-from cluster.wire.jobs import Options, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import JobResult, Options, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
 from tests.support.further_jdk import PATIENCE_S, further_jdk
 from tests.support.java_driver import JavaDriver
@@ -54,7 +54,7 @@ def node(other: Jdk, tmp_path_factory: pytest.TempPathFactory) -> Iterator[JavaD
     assert driver.stop() == 0
 
 
-def run(driver: JavaDriver, text: str, **options: object) -> Outcome | None:
+def run(driver: JavaDriver, text: str, **options: object) -> JobResult | None:
     """Run a program; None: this worker can't run it."""
     driver.submit(Program((Source("", text),), options=Options(**options)))
     return driver.read(ANSWER_S).outcome

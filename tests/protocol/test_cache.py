@@ -18,15 +18,15 @@ from cluster.wire.jobs import (
     Compilation,
     DataFile,
     Input,
-    Outcome,
-    Reason,
+    JobResult,
     Refusal,
+    RefusalReason,
     Run,
     Source,
     Upload,
     Verdict,
 )
-from cluster.wire.messages import AttemptKey, Progressed, Refused, Result, Submit, Withdraw
+from cluster.wire.messages import DispatchKey, Progressed, Refused, Result, Submit, Withdraw
 from tests.support.work import GATEWAY, LEADER, answers, frames, outcome, program, request
 from tests.support.world import World
 
@@ -40,7 +40,7 @@ def connected(cache: int = 10_000) -> Requests:
 
 
 def run(
-    client_requests: Requests, number: int, text: str, result: Outcome | None = None, **flags: bool
+    client_requests: Requests, number: int, text: str, result: JobResult | None = None, **flags: bool
 ) -> None:
     """One request that runs to its end at second `number`."""
     name = f"job{number}"
@@ -140,7 +140,7 @@ def test_c2_only_deterministic_outcomes_are_kept(verdict: Verdict) -> None:
 def test_c2_what_a_compiler_that_crashed_came_to_is_not_kept() -> None:
     """A crashed compiler is a compile error to the client, but the host may have caused it."""
     client_requests = connected()
-    crashed = Outcome(Verdict.COMPILE_ERROR, "it gave up", Compilation(crashed=True))
+    crashed = JobResult(Verdict.COMPILE_ERROR, "it gave up", Compilation(crashed=True))
     run(client_requests, 1, "same", crashed)
     assert answers(client_requests.request(request(2, "job2", "same"), 2.0)) == []
 
@@ -216,7 +216,7 @@ def test_c4_a_run_is_shared_within_a_tenant_as_it_waits_in_that_ones_queue() -> 
     for number, tenant in ((3, "flood"), (4, "good")):
         event = msgspec.structs.replace(request(number, f"job{number}", "same"), tenant=tenant)
         assert frames(client_requests.request(event, 0.02), Submit) == [], "each tenant's runs once"
-    refusal = Refusal(Reason.QUEUE_TIMEOUT, "all 4 slots stayed busy")
+    refusal = Refusal(RefusalReason.QUEUE_TIMEOUT, "all 4 slots stayed busy")
     refused = answers(client_requests.receive(4, Refused(1, "job1", refusal), 10.0))
     assert [answer.request for answer in refused] == [1, 3]
     done = answers(client_requests.receive(4, Result(1, "job2", outcome()), 10.1))
@@ -289,7 +289,7 @@ def test_c2_what_chance_decides_is_not_kept_unless_a_setting_says_so() -> None:
     ],
 )
 def test_c2_every_run_of_an_outcome_counts(last: Run, cached: bool, coalesced: bool) -> None:
-    result = Outcome(Verdict.WRONG_ANSWER, "", Compilation(), (Run(Verdict.WRONG_ANSWER), last))
+    result = JobResult(Verdict.WRONG_ANSWER, "", Compilation(), (Run(Verdict.WRONG_ANSWER), last))
     client_requests = connected()
     for number in (1, 2):
         client_requests.request(request(number, f"job{number}", "same"), 0.0)
@@ -323,7 +323,7 @@ def test_c4_a_coalesced_request_sees_no_live_output_of_a_nondeterministic_run() 
     client_requests = connected()
     for number in (1, 2):
         client_requests.request(request(number, f"job{number}", "dice", progress=True), 0.0)
-    frame = Progressed(Epoch(1), 1, AttemptKey("job1", 1, 1), compilation=DICE.compilation)
+    frame = Progressed(Epoch(1), 1, DispatchKey("job1", 1, 1), compilation=DICE.compilation)
     steps = client_requests.receive(4, frame, 1.0)
     client_requests.validate()
     assert [step.requests for step in steps if isinstance(step, ShowProgress)] == [(1,)]
@@ -383,6 +383,6 @@ def test_c5_a_request_that_leaves_a_shared_run_keeps_its_owner() -> None:
     client_requests = connected()
     for number in (1, 2):
         client_requests.request(owned(number, "ann", stored=True), 0.0)
-    varying = Outcome(Verdict.OK, compilation=Compilation(varies=True))
+    varying = JobResult(Verdict.OK, compilation=Compilation(varies=True))
     (submit,) = frames(client_requests.receive(4, Result(1, "job1", varying), 1.0), Submit)
     assert (submit.tenant, submit.job.tenant) == ("@jobs", "ann")

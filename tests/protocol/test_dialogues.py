@@ -16,10 +16,10 @@ from cluster.core.jobs.worker.executor import Executor
 from cluster.gateway.dialogue import Dialogue, InputRefused
 from cluster.ids import NodeId, Role
 from cluster.limits import DIALOGUE_INPUT_MAX, FEED_MAX
-from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.features import FEATURES, INTERACTIVE
-from cluster.wire.jobs import Compilation, Outcome, Piece, Reason, Run, Stream, Verdict
-from cluster.wire.messages import Assign, AttemptKey, Feed, Fenced, Progress, Progressed, Result, Submit
+from cluster.wire.jobs import Compilation, JobResult, Piece, RefusalReason, Run, Stream, Verdict
+from cluster.wire.messages import Assign, DispatchKey, Feed, Fenced, Progress, Progressed, Result, Submit
 from tests.support.work import (
     BOOT,
     EPOCH,
@@ -37,7 +37,7 @@ from tests.support.work import (
     welcome_gateway,
 )
 
-KEY = AttemptKey("a", EPOCH, 1)
+KEY = DispatchKey("a", EPOCH, 1)
 COMPILED = Compilation()
 CHANNEL = 7
 
@@ -71,7 +71,7 @@ class Gateway:
         return steps
 
     def end(self, stdout):
-        done = Outcome(Verdict.OK, "", COMPILED, (Run(Verdict.OK, stdout=stdout),))
+        done = JobResult(Verdict.OK, "", COMPILED, (Run(Verdict.OK, stdout=stdout),))
         return self.requests.receive(CHANNEL, Result(EPOCH, "a", done), 0.0)
 
 
@@ -97,7 +97,7 @@ def test_d3_a_lost_prompt_is_asked_for_before_the_client_hears_of_the_wait():
     gateway = Gateway()
     gateway.report(b"a")
     steps = gateway.report(b"", 3, waiting=True, compilation=None)
-    assert ([feed.action for feed in frames(steps, Feed)], events(steps)) == ([Action.REPEAT], [])
+    assert ([feed.action for feed in frames(steps, Feed)], events(steps)) == ([FeedAction.REPEAT], [])
     assert events(gateway.report(b"a? ", waiting=True)) == [Output(Stream.STDOUT, 1, b"? "), Waiting(0)]
 
 
@@ -122,7 +122,7 @@ def test_d4_a_replay_that_differs_restarts_without_the_input(replayed):
     gateway.report(b"?", run=2, waiting=True)
     steps = gateway.report(replayed, run=2, received=2, waiting=True)
     assert [type(event) for event in events(steps)] == [Restarted]
-    assert frames(steps, Feed) == [Feed(EPOCH, "a", 2, action=Action.RESTART)]
+    assert frames(steps, Feed) == [Feed(EPOCH, "a", 2, action=FeedAction.RESTART)]
     steps = gateway.report(b"?", run=3, waiting=True)
     assert (frames(steps, Feed), events(steps)) == ([], [Output(Stream.STDOUT, 0, b"?"), Waiting(0)])
 
@@ -159,7 +159,7 @@ def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
     gateway = Gateway(tenant_max=1, gateway_max=2)
     assert "this tenant has 1" in answers(gateway.ask(2, "b"))[0].result.message
     assert not answers(gateway.ask(3, "c", tenant="other"))
-    assert answers(gateway.ask(4, "d", tenant="third"))[0].result.reason is Reason.OVERLOADED
+    assert answers(gateway.ask(4, "d", tenant="third"))[0].result.reason is RefusalReason.OVERLOADED
     gateway.requests.abandon(1, 0.0)
     assert not answers(gateway.ask(5, "e"))
     gateway.requests.validate()

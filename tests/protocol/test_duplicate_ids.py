@@ -24,7 +24,7 @@ from cluster.net.udp.socket import DatagramPort
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.health import Cause
 from cluster.wire.keyring import KEY_BYTES, Keyring
-from cluster.wire.messages import Hello, NodeFacts
+from cluster.wire.messages import Hello, NodeMetadata
 from cluster.wire.sealing import Opener, Sealer
 
 KEYS = Keyring({1: bytes(KEY_BYTES)})
@@ -48,7 +48,7 @@ class Process:
         sections = (TimingSettings(), GossipSettings(), WorkSettings(), GatewaySettings(), CacheSettings())
         settings = NodeSettings("c", node, role, PEERS, others, workers, *sections, "same")
         record = Record("c", node, voters_hash("c", PEERS), boot=boot, may_vote=node in PEERS)
-        facts = NodeFacts(node, boot, 1, role, host=host)
+        facts = NodeMetadata(node, boot, 1, role, host=host)
         clock = network.clock
         self.network = network
         self.host = host

@@ -13,7 +13,7 @@ from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, State, Status
 from cluster.limits import FACTS_MAX
 from cluster.wire.codec import encode_datagram
-from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, GossipEntry, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, GossipEntry, NodeMetadata
 from tests.support.gossip_net import SETTINGS, GossipNet, T, member, metadata_of, round_trip
 
 BOOT = Boot(1000)
@@ -464,7 +464,7 @@ def test_g5_metadata_too_long_is_trimmed_by_their_owner() -> None:
     mine = member(1, (2,))
     mine.update_metadata(0.0, host="h" * 250, java="é" * 500, software="s" * 500, sandbox="b" * 500, slots=9)
     own = mine.snapshot(0.0).members[0].facts
-    assert isinstance(own, NodeFacts)
+    assert isinstance(own, NodeMetadata)
     assert len(msgspec.msgpack.encode(own)) <= FACTS_MAX
     assert own.host == "h" * 250
     assert own.slots == 9
@@ -475,7 +475,7 @@ def test_g5_a_node_tells_its_jdks_and_as_many_of_its_libraries_as_fit() -> None:
     names = tuple(f"library-with-a-long-name-{number:02}" for number in range(32))
     mine.update_metadata(0.0, jdks=("21.0.5", "17.0.15"), libraries=names, trouble="t" * 160)
     own = mine.snapshot(0.0).members[0].facts
-    assert isinstance(own, NodeFacts)
+    assert isinstance(own, NodeMetadata)
     assert len(msgspec.msgpack.encode(own)) <= FACTS_MAX
     assert (own.jdks, own.trouble) == (("21.0.5", "17.0.15"), "t" * 160)
     assert own.libraries == names[:8]

@@ -7,7 +7,7 @@ from cluster.core import events as ev
 from cluster.core.membership import membership
 from cluster.ids import NodeId
 from cluster.wire.health import Cause, Condition
-from cluster.wire.jobs import Outcome, Reason
+from cluster.wire.jobs import JobResult, RefusalReason
 from cluster.wire.runtimes import Offer
 from tests.support.world import Disk, World
 
@@ -78,7 +78,7 @@ def test_g8_jobs_still_run_if_all_disks_are_full(peers):
     for peer in world.peers:
         world.feed(peer, FULL)
     world.run(2)
-    assert isinstance(ask(world), Outcome)
+    assert isinstance(ask(world), JobResult)
     assert health_of(world).condition is Condition.DEGRADED
     assert health_of(world).usable_slots == slots
 
@@ -102,7 +102,7 @@ def test_g8_a_refusal_names_the_disk_that_prevents_an_election():
     world.feed(damaged, FULL)
     world.crash(world.leader())
     refusal = ask(world)
-    assert refusal.reason is Reason.NO_LEADER
+    assert refusal.reason is RefusalReason.NO_LEADER
     assert f"1 can vote and 2 must (node {damaged}: disk: No space left on device)" in refusal.message
     assert health_of(world).condition is Condition.UNAVAILABLE
 
@@ -131,7 +131,7 @@ def test_g8_a_refusal_names_why_no_worker_has_slots():
         world.feed(peer, ev.CapacityChanged(0))
         world.feed(peer, ev.RunnerTroubled("no memory"))
     refusal = ask(world)
-    assert refusal.reason is Reason.NO_WORKER
+    assert refusal.reason is RefusalReason.NO_WORKER
     assert refusal.message.endswith("(nodes 1, 2, 3: no memory)")
     assert health_of(world).outage == "no node has a usable slot (nodes 1, 2, 3: no memory)"
 

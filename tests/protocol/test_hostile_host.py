@@ -5,7 +5,7 @@ from __future__ import annotations
 from cluster.core import events as ev
 from cluster.core.health.faults import TROUBLE_MAX
 from cluster.ids import NodeId
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from tests.support.world import World
 
 
@@ -75,7 +75,7 @@ def test_a_job_that_can_begin_nowhere_ends_by_its_deadline_and_says_so() -> None
 
     assert world.run_until(handed_back, 600.0)
     outcome = world.answers[request].result
-    assert isinstance(outcome, Outcome)
+    assert isinstance(outcome, JobResult)
     assert outcome.verdict is Verdict.EXPIRED
     assert outcome.message == "no outcome within 60 s"
     assert len(set(begun)) == 3, "both followers, then the leader (W16)"

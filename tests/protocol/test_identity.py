@@ -26,7 +26,7 @@ from cluster.wire.messages import (
     Heartbeat,
     HeartbeatAck,
     Hello,
-    NodeFacts,
+    NodeMetadata,
     Notification,
     Probe,
     ProbeReply,
@@ -81,7 +81,9 @@ def test_n1_gossip_changes_neither_the_voters_nor_the_quorum() -> None:
     for beat in range(100, 400, 10):
         rows = (GossipEntry(node, boot, beat, 1) for node in (other, *rumoured))
         world.forge(other, one, Gossip(tuple(rows)))
-        world.forge(other, one, FactsDelta(tuple(NodeFacts(node, boot, 1, Role.PEER) for node in rumoured)))
+        world.forge(
+            other, one, FactsDelta(tuple(NodeMetadata(node, boot, 1, Role.PEER) for node in rumoured))
+        )
         world.run(0.3)
     members = world.core(one).snapshot(world.now).membership.members
     alive = {view.node for view in members if view.status is Status.ALIVE}

@@ -10,7 +10,7 @@ from cluster.core.consensus.election import JITTER
 from cluster.core.consensus.epoch_guard import FAR_MAX, GAP_SHARE, EpochGuard
 from cluster.core.durable_state import DurableState
 from cluster.ids import EPOCH_STEP, MAX_EPOCH_JUMP, Epoch, NodeId, State
-from cluster.wire.jobs import Outcome, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, Verdict
 from cluster.wire.messages import (
     Heartbeat,
     Notification,
@@ -35,7 +35,7 @@ def is_served(world: World, within: float = 15.0) -> bool:
     world.run_until(world.answered(request), within)
     answer = world.answers.get(request)
     found = answer.result if answer else None
-    return isinstance(found, Outcome) and found.verdict is Verdict.OK
+    return isinstance(found, JobResult) and found.verdict is Verdict.OK
 
 
 def leapt() -> World:
@@ -310,5 +310,5 @@ def test_l3_what_a_leader_ran_itself_is_kept_however_much_is_held() -> None:
     assert world.run_until(world.answered(*requests), 10)
     for request in requests:
         result = world.answers[request].result
-        assert isinstance(result, Outcome)
+        assert isinstance(result, JobResult)
         assert result.verdict is Verdict.OK

@@ -16,7 +16,7 @@ from cluster.core.jobs.handshake import Handshake
 from cluster.core.quorum import Electorate
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, State
-from cluster.wire.jobs import Outcome, Refusal
+from cluster.wire.jobs import JobResult, Refusal
 from cluster.wire.messages import (
     Fenced,
     Heartbeat,
@@ -704,7 +704,7 @@ def test_l7_without_a_quorum_nobody_leads_and_clients_are_told_so() -> None:
     assert world.run_until(world.settled, 3)
     request = world.ask("hello again")
     assert world.run_until(world.answered(request), 2)
-    assert isinstance(world.answers[request].result, Outcome)
+    assert isinstance(world.answers[request].result, JobResult)
 
 
 def test_two_leaders_in_a_row_die_and_every_client_gets_one_answer() -> None:
@@ -718,7 +718,7 @@ def test_two_leaders_in_a_row_die_and_every_client_gets_one_answer() -> None:
         world.crash(acting)
         assert world.run_until(world.has_leader, 2)
     assert world.run_until(world.answered(*requests), 15)
-    assert all(isinstance(world.answers[request].result, Outcome) for request in requests)
+    assert all(isinstance(world.answers[request].result, JobResult) for request in requests)
 
 
 def test_aligned_heartbeats_are_due_at_multiples_of_their_period_also_after_a_late_one() -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.core import effects as fx
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.simulation.checks import Checks
 from tests.simulation.clock import MS
 from tests.simulation.host import Host
@@ -26,7 +26,7 @@ def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_
     answered: dict[int, float] = {}
     real = Checks.answered
 
-    def noted(checks: Checks, host: Host, effect: fx.Answer) -> None:
+    def noted(checks: Checks, host: Host, effect: fx.Respond) -> None:
         answered[effect.request] = checks._cluster.now / MS
         real(checks, host, effect)
 
@@ -40,11 +40,11 @@ def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_
     for number, at in enumerate(asked_at[:3], 1):
         refusal = results[number]
         assert isinstance(refusal, Refusal)
-        assert (refusal.reason, "no quorum" in refusal.message) == (Reason.NO_LEADER, True)
+        assert (refusal.reason, "no quorum" in refusal.message) == (RefusalReason.NO_LEADER, True)
         assert 10_000 <= answered[number] - at < 10_200
     for number in (4, 5):
         outcome = results[number]
-        assert isinstance(outcome, Outcome)
+        assert isinstance(outcome, JobResult)
         assert outcome.verdict is Verdict.OK
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from cluster.config import WorkSettings
 from cluster.core.events import RunFinished
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from tests.support.world import World
 
 
@@ -16,7 +16,7 @@ def test_worker_leader_and_gateway_log_missing_uploads_by_their_own_name(missing
     assert world.run_until(world.busy, 2)
     (worker,) = world.busy()
     (job,) = world.incarnations[worker].running
-    world.feed(worker, RunFinished(job, Outcome(Verdict.INTERNAL_ERROR, missing=missing)))
+    world.feed(worker, RunFinished(job, JobResult(Verdict.INTERNAL_ERROR, missing=missing)))
     assert world.run_until(world.answered(asked), 2)
     ends = [text for _at, _node, text in world.logs if "finished" in text or "answered" in text]
     assert [text.rpartition(": ")[2] for text in ends] == [name] * 3

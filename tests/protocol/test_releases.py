@@ -12,8 +12,8 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.features import ASSERTIONS, FEATURES
-from cluster.wire.jobs import Options, Reason, Refusal
-from cluster.wire.messages import AttemptKey, Finished, Refused, Slots, Submit, Welcome, Withdraw
+from cluster.wire.jobs import Options, Refusal, RefusalReason
+from cluster.wire.messages import DispatchKey, Finished, Refused, Slots, Submit, Welcome, Withdraw
 from tests.support.work import (
     EPOCH,
     GATEWAY,
@@ -80,7 +80,7 @@ def test_v3_where_none_comes_to_lead_the_client_is_told_what_is_missing() -> Non
     client_requests.request(asked(1, "new", assertions=True), 0.0)
     (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
-    assert answer.result.reason is Reason.NO_WORKER
+    assert answer.result.reason is RefusalReason.NO_WORKER
     assert "the leader's release does not support assertions" in answer.result.message
 
 
@@ -102,9 +102,11 @@ def test_v4_a_job_goes_to_a_worker_that_knows_what_it_needs() -> None:
     scheduler.validate()
 
 
-@pytest.mark.parametrize(("known", "reason"), [(OLD, Reason.NO_WORKER), (NEW, Reason.QUEUE_TIMEOUT)])
+@pytest.mark.parametrize(
+    ("known", "reason"), [(OLD, RefusalReason.NO_WORKER), (NEW, RefusalReason.QUEUE_TIMEOUT)]
+)
 def test_v4_where_no_worker_knows_it_the_client_is_told_what_is_missing(
-    known: frozenset[str], reason: Reason
+    known: frozenset[str], reason: RefusalReason
 ) -> None:
     scheduler = leading((1, known))
     scheduler.receive(90, submit("plain"), 0.0)
@@ -122,7 +124,7 @@ def test_v4_the_leader_itself_is_no_worker_that_knows_it() -> None:
     scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
     scheduler.receive(90, needing("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
-    assert refused.refusal.reason is Reason.NO_WORKER
+    assert refused.refusal.reason is RefusalReason.NO_WORKER
     assert "no worker's release supports assertions" in refused.refusal.message
 
 
@@ -130,14 +132,14 @@ def test_v4_jobs_that_wait_for_a_new_worker_leave_no_other_out() -> None:
     """Neither a full queue of such jobs nor their long wait refuses a job that a worker can take at once."""
     scheduler = leading((1, OLD))
     scheduler.receive(90, submit("slow"), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("slow", EPOCH, 1), outcome()), 5.0)
+    scheduler.receive(10, Finished(DispatchKey("slow", EPOCH, 1), outcome()), 5.0)
     for number in range(SETTINGS.queue_max):
         scheduler.receive(90, needing(f"new{number}"), 5.0)
     assert assigned(scheduler.receive(90, submit("plain"), 5.0)) == [(10, "plain")]
     for number in range(3):  # jobs hold a slot for 5 s, so that the third will have its turn after 10 s
         assert frames(scheduler.receive(90, submit(f"next{number}"), 5.0), Refused) == []
     (refused,) = frames(scheduler.receive(90, submit("late"), 5.0), Refused)
-    assert refused.refusal.reason is Reason.OVERLOADED
+    assert refused.refusal.reason is RefusalReason.OVERLOADED
     scheduler.validate()
 
 

@@ -11,7 +11,7 @@ from cluster.core.durable_state import DurableState
 from cluster.core.quorum import Electorate
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
 from tests.simulation.schedule import Ask, Cut, Reset, Schedule
 from tests.simulation.simulation import Simulation
@@ -229,7 +229,7 @@ def test_m11_results_that_come_while_the_lease_is_lost_are_held_not_dropped() ->
     assert all(world.runs[world.answers[request].job] == 1 for request in requests)
     for request in requests:
         result = world.answers[request].result
-        assert isinstance(result, Outcome)
+        assert isinstance(result, JobResult)
         assert result.verdict is Verdict.OK
 
 
@@ -263,7 +263,7 @@ def test_m13_channels_that_break_alone_lose_no_worker() -> None:
     assert not simulation.run().violation, "the simulator refuses `worker_lost` without a lost worker"
     results = [request.result for request in simulation.cluster.checks.requests.values()]
     assert len(results) == 22
-    assert all(isinstance(result, Outcome) and result.verdict is Verdict.OK for result in results)
+    assert all(isinstance(result, JobResult) and result.verdict is Verdict.OK for result in results)
 
 
 def test_m13_a_worker_that_is_away_for_less_than_the_patience_is_forgiven() -> None:

@@ -13,11 +13,11 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId, Role
 from cluster.wire.features import FEATURES
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Fenced,
     Finished,
     LossCounted,
@@ -116,7 +116,7 @@ def test_w2_a_worker_without_a_leader_keeps_jobs_and_results_and_reports_them() 
     assign(executor, "b")
     executor.disconnected(1.0)
     assert frames(executor.run_finished("a", outcome(), 2.0), Finished) == []
-    assert executor.hello_fields() == (2, (AttemptKey("b", 1, 1),), (AttemptKey("a", 1, 1),), False)
+    assert executor.hello_fields() == (2, (DispatchKey("b", 1, 1),), (DispatchKey("a", 1, 1),), False)
     again = frames(executor.welcomed(8, Epoch(2), 3.0), Finished, 8)
     assert [frame.key.job for frame in again] == ["a"]
 
@@ -165,7 +165,7 @@ def test_w4_a_full_queue_refuses_at_once_and_says_when_to_come_back() -> None:
         assert frames(scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0), Refused) == []
     (refused,) = frames(scheduler.receive(GATEWAY_CHANNEL, submit("e"), 0.0), Refused, GATEWAY_CHANNEL)
     assert refused.job == "e"
-    assert refused.refusal.reason is Reason.OVERLOADED
+    assert refused.refusal.reason is RefusalReason.OVERLOADED
     assert 1 <= refused.refusal.retry_after_s <= 30
 
 
@@ -173,7 +173,7 @@ def test_w4_waiting_jobs_go_out_oldest_first() -> None:
     scheduler = leading(1)
     for name in "abc":
         scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    steps = scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 1.0)
+    steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
     assert assigned(steps) == [(10, "b")]
 
 
@@ -188,7 +188,7 @@ def test_w4_a_job_past_its_deadline_in_the_queue_is_answered_so() -> None:
 def test_w4_a_worker_takes_at_most_its_slots() -> None:
     executor = executing(slots=1)
     assert [type(step) for step in assign(executor, "a")] == [StartRun]
-    assert frames(assign(executor, "b"), Returned) == [Returned(AttemptKey("b", 1, 1))]
+    assert frames(assign(executor, "b"), Returned) == [Returned(DispatchKey("b", 1, 1))]
 
 
 def test_w4_slots_that_change_between_hello_and_welcome_are_told_after_it() -> None:
@@ -209,7 +209,7 @@ def test_w5_a_job_that_runs_answers_for_the_newest_attempt() -> None:
     assign(executor, "a", attempt=1)
     assert assign(executor, "a", attempt=2) == []
     (finished,) = frames(executor.run_finished("a", outcome(), 1.0), Finished)
-    assert finished.key == AttemptKey("a", 1, 2)
+    assert finished.key == DispatchKey("a", 1, 2)
     assert finished.outcome.worker == 1
 
 
@@ -219,7 +219,7 @@ def test_w5_a_stored_result_answers_a_new_attempt_without_a_run() -> None:
     executor.run_finished("a", outcome(), 1.0)
     steps = executor.receive(7, NodeId(3), BOOT, Assign(2, 1, job("a"), 60.0), 2.0)
     (write,) = (step for step in steps if isinstance(step, Persist))
-    assert [frame.key for frame in frames(write.then, Finished)] == [AttemptKey("a", 2, 1)]
+    assert [frame.key for frame in frames(write.then, Finished)] == [DispatchKey("a", 2, 1)]
     assert not any(isinstance(step, StartRun) for step in write.then)
 
 
@@ -228,7 +228,7 @@ def test_w5_one_attempt_runs_once() -> None:
     assign(executor, "a")
     executor.run_finished("a", outcome(), 1.0)
     executor.receive(7, LEADER, BOOT, Release(("a",)), 1.5)
-    assert frames(assign(executor, "a"), Returned) == [Returned(AttemptKey("a", 1, 1))]
+    assert frames(assign(executor, "a"), Returned) == [Returned(DispatchKey("a", 1, 1))]
     assert any(isinstance(step, StartRun) for step in assign(executor, "a", attempt=2))
 
 
@@ -349,11 +349,11 @@ def test_w6_a_worker_back_in_the_same_incarnation_is_no_loss_and_its_waiting_job
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.channel_closed(10, "reset", 1.0)
-    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[AttemptKey("a", 1, 1)]), 2.0)
+    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 2.0)
     steps += scheduler.tick(8.0)
     assert assigned(steps) == []
     assert frames(steps, LossCounted) == []
-    (result,) = frames(scheduler.receive(11, Finished(AttemptKey("a", 1, 1), outcome()), 8.1), Result)
+    (result,) = frames(scheduler.receive(11, Finished(DispatchKey("a", 1, 1), outcome()), 8.1), Result)
     assert result.job == "a"
 
 
@@ -405,7 +405,7 @@ def test_w7_the_last_report_ends_the_wait() -> None:
     for name in "ab":
         scheduler.receive(GATEWAY_CHANNEL, submit(name, again=True), 0.1)
     steps = scheduler.hello(
-        20, NodeId(2), Role.PEER, hello(2, Role.PEER, running=[AttemptKey("b", 0, 1)]), 0.2
+        20, NodeId(2), Role.PEER, hello(2, Role.PEER, running=[DispatchKey("b", 0, 1)]), 0.2
     )
     assert assigned(steps) == [(10, "a")], "b runs already: attached to"
 
@@ -419,7 +419,7 @@ def test_w7_a_failed_member_is_waited_for_no_longer() -> None:
 @pytest.mark.parametrize("request_first", [True, False])
 def test_w7_a_finished_job_is_answered_without_running(request_first: bool) -> None:
     scheduler = leading(1, awaited=frozenset({NodeId(1), NodeId(2)}))
-    key = AttemptKey("a", 0, 3)
+    key = DispatchKey("a", 0, 3)
     steps = scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1) if request_first else ()
     steps += welcome_worker(scheduler, 2, now=0.2, kept=[key])
     steps += scheduler.receive(20, Finished(key, outcome()), 0.3)
@@ -431,7 +431,7 @@ def test_w7_a_finished_job_is_answered_without_running(request_first: bool) -> N
 
 def test_w7_a_stored_result_that_never_comes_holds_nobody_up() -> None:
     scheduler = leading(1)
-    welcome_worker(scheduler, 1, kept=[AttemptKey("a", 0, 1)])
+    welcome_worker(scheduler, 1, kept=[DispatchKey("a", 0, 1)])
     assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
     assert assigned(scheduler.tick(1.0)) == [(10, "a")]
 
@@ -439,7 +439,7 @@ def test_w7_a_stored_result_that_never_comes_holds_nobody_up() -> None:
 def test_w7_a_stored_result_that_nobody_requests_may_come_late_and_is_released() -> None:
     """Seed 32488: a result came 0.6 ms after the leader had given it up, and its worker kept it for ever."""
     scheduler = leading()
-    kept = AttemptKey("a", 0, 1)
+    kept = DispatchKey("a", 0, 1)
     welcome_worker(scheduler, 1, kept=[kept])
     for at in (1.0, 2.0, 3.0):
         assert frames(scheduler.tick(at), CancelRun, 10) == []
@@ -449,7 +449,7 @@ def test_w7_a_stored_result_that_nobody_requests_may_come_late_and_is_released()
 
 def test_w7_a_stored_result_that_is_requested_before_it_comes_holds_nobody_up() -> None:
     scheduler = leading(1)
-    welcome_worker(scheduler, 1, kept=[AttemptKey("a", 0, 1)])
+    welcome_worker(scheduler, 1, kept=[DispatchKey("a", 0, 1)])
     assert assigned(scheduler.tick(2.0)) == []
     assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 2.1)) == []
     assert assigned(scheduler.tick(3.1)) == [(10, "a")]
@@ -457,7 +457,7 @@ def test_w7_a_stored_result_that_is_requested_before_it_comes_holds_nobody_up() 
 
 def test_w7_the_leaders_own_runs_and_results_count() -> None:
     scheduler = leading(1)
-    key = AttemptKey("a", 0, 1)
+    key = DispatchKey("a", 0, 1)
     scheduler.hello(0, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=0, running=[key]), 0.0)
     assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
     assert frames(scheduler.receive(0, Finished(key, outcome()), 0.5), Result)
@@ -466,7 +466,7 @@ def test_w7_the_leaders_own_runs_and_results_count() -> None:
 def test_w7_a_late_report_of_a_finished_job_is_passed_on_and_the_other_attempt_cancelled() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
-    key = AttemptKey("a", 0, 1)
+    key = DispatchKey("a", 0, 1)
     steps = welcome_worker(scheduler, 2, now=3.0, kept=[key])
     steps += scheduler.receive(20, Finished(key, outcome()), 3.0)
     assert [result.job for result in frames(steps, Result)] == ["a"]
@@ -476,14 +476,14 @@ def test_w7_a_late_report_of_a_finished_job_is_passed_on_and_the_other_attempt_c
 def test_w7_a_late_report_of_a_running_duplicate_is_cancelled() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
-    steps = welcome_worker(scheduler, 2, now=3.0, running=[AttemptKey("a", 0, 1)])
+    steps = welcome_worker(scheduler, 2, now=3.0, running=[DispatchKey("a", 0, 1)])
     assert frames(steps, CancelRun, 20) == [CancelRun(1, ("a",))]
 
 
 def test_w7_what_no_gateway_requests_within_five_seconds_is_cancelled_or_released() -> None:
     scheduler = leading()
-    kept = AttemptKey("b", 0, 1)
-    welcome_worker(scheduler, 1, slots=2, running=[AttemptKey("a", 0, 1)], kept=[kept])
+    kept = DispatchKey("b", 0, 1)
+    welcome_worker(scheduler, 1, slots=2, running=[DispatchKey("a", 0, 1)], kept=[kept])
     scheduler.receive(10, Finished(kept, outcome()), 0.1)
     scheduler.receive(GATEWAY_CHANNEL, submit("z"), 4.0)
     assert frames(scheduler.tick(4.9), CancelRun) == []
@@ -517,8 +517,8 @@ def test_w8_the_first_outcome_wins_and_the_later_one_is_released() -> None:
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.channel_closed(10, "reset", 1.0)
-    late = AttemptKey("a", 1, 1)
-    steps = scheduler.receive(20, Finished(AttemptKey("a", 1, 2), outcome(stdout=b"first")), 2.0)
+    late = DispatchKey("a", 1, 1)
+    steps = scheduler.receive(20, Finished(DispatchKey("a", 1, 2), outcome(stdout=b"first")), 2.0)
     steps += welcome_worker(scheduler, 1, now=3.0, kept=[late])
     steps += scheduler.receive(10, Finished(late, outcome(stdout=b"second")), 3.0)
     assert [result.outcome.runs[0].stdout for result in frames(steps, Result)] == [b"first"]
@@ -530,7 +530,7 @@ def test_w8_the_outcome_waits_for_the_gateway_and_the_acknowledgement_frees_the_
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
-    assert frames(scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 1.5), Result) == []
+    assert frames(scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.5), Result) == []
     back = hello(GATEWAY, Role.GATEWAY, slots=0)
     assert [r.job for r in frames(scheduler.hello(91, GATEWAY, Role.GATEWAY, back, 2.0), Result, 91)] == ["a"]
     assert frames(scheduler.receive(91, submit("a", again=True), 2.0), Result) == [], "told already"
@@ -580,7 +580,7 @@ def test_w9_a_client_that_goes_away_cancels_its_job_wherever_it_is() -> None:
     executor = executing()
     assign(executor, "a")
     assert quiet(executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)) == [StopRun("a")]
-    stopped = executor.run_finished("a", Outcome(Verdict.CANCELLED), 1.1)
+    stopped = executor.run_finished("a", JobResult(Verdict.CANCELLED), 1.1)
     assert frames(stopped, Finished) == []
     (returned,) = frames(stopped, Returned)
     scheduler.receive(10, returned, 1.2)
@@ -636,7 +636,7 @@ def test_w10_a_stopping_worker_finishes_what_runs_and_takes_nothing_new() -> Non
     executor = executing(slots=2)
     assign(executor, "a")
     assert frames(executor.drain(1.0), Slots, 7) == [Slots(2, draining=True)]
-    assert frames(assign(executor, "b"), Returned) == [Returned(AttemptKey("b", 1, 1))]
+    assert frames(assign(executor, "b"), Returned) == [Returned(DispatchKey("b", 1, 1))]
     assert frames(executor.run_finished("a", outcome(), 2.0), Finished)
     assert not executor.idle, "its result is not yet acknowledged"
     executor.receive(7, LEADER, BOOT, Release(("a",)), 2.1)
@@ -650,7 +650,7 @@ def test_w10_what_outlives_the_drain_timeout_is_handed_back() -> None:
     assert executor.tick(20.9) == ()
     steps = executor.tick(21.0)
     assert StopRun("a") in steps
-    assert frames(steps, Returned, 7) == [Returned(AttemptKey("a", 1, 1))]
+    assert frames(steps, Returned, 7) == [Returned(DispatchKey("a", 1, 1))]
     assert executor.idle
 
 
@@ -658,7 +658,7 @@ def test_w10_a_job_handed_back_goes_to_another_worker_and_is_no_loss() -> None:
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.receive(10, Slots(1, draining=True), 1.0)
-    steps = scheduler.receive(10, Returned(AttemptKey("a", 1, 1)), 1.0)
+    steps = scheduler.receive(10, Returned(DispatchKey("a", 1, 1)), 1.0)
     assert assigned(steps) == [(20, "a")]
     assert frames(scheduler.channel_closed(10, "stopped", 1.1), LossCounted) == []
     assert frames(scheduler.tick(9.0), LossCounted) == []
@@ -671,7 +671,7 @@ def test_w10_a_stopping_gateway_refuses_what_is_new_and_answers_what_it_holds() 
     client_requests.drain(1.0)
     (refused,) = answers(client_requests.request(request(2, "b"), 1.0))
     assert isinstance(refused.result, Refusal)
-    assert refused.result.reason is Reason.STOPPING
+    assert refused.result.reason is RefusalReason.STOPPING
     assert not client_requests.idle
     assert answers(client_requests.receive(4, Result(1, "a", outcome()), 2.0))
     assert client_requests.idle
@@ -682,12 +682,12 @@ def test_w10_a_stopping_gateway_refuses_what_is_new_and_answers_what_it_holds() 
 
 def test_w11_without_a_leader_clients_wait_the_queue_timeout_and_learn_the_reason() -> None:
     client_requests = gateway()
-    client_requests.explain(Reason.NO_LEADER, "2 of 5 voters are heard, 3 are needed")
+    client_requests.explain(RefusalReason.NO_LEADER, "2 of 5 voters are heard, 3 are needed")
     client_requests.request(request(1, "a"), 0.0)
     assert answers(client_requests.tick(9.9)) == []
     (answer,) = answers(client_requests.tick(10.0))
     assert isinstance(answer.result, Refusal)
-    assert answer.result.reason is Reason.NO_LEADER
+    assert answer.result.reason is RefusalReason.NO_LEADER
     assert "3 are needed" in answer.result.message
 
 
@@ -701,9 +701,11 @@ def test_w11_losing_the_leader_sets_the_clock_anew() -> None:
     assert len(answers(client_requests.tick(40.0))) == 1
 
 
-@pytest.mark.parametrize(("workers", "reason"), [((), Reason.NO_WORKER), ((1,), Reason.QUEUE_TIMEOUT)])
+@pytest.mark.parametrize(
+    ("workers", "reason"), [((), RefusalReason.NO_WORKER), ((1,), RefusalReason.QUEUE_TIMEOUT)]
+)
 def test_w11_without_a_free_worker_jobs_wait_the_queue_timeout(
-    workers: tuple[int, ...], reason: Reason
+    workers: tuple[int, ...], reason: RefusalReason
 ) -> None:
     scheduler = leading(*workers)
     if workers:
@@ -721,6 +723,6 @@ def test_w11_past_the_deadline_a_client_is_answered_whatever_the_cluster_does() 
     client_requests.request(request(1, "a"), 0.0)
     steps = client_requests.tick(60.0)
     (answer,) = answers(steps)
-    assert isinstance(answer.result, Outcome)
+    assert isinstance(answer.result, JobResult)
     assert answer.result.verdict is Verdict.EXPIRED
     assert frames(steps, Withdraw, 4) == [Withdraw(("a",))]

@@ -12,8 +12,8 @@ from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId
-from cluster.wire.jobs import Reason, Refusal
-from cluster.wire.messages import Assign, AttemptKey, Finished, Refused, Submit
+from cluster.wire.jobs import Refusal, RefusalReason
+from cluster.wire.messages import Assign, DispatchKey, Finished, Refused, Submit
 from tests.support.work import (
     EPOCH,
     GATEWAY,
@@ -55,7 +55,7 @@ class Site:
     scheduler: Scheduler
     now: float = 0.0
     arrivals: list[tuple[float, Submit]] = attrs.Factory(list)
-    ends: list[tuple[float, int, AttemptKey]] = attrs.Factory(list)
+    ends: list[tuple[float, int, DispatchKey]] = attrs.Factory(list)
     done: dict[str, float] = attrs.Factory(dict)
     refused: list[Refused] = attrs.Factory(list)
 
@@ -73,7 +73,7 @@ class Site:
             self.refused += frames(steps, Refused)
             for channel, given in sent(steps):
                 if isinstance(given, Assign):
-                    key = AttemptKey(given.job.id, given.epoch, given.attempt)
+                    key = DispatchKey(given.job.id, given.epoch, given.attempt)
                     heapq.heappush(self.ends, (self.now + RUN_S, channel, key))
         self.scheduler.validate()
 
@@ -106,7 +106,7 @@ def test_ten_times_too_much_for_a_minute_leaves_accepted_jobs_their_latency() ->
     assert waits[-1] <= patience + 2 * RUN_S, "who is taken is served in the time it was promised"
     assert len(site.refused) == len(arrived) - len(waits), "everybody else is told at once"
     assert all(1 <= refused.refusal.retry_after_s <= 1 + patience + RUN_S for refused in site.refused)
-    assert {refused.refusal.reason for refused in site.refused} == {Reason.OVERLOADED}
+    assert {refused.refusal.reason for refused in site.refused} == {RefusalReason.OVERLOADED}
 
 
 def test_shares_are_kept_while_both_have_work() -> None:
@@ -123,7 +123,7 @@ def test_a_full_queue_still_takes_who_waits_less_than_his_part() -> None:
     for number in range(11):
         scheduler.receive(GATEWAY_CHANNEL, of("flood", f"f{number}"), 0.0)
     (refusal,) = frames(scheduler.receive(GATEWAY_CHANNEL, of("flood", "too many"), 0.0), Refused)
-    assert refusal.refusal.reason is Reason.OVERLOADED
+    assert refusal.refusal.reason is RefusalReason.OVERLOADED
     for number in range(5):
         assert not frames(scheduler.receive(GATEWAY_CHANNEL, of("quiet", f"q{number}"), 0.0), Refused)
     assert frames(scheduler.receive(GATEWAY_CHANNEL, of("quiet", "q5"), 0.0), Refused)
@@ -137,7 +137,7 @@ def test_a_lost_workers_job_is_next_of_its_tenant() -> None:
     scheduler.channel_closed(10, "gone", 1.0)
     order = []
     for name in ("a1", "a0", "b0", "a2"):
-        steps = scheduler.receive(20, Finished(AttemptKey(name, EPOCH, 1 + (name == "a0")), outcome()), 2.0)
+        steps = scheduler.receive(20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), outcome()), 2.0)
         order += [given for _, given in assigned(steps)]
     assert sorted(order[:2]) == ["a0", "b0"], "a round of both tenants, the lost job first of its own"
     assert order[2:] == ["a2"]
@@ -179,5 +179,5 @@ def test_without_tenants_the_oldest_goes_first() -> None:
         scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
     order = []
     for name in ("first", "second"):
-        order += assigned(scheduler.receive(10, Finished(AttemptKey(name, EPOCH, 1), outcome()), 1.0))
+        order += assigned(scheduler.receive(10, Finished(DispatchKey(name, EPOCH, 1), outcome()), 1.0))
     assert [name for _, name in order] == ["second", "third"]

@@ -10,7 +10,7 @@ from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
-from cluster.wire.messages import Assign, AttemptKey, Finished, Returned, Slots
+from cluster.wire.messages import Assign, DispatchKey, Finished, Returned, Slots
 from tests.support.work import (
     BOOT,
     EPOCH,
@@ -83,7 +83,7 @@ def test_w3_leader_slots_take_only_the_jobs_that_would_wait():
     scheduler = lead(followers=2, leader_slots=1)
     assert submit_all(scheduler, "abcd") == [(10, "a"), (20, "b"), (OWN_CHANNEL, "c")]
     assert scheduler.snapshot().leader_slots == 1
-    finished = Finished(AttemptKey("c", EPOCH, 1), outcome())
+    finished = Finished(DispatchKey("c", EPOCH, 1), outcome())
     assert assigned(scheduler.receive(OWN_CHANNEL, finished, 1.0)) == [(OWN_CHANNEL, "d")]
 
 

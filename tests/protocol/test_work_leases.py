@@ -10,8 +10,8 @@ from cluster.core.effects import Effect
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId, Role
 from cluster.wire.messages import (
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Finished,
     Refused,
     Release,
@@ -57,7 +57,7 @@ def leader() -> Scheduler:
 
 
 def finish(leader: Scheduler, now: float) -> tuple[Effect, ...]:
-    return leader.receive(WORKER_CHANNEL, Finished(AttemptKey("a", EPOCH, 1), outcome()), now)
+    return leader.receive(WORKER_CHANNEL, Finished(DispatchKey("a", EPOCH, 1), outcome()), now)
 
 
 def refusals(steps: tuple[Effect, ...]) -> list[str]:
@@ -110,7 +110,7 @@ def test_w8_the_outcome_waits_for_the_next_gateway(leader: Scheduler) -> None:
 def test_w8_a_worker_that_still_has_the_result_answers_it_under_a_new_leader() -> None:
     leader = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     leader.hello(OTHER_CHANNEL, OTHER, Role.GATEWAY, hello(OTHER, Role.GATEWAY), 0.0)
-    welcome_worker(leader, 1, kept=[AttemptKey("a", EPOCH, 1)])
+    welcome_worker(leader, 1, kept=[DispatchKey("a", EPOCH, 1)])
     steps = leader.receive(OTHER_CHANNEL, leased("a", OTHER, 6), 1.0)
     assert assigned(steps) == []
     assert frames(finish(leader, 1.1), Result, OTHER_CHANNEL) == [Result(EPOCH, "a", outcome())]

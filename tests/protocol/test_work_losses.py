@@ -9,8 +9,8 @@ from cluster.core.effects import Effects
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
-from cluster.wire.jobs import Outcome, Verdict
-from cluster.wire.messages import AttemptKey, Finished, LossCounted, Place, Placed, Result, Submit
+from cluster.wire.jobs import JobResult, Verdict
+from cluster.wire.messages import DispatchKey, Finished, LossCounted, Placed, Result, Submit, WorkerBoot
 from tests.support.work import (
     EPOCH,
     GATEWAY,
@@ -45,7 +45,9 @@ def sent_again(client_requests: Requests) -> Submit:
     return again
 
 
-def next_leader(place: Place, *workers: int, losses: int = 0, boot: int = 7) -> tuple[Scheduler, Effects]:
+def next_leader(
+    place: WorkerBoot, *workers: int, losses: int = 0, boot: int = 7
+) -> tuple[Scheduler, Effects]:
     """Return a new leader with these workers, and its effects when a gateway tells it where job `a` was."""
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
@@ -63,40 +65,40 @@ def test_a_gateway_is_told_which_worker_has_a_job_that_takes_a_while() -> None:
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1, slots=2, boot=7)
     scheduler.receive(GATEWAY_CHANNEL, submit("short"), 0.0)
-    steps = scheduler.receive(10, Finished(AttemptKey("short", 1, 1), outcome()), 0.01)
+    steps = scheduler.receive(10, Finished(DispatchKey("short", 1, 1), outcome()), 0.01)
     scheduler.receive(GATEWAY_CHANNEL, submit("long"), 0.02)
     while (deadline := scheduler.next_deadline()) is not None and deadline < 0.5:
         steps += scheduler.tick(deadline)
-    assert frames(steps, Placed) == [Placed(1, (("long", Place(1, 7)),))], "once, and only the long one"
+    assert frames(steps, Placed) == [Placed(1, (("long", WorkerBoot(1, 7)),))], "once, and only the long one"
 
 
 def test_so_it_is_of_a_job_that_ran_before_this_leader_led() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
-    welcome_worker(scheduler, 1, boot=7, running=[AttemptKey("a", 0, 1)])
+    welcome_worker(scheduler, 1, boot=7, running=[DispatchKey("a", 0, 1)])
     welcome_gateway(scheduler)
     steps = scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 1.0)
     steps += scheduler.tick(1.5)
-    assert frames(steps, Placed, GATEWAY_CHANNEL) == [Placed(1, (("a", Place(1, 7)),))]
+    assert frames(steps, Placed, GATEWAY_CHANNEL) == [Placed(1, (("a", WorkerBoot(1, 7)),))]
 
 
 def test_the_gateway_tells_the_next_leader_where_the_job_was() -> None:
     client_requests = gateway()
-    client_requests.receive(4, Placed(1, (("a", Place(1, 7)), ("unknown", Place(2, 7)))), 1.0)
-    assert sent_again(client_requests).placed == Place(1, 7)
+    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)), ("unknown", WorkerBoot(2, 7)))), 1.0)
+    assert sent_again(client_requests).placed == WorkerBoot(1, 7)
 
 
 def test_a_place_told_by_an_old_leader_is_not_believed() -> None:
     client_requests = gateway()
     client_requests.disconnected(1.0)
     client_requests.welcomed(5, LATER, NEXT, 1.5)
-    client_requests.receive(4, Placed(1, (("a", Place(1, 7)),)), 1.6)
+    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.6)
     assert sent_again(client_requests).placed is None
 
 
-@pytest.mark.parametrize(("worker", "left"), [(1, None), (2, Place(1, 7))])
-def test_a_loss_that_was_counted_is_not_counted_again(worker: int, left: Place | None) -> None:
+@pytest.mark.parametrize(("worker", "left"), [(1, None), (2, WorkerBoot(1, 7))])
+def test_a_loss_that_was_counted_is_not_counted_again(worker: int, left: WorkerBoot | None) -> None:
     client_requests = gateway()
-    client_requests.receive(4, Placed(1, (("a", Place(1, 7)),)), 1.0)
+    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.0)
     client_requests.receive(4, LossCounted(1, "a", 1, worker), 1.5)
     again = sent_again(client_requests)
     assert (again.losses, again.placed) == (1, left)
@@ -106,27 +108,27 @@ def test_a_loss_that_was_counted_is_not_counted_again(worker: int, left: Place |
 
 
 def test_a_worker_that_does_not_come_back_counts_after_five_seconds() -> None:
-    scheduler, steps = next_leader(Place(1, 7), 2)
+    scheduler, steps = next_leader(WorkerBoot(1, 7), 2)
     steps += scheduler.tick(4.9)
     assert frames(steps, LossCounted) == []
     assert frames(scheduler.tick(5.0), LossCounted, GATEWAY_CHANNEL) == [LossCounted(1, "a", 1, 1)]
 
 
 def test_a_worker_that_comes_back_in_another_incarnation_counts_at_once() -> None:
-    scheduler, _ = next_leader(Place(1, 7), 2)
+    scheduler, _ = next_leader(WorkerBoot(1, 7), 2)
     steps = scheduler.hello(10, NodeId(1), Role.WORKER, hello(1, boot=8), 1.0)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
     assert frames(scheduler.tick(6.0), LossCounted) == [], "once"
 
 
 def test_a_worker_that_is_back_in_another_incarnation_already_counts_at_once() -> None:
-    _, steps = next_leader(Place(1, 7), 1, 2, boot=8)
+    _, steps = next_leader(WorkerBoot(1, 7), 1, 2, boot=8)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
 
 
 @pytest.mark.parametrize("before", [True, False])
 def test_a_worker_in_the_same_incarnation_is_no_loss(before: bool) -> None:
-    scheduler, steps = next_leader(Place(1, 7), *([1] if before else []), boot=7)
+    scheduler, steps = next_leader(WorkerBoot(1, 7), *([1] if before else []), boot=7)
     if not before:
         steps += scheduler.hello(10, NodeId(1), Role.WORKER, hello(1, boot=7), 1.0)
     steps += scheduler.tick(9.0)
@@ -136,8 +138,10 @@ def test_a_worker_in_the_same_incarnation_is_no_loss(before: bool) -> None:
 def test_a_job_that_runs_elsewhere_has_lost_nobody() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
-    welcome_worker(scheduler, 2, running=[AttemptKey("a", 0, 2)])
-    steps = scheduler.receive(GATEWAY_CHANNEL, Submit(job("a"), True, 0, 10.0, 60.0, placed=Place(1, 7)), 0.0)
+    welcome_worker(scheduler, 2, running=[DispatchKey("a", 0, 2)])
+    steps = scheduler.receive(
+        GATEWAY_CHANNEL, Submit(job("a"), True, 0, 10.0, 60.0, placed=WorkerBoot(1, 7)), 0.0
+    )
     steps += scheduler.tick(9.0)
     assert frames(steps, LossCounted) == []
 
@@ -147,9 +151,9 @@ def test_w6_one_incarnation_of_a_worker_is_one_loss_though_two_nodes_know_of_it(
     """The worker's HELLO named the job to the next leader; it was lost; then the gateway named it as well."""
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
-    welcome_worker(scheduler, 1, boot=7, slots=2, running=[AttemptKey("a", 0, 1), AttemptKey("b", 0, 1)])
+    welcome_worker(scheduler, 1, boot=7, slots=2, running=[DispatchKey("a", 0, 1), DispatchKey("b", 0, 1)])
     scheduler.channel_closed(10, "closed by the peer", 0.1)
-    again = Submit(job("a"), True, 0, 10.0, 60.0, placed=Place(1, 7))
+    again = Submit(job("a"), True, 0, 10.0, 60.0, placed=WorkerBoot(1, 7))
     assert frames(scheduler.receive(GATEWAY_CHANNEL, again, 0.2), LossCounted) == []
     steps = welcome_worker(scheduler, 1, 1.0, boot=8) if back else scheduler.tick(5.2)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
@@ -157,7 +161,7 @@ def test_w6_one_incarnation_of_a_worker_is_one_loss_though_two_nodes_know_of_it(
 
 
 def test_the_third_such_loss_ends_the_job() -> None:
-    scheduler, _ = next_leader(Place(1, 7), 2, losses=2)
+    scheduler, _ = next_leader(WorkerBoot(1, 7), 2, losses=2)
     verdicts = [result.outcome.verdict for result in frames(scheduler.tick(5.0), Result)]
     assert verdicts == [Verdict.WORKER_LOST]
 
@@ -180,7 +184,7 @@ def test_a_poison_job_that_takes_its_leader_along_each_time_is_given_up() -> Non
         assert world.run_until(world.settled, 20)
     assert world.run_until(world.answered(poisoned), 15)
     result = world.answers[poisoned].result
-    assert isinstance(result, Outcome)
+    assert isinstance(result, JobResult)
     assert result.verdict is Verdict.WORKER_LOST
 
 

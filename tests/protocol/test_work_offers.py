@@ -14,11 +14,11 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
 from cluster.limits import OFFERS_MAX
-from cluster.wire.features import FEATURES, needs_of
-from cluster.wire.jobs import Options, Outcome, Reason, Refusal
+from cluster.wire.features import FEATURES, list_needs
+from cluster.wire.jobs import JobResult, Options, Refusal, RefusalReason
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
+    DispatchKey,
     Finished,
     Offers,
     Refused,
@@ -92,7 +92,7 @@ def test_w4_a_full_queue_for_others_is_not_ahead_of_what_the_leader_runs() -> No
     scheduler.receive(90, needing("slow", java=17), 0.0)
     scheduler.receive(90, needing("new", java=25), 0.0)
     for channel, name in ((10, "slow"), (OWN_CHANNEL, "new")):
-        scheduler.receive(channel, Finished(AttemptKey(name, EPOCH, 1), outcome()), 5.0)
+        scheduler.receive(channel, Finished(DispatchKey(name, EPOCH, 1), outcome()), 5.0)
     for number in range(SETTINGS.queue_max // 2):
         scheduler.receive(90, needing(f"usual{number}", java=17), 5.0)
     assert assigned(scheduler.receive(90, needing("next", java=25), 5.0)) == [(OWN_CHANNEL, "next")]
@@ -107,7 +107,7 @@ def gateway_hello(features: tuple[str, ...] = FEATURES):
 def needing(name: str, **options: object) -> Submit:
     frame = submit(name)
     program = replace(frame.job.program, options=Options(**options))
-    return replace(frame, job=replace(frame.job, program=program, needs=needs_of(program)))
+    return replace(frame, job=replace(frame.job, program=program, needs=list_needs(program)))
 
 
 def gateway(default_java: int = 0) -> Requests:
@@ -135,7 +135,9 @@ def test_w15_a_job_goes_to_a_worker_that_has_all_it_asks_for() -> None:
     assert assigned(scheduler.receive(90, needing("b", libraries=("junit5",)), 0.0)) == []
     assert assigned(scheduler.receive(90, needing("c", java=17), 0.0)) == [(30, "c")]
     assert assigned(scheduler.receive(90, submit("d"), 0.0)) == [(10, "d")]
-    assert assigned(scheduler.receive(20, Finished(AttemptKey("a", EPOCH, 1), outcome()), 1.0)) == [(20, "b")]
+    assert assigned(scheduler.receive(20, Finished(DispatchKey("a", EPOCH, 1), outcome()), 1.0)) == [
+        (20, "b")
+    ]
     scheduler.validate()
 
 
@@ -143,7 +145,7 @@ def test_w15_the_leader_learns_at_once_what_a_worker_has_or_lacks_from_now_on() 
     scheduler = leading(w1=J17)
     assert assigned(scheduler.receive(90, needing("a", java=25), 0.0)) == []
     assert assigned(scheduler.receive(10, Slots(1, offer=J25), 0.0)) == [(10, "a")]
-    scheduler.receive(10, Finished(AttemptKey("a", EPOCH, 1), outcome()), 0.0)
+    scheduler.receive(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 0.0)
     scheduler.receive(10, Slots(1, offer=J17), 0.0)
     assert assigned(scheduler.receive(90, needing("b", java=25), 0.0)) == []
     scheduler.validate()
@@ -154,14 +156,14 @@ def test_w15_a_long_queue_for_one_worker_refuses_nothing_that_others_can_run() -
     scheduler = leading(w1=J17, w2=J25)
     scheduler.receive(90, needing("long", java=25), 0.0)
     scheduler.receive(90, submit("short"), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("short", EPOCH, 1), outcome()), 0.1)
+    scheduler.receive(10, Finished(DispatchKey("short", EPOCH, 1), outcome()), 0.1)
     for number in range(SETTINGS.queue_max):
         assert frames(scheduler.receive(90, needing(f"{number}", java=25), 0.1), Refused) == []
     (refused,) = frames(scheduler.receive(90, needing("more", java=25), 0.1), Refused)
-    assert refused.refusal.reason is Reason.OVERLOADED
+    assert refused.refusal.reason is RefusalReason.OVERLOADED
     assert assigned(scheduler.receive(90, submit("now"), 0.1)) == [(10, "now")]
     assert frames(scheduler.receive(90, submit("soon"), 0.1), Refused) == []
-    done = scheduler.receive(10, Finished(AttemptKey("now", EPOCH, 1), outcome()), 0.2)
+    done = scheduler.receive(10, Finished(DispatchKey("now", EPOCH, 1), outcome()), 0.2)
     assert assigned(done) == [(10, "soon")]
     scheduler.validate()
 
@@ -170,12 +172,12 @@ def test_w15_a_long_queue_for_most_workers_refuses_nothing_that_only_one_can_run
     scheduler = leading(w1=J17, w2=J17, w3=Offer(("25.0.1",)))
     for name in ("a", "b", "c"):
         scheduler.receive(90, needing(name, java=25 if name == "c" else 17), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("a", EPOCH, 1), outcome()), 60.0)
-    scheduler.receive(30, Finished(AttemptKey("c", EPOCH, 1), outcome()), 0.1)
+    scheduler.receive(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 60.0)
+    scheduler.receive(30, Finished(DispatchKey("c", EPOCH, 1), outcome()), 0.1)
     scheduler.receive(90, needing("d", java=17), 60.0)
     scheduler.receive(90, needing("e", java=17), 60.0)
     (refused,) = frames(scheduler.receive(90, needing("f", java=17), 60.0), Refused)
-    assert refused.refusal.reason is Reason.OVERLOADED
+    assert refused.refusal.reason is RefusalReason.OVERLOADED
     assert assigned(scheduler.receive(90, needing("g", java=25), 60.0)) == [(30, "g")]
     assert frames(scheduler.receive(90, needing("h", java=25), 60.0), Refused) == []
     scheduler.validate()
@@ -185,7 +187,7 @@ def test_w15_a_job_whose_worker_does_not_come_back_is_refused_with_what_it_lacks
     scheduler = leading(w1=J17)
     scheduler.receive(90, needing("a", java=25, libraries=("junit5",)), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
-    assert refused.refusal.reason is Reason.NO_WORKER
+    assert refused.refusal.reason is RefusalReason.NO_WORKER
     assert refused.refusal.message == (
         "no running worker has Java 25 and the library junit5: try again later"
     )
@@ -254,7 +256,7 @@ def test_w15_a_worker_hands_back_what_it_can_no_longer_run() -> None:
     executor.described(J17)
     late = Assign(EPOCH, 1, needing("a", java=25).job, 60.0)
     assert frames(executor.receive(1, LEADER, BOOT, late, 0.0), Returned) == [
-        Returned(AttemptKey("a", EPOCH, 1))
+        Returned(DispatchKey("a", EPOCH, 1))
     ]
     executor.validate()
 
@@ -275,7 +277,7 @@ def test_w15_what_no_worker_has_is_refused_at_once_and_can_be_asked_before() -> 
     event = asking(1, "a", java=99)
     (answer,) = answers(client_requests.request(event, 0.0))
     assert isinstance(answer.result, Refusal)
-    assert answer.result.reason is Reason.UNSUPPORTED
+    assert answer.result.reason is RefusalReason.UNSUPPORTED
     assert client_requests.scan(event.program).completed == answer.result
     assert not isinstance(client_requests.scan(asking(1, "a", java=25).program).completed, Refusal)
     assert client_requests.snapshot().offers == (J17, J25)
@@ -316,12 +318,12 @@ def test_w15_a_program_that_waited_for_the_offers_may_be_refused_by_them_or_by_t
     client_requests.request(asking(2, "last", IMPORTS), 0.0)
     (answer,) = answers(client_requests.receive(4, Offers(EPOCH, (J17,)), 0.1))
     assert answer.request == 1
-    assert answer.result.reason is Reason.UNSUPPORTED
+    assert answer.result.reason is RefusalReason.UNSUPPORTED
     other = gateway()
     other.welcomed(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
     other.request(asking(1, "a", IMPORTS), 0.0)
     (answer,) = answers(other.tick(SETTINGS.queue_timeout_s))
-    assert answer.result.reason is Reason.NO_WORKER
+    assert answer.result.reason is RefusalReason.NO_WORKER
     other.validate()
 
 
@@ -331,7 +333,7 @@ def test_w15_a_repeated_request_is_the_same_whatever_was_filled_in_meanwhile() -
     client_requests.receive(4, Offers(EPOCH, (J17, J25)), 1.0)
     assert answers(client_requests.request(asking(2, "key", IMPORTS), 2.0)) == []
     (refused,) = answers(client_requests.request(asking(3, "key", "class Other {}"), 2.0))
-    assert isinstance(refused.result, Outcome)
+    assert isinstance(refused.result, JobResult)
     client_requests.validate()
 
 

@@ -16,8 +16,8 @@ from cluster.wire.codec import encode_frame
 from cluster.wire.jobs import Job, LiveResults, Piece, Stream
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Fenced,
     Finished,
     Progress,
@@ -89,7 +89,7 @@ def asking(number: int, name: str, text: str = "") -> RequestArrived:
 
 
 def progressed(attempt: int = 1, epoch: int = 1, key_epoch: int = 1) -> Progressed:
-    return Progressed(epoch, 1, AttemptKey("a", key_epoch, attempt), pieces=PIECES)
+    return Progressed(epoch, 1, DispatchKey("a", key_epoch, attempt), pieces=PIECES)
 
 
 # --- live output costs nothing when no client asks for it --------------------------------------------
@@ -113,10 +113,10 @@ def test_w13_a_job_that_does_not_ask_sends_nothing_but_its_outcome() -> None:
 def test_w13_a_worker_tells_its_leader_under_the_attempt_that_began_the_run() -> None:
     executor = executing()
     (told,) = frames(executor.run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
-    assert told == Progress(AttemptKey("a", 1, 1), pieces=PIECES)
+    assert told == Progress(DispatchKey("a", 1, 1), pieces=PIECES)
     executor.receive(7, LEADER, BOOT, Assign(1, 2, watched("a"), 60.0), 1.0)
     (told,) = frames(executor.run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
-    assert told.key == AttemptKey("a", 1, 1), "the run is the same, whoever sends the job again"
+    assert told.key == DispatchKey("a", 1, 1), "the run is the same, whoever sends the job again"
 
 
 def test_w13_nothing_is_told_without_a_leader_or_of_a_run_that_is_unknown_or_cancelled() -> None:
@@ -143,8 +143,8 @@ def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
 def test_w13_the_leader_tells_of_each_attempt_and_passes_on_what_its_run_comes_to() -> None:
     scheduler = leading(1)
     steps = scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    assert frames(steps, Progressed, GATEWAY_CHANNEL) == [Progressed(1, 1, AttemptKey("a", 1, 1))]
-    steps = scheduler.receive(10, Progress(AttemptKey("a", 1, 1), pieces=PIECES), 0.1)
+    assert frames(steps, Progressed, GATEWAY_CHANNEL) == [Progressed(1, 1, DispatchKey("a", 1, 1))]
+    steps = scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert frames(steps, Progressed, GATEWAY_CHANNEL) == [progressed()]
 
 
@@ -160,11 +160,11 @@ def test_w13_live_results_pass_from_the_run_through_the_leader() -> None:
 def test_w13_the_leader_drops_what_counts_no_longer() -> None:
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    stranger = scheduler.receive(20, Progress(AttemptKey("a", 1, 1), pieces=PIECES), 0.1)
+    stranger = scheduler.receive(20, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert stranger == ()
-    assert scheduler.receive(10, Progress(AttemptKey("b", 1, 1), pieces=PIECES), 0.1) == ()
+    assert scheduler.receive(10, Progress(DispatchKey("b", 1, 1), pieces=PIECES), 0.1) == ()
     scheduler.receive(GATEWAY_CHANNEL, Withdraw(("a",)), 0.2)
-    assert scheduler.receive(10, Progress(AttemptKey("a", 1, 1), pieces=PIECES), 0.3) == ()
+    assert scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.3) == ()
     assert dict(scheduler.snapshot().counters)["progress_dropped"] == 3
     scheduler.validate()
 
@@ -172,16 +172,16 @@ def test_w13_the_leader_drops_what_counts_no_longer() -> None:
 def test_w13_progress_is_no_outcome() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    scheduler.receive(10, Progress(AttemptKey("a", 1, 1), pieces=PIECES), 0.1)
+    scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert (scheduler.snapshot().running, scheduler.snapshot().done) == (1, 0)
-    steps = scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 0.2)
+    steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.2)
     assert [frame.job for frame in frames(steps, Result)] == ["a"]
 
 
 @pytest.mark.parametrize("gateway_first", [True, False])
 def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway_first: bool) -> None:
     scheduler = Scheduler(SETTINGS, LEADER, Epoch(2), 0.0, awaited=frozenset({NodeId(1)}))
-    worker = hello(1, epoch=2, running=(AttemptKey("a", 1, 1),))
+    worker = hello(1, epoch=2, running=(DispatchKey("a", 1, 1),))
     steps: list[Effect] = []
     for is_gateway in (gateway_first, not gateway_first):
         if is_gateway:
@@ -227,7 +227,7 @@ def test_w13_who_asks_shares_a_run_that_tells_and_only_before_it_began() -> None
     client_requests = waiting(request(1, "a", "same"))
     assert [s.job.id for s in frames(client_requests.request(asking(2, "b", "same"), 0.1), Submit)] == ["b"]
     assert frames(client_requests.request(asking(3, "c", "same"), 0.2), Submit) == []
-    begun = Progressed(1, 1, AttemptKey("b", 1, 1))
+    begun = Progressed(1, 1, DispatchKey("b", 1, 1))
     assert client_requests.receive(4, begun, 0.3) == (ShowProgress((2, 3), begun),)
     assert [s.job.id for s in frames(client_requests.request(asking(4, "d", "same"), 0.4), Submit)] == ["d"]
     assert frames(client_requests.request(request(5, "e", "same"), 0.5), Submit) == []
@@ -241,9 +241,9 @@ def test_w13_progress_of_an_attempt_that_never_was_is_dropped() -> None:
     welcome_worker(scheduler, 1)
     asked = Job("a", GATEWAY, program("a"), progress=True)
     scheduler.receive(GATEWAY_CHANNEL, Submit(asked, False, 0, 10.0, 60.0), 0.0)
-    for key in (AttemptKey("a", EPOCH + 1, 1), AttemptKey("a", EPOCH, 2)):
+    for key in (DispatchKey("a", EPOCH + 1, 1), DispatchKey("a", EPOCH, 2)):
         assert frames(scheduler.receive(10, Progress(key), 0.1), Progressed) == []
-    assert frames(scheduler.receive(10, Progress(AttemptKey("a", EPOCH, 1)), 0.1), Progressed)
+    assert frames(scheduler.receive(10, Progress(DispatchKey("a", EPOCH, 1)), 0.1), Progressed)
 
 
 # --- all together ------------------------------------------------------------------------------------

@@ -10,9 +10,9 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.leader.workers import QUERIES_MAX, QUERIES_PREFERRED
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
-from cluster.wire.features import FEATURES, QUERIES, needs_of
-from cluster.wire.jobs import Job, Reason
-from cluster.wire.messages import Assign, AttemptKey, Refused, Returned, Submit
+from cluster.wire.features import FEATURES, QUERIES, list_needs
+from cluster.wire.jobs import Job, RefusalReason
+from cluster.wire.messages import Assign, DispatchKey, Refused, Returned, Submit
 from cluster.wire.queries import Query
 from tests.support.work import (
     BOOT,
@@ -33,7 +33,7 @@ from tests.support.work import (
 
 def query(name):
     asked = replace(program(), query=Query())
-    return Submit(Job(name, GATEWAY, asked, needs=needs_of(asked)), False, 0, 1.0, 10.0)
+    return Submit(Job(name, GATEWAY, asked, needs=list_needs(asked)), False, 0, 1.0, 10.0)
 
 
 def leading(*features):
@@ -61,7 +61,7 @@ def test_q2_queries_are_dropped_while_a_job_waits():
     scheduler = leading(FEATURES)
     send(scheduler, submit("runs"))
     send(scheduler, submit("waits"))
-    assert frames(send(scheduler, query("q")), Refused)[0].refusal.reason is Reason.OVERLOADED
+    assert frames(send(scheduler, query("q")), Refused)[0].refusal.reason is RefusalReason.OVERLOADED
     assert scheduler.queued == 1
 
 
@@ -77,7 +77,7 @@ def test_q2_a_query_that_loses_its_worker_is_dropped_and_delays_no_job():
     scheduler = leading(FEATURES)
     send(scheduler, query("returned"))
     send(scheduler, query("lost"))
-    assert frames(send(scheduler, Returned(AttemptKey("returned", EPOCH, 1)), 10), Refused)
+    assert frames(send(scheduler, Returned(DispatchKey("returned", EPOCH, 1)), 10), Refused)
     assert assigned(send(scheduler, submit("run"))) == [(10, "run")]
     assert [each.job for each in frames(scheduler.channel_closed(10, "gone", 0.0), Refused)] == ["lost"]
     scheduler.validate()

@@ -11,10 +11,10 @@ from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.assignments import PAUSE_S
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, Role
-from cluster.wire.jobs import HostFault, Outcome, Retry, Verdict, build_host_fault
+from cluster.wire.jobs import HostFault, JobResult, JobRetry, Verdict, build_host_fault
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
+    DispatchKey,
     Finished,
     LossCounted,
     Progressed,
@@ -57,7 +57,7 @@ def lead(workers, epoch=EPOCH, **settings):
 
 
 def finish(scheduler, node, attempt, result, now=1.0, job="a"):
-    effects = scheduler.receive(10 * node, Finished(AttemptKey(job, EPOCH, attempt), result), now)
+    effects = scheduler.receive(10 * node, Finished(DispatchKey(job, EPOCH, attempt), result), now)
     scheduler.validate()
     return effects
 
@@ -81,7 +81,7 @@ def connect_gateway():
         (STARVED, "starved"),
         (build_host_fault(HostFault.DAMAGED, "no tzdb.dat"), "damaged"),
         (replace(STARVED, host_fault="of a later release"), "of a later release"),
-        (Outcome(Verdict.INTERNAL_ERROR, "this worker can't store the jars"), "error"),
+        (JobResult(Verdict.INTERNAL_ERROR, "this worker can't store the jars"), "error"),
     ],
 )
 def test_w16_a_failed_job_runs_on_another_worker_and_its_result_lists_the_retry(failure, cause):
@@ -91,18 +91,18 @@ def test_w16_a_failed_job_runs_on_another_worker_and_its_result_lists_the_retry(
     assert frames(effects, Release, 10) == [Release(("a",))]
     assert assigned(effects) == [(20, "a")]
     (result,) = frames(finish(scheduler, 2, 2, outcome()), Result)
-    assert result.outcome == replace(outcome(), retries=(Retry(1, cause),))
+    assert result.outcome == replace(outcome(), retries=(JobRetry(1, cause),))
 
 
 @pytest.mark.parametrize(
-    "result", [outcome(Verdict.TIME_LIMIT), Outcome(Verdict.INTERNAL_ERROR, missing=("hash",))]
+    "result", [outcome(Verdict.TIME_LIMIT), JobResult(Verdict.INTERNAL_ERROR, missing=("hash",))]
 )
 def test_w16_a_verdict_of_the_program_and_a_request_for_uploads_are_not_retried(result):
     assert frames(finish(start(2), 1, 1, result), Result) == [Result(EPOCH, "a", result)]
 
 
 def test_w16_an_error_that_the_request_causes_is_not_retried():
-    result = Outcome(Verdict.INTERNAL_ERROR, "its JUnit is incomplete", request_fault=True)
+    result = JobResult(Verdict.INTERNAL_ERROR, "its JUnit is incomplete", request_fault=True)
     assert frames(finish(start(2), 1, 1, result), Result) == [Result(EPOCH, "a", result)]
 
 
@@ -129,7 +129,7 @@ def test_w16_retries_are_bounded_and_the_last_outcome_names_all_workers():
     assert assigned(effects) == []
     (result,) = frames(effects, Result)
     assert result.outcome.host_fault == "starved"
-    assert result.outcome.retries == (Retry(1, "starved"), Retry(2, "starved"))
+    assert result.outcome.retries == (JobRetry(1, "starved"), JobRetry(2, "starved"))
     assert "worker 1 was starved of CPU time, worker 2 was starved" in result.outcome.message
 
 
@@ -141,7 +141,7 @@ def test_w16_the_only_worker_gets_a_starved_job_once_more():
 
 
 def test_w16_the_only_worker_does_not_get_another_failed_job_again():
-    failure = Outcome(Verdict.INTERNAL_ERROR, "internal error of the worker")
+    failure = JobResult(Verdict.INTERNAL_ERROR, "internal error of the worker")
     assert frames(finish(start(1), 1, 1, failure), Result) == [Result(EPOCH, "a", failure)]
 
 
@@ -163,9 +163,9 @@ def test_w16_a_retry_prefers_a_worker_that_has_not_just_failed_another_job():
 def test_w16_a_job_that_a_worker_hands_back_twice_goes_to_the_leader():
     scheduler = start(1)
     scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
-    scheduler.receive(10, Returned(AttemptKey("a", EPOCH, 1)), 0.0)
+    scheduler.receive(10, Returned(DispatchKey("a", EPOCH, 1)), 0.0)
     assert assigned(scheduler.tick(PAUSE_S)) == [(10, "a")]
-    assert assigned(scheduler.receive(10, Returned(AttemptKey("a", EPOCH, 2)), PAUSE_S)) == [
+    assert assigned(scheduler.receive(10, Returned(DispatchKey("a", EPOCH, 2)), PAUSE_S)) == [
         (OWN_CHANNEL, "a")
     ]
 
@@ -178,7 +178,7 @@ def test_w16_a_failure_just_before_the_deadline_is_delivered():
 def test_w16_a_retry_that_expires_keeps_the_host_fault():
     scheduler = start(2)
     finish(scheduler, 1, 1, STARVED)
-    (result,) = frames(finish(scheduler, 2, 2, Outcome(Verdict.EXPIRED, "stopped")), Result)
+    (result,) = frames(finish(scheduler, 2, 2, JobResult(Verdict.EXPIRED, "stopped")), Result)
     assert result.outcome.host_fault == "starved"
     assert result.outcome.message == "stopped (before, worker 1 was starved of CPU time)"
 
@@ -195,7 +195,7 @@ def test_w16_the_live_output_of_a_retry_has_a_new_attempt():
     frame = submit("a")
     scheduler = start(2, replace(frame, job=replace(frame.job, progress=True)))
     assert frames(finish(scheduler, 1, 1, STARVED), Progressed) == [
-        Progressed(EPOCH, 2, AttemptKey("a", EPOCH, 2))
+        Progressed(EPOCH, 2, DispatchKey("a", EPOCH, 2))
     ]
 
 
@@ -204,7 +204,7 @@ def test_w16_a_failure_whose_release_was_lost_counts_once(workers):
     scheduler = start(workers)
     finish(scheduler, 1, 1, STARVED)
     scheduler.channel_closed(10, "reset", 1.0)
-    welcome_worker(scheduler, 1, 1.0, kept=[AttemptKey("a", EPOCH, 1)])
+    welcome_worker(scheduler, 1, 1.0, kept=[DispatchKey("a", EPOCH, 1)])
     effects = finish(scheduler, 1, 1, STARVED)
     assert frames(effects, Release, 10) == [Release(("a",))]
     assert frames(effects, Result) == []
@@ -216,7 +216,7 @@ def test_w16_the_gateway_keeps_the_retries_for_the_next_leader():
     requests = connect_gateway()
     requests.receive(4, report, 1.0)
     (again,) = frames(requests.welcomed(5, LEADER, NEXT_EPOCH, 2.0), Submit)
-    assert again.retries == (Retry(1, "starved"),)
+    assert again.retries == (JobRetry(1, "starved"),)
     assert assigned(lead(2, NEXT_EPOCH).receive(GATEWAY_CHANNEL, again, 2.0)) == [(20, "a")]
 
 
@@ -224,7 +224,7 @@ def test_w16_the_gateway_keeps_the_retries_for_the_next_leader():
 def test_w16_a_new_leader_retries_a_failure_that_a_worker_has_stored(gateway_is_first):
     scheduler = lead(0, NEXT_EPOCH)
     again = submit("a", again=True)
-    welcome_worker(scheduler, 1, kept=[AttemptKey("a", EPOCH, 1)])
+    welcome_worker(scheduler, 1, kept=[DispatchKey("a", EPOCH, 1)])
     welcome_worker(scheduler, 2)
     effects = scheduler.receive(GATEWAY_CHANNEL, again, 0.0) if gateway_is_first else ()
     effects += finish(scheduler, 1, 1, STARVED)
@@ -237,19 +237,19 @@ def test_w16_the_result_lists_a_lost_worker():
     scheduler = start(2)
     scheduler.channel_closed(10, "killed", 0.5)
     (result,) = frames(finish(scheduler, 2, 2, outcome()), Result)
-    assert result.outcome.retries == (Retry(1, "lost"),)
+    assert result.outcome.retries == (JobRetry(1, "lost"),)
 
 
 def test_w16_a_request_that_expires_at_its_gateway_names_the_starved_worker():
     requests = connect_gateway()
-    requests.receive(4, LossCounted(EPOCH, "a", 0, 1, (Retry(1, "starved"),)), 1.0)
+    requests.receive(4, LossCounted(EPOCH, "a", 0, 1, (JobRetry(1, "starved"),)), 1.0)
     (answer,) = answers(requests.tick(WorkSettings().deadline_s))
     assert "worker 1 was starved" in answer.result.message
 
 
 def test_w16_a_cached_outcome_has_no_retries():
     requests = connect_gateway()
-    retried = replace(outcome(), retries=(Retry(1, "starved"),))
+    retried = replace(outcome(), retries=(JobRetry(1, "starved"),))
     (first,) = answers(requests.receive(4, Result(EPOCH, "a", retried), 1.0))
     (second,) = answers(requests.request(request(2, "b", "a"), 1.0))
     assert first.result.retries == retried.retries

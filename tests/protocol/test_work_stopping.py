@@ -6,7 +6,7 @@ import pytest
 
 from cluster.core import events as ev
 from cluster.ids import NodeId
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from tests.support.world import World
 
 HANDOVER_S = 0.3
@@ -27,7 +27,7 @@ def worker_of(world: World) -> tuple[NodeId, str]:
 
 def verdicts(world: World, *requests: int) -> list[Verdict]:
     results = [world.answers[request].result for request in requests]
-    return [result.verdict for result in results if isinstance(result, Outcome)]
+    return [result.verdict for result in results if isinstance(result, JobResult)]
 
 
 @pytest.mark.parametrize("seed", range(5))

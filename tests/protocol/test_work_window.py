@@ -20,10 +20,10 @@ from cluster.core.jobs.worker.executor import Executor
 from cluster.core.shared.flow_control import SendWindow
 from cluster.ids import Epoch, NodeId, Role
 from cluster.limits import MIB
-from cluster.wire.jobs import Job, Reason, Refusal
+from cluster.wire.jobs import Job, Refusal, RefusalReason
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
+    DispatchKey,
     Finished,
     Ping,
     Pong,
@@ -136,7 +136,7 @@ def test_w11_a_job_that_the_leader_has_no_room_for_is_refused_with_the_reason() 
     client_requests.request(large(1), 0.0)
     (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
-    assert (answer.request, answer.result.reason) == (1, Reason.OVERLOADED)
+    assert (answer.request, answer.result.reason) == (1, RefusalReason.OVERLOADED)
     assert "too slowly" in answer.result.message
     client_requests.validate()
 
@@ -213,7 +213,7 @@ def test_w14_what_a_worker_that_came_back_is_due_does_not_go_in_one_piece() -> N
 def finish(scheduler: Scheduler, name: str, size: int = 14 * MIB) -> tuple[Effect, ...]:
     """Submit the job, and let it finish with `size` bytes of output."""
     scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    return scheduler.receive(10, Finished(AttemptKey(name, 1, 1), outcome(stdout=bytes(size))), 0.0)
+    return scheduler.receive(10, Finished(DispatchKey(name, 1, 1), outcome(stdout=bytes(size))), 0.0)
 
 
 def test_w14_a_gateway_gets_every_outcome_as_it_reads() -> None:
@@ -253,7 +253,7 @@ def test_w14_outcomes_that_a_gateway_does_not_read_are_bounded_and_refused_with_
         assert scheduler._job_table.outcome_bytes <= OUTCOMES_FACTOR * 16 * MIB
         scheduler.validate()
     assert [frame.job for frame in refused] == ["1", "2", "3"], "0 has been told, and the newest have room"
-    assert refused[0].refusal.reason is Reason.OVERLOADED
+    assert refused[0].refusal.reason is RefusalReason.OVERLOADED
     assert "too slowly" in refused[0].refusal.message
 
 
@@ -320,7 +320,7 @@ def test_w14_a_result_that_no_room_is_left_for_before_it_went_is_handed_back() -
 def test_w7_a_stored_result_has_its_turn_while_others_of_its_worker_come() -> None:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset({NodeId(1)}))
     welcome_gateway(scheduler)
-    kept = [AttemptKey(name, 0, 1) for name in "abc"]
+    kept = [DispatchKey(name, 0, 1) for name in "abc"]
     welcome_worker(scheduler, 1, kept=kept)
     for key in kept:
         scheduler.receive(GATEWAY_CHANNEL, submit(key.job, again=True), 0.0)

@@ -432,7 +432,7 @@ class Checks:
                     raise Violation(f"I6 {host.id} and {node} may act at once")
                 self.probes["overlap under unbounded drift"] += 1
 
-    def answered(self, host: Host, effect: fx.Answer) -> None:
+    def answered(self, host: Host, effect: fx.Respond) -> None:
         """A client gets its answer (I10)."""
         self.clients.answered(host, effect)
         self._cluster.note(msgspec.msgpack.encode(effect), host.id, effect.request)

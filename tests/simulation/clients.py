@@ -13,7 +13,7 @@ import attrs
 from cluster.core import effects as fx
 from cluster.core.jobs.gateway.output_assembler import Wrote
 from cluster.core.jobs.worker.deadline import time_to_run
-from cluster.wire.jobs import Job, Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import Job, JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import Assign, LossCounted, Placed, Result, Submit
 from tests.simulation.channels import Link
 from tests.simulation.clock import SECOND
@@ -144,7 +144,7 @@ class Clients:
 
     # --- answers ----------------------------------------------------------------------------------------
 
-    def answered(self, host: Host, effect: fx.Answer) -> None:
+    def answered(self, host: Host, effect: fx.Respond) -> None:
         """One answer a request, the right one, and none to a client that is gone (I10)."""
         request = self.requests.get(effect.request)
         demand(request is not None, f"I10 nobody asked {effect.request}")
@@ -153,7 +153,7 @@ class Clients:
         demand(request.result is None, f"I10 request {effect.request} is answered twice")
         demand(not request.abandoned, f"I10 request {effect.request} was abandoned, and answered")
         request.result = effect.result
-        if not isinstance(effect.result, Outcome):
+        if not isinstance(effect.result, JobResult):
             self._probes["request refused"] += 1
             self._is_refused_rightly(host, effect, effect.result)
             return
@@ -171,7 +171,7 @@ class Clients:
         else:
             self._ends_rightly(effect, verdict)
 
-    def _opener(self, effect: fx.Answer) -> Request:
+    def _opener(self, effect: fx.Respond) -> Request:
         """Return the request that the job was made for: another client's when its run was shared (C4)."""
         asked = self.requests[effect.request]
         for request in self.requests.values():
@@ -179,7 +179,7 @@ class Clients:
                 return request
         raise Violation(f"I10 request {effect.request} is answered by a job of something else")
 
-    def _ends_rightly(self, effect: fx.Answer, verdict: Verdict) -> None:
+    def _ends_rightly(self, effect: fx.Respond, verdict: Verdict) -> None:
         """Check that the rules allow an outcome that the program itself did not cause (W4, W6)."""
         opener, name = self._opener(effect), f"request {effect.request}"
         if verdict is Verdict.WORKER_LOST:
@@ -194,23 +194,23 @@ class Clients:
         deadline = time_to_run(self._cluster.schedule.knobs.deadline_s)
         demand(after >= deadline - MILLISECOND, f"W4 {name} expired after {after:.3f} s of {deadline}")
 
-    def _is_refused_rightly(self, host: Host, effect: fx.Answer, refusal: Refusal) -> None:
+    def _is_refused_rightly(self, host: Host, effect: fx.Respond, refusal: Refusal) -> None:
         """Check the reason of a refusal: its gateway stops, others wait, or it waited long (W4, W10, W11)."""
         opener, name = self._opener(effect), f"request {effect.request}"
         reason = refusal.reason
-        if reason is Reason.UNSUPPORTED:
+        if reason is RefusalReason.UNSUPPORTED:
             asked = self.requests[effect.request]
             special = asked.java not in {0, USUAL} or asked.library
             demand(special, f"W15 {name} asks for nothing special and is refused: {refusal.message}")
             self._probes["what no worker has refused"] += 1
             return
-        if reason is Reason.STOPPING:
+        if reason is RefusalReason.STOPPING:
             demand(host.restart is not None, f"W10 {name}: node {host.id} refuses, and nobody stops it")
             return
         after = self._seconds_since(opener.asked_at)
         if after >= PATIENCE_S:
             return
-        demand(reason is Reason.OVERLOADED, f"W11 {name} is refused after {after:.3f} s: {reason}")
+        demand(reason is RefusalReason.OVERLOADED, f"W11 {name} is refused after {after:.3f} s: {reason}")
         # An abandoned job may still take up a place: its leader may not know yet that the client left.
         ahead = bool(self._cluster.schedule.talks) or any(
             other.job != opener.job and (other.result is None or other.abandoned)

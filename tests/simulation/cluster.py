@@ -23,9 +23,9 @@ from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.wire.codec import encode_datagram
-from cluster.wire.jobs import Compilation, Outcome, Piece, Stream, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Piece, Stream, Verdict
 from cluster.wire.jobs import Run as ProgramRun
-from cluster.wire.messages import Assign, HeartbeatAck, NodeFacts, Notification, ProbeReply
+from cluster.wire.messages import Assign, HeartbeatAck, NodeMetadata, Notification, ProbeReply
 from tests.simulation.chance import Chance
 from tests.simulation.checks import Checks
 from tests.simulation.clock import MS, SECOND, Clock
@@ -146,7 +146,7 @@ class Cluster:
             self.at(self.now + RESTART_NS, self.start, host)
             return
         host.starts += 1
-        facts = NodeFacts(host.id, record.boot, 1, host.role)
+        facts = NodeMetadata(host.id, record.boot, 1, host.role)
         rng = random.Random(self.chance.stream("core", host.id, host.starts).bits())
         core = NodeCore(self._settings(host.id), record, facts, rng, host.now(self.now))
         host.incarnation = incarnation = Incarnation(core, Boot(record.boot))
@@ -357,7 +357,7 @@ class Cluster:
         match effect:
             case fx.ShowDialogue():
                 dialogues.shown(effect)
-            case fx.Answer() if effect.request >= FIRST_REQUEST:
+            case fx.Respond() if effect.request >= FIRST_REQUEST:
                 dialogues.answered(effect)
             case fx.FeedRun():
                 if program := dialogues.find(host, effect.feed.job):
@@ -392,7 +392,7 @@ class Cluster:
                 self._stop_run(host, incarnation, effect)
             case fx.RepeatProgress():
                 self._tell_progress(host, incarnation, effect.job, incarnation.running.get(effect.job))
-            case fx.Answer():
+            case fx.Respond():
                 self.checks.answered(host, effect)
                 still_s = (self.now - incarnation.still_until) / SECOND
                 self.patience.answered(effect, host.now(self.now), still_s)
@@ -528,7 +528,7 @@ class Cluster:
 
     def _stop_run(self, host: Host, incarnation: Incarnation, effect: fx.StopRun) -> None:
         if incarnation.running.pop(effect.job, None) is not None:
-            done = ev.RunFinished(effect.job, Outcome(Verdict.CANCELLED))
+            done = ev.RunFinished(effect.job, JobResult(Verdict.CANCELLED))
             self.at(self.now + STOP_NS, self.deliver, host, incarnation, done)
 
     def _run_ends(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
@@ -536,7 +536,7 @@ class Cluster:
             return
         del incarnation.running[job]
         compilation = Compilation(varies=by_chance(run.text))
-        done = Outcome(Verdict.OK, "", compilation, (ProgramRun(Verdict.OK, value=run.text.encode()),))
+        done = JobResult(Verdict.OK, "", compilation, (ProgramRun(Verdict.OK, value=run.text.encode()),))
         self.deliver(host, incarnation, ev.RunFinished(job, done))
 
     # --- the end of an incarnation ----------------------------------------------------------------------

@@ -14,7 +14,7 @@ import msgspec
 
 from cluster.core import events as ev
 from cluster.core.jobs.leader.probes import PROBE_TENANT, SPIN_S
-from cluster.wire.jobs import HostFault, Job, Outcome, Verdict, build_host_fault
+from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 from cluster.wire.jobs import Run as ProgramRun
 from tests.simulation.chance import Chance
 from tests.simulation.clock import MS, SECOND
@@ -38,7 +38,7 @@ LATE_S = 3.0
 
 STARVED = build_host_fault(HostFault.STARVED, "the worker was starved")
 DAMAGED = build_host_fault(HostFault.DAMAGED, "the JDK is damaged")
-DISK_FULL = Outcome(Verdict.INTERNAL_ERROR, "this worker can't store the jars")
+DISK_FULL = JobResult(Verdict.INTERNAL_ERROR, "this worker can't store the jars")
 
 
 def mix(chance: Chance, schedule: Schedule, *, share: float = SHARE) -> Schedule:
@@ -97,7 +97,7 @@ class DegradedHosts:
         self._cluster.probes["worker probed"] += 1
         fault = self._faults.get(host.id)
         share = 1 / fault.factor if isinstance(fault, Starve) else 1.0
-        outcome = Outcome(Verdict.OK, runs=(ProgramRun(Verdict.OK, wall_s=SPIN_S, cpu_s=SPIN_S * share),))
+        outcome = JobResult(Verdict.OK, runs=(ProgramRun(Verdict.OK, wall_s=SPIN_S, cpu_s=SPIN_S * share),))
         outcome = DAMAGED if isinstance(fault, DamagedJdk) else outcome
         incarnation.running[job.id] = run = Run("probe")
         moment = self._cluster.now + int(SPIN_S * SECOND)
@@ -124,7 +124,7 @@ class DegradedHosts:
         moment = self._cluster.now + delay_ms * MS
         self._cluster.at(moment, self._end, host, incarnation, job.id, incarnation.running[job.id], outcome)
 
-    def _end(self, host: Host, incarnation: Incarnation, job: str, run: Run, outcome: Outcome) -> None:
+    def _end(self, host: Host, incarnation: Incarnation, job: str, run: Run, outcome: JobResult) -> None:
         if incarnation.is_over() or incarnation.running.get(job) is not run:
             return
         del incarnation.running[job]
@@ -135,7 +135,7 @@ class DegradedHosts:
 
     # --- invariants -------------------------------------------------------------------------------------
 
-    def check_delivery(self, leader: Host, incarnation: Incarnation, job: str, outcome: Outcome) -> None:
+    def check_delivery(self, leader: Host, incarnation: Incarnation, job: str, outcome: JobResult) -> None:
         """Check that a leader delivers a failure only if it could not run the job itself either (I17)."""
         if outcome.verdict is not Verdict.INTERNAL_ERROR:
             return

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from tests.simulation.chance import Chance, Stream
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.dialogue_programs import STEADY
@@ -98,7 +98,7 @@ class DegradedSimulation(Simulation):
         if len(degraded) + loses_a_node == self.schedule.peers + self.schedule.workers:
             return  # the only healthy worker may have been down
         for number, request in self.cluster.checks.requests.items():
-            is_ok = isinstance(request.result, Outcome) and request.result.verdict is Verdict.OK
+            is_ok = isinstance(request.result, JobResult) and request.result.verdict is Verdict.OK
             demand(is_ok or request.abandoned, f"I17 request {number} ended with {request.result}")
 
 

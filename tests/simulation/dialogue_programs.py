@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from cluster.core import events as ev
-from cluster.wire.dialogues import Action, DialogueState, SlotUse
-from cluster.wire.jobs import Compilation, Job, Outcome, Piece, Stream, Verdict
+from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
+from cluster.wire.jobs import Compilation, Job, JobResult, Piece, Stream, Verdict
 from cluster.wire.jobs import Run as ProgramRun
 from cluster.wire.messages import Feed
 from tests.simulation.clock import MS
@@ -48,10 +48,10 @@ class DialogueProgram:
 
     def feed(self, frame: Feed) -> None:
         state = self.state
-        if frame.run == state.run and frame.action is Action.RESTART:
+        if frame.run == state.run and frame.action is FeedAction.RESTART:
             self._cluster.probes["dialogue restarted at its gateway's order"] += 1
             self._start(SlotUse.HELD if state.slot is SlotUse.HELD else SlotUse.WANTED)
-        elif frame.run == state.run and frame.action is Action.REPEAT:
+        elif frame.run == state.run and frame.action is FeedAction.REPEAT:
             self.repeat()
         else:
             if frame.run == state.run and not state.ended and frame.offset <= state.received:
@@ -101,7 +101,7 @@ class DialogueProgram:
         if self.state.ended:
             del self._incarnation.running[self.job]
             done = ProgramRun(Verdict.OK, value=self._input, stdout=self._output)
-            self._tell(ev.RunFinished(self.job, Outcome(Verdict.OK, "", self._compilation, (done,))))
+            self._tell(ev.RunFinished(self.job, JobResult(Verdict.OK, "", self._compilation, (done,))))
         else:
             self._update(waiting=True, slot=SlotUse.RELEASED)
             self._report()

@@ -11,7 +11,7 @@ from cluster.core import effects as fx
 from cluster.core import events as ev
 from cluster.core.dialogue_events import Output, Restarted, Waiting
 from cluster.wire.dialogues import SlotUse
-from cluster.wire.jobs import Job, Outcome, Program, Refusal, Source, Verdict
+from cluster.wire.jobs import Job, JobResult, Program, Refusal, Source, Verdict
 from tests.simulation.chance import Chance
 from tests.simulation.clock import MS
 from tests.simulation.dialogue_programs import RANDOM, STEADY, UNSTEADY, DialogueProgram, write_output
@@ -70,7 +70,7 @@ class Client:
     typed: int = 0
     shown: bytes = b""
     waited_at: int = -1
-    result: Outcome | Refusal | None = None
+    result: JobResult | Refusal | None = None
 
 
 class Dialogues:
@@ -146,7 +146,7 @@ class Dialogues:
                 if not client.talk.ahead:
                     self._type_later(client)
 
-    def answered(self, effect: fx.Answer) -> None:
+    def answered(self, effect: fx.Respond) -> None:
         """Check that a client has one result, from a whole run with all its input (I13, D5)."""
         client, result = self._clients[effect.request], effect.result
         name = f"I13 dialogue {client.number}"

@@ -19,7 +19,7 @@ from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.wire.codec import decode_datagram, encode_datagram
-from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, NodeMetadata
 from cluster.wire.sealing import DATAGRAM_MAX
 from tests.simulation.chance import Chance
 from tests.simulation.clock import MS, SECOND
@@ -97,7 +97,7 @@ class GossipWorld:
     def start(self, node: int, *, boot: int = 1_700_000_000, configured: Iterable[int] | None = None) -> None:
         """Start a node, at a random moment within a round."""
         known = self.seeds if configured is None else configured
-        facts = NodeFacts(node, boot, 1, Role.WORKER, host="192.0.2.1", udp=7000, tcp=7001, java="17.0.12")
+        facts = NodeMetadata(node, boot, 1, Role.WORKER, host="192.0.2.1", udp=7000, tcp=7001, java="17.0.12")
         rng = random.Random(self.chance.stream("core", node, boot).bits())
         begin = self.now + self.chance.stream("phase", node, boot).between(0, self._interval)
         others = frozenset(NodeId(n) for n in known if n != node)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.violation import demand
 
@@ -30,6 +30,6 @@ def _check(cluster, since):
         if result is None:
             demand(cluster.now - request.asked_at < RECOVERY_NS, f"I15 request {number} has waited for 10 s")
         else:
-            is_ok = isinstance(result, Outcome) and result.verdict is Verdict.OK
+            is_ok = isinstance(result, JobResult) and result.verdict is Verdict.OK
             demand(is_ok, f"I15 request {number} ended with {result}")
     cluster.at(cluster.now + STEP_NS, _check, cluster, since)

@@ -14,7 +14,7 @@ from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.leadership import Leadership, Phase
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Answer, Dial, Effect, Effects, Log, Persist, Send, SendFrame, Steps
+from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, Send, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import PendingJob, Requests
 from cluster.core.jobs.leader.assignments import Absence, Assignments
@@ -32,8 +32,8 @@ from cluster.ids import Boot, Epoch, NodeId, Round, State, Status, voters_hash
 from cluster.net.disk.state_file import GroupCommit
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     HeartbeatAck,
     Notification,
     Ping,
@@ -312,7 +312,7 @@ def _no_fence(
 ) -> Effects:
     """Work of any epoch is taken."""
     if isinstance(frame, Assign):
-        return self._decide(channel, AttemptKey(frame.job.id, frame.epoch, frame.attempt), now, frame)
+        return self._decide(channel, DispatchKey(frame.job.id, frame.epoch, frame.attempt), now, frame)
     return _real_executor_receive(self, channel, leader, leader_boot, frame, now)
 
 
@@ -396,7 +396,7 @@ def _result_accepted_twice(self: Requests, channel: int, frame: Any, now: float)
         asked = self.__dict__.setdefault("asked", {})
         pending = self._jobs.get(frame.job)
         if pending is None and frame.job in asked:
-            return tuple(Answer(request, frame.job, frame.outcome) for request in asked[frame.job])
+            return tuple(Respond(request, frame.job, frame.outcome) for request in asked[frame.job])
         if pending is not None:
             asked[frame.job] = tuple(pending.requests)
     return _real_requests_receive(self, channel, frame, now)

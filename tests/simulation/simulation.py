@@ -9,7 +9,7 @@ import msgspec
 
 from cluster.core.consensus.handover import Priority
 from cluster.core.consensus.leadership import Phase
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.simulation import link_watch
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.cluster import Cluster
@@ -180,14 +180,14 @@ class Simulation:
         demand(self.is_settled(), f"liveness: no longer settled after quiet times: {self.states()}")
         for number in visits:
             result = checks.requests[number].result
-            good = isinstance(result, Outcome) and result.verdict is Verdict.OK
+            good = isinstance(result, JobResult) and result.verdict is Verdict.OK
             demand(good, f"liveness: request {number} of quiet times ended with {result}")
         self._nothing_is_owed()
 
     def _again(self, number: int, ask: Ask, at: int) -> tuple[int, tuple[Ask, int]]:
         """Let a client that was refused, as old jobs fill the queue, ask again when it was told to."""
         result, now = self.cluster.checks.requests[number].result, self.cluster.now
-        if not isinstance(result, Refusal) or result.reason is not Reason.OVERLOADED:
+        if not isinstance(result, Refusal) or result.reason is not RefusalReason.OVERLOADED:
             return number, (ask, at)
         late = now >= at + int(result.retry_after_s * SECOND)
         return (self.faults.ask(ask), (ask, now)) if late else (number, (ask, at))
@@ -210,7 +210,7 @@ class Simulation:
     def _nobody_is_held_up(self, numbers: tuple[int, ...]) -> None:
         for number in numbers:
             result = self.cluster.checks.requests[number].result
-            good = isinstance(result, Outcome) and result.verdict is Verdict.OK
+            good = isinstance(result, JobResult) and result.verdict is Verdict.OK
             demand(good, f"W15 request {number} waits for jobs that another worker must run: {result}")
         self.cluster.probes["many asked for one worker's JDK"] += 1
 

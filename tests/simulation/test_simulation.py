@@ -24,7 +24,7 @@ from cluster.core.record import Record
 from cluster.errors import StorageError
 from cluster.ids import Boot, NodeId, Status
 from cluster.net.disk.state_file import RECORD
-from cluster.wire.jobs import Outcome, Reason, Refusal, Run, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Run, Verdict
 from tests.simulation import __main__ as cli
 from tests.simulation import absence_sweep, compiled, gossip_sweep, takeover_sweep
 from tests.simulation.canaries import CANARIES, hunt
@@ -125,10 +125,10 @@ def test_a_trace_tells_what_was_answered_written_and_said_to_whom_when_and_in_wh
         seen.append(cluster.trace)
 
 
-def _traces_of(answer: fx.Answer, moment: int) -> tuple[int, int]:
+def _traces_of(answer: fx.Respond, moment: int) -> tuple[int, int]:
     """Return the trace after that answer, and the one after a write of the first record at that moment."""
     answering, writing = Cluster(generate(0)), Cluster(generate(0))
-    text = answer.result.runs[0].value or b"" if isinstance(answer.result, Outcome) else b""
+    text = answer.result.runs[0].value or b"" if isinstance(answer.result, JobResult) else b""
     answering.checks.requests[1] = Request(101, Boot(1), text.decode(), answer.job, 0)
     answering.checks.answered(answering.hosts[101], answer)
     host = writing.hosts[1]
@@ -142,7 +142,7 @@ def _traces_of(answer: fx.Answer, moment: int) -> tuple[int, int]:
 
 def test_answers_of_one_length_and_writes_at_two_moments_have_traces_of_their_own() -> None:
     one, other = (
-        _traces_of(fx.Answer(1, "job", Outcome(Verdict.OK, runs=(Run(Verdict.OK, value=value),))), moment)
+        _traces_of(fx.Respond(1, "job", JobResult(Verdict.OK, runs=(Run(Verdict.OK, value=value),))), moment)
         for value, moment in ((b"ab", SECOND), (b"ba", 2 * SECOND))
     )
     assert one[0] != other[0]
@@ -289,12 +289,12 @@ def test_a_few_seeds_go_on_for_long_and_lose_one_disk_at_most() -> None:
 def test_a_client_waits_for_as_long_as_it_was_promised() -> None:
     """Clients are neither given up early (W11) nor answered late (W4)."""
 
-    def told(result: Outcome | Refusal, waited: float, still_s: float = 1.0) -> None:
+    def told(result: JobResult | Refusal, waited: float, still_s: float = 1.0) -> None:
         patience = Patience(WorkSettings(deadline_s=12), Counter())
         patience.asked(1, 100.0)
-        patience.answered(fx.Answer(1, "job", result), 100.0 + waited, still_s)
+        patience.answered(fx.Respond(1, "job", result), 100.0 + waited, still_s)
 
-    in_vain, expired = Refusal(Reason.NO_LEADER, "none"), Outcome(Verdict.EXPIRED, "no outcome")
+    in_vain, expired = Refusal(RefusalReason.NO_LEADER, "none"), JobResult(Verdict.EXPIRED, "no outcome")
     told(in_vain, 10.0)
     told(expired, 12.0)
     told(expired, 15.0, still_s=0.0)

@@ -6,7 +6,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.dialogue_events import Compiled
 from cluster.core.events import RequestAbandoned
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support.fake_gateway import Gateway, a_view
 from tests.support.web_socket import WebSocketClient, site_of
 
@@ -73,4 +73,4 @@ class World(Gateway):
 
 
 def ended(stdout=b"", verdict=Verdict.OK, exit_code=0):
-    return Outcome(verdict=verdict, runs=(Run(verdict, stdout=stdout, exit_code=exit_code),))
+    return JobResult(verdict=verdict, runs=(Run(verdict, stdout=stdout, exit_code=exit_code),))

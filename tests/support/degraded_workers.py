@@ -14,8 +14,8 @@ from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.leader.probes import PROBE_TENANT, SPIN_S
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId, Role
-from cluster.wire.jobs import HostFault, Outcome, Run, Verdict, build_host_fault
-from cluster.wire.messages import Assign, AttemptKey, Finished, Ping, Pong, Refused, Result, ResultAck
+from cluster.wire.jobs import HostFault, JobResult, Run, Verdict, build_host_fault
+from cluster.wire.messages import Assign, DispatchKey, Finished, Ping, Pong, Refused, Result, ResultAck
 from tests.support.work import EPOCH, GATEWAY_CHANNEL, LEADER, hello, submit, welcome_gateway, welcome_worker
 
 WALL_LIMIT_S = 10.0
@@ -115,7 +115,7 @@ class DegradedWorkers:
             if node in self.ignores_probes:
                 return
         seconds, outcome = _perform(kind, self.hosts[node])
-        key = AttemptKey(frame.job.id, frame.epoch, frame.attempt)
+        key = DispatchKey(frame.job.id, frame.epoch, frame.attempt)
         self._send(seconds, channel, Finished(key, replace(outcome, worker=node)))
 
 
@@ -123,9 +123,9 @@ def _perform(kind, host):
     if host.is_damaged:
         return 0.01, build_host_fault(HostFault.DAMAGED, "the JDK is damaged")
     if kind == "poison" or (host.fails_jobs and kind != "probe"):
-        return 0.01, Outcome(Verdict.INTERNAL_ERROR, "internal error of the worker")
+        return 0.01, JobResult(Verdict.INTERNAL_ERROR, "internal error of the worker")
     cpu_s = {"short": 0.03, "long": 1.0, "sleep": 0.01, "probe": SPIN_S * host.cpu_share}[kind]
     wall_s = cpu_s / host.cpu_share + (2.0 if kind == "sleep" else 0.0)
     if wall_s > WALL_LIMIT_S:
         return WALL_LIMIT_S, build_host_fault(HostFault.STARVED, "the worker was starved")
-    return wall_s, Outcome(Verdict.OK, runs=(Run(Verdict.OK, wall_s=wall_s, cpu_s=cpu_s),))
+    return wall_s, JobResult(Verdict.OK, runs=(Run(Verdict.OK, wall_s=wall_s, cpu_s=cpu_s),))

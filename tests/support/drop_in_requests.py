@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import json
 
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 
 SOURCE = "package p; class First {} public class Answer {} class prog {}"
 MIXED = Run(Verdict.OK, stdout=b"1\n3\n", stderr=b"2\n", exit_code=0, interleaving=(2, 2, 2))
-RAN = Outcome(Verdict.OK, compilation=Compilation(), runs=(MIXED,))
+RAN = JobResult(Verdict.OK, compilation=Compilation(), runs=(MIXED,))
 
 
 def judge0(**fields):

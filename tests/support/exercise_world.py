@@ -14,9 +14,9 @@ from cluster.assessment.published.version import create_version, encode_version
 from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.core.events import RequestArrived
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support.fake_gateway import JOB, Gateway
 
 SECRET = "4711"
@@ -99,8 +99,8 @@ class ExerciseWorld:
                 for each in (() if result else waiting[0].program.inputs)
             )
             verdict = next((run.verdict for run in runs if run.verdict is not Verdict.OK), Verdict.OK)
-            outcome = result or Outcome(verdict, compilation=Compilation(), runs=runs)
-            self.gateway.requests.answered(Answer(waiting[0].request, JOB, outcome, False, 0.0))
+            outcome = result or JobResult(verdict, compilation=Compilation(), runs=runs)
+            self.gateway.requests.answered(Respond(waiting[0].request, JOB, outcome, False, 0.0))
             self.gateway.clock.advance(0)
 
     def list_statuses(self, credential):

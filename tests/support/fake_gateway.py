@@ -18,7 +18,7 @@ from twisted.internet.task import Clock
 from twisted.web.resource import IResource
 
 from cluster.config import GatewaySettings, WorkSettings
-from cluster.core.effects import Answer, Level, ShowProgress
+from cluster.core.effects import Level, Respond, ShowProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.exercises.extension import Exercises
@@ -46,8 +46,8 @@ from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.thread import perform
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
-from cluster.wire.jobs import Compilation, Outcome, Piece, Refusal, Run, Verdict
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
+from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
 
 JOB = "0123456789abcdef0123456789abcdef"
@@ -73,11 +73,11 @@ def a_view(**changes: Any) -> ClusterView:
     return attrs.evolve(view, **changes)
 
 
-def returned(value: bytes | None, **changes: Any) -> Outcome:
+def returned(value: bytes | None, **changes: Any) -> JobResult:
     """The outcome of a program whose `run()` returned that."""
     run = Run(Verdict.OK, value=value, exit_code=0, wall_s=0.02)
     compilation = Compilation(seconds=0.004, main_class="A", entry="run")
-    return Outcome(Verdict.OK, compilation=compilation, runs=(run,), worker=1, queue_s=0.001, **changes)
+    return JobResult(Verdict.OK, compilation=compilation, runs=(run,), worker=1, queue_s=0.001, **changes)
 
 
 def client_of(resource: IResource) -> Any:
@@ -116,12 +116,12 @@ class FakeObserver:
     """Records what the gateway reports for its statistics."""
 
     def __init__(self) -> None:
-        self.answers: list[tuple[Outcome | Refusal, bool, float]] = []
+        self.answers: list[tuple[JobResult | Refusal, bool, float]] = []
         self.responses: list[tuple[str, int]] = []
         self.open: Counter[str] = Counter()
         self.durations: list[tuple[str, float]] = []
 
-    def answered(self, result: Outcome | Refusal, cached: bool, seconds: float) -> None:
+    def answered(self, result: JobResult | Refusal, cached: bool, seconds: float) -> None:
         """Record the response to a program."""
         self.answers.append((result, cached, seconds))
 
@@ -283,12 +283,12 @@ class Gateway:
         self, *pieces: Piece, attempt: int = 1, compilation: Compilation | None = None, **fields: Any
     ) -> None:
         """Report live output of the last request's run, as the core does."""
-        told = Progressed(12, 1, AttemptKey(JOB, 12, attempt), compilation, pieces, **fields)
+        told = Progressed(12, 1, DispatchKey(JOB, 12, attempt), compilation, pieces, **fields)
         self.requests.show(ShowProgress((self.arrived().request,), told))
 
-    def answer(self, result: Outcome | Refusal, cached: bool = False, age_s: float = 0.0) -> None:
+    def answer(self, result: JobResult | Refusal, cached: bool = False, age_s: float = 0.0) -> None:
         """Answer the last request, as the core does."""
-        self.requests.answered(Answer(self.arrived().request, JOB, result, cached, age_s))
+        self.requests.answered(Respond(self.arrived().request, JOB, result, cached, age_s))
 
 
 def header(response: Any, name: str) -> str | None:

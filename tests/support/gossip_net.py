@@ -15,7 +15,7 @@ from cluster.core.effects import FetchFacts, Log, MemberFailed, MemberRecovered,
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.wire.codec import decode_datagram, encode_datagram
-from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, NodeMetadata
 
 T = 1.0
 SETTINGS = GossipSettings(interval_s=T)
@@ -23,9 +23,9 @@ SETTINGS = GossipSettings(interval_s=T)
 Message = Gossip | FactsWanted | FactsDelta
 
 
-def metadata_of(node: int, boot: int = 1000, **more: object) -> NodeFacts:
+def metadata_of(node: int, boot: int = 1000, **more: object) -> NodeMetadata:
     """Build the first metadata of a node's incarnation."""
-    return msgspec.structs.replace(NodeFacts(node=node, boot=boot, version=1, role=Role.PEER), **more)
+    return msgspec.structs.replace(NodeMetadata(node=node, boot=boot, version=1, role=Role.PEER), **more)
 
 
 def member(

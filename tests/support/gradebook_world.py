@@ -14,9 +14,9 @@ from cluster.assessment.model.settings import JavaSettings, Settings
 from cluster.assessment.published.version import create_version
 from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.config import GatewaySettings
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.exercises.store import exercises
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support import postgres
 from tests.support.exercise_world import describe_publication
 from tests.support.fake_gateway import JOB
@@ -100,8 +100,8 @@ class GradebookWorld(LtiWorld):
             if fault is not None:
                 runs = (Run(fault),) * len(runs)
             verdict = next((run.verdict for run in runs if run.verdict is not Verdict.OK), Verdict.OK)
-            outcome = Outcome(verdict, compilation=Compilation(), runs=runs)
-            self.gateway.requests.answered(Answer(waiting[0].request, JOB, outcome, False, 0.0))
+            outcome = JobResult(verdict, compilation=Compilation(), runs=runs)
+            self.gateway.requests.answered(Respond(waiting[0].request, JOB, outcome, False, 0.0))
             self.gateway.clock.advance(0)
 
     def regrade(self, query="", **options):

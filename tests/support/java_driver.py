@@ -9,7 +9,7 @@ import msgspec
 
 from cluster.limits import Limits
 from cluster.tools.bench.driver import ANSWER_S, RunnerProcess
-from cluster.wire.jobs import HostFault, Input, Outcome, Program, Run, Source
+from cluster.wire.jobs import HostFault, Input, JobResult, Program, Run, Source
 from tests.support.prepared import cache_settings, java_settings
 
 __all__ = ["ANSWER_S", "JavaDriver", "main_class", "program"]
@@ -34,7 +34,7 @@ class JavaDriver(RunnerProcess):
         setup["java"] = java_settings() | ({} if "cache_directory" in java else cache_settings()) | java
         super().__init__(state, **setup)
 
-    def outcome(self, program: Program, remaining_s: float = 60.0) -> Outcome:
+    def outcome(self, program: Program, remaining_s: float = 60.0) -> JobResult:
         """Run a job to its end, and retry it like a leader if the other tests have starved it."""
         for _retry in range(STARVED_RETRIES):
             outcome = self.run_once(program, remaining_s)
@@ -42,7 +42,7 @@ class JavaDriver(RunnerProcess):
                 return outcome
         return self.run_once(program, remaining_s)
 
-    def run_once(self, program: Program, remaining_s: float = 60.0) -> Outcome:
+    def run_once(self, program: Program, remaining_s: float = 60.0) -> JobResult:
         return super().outcome(program, remaining_s)
 
     def run(self, text: str, given: Input | None = None, **limits: Any) -> Run:

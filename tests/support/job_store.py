@@ -14,7 +14,7 @@ from cluster.gateway.store.records import (
     StoredResult,
 )
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Options, Outcome, Program, Run, Sharing, Source, Verdict
+from cluster.wire.jobs import JobResult, Options, Program, Run, Sharing, Source, Verdict
 
 SETTINGS = GatewaySettings(jobs_max=60, jobs_bytes=400_000, jobs_s=100)
 NO_EXPIRY = GatewaySettings(jobs_s=10**10)
@@ -32,7 +32,7 @@ def hash_of(data: bytes) -> str:
 
 
 def ending(size: int = 0) -> StoredResult:
-    return StoredResult(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * size),)))
+    return StoredResult(JobResult(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * size),)))
 
 
 def add(jobs: JobStore, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:

@@ -11,7 +11,7 @@ from twisted.internet.defer import Deferred, execute
 from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.core.events import Event, RequestArrived
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest, Jobs
@@ -21,7 +21,7 @@ from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Outcome, Program, Refusal, Source
+from cluster.wire.jobs import JobResult, Program, Refusal, Source
 from tests.support.deferreds import success_result_of
 from tests.support.fake_gateway import InlineStore, returned
 
@@ -68,8 +68,8 @@ class Scene:
     def arrived(self, job: str) -> RequestArrived:
         return next(e for e in reversed(self.events) if isinstance(e, RequestArrived) and e.job_id == job)
 
-    def end(self, job: StoredJob, answer: Outcome | Refusal | None = None) -> None:
-        told = Answer(self.arrived(job.id).request, "the one that ran", answer or returned(b"x"))
+    def end(self, job: StoredJob, answer: JobResult | Refusal | None = None) -> None:
+        told = Respond(self.arrived(job.id).request, "the one that ran", answer or returned(b"x"))
         self.requests.answered(told)
 
     def get(self, job: StoredJob) -> StoredJob | None:

@@ -11,7 +11,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.wire.jobs import (
     Compilation,
-    Outcome,
+    JobResult,
     Program,
     Run,
 )
@@ -47,7 +47,7 @@ def told(gateway: Gateway, query: str = "") -> dict[str, Any]:
 def document_of(gateway: Gateway, run: Run, query: str = "", **changes: Any) -> dict[str, Any]:
     create(gateway, **changes)
     gateway.clock.advance(2.5)
-    gateway.answer(Outcome(run.verdict, "", Compilation(), (run,), worker=1))
+    gateway.answer(JobResult(run.verdict, "", Compilation(), (run,), worker=1))
     return told(gateway, query)
 
 

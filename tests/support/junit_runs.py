@@ -6,7 +6,7 @@ import pytest
 
 from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
-from cluster.wire.jobs import Options, Outcome, Program, Source, UnitTests
+from cluster.wire.jobs import JobResult, Options, Program, Source, UnitTests
 from tests.support.java_driver import JavaDriver
 
 IMPORTS = (
@@ -17,7 +17,7 @@ IMPORTS = (
 
 def graded(
     java: JavaDriver, *tests: str, program: str = "", libraries: tuple[str, ...] = ("junit5",)
-) -> Outcome:
+) -> JobResult:
     if advice := install_advice():
         pytest.skip(advice)
     sources = tuple(Source("", text) for text in (program or "class Nothing { }").split("\n//\n"))
@@ -30,5 +30,5 @@ def graded(
     return java.outcome(Program(sources, limits=limits, options=options, unit_tests=unit_tests))
 
 
-def verdicts(outcome: Outcome) -> dict[str, str]:
+def verdicts(outcome: JobResult) -> dict[str, str]:
     return {test.name.partition("(")[0] or "-": test.verdict.value for test in outcome.unit_tests}

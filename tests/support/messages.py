@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from cluster.ids import Role, State
 from cluster.wire import messages as m
-from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import (
     Compilation,
     Job,
-    Outcome,
+    JobResult,
     Piece,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Source,
     Stream,
@@ -21,9 +21,9 @@ from cluster.wire.jobs import (
 from cluster.wire.runtimes import Library, Offer
 
 JOB = Job("ab" * 16, 100, Program((Source("Main.java", "class Main {}"),)))
-OUTCOME = Outcome(Verdict.OK, runs=(Run(Verdict.OK, value="42 \N{SNOWMAN}".encode(), stdout=b"\xff\x00"),))
-KEY = m.AttemptKey("ab" * 16, 7, 2)
-FACTS = m.NodeFacts(
+OUTCOME = JobResult(Verdict.OK, runs=(Run(Verdict.OK, value="42 \N{SNOWMAN}".encode(), stdout=b"\xff\x00"),))
+KEY = m.DispatchKey("ab" * 16, 7, 2)
+FACTS = m.NodeMetadata(
     3, 1_700_000_000, 4, Role.PEER, host="peer-3", udp=9000, jdks=("21.0.5",), libraries=("junit5",)
 )
 
@@ -47,7 +47,7 @@ FRAMES: list[m.Frame] = [
     m.Hello(1, "c", 3, 9, Role.WORKER, 8, "ff00", "aa", 2, "17", (KEY,), (KEY,), offer=OFFER),
     m.Welcome(8),
     m.Fenced(9),
-    m.Submit(JOB, True, 1, 10.0, 60.0, placed=m.Place(3, 7)),
+    m.Submit(JOB, True, 1, 10.0, 60.0, placed=m.WorkerBoot(3, 7)),
     m.Withdraw(("a", "b")),
     m.Assign(8, 1, JOB, 60.0),
     m.CancelRun(8, ("a",)),
@@ -55,16 +55,16 @@ FRAMES: list[m.Frame] = [
     m.Progress(KEY, Compilation(main_class="A"), (Piece(0, Stream.STDERR, 5, b"\xff"),)),
     m.Progressed(8, 3, KEY, dialogue=DialogueState(7, 3, True, 5, 1, True, SlotUse.WANTED)),
     m.Recount(8, ("a",)),
-    m.Feed(8, "a", 7, 3, b"\xff\n", True, Action.REPEAT),
+    m.Feed(8, "a", 7, 3, b"\xff\n", True, FeedAction.REPEAT),
     m.Release(("a",)),
     m.Returned(KEY),
     m.Slots(2, True, OFFER),
     m.Offers(8, (OFFER,)),
     m.Result(8, "a", OUTCOME),
     m.ResultAck(("a",)),
-    m.Refused(8, "a", Refusal(Reason.OVERLOADED, "the queue is full")),
+    m.Refused(8, "a", Refusal(RefusalReason.OVERLOADED, "the queue is full")),
     m.LossCounted(8, "a", 1, 3),
-    m.Placed(8, (("a", m.Place(3, 7)),)),
+    m.Placed(8, (("a", m.WorkerBoot(3, 7)),)),
     m.Ping(1),
     m.Pong(1),
     m.FactsRequest(((1, 2, 3),)),

@@ -19,7 +19,7 @@ from cluster.java.runner import JavaRunner
 from cluster.java.snapshot import NOTHING
 from cluster.java.vm.protocol import SUCCEEDED, Answer
 from cluster.limits import Limits
-from cluster.wire.jobs import Job, Outcome, Program, Source
+from cluster.wire.jobs import Job, JobResult, Program, Source
 from tests.support.pool_scene import Scene
 
 
@@ -103,7 +103,7 @@ class Performing:
         self.scene.full()
         self.compiled = Compiled()
         self.java = started(self.scene, directory, self.compiled)
-        self.outcomes: list[Outcome | None] = []
+        self.outcomes: list[JobResult | None] = []
 
     def run(self, remaining_s: float = 60.0, **program: Any) -> None:
         """Start the job."""
@@ -119,7 +119,7 @@ class Performing:
         self.scene.started[which].processEnded(Failure(ProcessTerminated(**how)))
 
     @property
-    def outcome(self) -> Outcome:
+    def outcome(self) -> JobResult:
         """Return the outcome; there must be exactly one."""
         (outcome,) = self.outcomes
         assert outcome is not None

@@ -10,7 +10,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.wire.jobs import (
     Compilation,
-    Outcome,
+    JobResult,
     Program,
     Refusal,
     Run,
@@ -19,7 +19,7 @@ from cluster.wire.jobs import (
 from tests.support.fake_gateway import Gateway
 
 CODE = "public class Main { public static void main(String[] a) { } }"
-GOOD = Outcome(
+GOOD = JobResult(
     Verdict.OK, compilation=Compilation(), runs=(Run(Verdict.OK, stdout=b"1\n", exit_code=0),), worker=2
 )
 
@@ -39,7 +39,7 @@ def told(gateway: Gateway, sent: Deferred[Any]) -> tuple[int, Any]:
     return response.code, json.loads(body)
 
 
-def answer(gateway: Gateway, outcome: Outcome | Refusal, **fields: Any) -> tuple[int, Any]:
+def answer(gateway: Gateway, outcome: JobResult | Refusal, **fields: Any) -> tuple[int, Any]:
     sent = send(gateway, **fields)
     gateway.answer(outcome)
     return told(gateway, sent)

@@ -20,7 +20,7 @@ from cluster.core.events import RequestArrived
 from cluster.exercises.service.credentials import CourseCredential, Credential, TeacherCredential
 from cluster.exercises.store import attempts, courses, drafts, exercises
 from cluster.gateway.compat.routes import INTERFACES
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.queries import QueryResult
 from tests.support.exercise_world import PLAN_ID, build_version, describe_publication
 from tests.support.fake_gateway import JOB, Gateway, a_view, returned
@@ -260,7 +260,7 @@ def call(gateway, token, method, path, body=None, content_type="application/json
         text = SECRET if token == "ann" else "other"
         is_query = gateway.arrived().program.query is not None
         gateway.answer(
-            Outcome(Verdict.OK, query=QueryResult(prefix=text)) if is_query else returned(text.encode())
+            JobResult(Verdict.OK, query=QueryResult(prefix=text)) if is_query else returned(text.encode())
         )
     response, content = gateway.result(pending)
     return response.code, content

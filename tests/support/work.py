@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from typing import Any, TypeVar
 
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Answer, Decision, Effect, Log, SendFrame
+from cluster.core.effects import Decision, Effect, Log, Respond, SendFrame
 from cluster.core.events import ChannelId, RequestArrived
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.record import Record
 from cluster.ids import Boot, Epoch, NodeId, Role
-from cluster.wire.jobs import Input, Job, Outcome, Program, Run, Source, Verdict
-from cluster.wire.messages import Assign, AttemptKey, Frame, Hello, Submit
+from cluster.wire.jobs import Input, Job, JobResult, Program, Run, Source, Verdict
+from cluster.wire.messages import Assign, DispatchKey, Frame, Hello, Submit
 
 GATEWAY = NodeId(9)
 LEADER = NodeId(5)
@@ -29,8 +29,8 @@ def job(name: str, gateway: NodeId = GATEWAY) -> Job:
     return Job(name, gateway, program(name))
 
 
-def outcome(verdict: Verdict = Verdict.OK, stdout: bytes = b"out") -> Outcome:
-    return Outcome(verdict, runs=(Run(verdict, stdout=stdout),))
+def outcome(verdict: Verdict = Verdict.OK, stdout: bytes = b"out") -> JobResult:
+    return JobResult(verdict, runs=(Run(verdict, stdout=stdout),))
 
 
 def durable_state(fence: int = 0, leader: int = -1, node: int = 1) -> DurableState:
@@ -49,8 +49,8 @@ def hello(
     slots: int = 1,
     boot: int = 1,
     epoch: int = 1,
-    running: Iterable[AttemptKey] = (),
-    kept: Iterable[AttemptKey] = (),
+    running: Iterable[DispatchKey] = (),
+    kept: Iterable[DispatchKey] = (),
     draining: bool = False,
     features: tuple[str, ...] = (),
 ) -> Hello:
@@ -99,8 +99,8 @@ def assigned(steps: Iterable[Effect | Decision]) -> list[tuple[ChannelId, str]]:
     return [(channel, frame.job.id) for channel, frame in sent(steps) if isinstance(frame, Assign)]
 
 
-def answers(steps: Iterable[Effect | Decision]) -> list[Answer]:
-    return [step for step in steps if isinstance(step, Answer)]
+def answers(steps: Iterable[Effect | Decision]) -> list[Respond]:
+    return [step for step in steps if isinstance(step, Respond)]
 
 
 def quiet(steps: Iterable[Effect | Decision]) -> list[Effect | Decision]:

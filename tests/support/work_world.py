@@ -13,12 +13,12 @@ import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import (
-    Answer,
     Close,
     Decision,
     Effect,
     Persist,
     RepeatProgress,
+    Respond,
     SendFrame,
     ShowProgress,
     StartRun,
@@ -29,7 +29,7 @@ from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import Boot, Epoch, NodeId, Role
-from cluster.wire.jobs import Outcome, Piece, Reason, Stream, Verdict
+from cluster.wire.jobs import JobResult, Piece, RefusalReason, Stream, Verdict
 from cluster.wire.messages import (
     Assign,
     CancelRun,
@@ -91,7 +91,7 @@ class WorkWorld:
         self.durable_states = {NodeId(n): durable_state(node=n) for n in (1, 2, 3)}
         self.workers = {n: self._new_worker(n, 1) for n in self.durable_states}
         self.wires: dict[ChannelId, Wire] = {}
-        self.answers: dict[int, list[Answer]] = {}
+        self.answers: dict[int, list[Respond]] = {}
         self.abandoned: set[int] = set()
         self.shown: dict[int, tuple[int, int]] = {}
         self.told = 0
@@ -213,7 +213,7 @@ class WorkWorld:
             for job, (at, stopped) in sorted(worker.ends.items()):
                 if at <= self.now:
                     del worker.ends[job]
-                    result = Outcome(Verdict.CANCELLED) if stopped else outcome(stdout=job.encode())
+                    result = JobResult(Verdict.CANCELLED) if stopped else outcome(stdout=job.encode())
                     self._worker(worker, worker.executor.run_finished(job, result, self.now))
             self._worker(worker, self.durable_states[worker.node].tick(self.now))
             self._worker(worker, worker.executor.tick(self.now))
@@ -292,7 +292,7 @@ class WorkWorld:
         for step in steps:
             if isinstance(step, SendFrame) and step.channel in self.wires:
                 self.wires[step.channel].up.append(step.frame)
-            elif isinstance(step, Answer):
+            elif isinstance(step, Respond):
                 assert step.request not in self.abandoned
                 self.shown.pop(step.request, None)
                 self.answers[step.request].append(step)
@@ -399,14 +399,14 @@ class WorkWorld:
             assert not worker.executor.snapshot().running
             assert worker.executor.idle, "a result is kept for ever"
 
-    def _check_answer(self, answer: Answer) -> None:
-        if isinstance(answer.result, Outcome):
+    def _check_answer(self, answer: Respond) -> None:
+        if isinstance(answer.result, JobResult):
             assert answer.result.verdict in {Verdict.OK, Verdict.WORKER_LOST, Verdict.EXPIRED}
         else:
             assert answer.result.reason in {
-                Reason.OVERLOADED,
-                Reason.QUEUE_TIMEOUT,
-                Reason.NO_WORKER,
-                Reason.NO_LEADER,
+                RefusalReason.OVERLOADED,
+                RefusalReason.QUEUE_TIMEOUT,
+                RefusalReason.NO_WORKER,
+                RefusalReason.NO_LEADER,
             }
             assert answer.result.message

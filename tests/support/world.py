@@ -27,8 +27,8 @@ from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, encode_frame
-from cluster.wire.jobs import Input, Outcome, Program, Run, Source, Verdict
-from cluster.wire.messages import Datagram, Frame, NodeFacts, Promise
+from cluster.wire.jobs import Input, JobResult, Program, Run, Source, Verdict
+from cluster.wire.messages import Datagram, Frame, NodeMetadata, Promise
 
 EPOCH_ZERO = 1_000_000.0
 """Virtual time at the start, in seconds; large, as nothing may rely on a clock that starts near zero."""
@@ -121,7 +121,7 @@ class World:
         self.connections: dict[tuple[NodeId, int], Link] = {}
         self.cut: set[tuple[NodeId, NodeId]] = set()
         self.cut_datagrams: set[tuple[NodeId, NodeId]] = set()
-        self.answers: dict[int, fx.Answer] = {}
+        self.answers: dict[int, fx.Respond] = {}
         self.asked: dict[int, NodeId] = {}
         self.runs: dict[str, int] = defaultdict(int)
         self.led: dict[int, tuple[NodeId, Boot]] = {}
@@ -174,7 +174,7 @@ class World:
         disk = self.disks[node]
         boot = max(disk.record.boot + 1, int(self.now))
         disk.record = msgspec.structs.replace(disk.record, boot=boot)
-        facts = NodeFacts(node, boot, 1, self.role(node))
+        facts = NodeMetadata(node, boot, 1, self.role(node))
         rng = random.Random(self.rng.getrandbits(64))
         core = NodeCore(self.settings(node), disk.record, facts, rng, self.now)
         incarnation = Incarnation(core, Boot(boot))
@@ -282,17 +282,17 @@ class World:
             case fx.StopRun():
                 if effect.job in incarnation.running:
                     incarnation.running.pop(effect.job)
-                    stopped = ev.RunFinished(effect.job, Outcome(Verdict.CANCELLED))
+                    stopped = ev.RunFinished(effect.job, JobResult(Verdict.CANCELLED))
                     self.at(self.now + 0.01, lambda: self._feed_incarnation(node, incarnation, stopped))
-            case fx.Answer() | fx.RepeatProgress() | fx.ShowProgress() | fx.Log():
+            case fx.Respond() | fx.RepeatProgress() | fx.ShowProgress() | fx.Log():
                 self._note(node, effect)
             case fx.Stopped():
                 self.stopped.append(node)
                 self.crash(node)
 
-    def _note(self, node: NodeId, effect: fx.Answer | fx.RepeatProgress | fx.ShowProgress | fx.Log) -> None:
+    def _note(self, node: NodeId, effect: fx.Respond | fx.RepeatProgress | fx.ShowProgress | fx.Log) -> None:
         match effect:
-            case fx.Answer():
+            case fx.Respond():
                 assert effect.request not in self.answers, "one answer a request (I10)"
                 self.answers[effect.request] = effect
             case fx.RepeatProgress():
@@ -351,7 +351,7 @@ class World:
         def done() -> None:
             if self.incarnations.get(node) is incarnation and incarnation.running.pop(job.id, 0):
                 run = Run(Verdict.OK, value=job.program.sources[0].text.encode())
-                outcome = Outcome(Verdict.OK, runs=(run,))
+                outcome = JobResult(Verdict.OK, runs=(run,))
                 self._feed_incarnation(node, incarnation, ev.RunFinished(job.id, outcome))
 
         self.at(self.now + seconds, done)

@@ -1,10 +1,10 @@
-"""Moved modules of earlier releases."""
+"""Moved modules and renamed names of earlier releases."""
 
 import importlib
 
 import pytest
 
-from cluster.moved_modules import EXERCISE_MODULES, MOVED_MODULES
+from cluster.moved_modules import EXERCISE_MODULES, MOVED_MODULES, RENAMED_NAMES
 
 NAMES = {
     "cluster.assessment.formatting": "abbreviate pluralize",
@@ -43,3 +43,12 @@ def test_the_gateways_earlier_modules_of_exercises_have_their_successors_names()
         for successor in map(importlib.import_module, successors):
             name = next(name for name in reversed(vars(successor)) if not name.startswith("_"))
             assert getattr(module, name) is getattr(successor, name)
+
+
+@pytest.mark.parametrize("name", RENAMED_NAMES)
+def test_a_module_forwards_its_earlier_names_and_no_unknown_ones(name):
+    module = importlib.import_module(name)
+    for earlier, successor in RENAMED_NAMES[name].items():
+        assert earlier not in vars(module)
+        assert getattr(module, earlier) is getattr(module, successor)
+    assert not hasattr(module, "Unknown")

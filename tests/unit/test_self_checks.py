@@ -15,7 +15,7 @@ from cluster.java.toolchains.jdk_files import JdkFiles
 from cluster.net.disk.periodic_check import HUNG_S, INTERVAL_S, RETRY_S
 from cluster.self_checks import SelfChecks
 from cluster.wire.health import Cause
-from cluster.wire.jobs import HostFault, Job, Options, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import HostFault, Job, JobResult, Options, Program, Source, Verdict
 from tests.support.jdk_files import create_home, replace_file
 from tests.support.threads import ManualThreads
 
@@ -58,7 +58,7 @@ class Worker:
         return run
 
     def run(self, verdict, java=17):
-        self.begin(java).callback(Outcome(verdict))
+        self.begin(java).callback(JobResult(verdict))
         self.reactor.run_threads()
         return self.events[-1]
 
@@ -73,13 +73,13 @@ def worker(tmp_path):
 
 
 def test_a_successful_job_waits_for_no_check(worker):
-    worker.begin().callback(Outcome(Verdict.OK))
-    assert worker.events == [Outcome(Verdict.OK)]
+    worker.begin().callback(JobResult(Verdict.OK))
+    assert worker.events == [JobResult(Verdict.OK)]
     assert worker.reactor.threads == []
 
 
 def test_a_failure_on_a_sound_host_keeps_its_verdict(worker):
-    assert worker.run(Verdict.RUNTIME_ERROR) == Outcome(Verdict.RUNTIME_ERROR)
+    assert worker.run(Verdict.RUNTIME_ERROR) == JobResult(Verdict.RUNTIME_ERROR)
     assert list(worker.state.iterdir()) == []
 
 
@@ -95,20 +95,20 @@ def test_a_failure_before_the_next_periodic_check_becomes_a_host_fault(worker, v
 
 def test_damage_to_another_jdk_changes_no_verdict(worker):
     worker.zones.unlink()
-    assert worker.run(Verdict.RUNTIME_ERROR, java=25) == Outcome(Verdict.RUNTIME_ERROR)
+    assert worker.run(Verdict.RUNTIME_ERROR, java=25) == JobResult(Verdict.RUNTIME_ERROR)
 
 
 def test_a_failure_during_an_update_is_a_host_fault_once(worker):
     run = worker.begin()
     replace_file(worker.zones, worker.zones.read_bytes())
-    run.callback(Outcome(Verdict.RUNTIME_ERROR))
+    run.callback(JobResult(Verdict.RUNTIME_ERROR))
     worker.reactor.run_threads()
     assert [event.host_fault for event in worker.events] == [HostFault.DAMAGED]
-    assert worker.run(Verdict.RUNTIME_ERROR) == Outcome(Verdict.RUNTIME_ERROR)
+    assert worker.run(Verdict.RUNTIME_ERROR) == JobResult(Verdict.RUNTIME_ERROR)
 
 
 def test_a_failure_on_a_disk_that_hangs_becomes_a_host_fault(worker):
-    worker.begin().callback(Outcome(Verdict.TIME_LIMIT))
+    worker.begin().callback(JobResult(Verdict.TIME_LIMIT))
     worker.reactor.advance(HUNG_S)
     assert worker.events[-1].host_fault == HostFault.DAMAGED
 
@@ -116,7 +116,7 @@ def test_a_failure_on_a_disk_that_hangs_becomes_a_host_fault(worker):
 def test_a_failing_disk_is_blamed_only_for_the_workers_own_errors(worker):
     worker.state.rmdir()
     assert worker.run(Verdict.INTERNAL_ERROR).host_fault == HostFault.DAMAGED
-    assert worker.run(Verdict.RUNTIME_ERROR) == Outcome(Verdict.RUNTIME_ERROR)
+    assert worker.run(Verdict.RUNTIME_ERROR) == JobResult(Verdict.RUNTIME_ERROR)
 
 
 def test_a_failing_disk_and_its_recovery_are_reported_without_a_job(worker):

@@ -9,14 +9,14 @@ from functools import reduce
 import msgspec
 
 from cluster.wire.hints import Hint, quote_code
-from cluster.wire.jobs import IGNORED_TEST, MOVED, SourceLine
+from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, SourceLine
 from cluster.wire.uses import UseReport
 
 OUTPUT_MAX = 4000
 """Characters of a program's output that are kept."""
 
 _MISSING_PACKAGE = "compiler.err.doesnt.exist"
-_KEPT_CODES = frozenset({MOVED, IGNORED_TEST, _MISSING_PACKAGE})
+_KEPT_CODES = frozenset({MOVED_PACKAGE_CODE, IGNORED_TEST_CODE, _MISSING_PACKAGE})
 
 
 class Diagnostic(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -37,12 +37,16 @@ class Compilation(msgspec.Struct, frozen=True, omit_defaults=True):
     @property
     def notes(self) -> tuple[str, ...]:
         """The worker's own notes, such as that it moved the program to the tests' package."""
-        return tuple(diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == MOVED)
+        return tuple(
+            diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == MOVED_PACKAGE_CODE
+        )
 
     @property
     def ignored_tests(self) -> tuple[str, ...]:
         """The warnings about test methods that JUnit does not run."""
-        return tuple(diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == IGNORED_TEST)
+        return tuple(
+            diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == IGNORED_TEST_CODE
+        )
 
     @property
     def missing_packages(self) -> tuple[Diagnostic, ...]:

@@ -6,7 +6,7 @@ import msgspec
 
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Answer, Steps
+from cluster.core.effects import Respond, Steps
 from cluster.core.events import CapacityChanged
 from cluster.core.health.model import (
     DAMAGE,
@@ -24,12 +24,12 @@ from cluster.core.membership.snapshot import MemberView
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Cause
-from cluster.wire.jobs import Reason, Refusal
+from cluster.wire.jobs import Refusal, RefusalReason
 
 LINK_GRACE_ROUNDS = 20
 """Gossip rounds for which a channel or heartbeats may be missing before that is a fault."""
 
-_FOR_LACK_OF_WORKERS = frozenset({Reason.NO_WORKER, Reason.QUEUE_TIMEOUT})
+_FOR_LACK_OF_WORKERS = frozenset({RefusalReason.NO_WORKER, RefusalReason.QUEUE_TIMEOUT})
 
 
 class HealthMonitor:
@@ -87,7 +87,7 @@ class HealthMonitor:
         requests = self._work.client_requests
         if requests is not None and not self._is_served():
             voters = self._membership.views((self._settings.me, *self._settings.voters), now)
-            requests.explain(Reason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
+            requests.explain(RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
         return steps
 
     def set_runner_slots(self, slots: int, now: float) -> Steps:
@@ -186,7 +186,7 @@ class HealthMonitor:
             self._settings.me, leader, self._roles, members, self._reporter.faults, stale_record
         )
 
-    def add_causes(self, answer: Answer, now: float) -> Answer:
+    def add_causes(self, answer: Respond, now: float) -> Respond:
         """Add the faults of the workers to a refusal for lack of workers (W11)."""
         refusal = answer.result
         if not isinstance(refusal, Refusal) or refusal.reason not in _FOR_LACK_OF_WORKERS:

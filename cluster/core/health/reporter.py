@@ -9,7 +9,7 @@ from cluster.core.health.faults import Fault, encode_trouble, sort_faults
 from cluster.core.membership.node_metadata import encoded_size, fitting
 from cluster.ids import NodeId
 from cluster.wire.health import Cause
-from cluster.wire.messages import Finding
+from cluster.wire.messages import ObservedFault
 
 FINDINGS_BYTES_MAX = 240
 """Bytes of a node's metadata for its findings. If they need more, details are omitted first."""
@@ -37,7 +37,7 @@ class HealthReporter:
         self._own: dict[Cause, str] = {}
         self._found: dict[Cause, dict[NodeId, str]] = {}
         self.trouble = ""
-        self.findings: tuple[Finding, ...] = ()
+        self.findings: tuple[ObservedFault, ...] = ()
 
     @property
     def faults(self) -> tuple[Fault, ...]:
@@ -67,10 +67,10 @@ class HealthReporter:
             return
         self._found[cause] = dict(details)
         findings = [
-            Finding(node, found_cause.value, detail)
+            ObservedFault(node, found_cause.value, detail)
             for found_cause, nodes in sorted(self._found.items())
             for node, detail in sorted(nodes.items())
         ]
         if encoded_size(findings) > FINDINGS_BYTES_MAX:
-            findings = [Finding(finding.node, finding.cause) for finding in findings]
+            findings = [ObservedFault(finding.node, finding.cause) for finding in findings]
         self.findings = fitting(findings, FINDINGS_BYTES_MAX)

@@ -8,7 +8,7 @@ from cluster.core.quorum import Electorate
 from cluster.ids import NodeId, Role
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.features import FEATURES
-from cluster.wire.messages import AttemptKey, Hello
+from cluster.wire.messages import DispatchKey, Hello
 from cluster.wire.runtimes import NO_OFFER, Offer
 
 
@@ -44,8 +44,8 @@ class Handshake:
         epoch: int,
         slots: int,
         java: str,
-        running: tuple[AttemptKey, ...],
-        kept: tuple[AttemptKey, ...],
+        running: tuple[DispatchKey, ...],
+        kept: tuple[DispatchKey, ...],
         draining: bool,
         offer: Offer = NO_OFFER,
     ) -> Hello:

@@ -49,8 +49,8 @@ from cluster.core.jobs.worker.executor import Executor, ExecutorSnapshot
 from cluster.ids import Boot, Epoch, NodeId, Role
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Feed,
     Fenced,
     Frame,
@@ -268,7 +268,7 @@ class JobRouter:
     # --- HELLO ----------------------------------------------------------------------------------------
 
     def _hello(self, epoch: Epoch) -> Hello:
-        nothing: tuple[int, tuple[AttemptKey, ...], tuple[AttemptKey, ...], bool] = (0, (), (), False)
+        nothing: tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool] = (0, (), (), False)
         slots, running, kept, draining = self.executor.hello_fields() if self.executor else nothing
         return self._handshake.hello(
             boot=self._durable_state.record.boot,

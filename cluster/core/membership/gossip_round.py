@@ -9,7 +9,7 @@ from cluster.core.membership.node_metadata import ENVELOPE_MAX
 from cluster.ids import NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.wire.messages import Gossip, GossipEntry
-from cluster.wire.rows import cut
+from cluster.wire.rows import split_rows
 
 
 class PeerCycle:
@@ -71,4 +71,4 @@ def datagrams(
     """Put all of these rows into datagrams, ascending by node, with `own` first in each (G6)."""
     interval_ms = max(1, round(interval_s * 1000))
     room = DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX
-    return [Gossip(part, ask, reply, interval_ms) for part in cut(own, rows, interval_ms, room)]
+    return [Gossip(part, ask, reply, interval_ms) for part in split_rows(own, rows, interval_ms, room)]

@@ -30,7 +30,7 @@ from cluster.core.membership.node_metadata import Known, MetadataStore
 from cluster.core.membership.snapshot import MembershipSnapshot, MemberView
 from cluster.core.shared.timers import next_multiple
 from cluster.ids import Boot, NodeId, Status
-from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, GossipEntry, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, GossipEntry, NodeMetadata
 
 ROUND_DATAGRAMS_MAX = 18
 """Maximum datagrams of one round and the replies until the next, however many nodes there are (G6). Replies
@@ -82,7 +82,7 @@ class Membership:
     def __init__(
         self,
         settings: GossipSettings,
-        metadata: NodeFacts,
+        metadata: NodeMetadata,
         configured: frozenset[NodeId],
         rng: random.Random,
         now: float,
@@ -113,7 +113,7 @@ class Membership:
         self._last_round_at = -math.inf
         self._judge_at = math.inf
         self._fetch_at = now
-        self._crashed: dict[NodeId, tuple[Row, NodeFacts]] = {}
+        self._crashed: dict[NodeId, tuple[Row, NodeMetadata]] = {}
 
     # --- what comes in ------------------------------------------------------------------------------
 
@@ -177,7 +177,7 @@ class Membership:
         for peer in self._rng.sample(live, min(len(live), PUSHED_MAX)):
             yield Send(peer, FactsDelta((self._metadata.own,)))
 
-    def merge_metadata(self, received: Iterable[NodeFacts], now: float) -> Steps:
+    def merge_metadata(self, received: Iterable[NodeMetadata], now: float) -> Steps:
         """Keep the newer metadata of other nodes, from a datagram or a channel's reply (G5)."""
         del now
         for metadata in received:
@@ -186,7 +186,7 @@ class Membership:
                 self._counters["facts_ignored"] += 1
         return ()
 
-    def metadata_newer_than(self, known: Iterable[Known]) -> tuple[NodeFacts, ...]:
+    def metadata_newer_than(self, known: Iterable[Known]) -> tuple[NodeMetadata, ...]:
         """Respond to a channel's `FactsRequest`: nodes that it does not list are unknown to its sender."""
         return self._metadata.newer_than(known)
 
@@ -453,7 +453,7 @@ class Membership:
         """Nodes that are in no member list and made themselves known, in order of node id."""
         return sorted(self._table.rows.keys() - self._table.configured)
 
-    def metadata(self, node: NodeId) -> NodeFacts | None:
+    def metadata(self, node: NodeId) -> NodeMetadata | None:
         """The newest metadata held about a node, this one included."""
         return self._metadata.get(node)
 

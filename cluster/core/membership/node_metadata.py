@@ -12,7 +12,7 @@ import msgspec
 
 from cluster.ids import NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX, FACTS_MAX
-from cluster.wire.messages import FactsDelta, FactsWanted, NodeFacts
+from cluster.wire.messages import FactsDelta, FactsWanted, NodeMetadata
 
 Known = tuple[int, int, int]
 """(node, boot, version) of metadata held; boot and version are 0 for none."""
@@ -34,7 +34,7 @@ def encoded_size(value: object) -> int:
     return len(_encoder.encode(value))
 
 
-def trim(metadata: NodeFacts) -> NodeFacts:
+def trim(metadata: NodeMetadata) -> NodeMetadata:
     """Shorten texts until the metadata fits `FACTS_MAX`; numbers are never touched."""
     for name in TRIMMED:
         while encoded_size(metadata) > FACTS_MAX and (text := getattr(metadata, name)):
@@ -56,10 +56,10 @@ def fitting(items: Iterable[Any], room: int = DATAGRAM_PAYLOAD_MAX - ENVELOPE_MA
 class MetadataStore:
     """This node's own metadata, and the newest known metadata of all others."""
 
-    def __init__(self, own: NodeFacts) -> None:
+    def __init__(self, own: NodeMetadata) -> None:
         """Start with this node's own metadata in this incarnation."""
         self.own = trim(own)
-        self._others: dict[NodeId, NodeFacts] = {}
+        self._others: dict[NodeId, NodeMetadata] = {}
 
     def update(self, changes: Mapping[str, object]) -> bool:
         """Change this node's own metadata; the version increases only when something is different."""
@@ -72,7 +72,7 @@ class MetadataStore:
         self.own = trim(msgspec.structs.replace(changed, version=self.own.version + 1))
         return True
 
-    def get(self, node: NodeId) -> NodeFacts | None:
+    def get(self, node: NodeId) -> NodeMetadata | None:
         """The newest metadata held about a node."""
         return self.own if node == self.own.node else self._others.get(node)
 
@@ -88,7 +88,7 @@ class MetadataStore:
             return version > 0
         return boot == metadata.boot and version > metadata.version
 
-    def accept(self, metadata: NodeFacts) -> bool:
+    def accept(self, metadata: NodeMetadata) -> bool:
         """Keep newer metadata of another node; ignore what is older, too long, or about this node."""
         if metadata.node == self.own.node or encoded_size(metadata) > FACTS_MAX:
             return False
@@ -114,7 +114,7 @@ class MetadataStore:
         held = ((node, self.get(node)) for node in nodes)
         return tuple((node, f.boot, f.version) if f else (node, 0, 0) for node, f in held)
 
-    def newer_than(self, known: Iterable[Known]) -> tuple[NodeFacts, ...]:
+    def newer_than(self, known: Iterable[Known]) -> tuple[NodeMetadata, ...]:
         """All metadata held that is newer than these versions; nodes not listed count as unknown."""
         theirs = {node: (boot, version) for node, boot, version in known}
         everything = (self.own, *self._others.values())

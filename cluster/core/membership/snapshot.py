@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import msgspec
 
 from cluster.ids import Boot, NodeId, Status
-from cluster.wire.messages import NodeFacts
+from cluster.wire.messages import NodeMetadata
 
 
 class MemberView(msgspec.Struct, frozen=True):
@@ -18,7 +18,7 @@ class MemberView(msgspec.Struct, frozen=True):
     boot: Boot
     heartbeat: int
     heartbeat_age_s: float
-    facts: NodeFacts | None
+    facts: NodeMetadata | None
 
 
 class MembershipSnapshot(msgspec.Struct, frozen=True):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cluster.wire.jobs import CAUSE_MAX, HostFault, Outcome, Retries, Retry, Verdict
+from cluster.wire.jobs import CAUSE_MAX, HostFault, JobResult, JobRetry, Retries, Verdict
 
 ERROR = "error"
 """The cause of an internal error that the worker does not attribute to its host."""
@@ -18,14 +18,14 @@ _DESCRIPTIONS: dict[str, str] = {
 }
 
 
-def classify_failure(outcome: Outcome) -> str:
+def classify_failure(outcome: JobResult) -> str:
     """Return the cause for which the worker failed the job, or an empty string if it did not."""
     if outcome.verdict is not Verdict.INTERNAL_ERROR or outcome.missing or outcome.request_fault:
         return ""
     return outcome.host_fault[:CAUSE_MAX] or ERROR
 
 
-def select_failures(retries: Retries) -> list[Retry]:
+def select_failures(retries: Retries) -> list[JobRetry]:
     """Return the retries whose worker failed the job."""
     return [retry for retry in retries if retry.cause != LOST]
 
@@ -35,7 +35,7 @@ def describe_cause(cause: str) -> str:
     return _DESCRIPTIONS.get(cause, "had an internal error")
 
 
-def add_retries(outcome: Outcome, retries: Retries) -> Outcome:
+def add_retries(outcome: JobResult, retries: Retries) -> JobResult:
     """Return the outcome with its retries. If it has no result of the program, its message names them.
 
     A job that expires after a host fault has lost its time to that host, so it keeps the fault.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from cluster.wire.jobs import DataFile, LiveResults, Outcome, Program, Source, UnitTest
+from cluster.wire.jobs import DataFile, JobResult, LiveResults, Program, Source, UnitTest
 
 OVERHEAD = 512
 """Bytes charged for a value's numbers and object headers."""
@@ -12,7 +12,7 @@ _SEGMENT_BYTES = 8
 """Bytes of one entry of `Run.interleaving` in memory."""
 
 
-def outcome_bytes(outcome: Outcome) -> int:
+def outcome_bytes(outcome: JobResult) -> int:
     """Approximate size of an outcome in memory and on the wire."""
     total = OVERHEAD + len(outcome.message) + len(outcome.trace or b"")
     for run in outcome.runs:

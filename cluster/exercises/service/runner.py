@@ -34,7 +34,7 @@ from cluster.gateway.routes.context import RouteContext, weigh_response
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Program, Reason, Refusal
+from cluster.wire.jobs import Program, Refusal, RefusalReason
 
 PROGRAMS_MAX = 8
 """Programs of one submission that run at once. A package may need one for each of its tests."""
@@ -165,7 +165,7 @@ class Runner:
         response = await known.run(program, options)
         outcome = response.result
         if isinstance(outcome, Refusal):
-            if outcome.reason is Reason.UNSUPPORTED:
+            if outcome.reason is RefusalReason.UNSUPPORTED:
                 return Problem(outcome.message), 0
             raise Unavailable(outcome.message, max(outcome.retry_after_s, RETRY_FULL_S))
         if outcome.host_fault:

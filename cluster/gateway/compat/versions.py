@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from cluster.wire.runtimes import Numbers, feature_release, numbers_of
+from cluster.wire.runtimes import Numbers, feature_release, parse_version
 
 _SELECTOR = re.compile(
     r"(\^|~|>=|<=|>|<|=|v)?\s*([0-9]{1,9}(?:\.(?:[0-9]{1,9}|[xX*])){0,9}|[*xX])(?:[-+].*)?"
@@ -26,7 +26,9 @@ def newest_matching(versions: Sequence[str], selector: str, default: str = "") -
     that joins changes what runs.
     """
     found = _SELECTOR.fullmatch(selector.strip())
-    known = sorted({version: numbers_of(version) for version in versions}.items(), key=lambda pair: pair[1])
+    known = sorted(
+        {version: parse_version(version) for version in versions}.items(), key=lambda pair: pair[1]
+    )
     if not known:
         return None
     if found is None:

@@ -14,7 +14,7 @@ from cluster.gateway.hints.javac_errors import explain_first_error
 from cluster.java_releases import LTS_RELEASES, describe_need, find_newer_feature
 from cluster.wire import hints
 from cluster.wire.hints import Hint
-from cluster.wire.jobs import Compilation, Outcome
+from cluster.wire.jobs import Compilation, JobResult
 from cluster.wire.runtimes import feature_release
 
 View = Callable[[], ClusterView] | None
@@ -31,7 +31,7 @@ _CONSOLE_HINT = Hint(
 )
 
 
-def find_hints(outcome: Outcome, view: View) -> tuple[Hint, ...]:
+def find_hints(outcome: JobResult, view: View) -> tuple[Hint, ...]:
     """Return the hints of an outcome, the most likely cause first."""
     compilation = outcome.compilation or Compilation()
     # javac takes bare statements for members of a compact source file, but no JDK would compile them.

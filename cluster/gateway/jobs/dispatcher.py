@@ -35,7 +35,7 @@ from cluster.gateway.store.records import ClaimedJob, JobSpec
 from cluster.gateway.store.retries import RETRY_S, RetryingWriter
 from cluster.gateway.store.thread import AsyncStore
 from cluster.limits import MIB, WAIT_MAX_S
-from cluster.wire.jobs import Outcome, Program, Reason, Refusal, TestVerdict, Verdict
+from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, TestVerdict, Verdict
 
 TENANT = "@jobs"
 """The tenant of all these jobs at the leader; no client's name has an `@`."""
@@ -68,7 +68,9 @@ WEIGHT = 0.1
 BACKOFF_MAX_S = 60.0
 """The longest backoff after a refusal."""
 
-_CLUSTER_WIDE = frozenset({Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING})
+_CLUSTER_WIDE = frozenset(
+    {RefusalReason.OVERLOADED, RefusalReason.NO_LEADER, RefusalReason.QUEUE_TIMEOUT, RefusalReason.STOPPING}
+)
 """Reasons that concern all jobs; the others concern those of one kind."""
 
 
@@ -78,7 +80,7 @@ def longest_s(program: Program) -> float:
     return program.limits.compile_s + runs * program.limits.wall_s
 
 
-def _has_failed_test(outcome: Outcome) -> bool:
+def _has_failed_test(outcome: JobResult) -> bool:
     unfailed = {TestVerdict.PASSED, TestVerdict.SKIPPED, TestVerdict.NOT_RUN}
     return any(test.verdict not in unfailed for test in outcome.unit_tests)
 
@@ -206,7 +208,7 @@ class Dispatcher:
         """Return how many jobs may wait before a new one, so that it does not wait for too long."""
         return self._wait_s * self._count_slots() / self._held_s if self._held_s else math.inf
 
-    def record_slot_time(self, outcome: Outcome) -> None:
+    def record_slot_time(self, outcome: JobResult) -> None:
         compiled = outcome.compilation.seconds if outcome.compilation is not None else 0.0
         held_s = compiled + sum(run.wall_s for run in outcome.runs)
         before = held_s if self._held_s is None else self._held_s
@@ -240,7 +242,7 @@ class Dispatcher:
         if spec is None:
             self._log.error("the program of job {job} is damaged on disk", job=job.id[:PREFIX_DIGITS])
             text = "the stored program is damaged: send it again"
-            self._end(sent, JobResponse(job.id, Outcome(Verdict.INTERNAL_ERROR, text)))
+            self._end(sent, JobResponse(job.id, JobResult(Verdict.INTERNAL_ERROR, text)))
             return
         pending = self._offloader.run(
             weigh_program(spec.program), job.tenant, lambda: longest_s(spec.program)
@@ -305,7 +307,7 @@ class Dispatcher:
         if refusal.reason in _CLUSTER_WIDE:
             self._pause(pause_s)
         elif self._utc() - sent.job.created > self._wait_s:
-            self._end(sent, JobResponse(sent.job.id, Outcome(Verdict.EXPIRED, refusal.message)))
+            self._end(sent, JobResponse(sent.job.id, JobResult(Verdict.EXPIRED, refusal.message)))
             return
         else:
             backoff = self._backoffs.get(sent.needs)

@@ -51,7 +51,7 @@ from cluster.gateway.store.records import (
 from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.thread import AsyncStore
 from cluster.limits import MIB
-from cluster.wire.jobs import Outcome, Program, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Program, Refusal, Verdict
 
 LIVE_BYTES = 64 * MIB
 """Live output that is held for the readers of running jobs; what is beyond it comes with the outcome."""
@@ -62,7 +62,7 @@ RETRY_DISK_S = 10.0
 
 DELETED = "the job of this Idempotency-Key was deleted: send a new one"
 
-_CANCELLED = Outcome(Verdict.CANCELLED, "cancelled by its client")
+_CANCELLED = JobResult(Verdict.CANCELLED, "cancelled by its client")
 
 T = TypeVar("T")
 
@@ -484,7 +484,7 @@ class Jobs:
         """Store an outcome, then notify the waiters. If the store fails, notify them anyway, and retry."""
         outcome = response.result
         now = self.now()
-        assert isinstance(outcome, Outcome)  # noqa: S101 (for the type checker: refusals are not kept)
+        assert isinstance(outcome, JobResult)  # noqa: S101 (for the type checker: refusals are not kept)
         stored = StoredResult(outcome, response.cached, response.age_s)
 
         def done(is_new: bool) -> None:

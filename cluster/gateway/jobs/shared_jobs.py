@@ -10,12 +10,14 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.store.records import JobRecord, Ownership
-from cluster.wire.jobs import Reason, Refusal
+from cluster.wire.jobs import Refusal, RefusalReason
 
 ALL = -1
 """Stands for the gateway in the ids of jobs with a key, as all gateways know the same keys."""
 
-REFUSED = Refusal(Reason.OVERLOADED, "another gateway had this request, and it was refused: try again", 1.0)
+REFUSED = Refusal(
+    RefusalReason.OVERLOADED, "another gateway had this request, and it was refused: try again", 1.0
+)
 
 
 class SharedJobs(Jobs):

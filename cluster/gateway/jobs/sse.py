@@ -41,7 +41,7 @@ from cluster.core.jobs.gateway.output_assembler import (
     Wrote,
 )
 from cluster.gateway.server.body_stream import unit_test_result
-from cluster.wire.jobs import LiveResults, Outcome, Stream
+from cluster.wire.jobs import JobResult, LiveResults, Stream
 from cluster.wire.messages import Progressed
 
 EVENTS = "text/event-stream"
@@ -93,7 +93,7 @@ class EventLog:
         if len(self._entries) < EVENTS_MAX and self._last - self._first < LIFE_EVENTS - EVENTS_MAX:
             self._add(self.output.take(progress))
 
-    def end(self, outcome: Outcome | None) -> None:
+    def end(self, outcome: JobResult | None) -> None:
         """Log the job's end; `outcome` is None when the cluster refused the job."""
         if not self.ended:
             self.ended = True

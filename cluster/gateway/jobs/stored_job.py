@@ -19,7 +19,7 @@ from cluster.core.shared.quota import Quota
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.sse import EventLog
 from cluster.gateway.store.records import CallbackState
-from cluster.wire.jobs import Outcome, Program
+from cluster.wire.jobs import JobResult, Program
 
 ID_DIGITS = 32
 
@@ -95,7 +95,7 @@ class StoredJob:
         self.response = attrs.evolve(response, job=self.id)
         self.ended = at
         result = response.result
-        self.log.end(result if isinstance(result, Outcome) else None)
+        self.log.end(result if isinstance(result, JobResult) else None)
         if self.output_quota is not None:
             self.output_quota.close()
         waiters = self.waiters

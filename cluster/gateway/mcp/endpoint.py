@@ -36,7 +36,7 @@ from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.gateway.server.requests import body_of, correlation_of
-from cluster.wire.jobs import Reason, Refusal
+from cluster.wire.jobs import Refusal, RefusalReason
 
 PATH = "/mcp"
 
@@ -178,7 +178,7 @@ class Mcp:
         result = result_of(response, lambda: view)
         if isinstance(result, Problem):
             refusal = response.result if result.status == HTTPStatus.SERVICE_UNAVAILABLE else None
-            if isinstance(refusal, Refusal) and refusal.reason is not Reason.STOPPING:
+            if isinstance(refusal, Refusal) and refusal.reason is not RefusalReason.STOPPING:
                 raise NotTaken(result.detail, refusal.retry_after_s)
             if result.status == HTTPStatus.UNPROCESSABLE_ENTITY:
                 raise JobError(result.detail)

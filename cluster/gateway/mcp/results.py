@@ -18,7 +18,7 @@ from cluster.gateway.mcp.stack_traces import TRACE_MAX, cause_of, find_location,
 from cluster.limits import MIB
 from cluster.source.lexer import strip_code
 from cluster.wire.hints import NEWER_JAVA, OTHER_MAIN, Hint
-from cluster.wire.jobs import IGNORED_TEST, OR_NAME_IT, Diagnostic, TestVerdict, Verdict
+from cluster.wire.jobs import IGNORED_TEST_CODE, MAIN_CLASS_ADVICE, Diagnostic, TestVerdict, Verdict
 
 STDOUT_MAX = 6000
 STDERR_MAX = 4000
@@ -270,7 +270,9 @@ _COMPILER_ADVICE = (
 def _compile_summary(result: ProgramResult, compiler: str) -> str:
     errors = _errors(result)
     if not errors:
-        message = (result.message or "the compiler failed").replace(OR_NAME_IT, ", or pass `main_class`")
+        message = (result.message or "the compiler failed").replace(
+            MAIN_CLASS_ADVICE, ", or pass `main_class`"
+        )
         if result.hints and result.hints[0].line:
             hint = result.hints[0]
             message = f"{hint.file}, line {hint.line}: {_format_hint(hint)}"
@@ -442,7 +444,7 @@ def format_junit_result(
 def _list_test_warnings(result: ProgramResult) -> list[str]:
     """Return the tests that JUnit ignored, and the reasons without their remedy: here they are no error."""
     diagnostics = result.compilation.diagnostics if result.compilation else ()
-    ignored = [each for each in diagnostics if each.code == IGNORED_TEST][:TESTS_MAX]
+    ignored = [each for each in diagnostics if each.code == IGNORED_TEST_CODE][:TESTS_MAX]
     lines = [f"{each.file}:{each.line}: {each.message}" for each in ignored]
     if uses := [f"{each.api} ({each.file}:{each.line})" for each in result.unverified or ()]:
         named = truncate_middle(", ".join(uses), MESSAGE_MAX)

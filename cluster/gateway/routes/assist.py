@@ -33,7 +33,7 @@ from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply, pr
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, Endpoint, within_quota
 from cluster.gateway.server.requests import body_of, sender_of
-from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Verdict
 from cluster.wire.queries import QueryResult
 
 PENDING_MAX = 64
@@ -149,10 +149,10 @@ class AssistRoutes:
         return asked, _unwrap(response.result)
 
 
-def _unwrap(result: Outcome | Refusal) -> QueryResult:
+def _unwrap(result: JobResult | Refusal) -> QueryResult:
     """Return a query's result, or raise 422 if a retry would fail too, else 503."""
     if isinstance(result, Refusal):
-        if result.reason is Reason.UNSUPPORTED:
+        if result.reason is RefusalReason.UNSUPPORTED:
             raise invalid(f"$.{result.option}" if result.option else "$", result.message)
         raise Unavailable(result.message, max(result.retry_after_s, RETRY_S))
     if result.query is not None:

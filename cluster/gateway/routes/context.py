@@ -29,7 +29,7 @@ from cluster.gateway.routes.stats import RollingStats, is_cluster_failure
 from cluster.gateway.server.requests import address_of, caller_of, sender_of
 from cluster.ids import Role
 from cluster.limits import Limits
-from cluster.wire.jobs import Outcome, Program, Verdict
+from cluster.wire.jobs import JobResult, Program, Verdict
 
 T = TypeVar("T")
 
@@ -106,14 +106,14 @@ class RouteContext(GatewayContext):
         try:
             response = await start()
         except CancelledError:
-            cancelled = JobResponse(options.job_id, Outcome(Verdict.CANCELLED))
+            cancelled = JobResponse(options.job_id, JobResult(Verdict.CANCELLED))
             total_s = self.node.clock.seconds() - began
             self.node.logs.write_job(format_job_line(cancelled, total_s, options.tenant, options.correlation))
             raise
         latency_s = self.node.clock.seconds() - began
         line = format_job_line(response, latency_s, options.tenant, options.correlation, announced)
         self.node.logs.write_job(line)
-        if options.dialogue is not None and isinstance(response.result, Outcome):
+        if options.dialogue is not None and isinstance(response.result, JobResult):
             latency_s = min(latency_s, _sum_phases(response.result))
         self._count_response(response, latency_s)
         return response
@@ -127,7 +127,7 @@ class RouteContext(GatewayContext):
 
     def _count_response(self, response: JobResponse, latency_s: float) -> None:
         """Count a response in `/v1/stats` and in the metrics."""
-        ok = isinstance(response.result, Outcome) and response.result.verdict is Verdict.OK
+        ok = isinstance(response.result, JobResult) and response.result.verdict is Verdict.OK
         failed = is_cluster_failure(response.result)
         self.stats.add(self.node.clock.seconds(), latency_s, ok, response.cached, cluster_failed=failed)
         self.node.observer.answered(response.result, response.cached, latency_s)
@@ -158,10 +158,10 @@ class RouteContext(GatewayContext):
 
 def weigh_response(response: JobResponse) -> int:
     """Return the size of work on a response, for `offload`."""
-    return outcome_bytes(response.result) if isinstance(response.result, Outcome) else 0
+    return outcome_bytes(response.result) if isinstance(response.result, JobResult) else 0
 
 
-def _sum_phases(outcome: Outcome) -> float:
+def _sum_phases(outcome: JobResult) -> float:
     """Return the seconds of queueing, compiling and running; a run's wall time pauses while it waits."""
     compile_s = outcome.compilation.seconds if outcome.compilation is not None else 0.0
     return outcome.queue_s + compile_s + sum(run.wall_s for run in outcome.runs)

@@ -36,7 +36,7 @@ from cluster.gateway.routes.responses import job_headers, json_reply, large_outc
 from cluster.gateway.server.body_stream import with_runs
 from cluster.gateway.server.requests import caller_of
 from cluster.limits import MIB
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 
 WAIT_MAX_S = 60
 """The longest long poll, in seconds; a client that wants to wait longer asks again."""
@@ -94,7 +94,7 @@ class JobRoutes:
                 await ended
             except DeferredTimeout:
                 text = f"the job with this key is still in the queue: GET /v1/jobs/{job.id} later"
-                return json_reply(JobResponse(job.id, Outcome(Verdict.EXPIRED, text)))
+                return json_reply(JobResponse(job.id, JobResult(Verdict.EXPIRED, text)))
         assert job.response is not None  # noqa: S101 (for the type checker: it was waited for)
         return json_reply(job.response, self._view)
 

@@ -4,8 +4,8 @@
 | --- | --- |
 | a failure of the program itself: compile error, exception, any limit, a signal | 400 |
 | a bad request (`JobError`) | 400 |
-| a JDK or a library that no worker has (`Reason.UNSUPPORTED`) | 422; 400 at `/compileandrun` |
-| a temporary failure (`Unavailable`, every other `Reason`), a job that was cancelled | 503, `Retry-After` |
+| a JDK or a library that no worker has (`RefusalReason.UNSUPPORTED`) | 422; 400 at `/compileandrun` |
+| a temporary failure (`Unavailable`, every other `RefusalReason`), a cancelled job | 503, `Retry-After` |
 | past the deadline | 504 |
 | `worker_lost`: the cluster behind this gateway failed to run the job, three times | 502 |
 | `internal_error` with a `host_fault`: the workers' hosts failed the job and its retries | 502 |
@@ -48,7 +48,7 @@ from cluster.gateway.server.body_stream import (
     with_runs,
 )
 from cluster.gateway.suite_results import list_reasons, points_of, tests_text
-from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
+from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 from cluster.wire.traces import Trace
 
 OUTPUT_HEADING = b"Standard output:\n"
@@ -76,9 +76,9 @@ STATUS_OF_VERDICT: Mapping[Verdict, HTTPStatus] = {
     Verdict.EXPIRED: HTTPStatus.GATEWAY_TIMEOUT,
 }
 
-STATUS_OF_REASON: Mapping[Reason, HTTPStatus] = {
-    **dict.fromkeys(Reason, HTTPStatus.SERVICE_UNAVAILABLE),
-    Reason.UNSUPPORTED: HTTPStatus.UNPROCESSABLE_ENTITY,
+STATUS_OF_REASON: Mapping[RefusalReason, HTTPStatus] = {
+    **dict.fromkeys(RefusalReason, HTTPStatus.SERVICE_UNAVAILABLE),
+    RefusalReason.UNSUPPORTED: HTTPStatus.UNPROCESSABLE_ENTITY,
 }
 
 
@@ -123,7 +123,7 @@ def job_headers(response: JobResponse) -> dict[str, str]:
     return headers
 
 
-def status_of(result: Outcome | Refusal) -> HTTPStatus:
+def status_of(result: JobResult | Refusal) -> HTTPStatus:
     if isinstance(result, Refusal):
         return STATUS_OF_REASON[result.reason]
     return HTTPStatus.BAD_GATEWAY if result.host_fault else STATUS_OF_VERDICT[result.verdict]
@@ -135,7 +135,7 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
     result = response.result
     status = status_of(result)
     if isinstance(result, Refusal):
-        if result.reason is Reason.UNSUPPORTED:
+        if result.reason is RefusalReason.UNSUPPORTED:
             status = HTTPStatus.BAD_REQUEST  # as for all that is wrong with a program here
         return Reply(status, f"{result.reason.value}: {result.message}\n".encode(), TEXT, headers)
     if result.unit_tests:
@@ -149,7 +149,7 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
     return Reply(status, b"".join(text), TEXT, headers)
 
 
-def _decisive_run(outcome: Outcome) -> Run:
+def _decisive_run(outcome: JobResult) -> Run:
     """The run that gave the outcome its verdict; an empty one where nothing ran."""
     for run in outcome.runs:
         if run.verdict is outcome.verdict:
@@ -157,7 +157,7 @@ def _decisive_run(outcome: Outcome) -> Run:
     return outcome.runs[0] if outcome.runs else Run(outcome.verdict)
 
 
-def _result(outcome: Outcome, run: Run) -> Iterator[bytes]:
+def _result(outcome: JobResult, run: Run) -> Iterator[bytes]:
     """Exactly what `run()` returned, or what `main` printed; bytes that are not UTF-8 are replaced."""
     entry = outcome.compilation.entry if outcome.compilation else ""
     if entry == "main":
@@ -165,15 +165,15 @@ def _result(outcome: Outcome, run: Run) -> Iterator[bytes]:
     return iter((b"null",)) if run.value is None else chunks_of(run.value).iterator
 
 
-def _failure_text(outcome: Outcome, run: Run, hint: str) -> Iterator[bytes]:
+def _failure_text(outcome: JobResult, run: Run, hint: str) -> Iterator[bytes]:
     """First line: the message, for limits with the verdict. Then javac's text or the stack trace.
 
     What the program had written to standard output follows under a heading of its own.
     """
-    message = (outcome.message or run.message).replace(OR_NAME_IT, "")
+    message = (outcome.message or run.message).replace(MAIN_CLASS_ADVICE, "")
     if outcome.verdict is Verdict.COMPILE_ERROR:
         first = message or "Code did not compile"
-        text = outcome.compilation.text.replace(OR_NAME_IT, "") if outcome.compilation else ""
+        text = outcome.compilation.text.replace(MAIN_CLASS_ADVICE, "") if outcome.compilation else ""
         rest = iter((text.encode(errors="replace"),))
     elif outcome.verdict is Verdict.RUNTIME_ERROR:
         first = message or f"exit code {run.exit_code}"
@@ -221,10 +221,10 @@ OURS = frozenset(
 """Verdicts that the program did not cause: they are answered as problems, all others as results."""
 
 
-def large_outcome(response: JobResponse | None) -> Outcome | None:
+def large_outcome(response: JobResponse | None) -> JobResult | None:
     """Return the outcome if it is so large that it is sent in chunks, else None."""
     result = None if response is None else response.result
-    if not isinstance(result, Outcome) or outcome_bytes(result) <= LARGE:
+    if not isinstance(result, JobResult) or outcome_bytes(result) <= LARGE:
         return None
     if result.verdict in OURS and not (result.runs or result.unit_tests):
         return None
@@ -246,7 +246,7 @@ def result_of(response: JobResponse, view: View = None, *, runs: bool = True) ->
     return _program_result(response, result, view, runs=runs)
 
 
-def _program_result(response: JobResponse, result: Outcome, view: View, *, runs: bool) -> ProgramResult:
+def _program_result(response: JobResponse, result: JobResult, view: View, *, runs: bool) -> ProgramResult:
     compilation = result.compilation
     points, points_max = points_of(result)
     hints = find_hints(result, view)
@@ -307,7 +307,7 @@ def json_reply(response: JobResponse, view: View = None) -> Reply:
     return Reply(status, body, kind, job_headers(response))
 
 
-def _problem(job: str, result: Outcome | Refusal) -> Problem:
+def _problem(job: str, result: JobResult | Refusal) -> Problem:
     status = status_of(result)
     word = result.reason.value if isinstance(result, Refusal) else result.verdict.value
     detail = result.message or word

@@ -11,7 +11,7 @@ from cluster.api.schemas import REQUEST_TESTS_MAX, LibraryInfo, LimitsInfo, Requ
 from cluster.config import GatewaySettings
 from cluster.gateway.cluster_view import ClusterView
 from cluster.limits import INPUT_MAX, Limits
-from cluster.wire.runtimes import Library, Offer, in_order
+from cluster.wire.runtimes import Library, Offer, sort_versions
 
 
 def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, maximum: Limits) -> Runtimes:
@@ -56,7 +56,7 @@ def _libraries(offers: Iterable[Offer]) -> Iterator[LibraryInfo]:
         yield LibraryInfo(
             name,
             packages=tuple(sorted({package for library in libraries for package in library.packages})),
-            java=tuple(in_order(jdks[name])),
+            java=tuple(sort_versions(jdks[name])),
             digests=tuple(sorted({library.digest for library in libraries if library.digest})),
-            versions=tuple(in_order({library.version for library in libraries if library.version})),
+            versions=tuple(sort_versions({library.version for library in libraries if library.version})),
         )

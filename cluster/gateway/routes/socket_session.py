@@ -29,7 +29,7 @@ from cluster.gateway.server.body_stream import LARGE, RESPONSE_BYTES_MAX
 from cluster.gateway.server.connection import HttpConnection
 from cluster.gateway.server.requests import address_of, sender_of
 from cluster.gateway.server.websocket import WebSocket, accept
-from cluster.wire.jobs import Outcome, Program
+from cluster.wire.jobs import JobResult, Program
 
 START_S = 10.0
 """Time for the first message, from the handshake."""
@@ -242,5 +242,5 @@ class SocketSession:
 
 def _size(item: DialogueEvent | JobResponse) -> int:
     if isinstance(item, JobResponse):
-        return outcome_bytes(item.result) if isinstance(item.result, Outcome) else 0
+        return outcome_bytes(item.result) if isinstance(item.result, JobResult) else 0
     return _EVENT_BYTES + (len(item.data) if isinstance(item, Output) else 0)

@@ -9,7 +9,7 @@ import attrs
 
 from cluster.api.schemas import Interval, Stats
 from cluster.api.times import round_time
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 
 INTERVAL_S = 2.0
 INTERVALS = 150
@@ -72,10 +72,10 @@ class RollingStats:
         )
 
 
-def is_cluster_failure(result: Outcome | Refusal) -> bool:
+def is_cluster_failure(result: JobResult | Refusal) -> bool:
     """Return whether a job failed through no fault of its program or request."""
     if isinstance(result, Refusal):
-        return result.reason is not Reason.UNSUPPORTED
+        return result.reason is not RefusalReason.UNSUPPORTED
     return result.verdict in {Verdict.INTERNAL_ERROR, Verdict.WORKER_LOST}
 
 

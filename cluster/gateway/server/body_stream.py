@@ -34,7 +34,7 @@ from cluster.errors import Unavailable
 from cluster.gateway.problems import BodyChunks
 from cluster.gateway.server.time_budget import TimeBudget
 from cluster.limits import MIB
-from cluster.wire.jobs import DataFile, Outcome, Run, UnitTest
+from cluster.wire.jobs import DataFile, JobResult, Run, UnitTest
 
 RESPONSES_MAX = 256
 """Large responses being sent at once; one client may have half of them (`core.shared.quota`)."""
@@ -189,7 +189,7 @@ def chunks_of(body: bytes) -> BodyChunks:
     )
 
 
-def with_runs(document: bytes, outcome: Outcome) -> Iterator[bytes]:
+def with_runs(document: bytes, outcome: JobResult) -> Iterator[bytes]:
     """Yield a JSON document whose `runs` are an empty list, with the runs of the outcome in its place.
 
     So it is with the `unit_tests`, if the outcome has some.

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 import msgspec
 
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.messages import DispatchKey, Progressed
 
 
 class JoinedProgress:
@@ -19,7 +19,7 @@ class JoinedProgress:
     def __init__(self, job: str, watch: Callable[[Progressed], None]) -> None:
         self._job = job
         self._watch = watch
-        self._attempts: dict[int, AttemptKey] = {}
+        self._attempts: dict[int, DispatchKey] = {}
         """The latest attempt of each shard, by its first test."""
         self._epoch = 0
         self._attempt = 1
@@ -41,5 +41,5 @@ class JoinedProgress:
             for piece in progress.pieces
             if piece.run < len(tests)
         )
-        key = AttemptKey(self._job, self._epoch, self._attempt)
+        key = DispatchKey(self._job, self._epoch, self._attempt)
         self._watch(msgspec.structs.replace(progress, key=key, pieces=pieces))

@@ -14,7 +14,7 @@ import msgspec
 from cluster.core.jobs.worker.deadline import at_deadline
 from cluster.core.shared.sizes import program_bytes
 from cluster.limits import MIB, RUNS_MAX
-from cluster.wire.jobs import Outcome, Program, Run, Sharing, Upload, Verdict
+from cluster.wire.jobs import JobResult, Program, Run, Sharing, Upload, Verdict
 
 SHARD_BYTES_MAX = 16 * MIB
 """Bytes of a shard's uploads: a worker that has none of them gets all in one frame."""
@@ -107,7 +107,7 @@ def split_rest(program: Program, tests: range, shards: int) -> tuple[range, ...]
     return tuple(tests[part.start : part.stop : part.step] for part in parts)
 
 
-def has_rest(shard: Program, outcome: Outcome) -> bool:
+def has_rest(shard: Program, outcome: JobResult) -> bool:
     """Whether the worker has left the shard's last tests to others (`Sharing.WHILE_FAST`)."""
     if shard.sharing is not Sharing.WHILE_FAST or len(outcome.runs) >= len(shard.inputs):
         return False
@@ -129,7 +129,7 @@ def shard_id(job: str, tests: range, shards: int, resends: int = 0, stage: int =
     return f"{int(job, 16) ^ mark:0{len(job)}x}"
 
 
-def is_whole(outcome: Outcome) -> bool:
+def is_whole(outcome: JobResult) -> bool:
     """Whether the outcome of one shard is that of the whole program, because it does not compile."""
     ran = any(run.detail != "compile" for run in outcome.runs)
     return not ran and outcome.verdict not in _OF_CLUSTER
@@ -141,7 +141,7 @@ def first_failure(runs: Sequence[Run | None]) -> int:
     return next(failed, len(runs))
 
 
-def runs_of(program: Program, shards: Sequence[tuple[range, Outcome | None]]) -> list[Run | None]:
+def runs_of(program: Program, shards: Sequence[tuple[range, JobResult | None]]) -> list[Run | None]:
     """Return the run of each test, as far as the shards have reported them."""
     runs: list[Run | None] = [None] * len(program.inputs)
     for tests, outcome in shards:
@@ -150,7 +150,7 @@ def runs_of(program: Program, shards: Sequence[tuple[range, Outcome | None]]) ->
     return runs
 
 
-def merge_outcomes(program: Program, shards: Sequence[tuple[range, Outcome | None]]) -> Outcome:
+def merge_outcomes(program: Program, shards: Sequence[tuple[range, JobResult | None]]) -> JobResult:
     """Return the outcome of a program whose shards have ended; None for shards that did not matter any
     longer.
 
@@ -183,7 +183,7 @@ def merge_outcomes(program: Program, shards: Sequence[tuple[range, Outcome | Non
     return at_deadline(whole, len(program.inputs)) if whole.verdict is Verdict.EXPIRED else whole
 
 
-def _not_run(program: Program, number: int, reason: Outcome) -> Run:
+def _not_run(program: Program, number: int, reason: JobResult) -> Run:
     case = None if program.judging is None else program.judging.cases[number]
     return Run(
         reason.verdict,
@@ -193,7 +193,7 @@ def _not_run(program: Program, number: int, reason: Outcome) -> Run:
     )
 
 
-def with_points(program: Program, outcome: Outcome) -> Outcome:
+def with_points(program: Program, outcome: JobResult) -> JobResult:
     """Say in an outcome what all tests are worth, as those that were not run are not in it."""
     if program.judging is None:
         return outcome

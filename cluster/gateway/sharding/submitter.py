@@ -49,15 +49,15 @@ from cluster.gateway.sharding.transfers import next_batch, resends_max
 from cluster.limits import MIB
 from cluster.wire.features import has_large_input
 from cluster.wire.jobs import (
-    Outcome,
+    JobResult,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Sharing,
     Verdict,
     allows_sharing,
-    deterministic,
-    varies,
+    compilation_varies,
+    has_deterministic_verdict,
 )
 
 BUSY_FACTOR = 2
@@ -77,7 +77,7 @@ PREPARATION_S = 200.0
 """Seconds for which a program is sent again while a worker prepares its JDK. With the default deadline of
 the last attempt, that is below the timeout of our clients."""
 
-_FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
+_FINAL = frozenset({RefusalReason.UNSUPPORTED, RefusalReason.STOPPING})
 """Reasons for which no shard is retried."""
 
 T = TypeVar("T")
@@ -182,7 +182,7 @@ class ShardingSubmitter:
     def _ended(self, program: Program, options: SubmitOptions, response: JobResponse) -> JobResponse:
         """Add the total points, and forget the shard count if the outcome is not cached (C2)."""
         result = response.result
-        if isinstance(result, Refusal) or not deterministic(result) or varies(result):
+        if isinstance(result, Refusal) or not has_deterministic_verdict(result) or compilation_varies(result):
             self._shard_counts.pop(_sharding_key(program, options), None)
         if isinstance(result, Refusal):
             return response
@@ -359,7 +359,7 @@ class _Submission:
         pause_s = max(refusal.retry_after_s, BACKOFF_MIN_S)
         shard.retry = self._owner.clock.callLater(pause_s, self._send, shard)
 
-    def _add_contents(self, shard: _Shard, outcome: Outcome) -> None:
+    def _add_contents(self, shard: _Shard, outcome: JobResult) -> None:
         """Send a shard again, with the uploads that its worker does not have.
 
         That worker is preferred: round-robin would always pick the next one, and this one would never cache
@@ -390,7 +390,7 @@ class _Submission:
             if not self._over and not shard.dropped:
                 self._release_uploads(shard)
                 text = f"an uploaded file can't be read: {failure.getErrorMessage()}"
-                self._finish(Outcome(Verdict.INTERNAL_ERROR, text))
+                self._finish(JobResult(Verdict.INTERNAL_ERROR, text))
 
         acquired = self._owner.upload_budget.acquire(size)
         shard.abandon = acquired.cancel
@@ -406,7 +406,7 @@ class _Submission:
 
     # --- the whole ----------------------------------------------------------------------------------------
 
-    def _advance(self, latest: Outcome) -> None:
+    def _advance(self, latest: JobResult) -> None:
         """Respond if all relevant shards have ended; otherwise retry a refused one in the freed capacity."""
         results = [(shard.tests, _outcome_of(shard)) for shard in self._shards]
         if self._program.judging is not None and self._program.judging.stop:
@@ -421,11 +421,11 @@ class _Submission:
             waiting.retry.cancel()
             self._send(waiting)
 
-    def _finish(self, result: Outcome | Refusal, only: JobResponse | None = None) -> None:
+    def _finish(self, result: JobResult | Refusal, only: JobResponse | None = None) -> None:
         """Respond, and end what still runs; `only` is the response of the shard that decides alone."""
         self._over = True
         results = [only] if only else [shard.response for shard in self._shards if shard.response is not None]
-        cached = isinstance(result, Outcome) and bool(results) and all(one.cached for one in results)
+        cached = isinstance(result, JobResult) and bool(results) and all(one.cached for one in results)
         self._drop(self._shards)
         age_s = max((one.age_s for one in results), default=0.0) if cached else 0.0
         self.done.callback(JobResponse(self._options.job_id, result, cached, age_s, self._placement))
@@ -451,14 +451,14 @@ class _Submission:
 
 
 def _waits_for_jdk(response: JobResponse, waited_s: float) -> bool:
-    return isinstance(response.result, Outcome) and response.result.preparing and waited_s < PREPARATION_S
+    return isinstance(response.result, JobResult) and response.result.preparing and waited_s < PREPARATION_S
 
 
 def _sharding_key(program: Program, options: SubmitOptions) -> int:
     return hash((program, options.tenant, options.owner))
 
 
-def _outcome_of(shard: _Shard) -> Outcome | None:
+def _outcome_of(shard: _Shard) -> JobResult | None:
     result = None if shard.response is None else shard.response.result
     assert not isinstance(result, Refusal)  # noqa: S101 (for the type checker: `_answered` keeps none)
     return result

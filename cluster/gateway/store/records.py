@@ -17,8 +17,8 @@ import msgspec
 from cluster.api.job_log import NO_CORRELATION, Correlation
 from cluster.core.shared.sizes import outcome_bytes, program_bytes
 from cluster.errors import StorageError
-from cluster.wire.features import JUNIT_OPTIONS, PROTECTED_TESTS, needs_of
-from cluster.wire.jobs import Outcome, Program, Sharing
+from cluster.wire.features import JUNIT_OPTIONS, PROTECTED_TESTS, list_needs
+from cluster.wire.jobs import JobResult, Program, Sharing
 
 CHECK_BYTES = 4
 
@@ -73,7 +73,7 @@ class StoredResult(msgspec.Struct, frozen=True):
         last_event: id of the last event sent to its readers (`gateway.jobs.sse`).
     """
 
-    outcome: Outcome
+    outcome: JobResult
     cached: bool = False
     age_s: float = 0.0
     last_event: int = 0
@@ -119,7 +119,7 @@ class NewJob:
     @property
     def needs(self) -> str:
         """The worker features that the job needs; jobs with the same needs are of one kind."""
-        return " ".join(needs_of(self.spec.program))
+        return " ".join(list_needs(self.spec.program))
 
 
 class CallbackState(StrEnum):
@@ -237,7 +237,7 @@ def unpack(data: bytes, kind: type[T]) -> T:
 
 def pack_spec(spec: JobSpec) -> bytes:
     """Encode a job so that only a gateway that knows all options of its tests reads it."""
-    is_new = {PROTECTED_TESTS, JUNIT_OPTIONS}.intersection(needs_of(spec.program))
+    is_new = {PROTECTED_TESTS, JUNIT_OPTIONS}.intersection(list_needs(spec.program))
     return pack(_ProtectedSpec(spec) if is_new else spec)
 
 

@@ -19,7 +19,7 @@ from cluster.assessment.tasks.result_cache import Kept
 from cluster.errors import ConfigError, JobError
 from cluster.projects import resolver
 from cluster.projects.dependencies import Declarations, Dependency, DependencyError
-from cluster.wire.runtimes import numbers_of
+from cluster.wire.runtimes import parse_version
 
 _JUPITER = "org.junit.jupiter"
 _OLD_TESTS = re.compile(r"\borg\.junit\.(?:Test\b|\*|runner)|\bjunit\.framework\.")
@@ -38,9 +38,9 @@ def resolve_junit(
     assignment: Assignment, versions: Iterable[str], runtimes: Runtimes, options: UnitOptions
 ) -> UnitOptions:
     """Add the newest declared JUnit, unless the cluster's is as new: that one starts faster."""
-    version = max(versions, key=numbers_of, default="")
+    version = max(versions, key=parse_version, default="")
     offered = next((each.versions for each in runtimes.libraries if each.name == "junit5"), ())
-    if not assignment.tests or not offered or numbers_of(version)[:2] <= numbers_of(offered[0])[:2]:
+    if not assignment.tests or not offered or parse_version(version)[:2] <= parse_version(offered[0])[:2]:
         return options
     options = attrs.evolve(options, junit_version=version)
     if assignment.settings.protected is not False:

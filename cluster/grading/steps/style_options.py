@@ -29,7 +29,7 @@ from cluster.projects.dependencies import DependencyError
 from cluster.projects.gradle.checkstyle import LATEST_DEFAULT
 from cluster.projects.layout import GRADLE, MAVEN, find_build_file
 from cluster.projects.plan import plan_java
-from cluster.wire.runtimes import numbers_of
+from cluster.wire.runtimes import parse_version
 
 _LIMITS = {"cpu_s": 60, "wall_s": 120, "compile_s": 60, "memory_bytes": 256 * MIB, "output_bytes": MIB}
 """The limits of a job, where the cluster's default is lower and its maximum allows them."""
@@ -147,7 +147,7 @@ def _create_style(
         warning = f"{module.file}: not applied to Checkstyle: {', '.join(skipped[:30])}"
         if skipped and warning not in warnings:
             warnings.append(warning)
-    jdks = {(numbers_of(each.version) or (0,))[0] for each in runtimes.runtimes}
+    jdks = {(parse_version(each.version) or (0,))[0] for each in runtimes.runtimes}
     extensions = tuple(dict.fromkeys(each for module in modules for each in module.settings.extensions))
     # Without points, a machine that is offline should not wait for Maven in each run.
     now = None if has_points else time.time()  # noqa: TID251 - compared with the time of a file

@@ -27,7 +27,7 @@ from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import AnswerBuffer, encode_request
 from cluster.limits import MIB
 from cluster.wire.hints import SHORT_MAIN, WRONG_MAIN, Hint
-from cluster.wire.jobs import Outcome, Program, Source, Verdict
+from cluster.wire.jobs import JobResult, Program, Source, Verdict
 from cluster.wire.queries import QueryResult, RangeDiagnostic
 
 START_S = 60.0
@@ -42,16 +42,16 @@ RECYCLE_AFTER = 20_000
 """Queries after which the process is replaced, so that nothing accumulates in it."""
 
 _STDERR_MAX = 2000
-_DROPPED = Outcome(Verdict.CANCELLED, "the query was dropped")
-_CRASHED = Outcome(Verdict.COMPILE_ERROR, "the compiler ran out of memory or crashed on these sources")
-_TOO_SLOW = Outcome(Verdict.COMPILE_ERROR, f"analyzing these sources took longer than {QUERY_S:g} s")
+_DROPPED = JobResult(Verdict.CANCELLED, "the query was dropped")
+_CRASHED = JobResult(Verdict.COMPILE_ERROR, "the compiler ran out of memory or crashed on these sources")
+_TOO_SLOW = JobResult(Verdict.COMPILE_ERROR, f"analyzing these sources took longer than {QUERY_S:g} s")
 
 
 @attrs.frozen
 class _Pending:
     request: bytes
     sources: Sequence[Source]
-    result: Deferred[Outcome]
+    result: Deferred[JobResult]
     wrapped: WrappedProgram | None
 
 
@@ -108,7 +108,7 @@ class Analyzer:
         """Whether there is a process."""
         return self._jvm is not None
 
-    def analyze(self, program: Program) -> Deferred[Outcome]:
+    def analyze(self, program: Program) -> Deferred[JobResult]:
         """Answer a program's query; never fails. Cancelling gives `cancelled`, but keeps the process."""
         if program.query is not None and program.query.cursor is None and (refusal := _check_lombok(program)):
             return succeed(refusal)
@@ -200,11 +200,11 @@ class Analyzer:
             if self._current is not None and self._current.wrapped is not None:
                 result = self._current.wrapped.restore_query(result)
             self._served += 1
-            self._finish(_CRASHED if result.crashed else Outcome(Verdict.OK, query=result))
+            self._finish(_CRASHED if result.crashed else JobResult(Verdict.OK, query=result))
         self._is_ready = True
         self._advance()
 
-    def _finish(self, outcome: Outcome) -> None:
+    def _finish(self, outcome: JobResult) -> None:
         pending = self._current
         self._current = None
         if pending is not None and not pending.result.called:
@@ -215,7 +215,7 @@ class Analyzer:
             self._timer.cancel()
         self._timer = None if seconds is None else self._clock.callLater(seconds, self._kill, _TOO_SLOW)
 
-    def _kill(self, outcome: Outcome = _DROPPED) -> None:
+    def _kill(self, outcome: JobResult = _DROPPED) -> None:
         """Kill the process; the query that it works on, if any, gets this outcome."""
         self._is_killed = True
         self._finish(outcome)
@@ -243,11 +243,11 @@ def _check_main(classes: Sequence[bytes], sources: Sequence[Source]) -> tuple[Hi
     return ()
 
 
-def _check_lombok(program: Program) -> Outcome | None:
+def _check_lombok(program: Program) -> JobResult | None:
     """Return the error with which a run refuses Lombok, if it would."""
     refusal = refuse_lombok(program.sources)
     if refusal is None or refusal.compilation is None:
         return None
     (found,) = refusal.compilation.diagnostics
     error = RangeDiagnostic("error", found.message, found.code, found.file, found.line, 1, found.line, 1)
-    return Outcome(Verdict.OK, query=QueryResult((error,)))
+    return JobResult(Verdict.OK, query=QueryResult((error,)))

@@ -22,7 +22,7 @@ from cluster.java.compile.classfile import (
 )
 from cluster.java.compile.line_numbers import read_lines
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS, SHORT_MAIN, WRONG_MAIN, Hint, quote_code
-from cluster.wire.jobs import OR_NAME_IT
+from cluster.wire.jobs import MAIN_CLASS_ADVICE
 
 RUN = "run"
 MAIN = "main"
@@ -318,7 +318,7 @@ def _refuse(reason: str) -> NoEntry:
 def _refuse_several(names: list[str]) -> NoEntry:
     reason = f"classes could be started: {_list_names(names)}"
     return NoEntry(
-        quote_code(f"several {reason}; call one of them `{_USUAL}`{OR_NAME_IT}"),
+        quote_code(f"several {reason}; call one of them `{_USUAL}`{MAIN_CLASS_ADVICE}"),
         Hint(SEVERAL_MAINS, f"Several {reason}. Call one of them `{_USUAL}`."),
     )
 

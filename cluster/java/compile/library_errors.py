@@ -12,7 +12,7 @@ from cluster.api.jars import JAR_ENDING
 from cluster.java.vm.protocol import jar_files
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
-from cluster.wire.jobs import Compilation, Diagnostic, Outcome, Program, Source, Support, Verdict
+from cluster.wire.jobs import Compilation, Diagnostic, JobResult, Program, Source, Support, Verdict
 
 _LOMBOK = re.compile(r"(?:import(?<!\wimport)\s++(?:static\s++)?|@)(lombok(?:\s*+\.\s*+(?:[\w$]++|\*)){1,8})")
 _LOMBOK_MESSAGE = (
@@ -22,7 +22,7 @@ _LOMBOK_MESSAGE = (
 _UNRESOLVED = ("compiler.err.doesnt.exist", "compiler.err.cant.resolve")
 
 
-def refuse_lombok(sources: Sequence[Source], support: Support | None = None) -> Outcome | None:
+def refuse_lombok(sources: Sequence[Source], support: Support | None = None) -> JobResult | None:
     """Return a compile error if a source uses Lombok, and not the program's own classes of that name.
 
     With Lombok's jar on the class path it might compile, and silently lack `equals` or a null check.
@@ -36,7 +36,7 @@ def refuse_lombok(sources: Sequence[Source], support: Support | None = None) -> 
             where = f"{source.name}:{line}: " if source.name else ""
             error = Diagnostic(source.name, line, 1, "error", "javacluster.lombok", _LOMBOK_MESSAGE)
             compilation = Compilation((error,), f"{where}error: {_LOMBOK_MESSAGE}\n1 error\n")
-            return Outcome(Verdict.COMPILE_ERROR, where + _LOMBOK_MESSAGE, compilation)
+            return JobResult(Verdict.COMPILE_ERROR, where + _LOMBOK_MESSAGE, compilation)
     return None
 
 

@@ -24,7 +24,7 @@ from cluster.java.vm.live_output import Tell
 from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.verdict import Cause
 from cluster.limits import DIALOGUE_INPUT_MAX
-from cluster.wire.dialogues import Action, DialogueState, SlotUse
+from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import Job, Run, Verdict
 from cluster.wire.messages import Feed
 
@@ -132,9 +132,9 @@ class DialogueRun:
         """Accept input that continues the input so far, or follow an order; then report (D2)."""
         one_shot = self._one_shot
         if frame.run == self._state.run:
-            if frame.action is Action.REPEAT:
+            if frame.action is FeedAction.REPEAT:
                 self.reports.again()
-            elif frame.action is Action.RESTART and one_shot is not None:
+            elif frame.action is FeedAction.RESTART and one_shot is not None:
                 self._restart = True
                 one_shot.cancel()
             elif one_shot is not None and one_shot.handed:

@@ -21,7 +21,7 @@ from cluster.java.execution.support_files import compiler_options, jars_of, may_
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, Answer, first_error
-from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, Verdict
+from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
 
 
 @attrs.frozen
@@ -50,7 +50,7 @@ class CompiledProgram:
 
 
 @inlineCallbacks
-def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | CompiledProgram]:
+def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
     """Compile the program of a job; the result is an outcome if it can't be started.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -60,15 +60,15 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
         return refusal
     wrapped = wrap_program(program)
     compiled = yield work.compile(wrapped.sources if wrapped else program.sources, compiler_options(program))
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     compilation, answer = wrapped.restore(*compiled) if wrapped else compiled
     if answer.status == CRASHED:
         compilation = msgspec.structs.replace(compilation, crashed=True)
-        return Outcome(Verdict.COMPILE_ERROR, answer.crash, compilation)
+        return JobResult(Verdict.COMPILE_ERROR, answer.crash, compilation)
     if answer.status == FAILED:
         compilation, message = add_jar_hint(program, compilation, first_error(answer))
-        return Outcome(Verdict.COMPILE_ERROR, message, compilation)
+        return JobResult(Verdict.COMPILE_ERROR, message, compilation)
     files = [source.name for source in program.sources]
     wanted = program.main_class
     expected = program.options.expected_class
@@ -83,7 +83,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | Com
         compilation = msgspec.structs.replace(
             compilation, text=text, hints=(locate_hint(chosen, program.sources),)
         )
-        return Outcome(Verdict.COMPILE_ERROR, chosen.message, compilation)
+        return JobResult(Verdict.COMPILE_ERROR, chosen.message, compilation)
     hints = describe_other_mains(chosen)
     options = program.options
     if not (options.assertions or options.assertions_off) and has_assertions(answer.classes.values()):

@@ -13,7 +13,7 @@ from cluster.java.execution.compiled_program import CompiledProgram, compile_pro
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.shared_runs import SharedRuns, prepare_sharing
 from cluster.java.judging.judge import Judge, judge_of
-from cluster.wire.jobs import Compilation, Outcome, Run, Source, Stream, TestCase, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Source, Stream, TestCase, Verdict
 
 _FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Verdicts after which the remaining inputs are not run."""
@@ -22,17 +22,17 @@ _PARSE_HERE_MAX = 16 * 1024
 
 
 @inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     """Compile the program of a job, run it with each input, and judge the runs.
 
     Fails with WorkerUnavailable as `JobRun` does.
     """
     compiled = yield compile_program(work)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     sources = yield _named_sources(work, compiled)
     judge = yield judge_of(work, sources)
-    if isinstance(judge, Outcome):
+    if isinstance(judge, JobResult):
         return judge
     compilation = judge.mark(compiled.compilation)
     if work.progress is not None:
@@ -104,7 +104,7 @@ def _is_over(work: JobRun) -> bool:
     return work.cancelled or work.remaining_s <= 0
 
 
-def _outcome_of(compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool) -> Outcome:
+def _outcome_of(compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool) -> JobResult:
     """Return the outcome of a compiled program; `runs` are those that were begun, of so many `inputs`.
 
     A job that did not come to all its inputs has the verdict of the reason, whatever those of its runs are.
@@ -113,5 +113,5 @@ def _outcome_of(compilation: Compilation, runs: Sequence[Run], inputs: int, *, c
     if telling is None and len(runs) < inputs:
         telling = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
     telling = telling or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
-    outcome = Outcome(telling.verdict, telling.message, compilation, tuple(runs))
+    outcome = JobResult(telling.verdict, telling.message, compilation, tuple(runs))
     return at_deadline(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome

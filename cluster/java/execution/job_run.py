@@ -41,8 +41,8 @@ from cluster.wire.jobs import (
     HostFault,
     Input,
     Job,
+    JobResult,
     Options,
-    Outcome,
     Program,
     Run,
     Source,
@@ -215,7 +215,7 @@ class JobRun:
         self._helpers.append(helper)
         return helper
 
-    def attribute_starvation(self, result: Outcome | Failure) -> Outcome:
+    def attribute_starvation(self, result: JobResult | Failure) -> JobResult:
         """Return the job's outcome, or the host's fault if a time limit or the deadline expired by it."""
         if isinstance(result, Failure):
             result.trap(JobStarved)
@@ -257,7 +257,7 @@ class JobRun:
     @inlineCallbacks
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
-    ) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Answer]]:
+    ) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, Answer]]:
         """Compile sources; return the compiler's response, which may have errors, or else an outcome.
 
         Fails with WorkerUnavailable if this worker has no compiler now, and with JobStarved.
@@ -276,7 +276,7 @@ class JobRun:
         try:
             answer = yield waiting
         except CancelledError:
-            return Outcome(Verdict.CANCELLED, "cancelled")
+            return JobResult(Verdict.CANCELLED, "cancelled")
         finally:
             self._stop = lambda: None
         compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
@@ -286,10 +286,10 @@ class JobRun:
         if isinstance(answer, Timing):
             raise JobStarved(answer.describe("the compiler"))
         if answer == "expired":
-            return Outcome(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
+            return JobResult(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
         if answer == "compile":
             run = Run(Verdict.TIME_LIMIT, "compile", f"compiling took longer than {limit_s:g} s")
-            return Outcome(run.verdict, run.message, compilation, (run,))
+            return JobResult(run.verdict, run.message, compilation, (run,))
         compilation = msgspec.structs.replace(
             compilation, diagnostics=answer.diagnostics, text=answer.text or answer.crash
         )

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
-from cluster.wire.runtimes import feature_release, numbers_of
+from cluster.wire.runtimes import feature_release, parse_version
 
 JAVA_MIN = 17
 
@@ -50,6 +50,6 @@ def newest_by_release(homes: Iterable[Path]) -> dict[int, Path]:
     """Return the newest JDK of each feature release; of equal versions, the first."""
     found = [(version, home.resolve()) for home in homes if (version := read_version(home))]
     newest: dict[int, Path] = {}
-    for version, home in sorted(found, key=lambda pair: numbers_of(pair[0]), reverse=True):
+    for version, home in sorted(found, key=lambda pair: parse_version(pair[0]), reverse=True):
         newest.setdefault(feature_release(version), home)
     return newest

@@ -18,7 +18,7 @@ from cluster.java.vm.one_shot import Task
 from cluster.java.vm.pool_key import PoolKey
 from cluster.limits import HIGHEST, INPUT_MAX, Limits
 from cluster.wire.features import has_large_input
-from cluster.wire.jobs import DataFile, Helper, Input, Outcome, Program, Run, Verdict
+from cluster.wire.jobs import DataFile, Helper, Input, JobResult, Program, Run, Verdict
 
 INPUT = "input.txt"
 OUTPUT = "output.txt"
@@ -80,7 +80,7 @@ def limits_of_helper(program: Limits) -> Limits:
 @inlineCallbacks
 def prepare(
     work: JobRun, helper: Helper, role: str
-) -> Generator[Deferred[Any], Any, Outcome | HelperProgram]:
+) -> Generator[Deferred[Any], Any, JobResult | HelperProgram]:
     """Compile a helper of a job; the result is the job's outcome if that fails.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -97,7 +97,7 @@ def prepare(
         return_files=FEEDBACK_FILES if helper.icpc else None,
     )
     own = work.helper(program)
-    compiled: Outcome | CompiledProgram = yield compile_program(own)
+    compiled: JobResult | CompiledProgram = yield compile_program(own)
     if isinstance(compiled, CompiledProgram):
         return HelperProgram(
             role, own, own.pool_key(own.limits, own.options), compiled, helper.icpc, helper.args

@@ -21,7 +21,7 @@ from cluster.java.judging.standards import MalformedAnswer, find_difference
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.source_files import add_sources
 from cluster.wire.interleaving import truncate_interleaving
-from cluster.wire.jobs import Compilation, Input, Judging, Outcome, Run, Source, TestCase, Verdict
+from cluster.wire.jobs import Compilation, Input, JobResult, Judging, Run, Source, TestCase, Verdict
 
 HERE_MAX = 16 * 1024
 """Bytes of output and expected output together that are compared at once; more are compared in a thread."""
@@ -150,7 +150,7 @@ def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:
 
 
 @inlineCallbacks
-def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[Any], Any, Outcome | Judge]:
+def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[Any], Any, JobResult | Judge]:
     """Compile the checker or the interactor of a job; the result is the job's outcome if that fails.
 
     For `sources` see `Judge`. Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -160,7 +160,7 @@ def judge_of(work: JobRun, sources: tuple[Source, ...]) -> Generator[Deferred[An
     for role, helper in (("checker", rules.checker), ("interactor", rules.interactor)):
         if helper is not None:
             prepared = yield prepare(work, helper, role)
-            if isinstance(prepared, Outcome):
+            if isinstance(prepared, JobResult):
                 return prepared
             helpers[role] = prepared
     return Judge(work, rules, sources, **helpers)

@@ -20,29 +20,29 @@ from cluster.java.style.request import StyleRequest, build_request
 from cluster.java.vm.flags import stack_of
 from cluster.java.vm.protocol import jar_files
 from cluster.java.vm.shared_jvm import DIVISOR
-from cluster.wire.jobs import Input, Outcome, Source, Verdict
+from cluster.wire.jobs import Input, JobResult, Source, Verdict
 
 
 @inlineCallbacks
-def perform(pool: StylePool, work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def perform(pool: StylePool, work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     """Return the outcome of a job for which `is_style_check` holds. Fails as `input_runs.perform` does."""
     java = work.pool_key(work.limits, work.options).java
     request = yield work.in_thread(build_request, work.program, work.tenant, java, work.limits)
-    outcome: Outcome | None = None
+    outcome: JobResult | None = None
     if request is not None and request.key not in pool.excluded and not _is_over(work):
         outcome = yield _check_warm(pool, work, request)
     if outcome is not None:
         return outcome
     if work.cancelled:
-        return Outcome(Verdict.CANCELLED, "cancelled")
-    cold: Outcome = yield input_runs.perform(work)
+        return JobResult(Verdict.CANCELLED, "cancelled")
+    cold: JobResult = yield input_runs.perform(work)
     return cold
 
 
 @inlineCallbacks
 def _check_warm(
     pool: StylePool, work: JobRun, request: StyleRequest
-) -> Generator[Deferred[Any], Any, Outcome | None]:
+) -> Generator[Deferred[Any], Any, JobResult | None]:
     process: StyleProcess | None = pool.take(request.key) or (yield _start(pool, work, request.key))
     if process is None:
         return None
@@ -52,7 +52,7 @@ def _check_warm(
     if run is None:
         return None
     pool.release(request.key, process)
-    return Outcome(Verdict.OK, compilation=process.compilation, runs=(run,))
+    return JobResult(Verdict.OK, compilation=process.compilation, runs=(run,))
 
 
 @inlineCallbacks
@@ -61,7 +61,7 @@ def _start(pool: StylePool, work: JobRun, key: bytes) -> Generator[Deferred[Any]
     sources = (*work.program.sources, Source(SERVER, read_source(SERVER)))
     server = msgspec.structs.replace(work.program, sources=sources, main_class=SERVER.removesuffix(".java"))
     compiled = yield compile_program(work.helper(server))
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         if compiled.verdict is Verdict.COMPILE_ERROR:  # this version of Checkstyle has another API
             pool.excluded.append(key)
         return None

@@ -27,7 +27,7 @@ from cluster.java.toolchains.toolchain import Toolchain, ToolchainContext
 from cluster.java.vm.pool import RunnerPool
 from cluster.limits import JDKS_MAX
 from cluster.wire.jobs import Program
-from cluster.wire.runtimes import in_order
+from cluster.wire.runtimes import sort_versions
 
 AGAIN_S = 5.0
 AGAIN_MAX_S = 60.0
@@ -92,7 +92,7 @@ class Toolchains:
         """The versions of those that work, the worker's own first."""
         ready = [each.version for each in self._all if self._offered.get(each.release) is each]
         lazy = [each.version for release, each in self._lazy.items() if release not in self._offered]
-        return (*ready[:1], *in_order(ready[1:] + lazy))
+        return (*ready[:1], *sort_versions(ready[1:] + lazy))
 
     @property
     def offered(self) -> tuple[Toolchain, ...]:

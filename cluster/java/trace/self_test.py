@@ -5,7 +5,7 @@ from __future__ import annotations
 import msgspec
 
 from cluster.api.traces import TraceState, expand_steps
-from cluster.wire.jobs import Options, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import JobResult, Options, Program, Source, Verdict
 from cluster.wire.traces import ObjectKind, Trace, TracedLine, Tracing, Value
 
 # The loop would make the JIT compiler take `main`, and none of the variables is used after it.
@@ -40,17 +40,17 @@ def create_probe(java: int) -> Program:
     return Program((Source("TraceProbe.java", _SOURCE),), options=Options(java=java, trace=_TRACING))
 
 
-def review_probe(outcome: Outcome, java: int) -> Outcome | None:
+def review_probe(outcome: JobResult, java: int) -> JobResult | None:
     """Return the outcome of a job on a JDK whose probe had this outcome; None if the JDK has passed."""
     if outcome.verdict in {Verdict.CANCELLED, Verdict.EXPIRED}:
-        return Outcome(outcome.verdict, outcome.message)
+        return JobResult(outcome.verdict, outcome.message)
     if outcome.verdict not in _DECISIVE:
-        return Outcome(Verdict.INTERNAL_ERROR, f"the self-test of traces did not finish: {outcome.message}")
+        return JobResult(Verdict.INTERNAL_ERROR, f"the self-test of traces did not finish: {outcome.message}")
     if outcome.trace and _is_right(msgspec.json.decode(outcome.trace, type=Trace)):
         return None
     cause = outcome.message or "wrong values"
     message = f"JDK {java} fails the self-test of traces ({cause}): choose another JDK, or leave out `trace`"
-    return Outcome(Verdict.INTERNAL_ERROR, message, request_fault=True)
+    return JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True)
 
 
 def _is_right(trace: Trace) -> bool:

@@ -16,28 +16,28 @@ from cluster.java.trace.self_test import create_probe, review_probe
 from cluster.java.trace.tracer import record
 from cluster.java.trace.unit_test import trace_unit_test
 from cluster.java.vm.one_shot import Task
-from cluster.wire.jobs import Outcome, Stream, TestCase, Verdict
+from cluster.wire.jobs import JobResult, Stream, TestCase, Verdict
 
 
 @inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     """Trace a program or its unit test; fails with WorkerUnavailable as `JobRun` does."""
     program = work.program
     if program.judging is not None or len(program.inputs) != 1 or work.dialogue is not None:
         message = "a traced run has one prepared input, and is never graded"  # the gateway refuses others too
-        return Outcome(Verdict.INTERNAL_ERROR, message, request_fault=True)
-    refusal: Outcome | None = yield _check_jdk(work)
+        return JobResult(Verdict.INTERNAL_ERROR, message, request_fault=True)
+    refusal: JobResult | None = yield _check_jdk(work)
     if refusal is not None:
         return refusal
     if program.unit_tests is not None and work.options.trace is not None:
-        outcome: Outcome = yield trace_unit_test(work, program.unit_tests, work.options.trace.test)
+        outcome: JobResult = yield trace_unit_test(work, program.unit_tests, work.options.trace.test)
     else:
         outcome = yield _trace_entry_point(work)
     return outcome
 
 
 @inlineCallbacks
-def _check_jdk(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | None]:
+def _check_jdk(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | None]:
     """Run the self-test before a JDK's first trace; return the job's outcome if it fails."""
     java = work.pool_key(work.limits, work.options).java
     control = f"trace {java}".encode()
@@ -51,9 +51,9 @@ def _check_jdk(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | None]:
 
 
 @inlineCallbacks
-def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     compiled = yield compile_program(work)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     if work.progress is not None:
         work.progress.compiled(compiled.compilation)
@@ -61,11 +61,11 @@ def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     key = work.pool_key(work.limits, work.options)
     may_rerun = work.options.trace is not None and work.options.trace.keeps_last
 
-    def execute(task: Task) -> Deferred[Outcome]:
+    def execute(task: Task) -> Deferred[JobResult]:
         running = work.run(attrs.evolve(task, reports_stack=True), key, None if may_rerun else 0)
-        return running.addCallback(lambda run: Outcome(run.verdict, run.message, runs=(run,)))
+        return running.addCallback(lambda run: JobResult(run.verdict, run.message, runs=(run,)))
 
-    outcome: Outcome = yield record(work, compiled.task(work, key, given, work.program.files), execute)
+    outcome: JobResult = yield record(work, compiled.task(work, key, given, work.program.files), execute)
     if work.progress is not None and outcome.trace:
         (run,) = outcome.runs
         work.progress.runs(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)

@@ -17,7 +17,7 @@ from cluster.java.trace.plan import TracedProgram, is_named, prepare_program
 from cluster.java.trace.recording import Recorded, Recording
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.protocol import SUCCEEDED, first_error
-from cluster.wire.jobs import Options, Outcome, Source, TestVerdict, Verdict
+from cluster.wire.jobs import JobResult, Options, Source, TestVerdict, Verdict
 from cluster.wire.traces import Trace, TraceCut, Tracing
 
 COMPILE_S = 60.0
@@ -27,7 +27,7 @@ _RERUNS_MAX = 2
 _ENDED_EARLY = frozenset({TraceCut.STEPS, TraceCut.BYTES})
 _REPEATABLE = frozenset({Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TESTS_FAILED})
 
-Execute = Callable[[Task], Deferred[Outcome]]
+Execute = Callable[[Task], Deferred[JobResult]]
 """Runs a task once. The outcome has one run, or the results of a unit test."""
 
 
@@ -41,24 +41,24 @@ def _read_sources() -> tuple[Source, ...]:
 
 
 @inlineCallbacks
-def record(work: JobRun, task: Task, execute: Execute) -> Generator[Deferred[Any], Any, Outcome]:
+def record(work: JobRun, task: Task, execute: Execute) -> Generator[Deferred[Any], Any, JobResult]:
     """Run a task with the steps that its options ask for; fails with WorkerUnavailable as `JobRun` does."""
     tracing = task.options.trace or Tracing()
     compiled = yield work.compile(_read_sources(), Options(), COMPILE_S, shared=True)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     _, answer = compiled
     if answer.status != SUCCEEDED:
-        return Outcome(
+        return JobResult(
             Verdict.INTERNAL_ERROR, f"the tracer does not compile: {answer.crash or first_error(answer)}"
         )
     program = yield work.in_thread(prepare_program, task.classes, _list_source_names(work), tracing.lines)
     for wanted in filter(None, (line.file for line in tracing.lines)):
         if not any(is_named(file, wanted) for file in program.files):
             message = f"`trace.lines` names '{wanted}', which is not among the program's sources"
-            return Outcome(Verdict.COMPILE_ERROR, message)
+            return JobResult(Verdict.COMPILE_ERROR, message)
     runs = _TracedRuns(work, task, execute, program, answer.classes)
-    outcome: Outcome
+    outcome: JobResult
     outcome, recorded = yield runs.run(tracing, 0)
     if tracing.keeps_last and _is_repeatable(outcome):
         outcome, recorded = yield _record_last(runs, tracing, outcome, recorded)
@@ -77,7 +77,9 @@ class _TracedRuns:
     tracer: Mapping[str, bytes]
 
     @inlineCallbacks
-    def run(self, tracing: Tracing, skipped: int) -> Generator[Deferred[Any], Any, tuple[Outcome, Recorded]]:
+    def run(
+        self, tracing: Tracing, skipped: int
+    ) -> Generator[Deferred[Any], Any, tuple[JobResult, Recorded]]:
         recording = Recording()
         plan = self.program.encode_plan(tracing, skipped, has_jars=bool(self.task.jars))
         classes = {**self.program.classes, **self.tracer}
@@ -92,8 +94,8 @@ class _TracedRuns:
 
 @inlineCallbacks
 def _record_last(
-    runs: _TracedRuns, tracing: Tracing, outcome: Outcome, recorded: Recorded
-) -> Generator[Deferred[Any], Any, tuple[Outcome, Recorded]]:
+    runs: _TracedRuns, tracing: Tracing, outcome: JobResult, recorded: Recorded
+) -> Generator[Deferred[Any], Any, tuple[JobResult, Recorded]]:
     """Run a program again and skip its first steps; recording all of them would take a millisecond each."""
     for _ in range(_RERUNS_MAX):
         trace = recorded.trace
@@ -108,7 +110,7 @@ def _record_last(
     return outcome, recorded
 
 
-def _is_repeatable(outcome: Outcome) -> bool:
+def _is_repeatable(outcome: JobResult) -> bool:
     """Return whether the program ended by itself, so that another run has as many steps."""
     return outcome.verdict in _REPEATABLE and all(
         test.verdict is not TestVerdict.TIME_LIMIT for test in outcome.unit_tests

@@ -19,16 +19,16 @@ from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.results import Results
 from cluster.java.unit_tests.running import create_results, outcome_of, prepare_opening
 from cluster.java.vm.one_shot import Task
-from cluster.wire.jobs import Compilation, Input, Outcome, UnitTests, Verdict
+from cluster.wire.jobs import Compilation, Input, JobResult, UnitTests, Verdict
 
 _NAMED_MAX = 10
 
 
 @inlineCallbacks
-def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Deferred[Any], Any, Outcome]:
+def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Deferred[Any], Any, JobResult]:
     """Compile a program with its tests, and trace the one with this name, such as `BankTest.deposits()`."""
     if tests.protected or tests.variants:  # the gateway refuses these too
-        return Outcome(
+        return JobResult(
             Verdict.INTERNAL_ERROR, "protected tests and variants have no trace", request_fault=True
         )
     test_class, _, method = name.partition("(")[0].replace("#", ".").rpartition(".")
@@ -36,7 +36,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         tests = msgspec.structs.replace(tests, classes=(test_class,))
     work.program = msgspec.structs.replace(work.program, unit_tests=tests)
     compiled = yield compiled_with_tests(work)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     compilation, placed = compiled
     if work.progress is not None:
@@ -45,7 +45,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
     if not test_class and len(owners) != 1:
         return _refuse(compilation, placed, name)
     opening = yield prepare_opening(work)
-    if isinstance(opening, Outcome):
+    if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
     placed = placed if test_class else attrs.evolve(placed, test_classes=tuple(owners))
     room = work.pool_key(work.limits, work.options).stack_room
@@ -60,17 +60,17 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         jars_of(work.program),
         opening,
     )
-    outcome: Outcome = yield record(work, task, partial(_execute, work, compilation, placed))
+    outcome: JobResult = yield record(work, task, partial(_execute, work, compilation, placed))
     if outcome.verdict is Verdict.TESTS_FAILED and not outcome.unit_tests and not placed.error:
         return _refuse(compilation, placed, name)
     return msgspec.structs.replace(outcome, compilation=compilation)
 
 
-def _refuse(compilation: Compilation, placed: Placed, name: str) -> Outcome:
+def _refuse(compilation: Compilation, placed: Placed, name: str) -> JobResult:
     names = [f"{test.test_class}.{test.method}" for test in placed.declared]
     listed = ", ".join(names[:_NAMED_MAX]) + (", ..." if len(names) > _NAMED_MAX else "")
     message = f"`trace.test` must name one test, and '{name}' does not (tests: {listed or 'none'})"
-    return Outcome(Verdict.COMPILE_ERROR, message, compilation)
+    return JobResult(Verdict.COMPILE_ERROR, message, compilation)
 
 
 @attrs.define
@@ -94,7 +94,7 @@ class _OutputListener:
 @inlineCallbacks
 def _execute(
     work: JobRun, compilation: Compilation, placed: Placed, task: Task
-) -> Generator[Deferred[Any], Any, Outcome]:
+) -> Generator[Deferred[Any], Any, JobResult]:
     results = create_results(work, placed)
     listener = _OutputListener(results, work.limits.output_bytes)
     if arguments := results.arguments():

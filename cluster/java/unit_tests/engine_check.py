@@ -12,8 +12,8 @@ from cluster.core.jobs.gateway.library_detector import runners
 from cluster.java.vm.protocol import SupportWithJars, jar_files
 from cluster.wire.jobs import (
     HostFault,
+    JobResult,
     Options,
-    Outcome,
     Program,
     Source,
     TestVerdict,
@@ -64,7 +64,7 @@ def create_control(program: Program) -> Program:
     )
 
 
-def describe_fault(control: Program, results: Sequence[UnitTest]) -> Outcome | None:
+def describe_fault(control: Program, results: Sequence[UnitTest]) -> JobResult | None:
     """Return the outcome of a job whose control has these results; None unless an engine failed."""
     failure = next(filter(_is_suspect, results), None)
     if failure is None:
@@ -72,6 +72,6 @@ def describe_fault(control: Program, results: Sequence[UnitTest]) -> Outcome | N
     cause = f"JUnit fails even with an empty test ({failure.message[:_MESSAGE_MAX]})"
     if control.unit_tests is not None and control.unit_tests.junit:  # the request's own, so no host's fault
         remedy = "the jars in `unit_tests.junit` must be complete, and have one version"
-        return Outcome(Verdict.INTERNAL_ERROR, f"{cause}: {remedy}", request_fault=True)
+        return JobResult(Verdict.INTERNAL_ERROR, f"{cause}: {remedy}", request_fault=True)
     remedy = "the jars in `java.libraries.junit5` and `java.libraries.junit-vintage` must have one version"
     return build_host_fault(HostFault.DAMAGED, f"{cause}: {remedy}")

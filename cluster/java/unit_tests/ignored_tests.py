@@ -9,7 +9,7 @@ import msgspec
 from cluster.java.compile.line_numbers import Lines, read_lines
 from cluster.java.compile.tests_finder import IgnoredTest, TestClasses
 from cluster.java.vm.protocol import Answer
-from cluster.wire.jobs import IGNORED_TEST, Compilation, Diagnostic, Source
+from cluster.wire.jobs import IGNORED_TEST_CODE, Compilation, Diagnostic, Source
 
 WARNINGS_MAX = 100
 _NAME_MAX = 300
@@ -32,9 +32,9 @@ def warn_of_ignored(
             lines[name] = yield from read_lines(answer.classes[name])
         file = sources[answer.origins[name]].name
         line = lines[name].methods.get(test.method, 0)
-        warnings.append(Diagnostic(file, line, 1, "warning", IGNORED_TEST, describe_ignored(test)))
+        warnings.append(Diagnostic(file, line, 1, "warning", IGNORED_TEST_CODE, describe_ignored(test)))
     if (more := len(found.ignored) - WARNINGS_MAX) > 0:
-        warnings.append(Diagnostic("", 0, 0, "warning", IGNORED_TEST, f"{more} more tests do not run"))
+        warnings.append(Diagnostic("", 0, 0, "warning", IGNORED_TEST_CODE, f"{more} more tests do not run"))
     text = "".join(
         f"{each.file}:{each.line}: " * bool(each.file) + f"warning: {each.message}\n" for each in warnings
     )

@@ -40,11 +40,11 @@ from cluster.java.vm.protocol import (
 )
 from cluster.source.declarations import list_classes
 from cluster.wire.jobs import (
-    MOVED,
+    MOVED_PACKAGE_CODE,
     Compilation,
     DataFile,
     Diagnostic,
-    Outcome,
+    JobResult,
     Source,
     Support,
     UnitTests,
@@ -89,7 +89,7 @@ class Placed:
 @inlineCallbacks
 def compiled_with_tests(
     work: JobRun,
-) -> Generator[Deferred[Any], Any, Outcome | tuple[Compilation, Placed]]:
+) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, Placed]]:
     """Compile the program of a job with its unit tests; the result is an outcome if there is nothing to run.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
@@ -113,7 +113,7 @@ def compiled_with_tests(
     options = msgspec.structs.replace(options, trusted_key=trusted_key)
     sources = (*tests.sources, *chosen.sources)
     compiled = yield work.compile(sources, options)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     compilation, answer = compiled
     compilation = _with_note(compilation, chosen)
@@ -122,7 +122,7 @@ def compiled_with_tests(
     if answer.status in {CRASHED, FAILED}:
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
         compilation, why = add_jar_hint(program, compilation, answer.crash or first_error(answer))
-        return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
+        return JobResult(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
     found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
@@ -143,7 +143,7 @@ def compiled_with_tests(
         analysis = yield _analyze(work, answer, found, sources)
         if tests.stubs_forbidden and analysis.needs_only_stubs:
             stubbed = yield _stub_forbidden(work, sources, options, answer, analysis)
-            if isinstance(stubbed, Outcome):
+            if isinstance(stubbed, JobResult):
                 return stubbed
             loss = _find_loss(answer, stubbed[0], own)
             answer, analysis = stubbed
@@ -165,7 +165,7 @@ def compiled_with_tests(
         )
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)
-    return Outcome(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
+    return JobResult(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
 
 
 @inlineCallbacks
@@ -229,7 +229,7 @@ def _encode_constant(text: str) -> bytes:
 @inlineCallbacks
 def _stub_forbidden(
     work: JobRun, sources: Sequence[Source], options: CompilerOptions, first: Answer, reported: Analysis
-) -> Generator[Deferred[Any], Any, Outcome | tuple[Answer, Analysis]]:
+) -> Generator[Deferred[Any], Any, JobResult | tuple[Answer, Analysis]]:
     """Compile with stubs until no reason is left; if that fails, return the first result."""
     answer = first
     analysis = reported
@@ -237,7 +237,7 @@ def _stub_forbidden(
         uses = yield work.in_thread(list_uses, analysis.findings, answer.origins, extent)
         options = msgspec.structs.replace(options, forbidden=(*options.forbidden, uses))
         compiled = yield work.compile(sources, options)
-        if isinstance(compiled, Outcome):
+        if isinstance(compiled, JobResult):
             return compiled
         _, answer = compiled
         if answer.status != SUCCEEDED:
@@ -290,7 +290,7 @@ def _with_note(compilation: Compilation, chosen: Chosen) -> Compilation:
     why = f", and not in package {old}" if old else ": the program names no package"
     file = chosen.sources[0].name if chosen.sources else ""
     message = f"compiled in {place}, where the tests look for it{why}"
-    note = Diagnostic(file, 1, 1, "warning", MOVED, message)
+    note = Diagnostic(file, 1, 1, "warning", MOVED_PACKAGE_CODE, message)
     return msgspec.structs.replace(
         compilation,
         diagnostics=(note, *compilation.diagnostics),

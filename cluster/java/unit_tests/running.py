@@ -32,7 +32,7 @@ from cluster.java.vm.protocol import (
     first_error,
     jar_files,
 )
-from cluster.wire.jobs import Compilation, Input, Options, Outcome, Source, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Compilation, Input, JobResult, Options, Source, TestVerdict, UnitTest, Verdict
 
 DRIVER_S = 60.0
 """Seconds for compiling the driver, once for each JDK and set of libraries."""
@@ -49,10 +49,10 @@ _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
 @inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     """Compile a program with its unit tests and run these; fails with WorkerUnavailable as `JobRun` does."""
     compiled = yield compiled_with_tests(work)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     compilation, placed = compiled
     if work.progress is not None:
@@ -61,11 +61,11 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
     if tests is not None and tests.protected and (refusal := describe_refusal(placed.unverified)):
         return _refuse(work, compilation, placed, refusal)
     opening = yield prepare_opening(work)
-    if isinstance(opening, Outcome):
+    if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
     results = yield _results(work, placed, opening)
     if results.stopped is None and has_suspect_class(results.unit_tests()):
-        fault: Outcome | None = yield check_engines(work, opening)
+        fault: JobResult | None = yield check_engines(work, opening)
         if fault is not None:
             return msgspec.structs.replace(fault, compilation=compilation)
     results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and _NO_CODE + placed.error)
@@ -74,7 +74,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
 
 
 @inlineCallbacks
-def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any, Outcome | None]:
+def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any, JobResult | None]:
     """Return the outcome of a job whose JUnit can't run any test; None if it can, or if that is unknown."""
     control = yield work.in_thread(create_control, work.program)
     digest = hashlib.sha256(key_of(control.sources, control.options) + opening).digest()
@@ -82,7 +82,7 @@ def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any,
         return None
     helper = work.helper(control)
     compiled = yield compiled_with_tests(helper)
-    if isinstance(compiled, Outcome) or compiled[1].error:
+    if isinstance(compiled, JobResult) or compiled[1].error:
         return None
     tests = (yield _results(helper, compiled[1], opening)).unit_tests()
     if all(test.verdict is TestVerdict.PASSED for test in tests) and tests:
@@ -92,7 +92,7 @@ def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any,
     return describe_fault(control, tests)
 
 
-def _refuse(work: JobRun, compilation: Compilation, placed: Placed, message: str) -> Outcome:
+def _refuse(work: JobRun, compilation: Compilation, placed: Placed, message: str) -> JobResult:
     """Return the outcome of protected tests that do not run: they count in the maximum, and earn nothing."""
     results = create_results(work, placed)
     results.add_missing(placed.declared, TestVerdict.NOT_RUN, "the submission could influence its tests")
@@ -118,38 +118,38 @@ def create_results(work: JobRun, placed: Placed) -> Results:
 
 
 @inlineCallbacks
-def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, Outcome | bytes]:
+def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | bytes]:
     """Return the order that prepares a JVM for unit tests, or an outcome if there can't be any."""
     libraries = work.options.libraries
     tests = work.program.unit_tests
     if tests is not None and tests.junit:
         jars = tuple(jar for jar in jar_files(work.program.support) if jar.name in tests.junit)
-        own: Outcome | bytes = yield _open_own_junit(work, jars)
+        own: JobResult | bytes = yield _open_own_junit(work, jars)
         return own
     compiled = yield work.compile(_DRIVER, Options(libraries=libraries), DRIVER_S, shared=True)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     _, answer = compiled
     if answer.status != SUCCEEDED:
         why = f"this worker can't run unit tests with the libraries {', '.join(libraries) or 'none'}"
-        return Outcome(Verdict.INTERNAL_ERROR, f"{why}: {answer.crash or first_error(answer)}")
+        return JobResult(Verdict.INTERNAL_ERROR, f"{why}: {answer.crash or first_error(answer)}")
     return encode_opening(libraries, answer.classes)
 
 
 @inlineCallbacks
 def _open_own_junit(
     work: JobRun, jars: tuple[JarFile, ...]
-) -> Generator[Deferred[Any], Any, Outcome | bytes]:
+) -> Generator[Deferred[Any], Any, JobResult | bytes]:
     """Return the opening for a request's JUnit. Compiling the driver against it shows that it fits."""
     options = CompilerOptions(support=SupportWithJars((), (), jars))
     sources = [source for source in _DRIVER if source.name != "Sample.java"]  # only the warm-up needs it
     compiled = yield work.compile(sources, options, DRIVER_S)
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         return compiled
     _, answer = compiled
     if answer.status != SUCCEEDED:
         why = "`unit_tests.junit` can't run tests: list all jars of JUnit 5.9 or newer, with its launcher"
-        return Outcome(Verdict.COMPILE_ERROR, f"{why} ({answer.crash or first_error(answer)})")
+        return JobResult(Verdict.COMPILE_ERROR, f"{why} ({answer.crash or first_error(answer)})")
     return encode_opening((*(jar.path for jar in jars), *work.options.libraries), answer.classes)
 
 
@@ -180,7 +180,7 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
     return results
 
 
-def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Outcome:
+def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> JobResult:
     """Return the outcome with the results of all tests."""
     tests = results.unit_tests()
     faults = [_describe_failures(tests, placed)]
@@ -197,7 +197,7 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Ou
         if verdict is Verdict.EXPIRED:
             done = sum(test.verdict is not TestVerdict.NOT_RUN for test in tests)
             message = f"stopped at the job's deadline after {done} of {len(tests)} tests"
-    return Outcome(
+    return JobResult(
         verdict,
         message,
         compilation,

@@ -32,7 +32,7 @@ from cluster.wire.jobs import (
     Compilation,
     DataFile,
     Input,
-    Outcome,
+    JobResult,
     Run,
     Source,
     TestVerdict,
@@ -72,24 +72,24 @@ class _Undecided(Exception):
 
 
 @inlineCallbacks
-def perform(work: JobRun) -> Generator[Deferred[Any], Any, Outcome]:
+def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     """Return the outcome with a result for each variant; fails with WorkerUnavailable as `JobRun` does."""
     tests = work.program.unit_tests or UnitTests()
     try:
-        outcome: Outcome = yield _run_variants(work, tests)
+        outcome: JobResult = yield _run_variants(work, tests)
     except _Undecided as error:
         if work.cancelled:
-            return Outcome(Verdict.CANCELLED, "cancelled")
+            return JobResult(Verdict.CANCELLED, "cancelled")
         results = [VariantResult(VariantStatus.NOT_RUN)] * len(tests.variants)
         if error.variant is not None:
             results[error.variant] = VariantResult(VariantStatus.UNDECIDED)
         message = f"the variants can't share a JVM: {error}"
-        return Outcome(Verdict.OK, message, _NOT_CACHED, variants=tuple(results))
+        return JobResult(Verdict.OK, message, _NOT_CACHED, variants=tuple(results))
     return outcome
 
 
 @inlineCallbacks
-def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], Any, Outcome]:
+def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], Any, JobResult]:
     allowance = Allowance.of(work.limits, work.options)
     if allowance is None:
         raise _Undecided("the time limits are too short")
@@ -106,7 +106,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     secrets.SystemRandom().shuffle(order)
     plan = _encode_plan(variants, order, assertions=work.options.assertions, stack=allowance.stack_bytes)
     opening = yield prepare_opening(work)
-    if isinstance(opening, Outcome):
+    if isinstance(opening, JobResult):
         raise _Undecided(opening.message)
     if len(plan) > work.limits.tmp_bytes:
         raise _Undecided("the classes are too large")
@@ -130,7 +130,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     results = follower.summarize(run)
     if follower.has_suspect_class and (fault := (yield check_engines(work, opening))):
         raise _Undecided(fault.message)
-    return Outcome(Verdict.OK, "", _NOT_CACHED, left_out=variants[0].left_out, variants=results)
+    return JobResult(Verdict.OK, "", _NOT_CACHED, left_out=variants[0].left_out, variants=results)
 
 
 @inlineCallbacks
@@ -141,7 +141,7 @@ def _compile(
     sources = {source.name: source for source in (*tests.sources, *changes)}
     own = replace(tests, sources=tuple(sources[name] for name in sorted(sources)), variants=())
     compiled = yield compiled_with_tests(work.helper(replace(work.program, unit_tests=own)))
-    if isinstance(compiled, Outcome):
+    if isinstance(compiled, JobResult):
         raise _Undecided(compiled.message, number)
     placed: Placed = compiled[1]
     if tests.protected and (refusal := describe_refusal(placed.unverified)):

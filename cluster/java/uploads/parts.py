@@ -17,14 +17,14 @@ from cluster.api.jars import InvalidJar
 from cluster.java.execution.job_run import JobRun
 from cluster.java.uploads.class_path import ClassPath, needs_linking
 from cluster.java.uploads.store import UploadStore
-from cluster.wire.jobs import Compilation, DataFile, Input, Outcome, TestCase, Verdict
+from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, TestCase, Verdict
 
 STDIN = "stdin"
 EXPECTED = "expected"
 FILES = "files"
 """Places of `Upload`."""
 
-Perform = Callable[[JobRun], Deferred[Outcome]]
+Perform = Callable[[JobRun], Deferred[JobResult]]
 
 
 class Missing(Exception):
@@ -94,13 +94,13 @@ class Parts:
 @inlineCallbacks
 def with_uploads(
     work: JobRun, store: UploadStore, perform: Perform
-) -> Generator[Deferred[Any], Any, Outcome]:
+) -> Generator[Deferred[Any], Any, JobResult]:
     """Perform a job if all its uploads are here; else nothing is run, and the outcome names those missing.
 
     Fails as `perform` does, and with WorkerUnavailable if this host has no thread.
     """
     program = work.program
-    outcome: Outcome
+    outcome: JobResult
     if not program.uploads:
         outcome = yield _perform_linked(work, Parts(work, store, {}), perform)
         return outcome
@@ -116,7 +116,7 @@ def with_uploads(
         work.complete = parts.test
         files = yield parts.files()
         if work.cancelled:
-            return Outcome(Verdict.CANCELLED, "cancelled")
+            return JobResult(Verdict.CANCELLED, "cancelled")
         work.program = msgspec.structs.replace(program, files=files)
         outcome = yield _perform_linked(work, parts, perform)
     except Missing as error:  # it was damaged on disk
@@ -126,26 +126,26 @@ def with_uploads(
     return outcome
 
 
-def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> Deferred[Outcome]:
+def _perform_linked(work: JobRun, parts: Parts, perform: Perform) -> Deferred[JobResult]:
     return _perform_with_jars(work, parts, perform) if needs_linking(work.program) else perform(work)
 
 
 @inlineCallbacks
 def _perform_with_jars(
     work: JobRun, parts: Parts, perform: Perform
-) -> Generator[Deferred[Any], Any, Outcome]:
+) -> Generator[Deferred[Any], Any, JobResult]:
     class_path = ClassPath(work.jar_cache, work.tenant)
     try:
         try:
             work.program = yield work.in_thread(class_path.link, work.program, parts.read_blocking)
         except InvalidJar as error:
-            return Outcome(Verdict.COMPILE_ERROR, str(error), Compilation(text=f"error: {error}\n"))
+            return JobResult(Verdict.COMPILE_ERROR, str(error), Compilation(text=f"error: {error}\n"))
         except OSError as error:
-            return Outcome(Verdict.INTERNAL_ERROR, f"this worker can't store the jars: {error}")
+            return JobResult(Verdict.INTERNAL_ERROR, f"this worker can't store the jars: {error}")
         if work.cancelled:
-            return Outcome(Verdict.CANCELLED, "cancelled")
+            return JobResult(Verdict.CANCELLED, "cancelled")
         work.options = msgspec.structs.replace(work.options, libraries=work.program.options.libraries)
-        outcome: Outcome = yield perform(work)
+        outcome: JobResult = yield perform(work)
     finally:
         class_path.release()
     return outcome
@@ -156,7 +156,7 @@ def _keep(store: UploadStore, contents: tuple[bytes, ...], tenant: str) -> dict[
     return {store.keep(data, tenant): data for data in contents}
 
 
-def _lacking(hashes: tuple[str, ...]) -> Outcome:
+def _lacking(hashes: tuple[str, ...]) -> JobResult:
     """Ask the gateway for uploads; for the verdict see `describe_verdict`."""
     message = f"this worker lacks {len(hashes)} of the uploaded files"
-    return Outcome(Verdict.INTERNAL_ERROR, message, missing=hashes)
+    return JobResult(Verdict.INTERNAL_ERROR, message, missing=hashes)

@@ -20,7 +20,7 @@ from cluster.ids import NodeId
 from cluster.limits import MIB
 from cluster.net.tls.identity import Identity, identity_of
 from cluster.wire.codec import decode_frame, encode_frame
-from cluster.wire.framing import FrameDecoder, prefix
+from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.messages import Frame, Progress, Progressed
 
 IDLE_S = 2
@@ -207,7 +207,7 @@ class Channel(Protocol):
         if self.queued > WAITING_MAX:
             self.abort("too many bytes wait for it", "unread")
             return
-        self._queue.append(prefix(body) + body[:PIECE])
+        self._queue.append(encode_length_prefix(body) + body[:PIECE])
         self._queue.extend(body[at : at + PIECE] for at in range(PIECE, len(body), PIECE))
         self._pump()
 

@@ -28,7 +28,7 @@ from cluster.projects.gradle.values import (
     list_strings,
     require_string,
 )
-from cluster.wire.runtimes import numbers_of
+from cluster.wire.runtimes import parse_version
 
 _DEFAULT_VERSIONS = (
     *(("9", "10.24.0"), ("8.2", "9.3"), ("7.5", "8.45.1"), ("6.8", "8.37"), ("6.7", "8.35")),
@@ -62,7 +62,7 @@ def read_checkstyle(script: Script) -> CheckstyleSettings | None:
     version = next(
         default
         for first, default in _DEFAULT_VERSIONS
-        if not script.gradle_version or numbers_of(script.gradle_version) >= numbers_of(first)
+        if not script.gradle_version or parse_version(script.gradle_version) >= parse_version(first)
     )
     reader = _Reader(script.folder, version)
     for statement in _list_statements(script):

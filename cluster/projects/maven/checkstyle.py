@@ -22,7 +22,7 @@ from cluster.projects.dependencies import Dependency, DependencyError, Propertie
 from cluster.projects.files import read_entries
 from cluster.projects.maven.dependencies import read_dependency
 from cluster.projects.maven.pom import Pom, child_text
-from cluster.wire.runtimes import numbers_of
+from cluster.wire.runtimes import parse_version
 
 PLUGIN = "maven-checkstyle-plugin"
 
@@ -131,7 +131,7 @@ class _Reader:
         version = next(
             default
             for first, default in _DEFAULT_VERSIONS
-            if not release[:1].isdigit() or numbers_of(release) >= numbers_of(first)
+            if not release[:1].isdigit() or parse_version(release) >= parse_version(first)
         )
         artifacts = {}
         for plugin in plugins:

@@ -18,7 +18,7 @@ from cluster.tools import http_client
 from cluster.tools.bench.driver import RunnerProcess
 from cluster.tools.bench.programs import Workload
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
-from cluster.wire.jobs import Input, Outcome, Program, Source
+from cluster.wire.jobs import Input, JobResult, Program, Source
 
 TIMEOUT_S = 120.0
 """How long one response may take."""
@@ -83,7 +83,7 @@ class Alone:
         self._runner = RunnerProcess(state, slots=os.cpu_count() or 1)
         if not self._runner.start.started:
             raise Unavailable(self._runner.start.text)
-        self._waiting: dict[str, tuple[threading.Event, list[Outcome]]] = {}
+        self._waiting: dict[str, tuple[threading.Event, list[JobResult]]] = {}
         self._lock = threading.Lock()
         self._reading = threading.Thread(target=self._read, daemon=True)
         self._reading.start()
@@ -93,7 +93,7 @@ class Alone:
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
         program = Program((Source("", workload.source(tag)),), inputs=inputs)
         arrived = threading.Event()
-        box = list[Outcome]()
+        box = list[JobResult]()
         with self._lock:
             self._waiting[self._runner.submit(program)] = (arrived, box)
         if not arrived.wait(TIMEOUT_S) or not box:

@@ -14,7 +14,7 @@ import msgspec
 from cluster.core.events import RunProgressed
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.tools.bench.usage import tree
-from cluster.wire.jobs import Outcome, Program
+from cluster.wire.jobs import JobResult, Program
 
 ANSWER_S = 60.0
 """How long one response may take."""
@@ -26,7 +26,7 @@ class Reply(msgspec.Struct, frozen=True):
     """One line from the process."""
 
     id: str = ""
-    outcome: Outcome | None = None
+    outcome: JobResult | None = None
     started: bool | None = None
     text: str = ""
     level: str = ""
@@ -97,7 +97,7 @@ class RunnerProcess:
         self.send(op="run", id=job, program=program, remaining_s=remaining_s)
         return job
 
-    def outcome(self, program: Program, remaining_s: float = 60.0) -> Outcome:
+    def outcome(self, program: Program, remaining_s: float = 60.0) -> JobResult:
         """Run a job to its end."""
         job = self.submit(program, remaining_s)
         reply = self.read(ANSWER_S * self.patience)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from cluster.wire.jobs import Outcome, Program, Run, Source, Verdict
+from cluster.wire.jobs import JobResult, Program, Run, Source, Verdict
 
-OUTCOME = Outcome(Verdict.OK, runs=(Run(Verdict.OK, value=b"Hello world!"),))
+OUTCOME = JobResult(Verdict.OK, runs=(Run(Verdict.OK, value=b"Hello world!"),))
 
 PROGRAM = Program((Source("Hello.java", "public class Hello { public String run() { return null; } }"),))

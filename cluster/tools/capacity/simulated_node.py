@@ -5,7 +5,7 @@ from __future__ import annotations
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.node_process import Node
 from cluster.tools.capacity.outcome import PROGRAM
-from cluster.wire.jobs import Outcome
+from cluster.wire.jobs import JobResult
 
 RETRY_S = 0.2
 """Pause after a refusal, which comes while there is no leader yet."""
@@ -27,5 +27,5 @@ class SimulatedNode(Node):
         waiter.addCallback(self._answered)
 
     def _answered(self, answered: JobResponse) -> None:
-        wait = 0.0 if isinstance(answered.result, Outcome) else RETRY_S
+        wait = 0.0 if isinstance(answered.result, JobResult) else RETRY_S
         self._reactor.callLater(wait, self._ask)

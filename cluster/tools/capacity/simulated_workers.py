@@ -34,17 +34,17 @@ from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.tools.capacity.outcome import OUTCOME
-from cluster.wire.jobs import Outcome
+from cluster.wire.jobs import JobResult
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
+    DispatchKey,
     FactsWanted,
     Finished,
     Frame,
     Gossip,
     GossipEntry,
     Heartbeat,
-    NodeFacts,
+    NodeMetadata,
     Ping,
     Pong,
 )
@@ -129,7 +129,7 @@ class SimulatedWorker:
         self.boot = Boot(store.load(config.cluster, self.me, voters_hash(config.cluster, config.voters)).boot)
         store.close()
         self._slots = config.work.slots
-        self.facts = NodeFacts(
+        self.facts = NodeMetadata(
             node=self.me, boot=self.boot, version=1, role=Role.WORKER, slots=self._slots, java="stand-in"
         )
         electorate = Electorate.of(config.cluster, settings.voters)
@@ -146,7 +146,7 @@ class SimulatedWorker:
             SystemRandom(),
             self._feed,
         )
-        self.outcome = Outcome(OUTCOME.verdict, runs=OUTCOME.runs, worker=self.me)
+        self.outcome = JobResult(OUTCOME.verdict, runs=OUTCOME.runs, worker=self.me)
 
     def _make_datagrams(self, reactor: Any) -> DatagramPort:
         config = self._config
@@ -215,7 +215,7 @@ class SimulatedWorker:
     def _handle_frame(self, channel: int, frame: Frame) -> None:
         match frame:
             case Assign(epoch=epoch, attempt=attempt, job=job):
-                self._channels.send(channel, Finished(AttemptKey(job.id, epoch, attempt), self.outcome))
+                self._channels.send(channel, Finished(DispatchKey(job.id, epoch, attempt), self.outcome))
             case Ping(nonce=nonce):
                 self._channels.send(channel, Pong(nonce))
             case _:

@@ -15,12 +15,12 @@ from cluster.wire.jobs import (
     Compilation,
     HostFault,
     Input,
-    Outcome,
+    JobResult,
     Program,
     Run,
     Verdict,
     build_host_fault,
-    deterministic,
+    has_deterministic_verdict,
 )
 from tests.support import jobe, judge0, piston, sandboxfusion
 from tests.support.fake_gateway import JOB, Gateway, a_view
@@ -46,7 +46,7 @@ def starve(gateway, path, body):
 
 
 def test_no_cache_may_keep_a_host_fault():
-    assert not deterministic(STARVED)
+    assert not has_deterministic_verdict(STARVED)
 
 
 def test_v1_run_responds_with_a_problem_that_names_the_fault(gateway):
@@ -69,8 +69,8 @@ def test_a_stored_job_keeps_the_fault(gateway):
 
 def test_a_starved_shard_decides_the_whole_job_whatever_the_others_did():
     program = Program((), inputs=(Input(("a",)), Input(("b",)), Input(("c",))))
-    wrong = Outcome(Verdict.WRONG_ANSWER, compilation=Compilation(), runs=(Run(Verdict.WRONG_ANSWER),))
-    shards = [(range(1), wrong), (range(1, 2), Outcome(Verdict.WORKER_LOST)), (range(2, 3), STARVED)]
+    wrong = JobResult(Verdict.WRONG_ANSWER, compilation=Compilation(), runs=(Run(Verdict.WRONG_ANSWER),))
+    shards = [(range(1), wrong), (range(1, 2), JobResult(Verdict.WORKER_LOST)), (range(2, 3), STARVED)]
     whole = merge_outcomes(program, shards)
     assert whole.verdict is Verdict.INTERNAL_ERROR
     assert whole.host_fault == HostFault.STARVED

@@ -12,11 +12,11 @@ from twisted.logger import LogLevel, globalLogPublisher
 from twisted.python.failure import Failure
 
 from cluster.config import LogSettings
-from cluster.core.effects import Answer, Level
+from cluster.core.effects import Level, Respond
 from cluster.gateway.logs import PublicLogs
 from cluster.telemetry.logs import LogObserver, NodeLogs
 from cluster.telemetry.refusal_report import RefusalReport
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.support.fake_gateway import JOB
 from tests.support.tenant_routes import JUDGE0, SECRET, SOURCE, call, gateway_of_ann  # noqa: F401
 
@@ -62,11 +62,11 @@ def test_exceptions_are_private_but_for_their_type(logs):
 
 
 @pytest.mark.parametrize(
-    "result", [Refusal(Reason.UNSUPPORTED, SECRET, 1.0), Outcome(Verdict.INTERNAL_ERROR, SECRET)]
+    "result", [Refusal(RefusalReason.UNSUPPORTED, SECRET, 1.0), JobResult(Verdict.INTERNAL_ERROR, SECRET)]
 )
 def test_messages_that_can_quote_a_request_are_private(logs, result):
     report = RefusalReport(Clock(), lambda text: logs.write(Level.SUMMARY, text))
     for request in (1, 2):
-        report.answered(Answer(request, JOB, result))
+        report.answered(Respond(request, JOB, result))
     report.close()
     assert_private(logs, 2)

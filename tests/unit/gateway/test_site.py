@@ -9,7 +9,7 @@ from twisted.web.client import ResponseFailed
 from cluster.core.events import RequestAbandoned
 from cluster.wire.jobs import (
     Compilation,
-    Outcome,
+    JobResult,
     Verdict,
 )
 from tests.support.deferreds import assert_no_result, failure_result_of
@@ -17,7 +17,7 @@ from tests.support.fake_gateway import Gateway, returned
 
 
 def test_lost_line_ends_are_reported_behind_the_error_that_they_cause(gateway: Gateway) -> None:
-    failed = Outcome(Verdict.COMPILE_ERROR, "1 error", Compilation(text="Main.java:1: error: x\n1 error"))
+    failed = JobResult(Verdict.COMPILE_ERROR, "1 error", Compilation(text="Main.java:1: error: x\n1 error"))
     sent = gateway.run(b"class A { // greet void run() { } }")
     gateway.answer(failed)
     lines = gateway.result(sent)[1].decode().splitlines()

@@ -16,7 +16,7 @@ from twisted.internet.defer import Deferred, execute
 from cluster.config import CacheSettings, CompatSettings, GatewaySettings, WorkSettings
 from cluster.config.lti import LtiSettings
 from cluster.config.tokens import Token
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.gateway import problems
@@ -29,7 +29,7 @@ from cluster.gateway.server.offloader import SMALL_BYTES
 from cluster.gateway.store.thread import perform
 from cluster.limits import MIB
 from cluster.source import lexer
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from cluster.wire.queries import QueryResult
 from tests.stalls.cases import CASES, CONSTANT, PRINTS, SAME_HANDLER
 from tests.support.fake_gateway import Gateway, a_view
@@ -117,7 +117,7 @@ class CountingClient:
                     self.turn(self.core.request, event, 0.0)
                     self.core.abandon(event.request, 0.0)
                     self.turn(
-                        gateway.requests.answered, Answer(event.request, event.job_id, run(event.program))
+                        gateway.requests.answered, Respond(event.request, event.job_id, run(event.program))
                     )
             else:
                 return
@@ -160,11 +160,11 @@ class CountingClient:
 
 def run(program):
     if program.query is not None:
-        return Outcome(Verdict.OK, query=QueryResult())
+        return JobResult(Verdict.OK, query=QueryResult())
     if PRINTS not in program.sources[0].text:
-        return Outcome(Verdict.COMPILE_ERROR, compilation=Compilation(text="error"))
+        return JobResult(Verdict.COMPILE_ERROR, compilation=Compilation(text="error"))
     printed = Run(Verdict.OK, stdout=b"\1" * (MIB // 4), stderr=b"\1" * (MIB // 4), exit_code=0)
-    return Outcome(Verdict.OK, compilation=Compilation(entry="main"), runs=(printed,))
+    return JobResult(Verdict.OK, compilation=Compilation(entry="main"), runs=(printed,))
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ import pytest
 from cluster.gateway.compat.jobe.translate import result_of as jobes_result_of
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.responses import job_reply, json_reply
-from cluster.wire.jobs import Outcome, Run, TestVerdict, UnitTest, Unverified, UnverifiedKind, Verdict
+from cluster.wire.jobs import JobResult, Run, TestVerdict, UnitTest, Unverified, UnverifiedKind, Verdict
 
 RIGHT = Run(Verdict.OK, name="a", points=2.0, points_max=2.0)
 WRONG = Run(Verdict.WRONG_ANSWER, message="line 1: expected 9, got 8", points=0.0, points_max=3.0)
@@ -22,7 +22,7 @@ FAILED = UnitTest(
 )
 
 
-def told(outcome: Outcome) -> dict[str, Any]:
+def told(outcome: JobResult) -> dict[str, Any]:
     result: dict[str, Any] = json.loads(json_reply(JobResponse("j", outcome)).body)
     return result
 
@@ -30,22 +30,24 @@ def told(outcome: Outcome) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("outcome", "points"),
     [
-        (Outcome(Verdict.OK, runs=(UNCOUNTED,)), {}),
-        (Outcome(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG, UNCOUNTED)), {"points": 2, "points_max": 5}),
-        (Outcome(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG), points_max=9), {"points": 2, "points_max": 9}),
-        (Outcome(Verdict.COMPILE_ERROR, points_max=9), {"points": 0, "points_max": 9}),
-        (Outcome(Verdict.CHECKER_ERROR, points_max=9), {"points": None, "points_max": 9}),
-        (Outcome(Verdict.CHECKER_ERROR, runs=(RIGHT, UNKNOWN)), {"points": None, "points_max": 7}),
-        (Outcome(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)), {"points": 1, "points_max": 4}),
+        (JobResult(Verdict.OK, runs=(UNCOUNTED,)), {}),
+        (JobResult(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG, UNCOUNTED)), {"points": 2, "points_max": 5}),
+        (JobResult(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG), points_max=9), {"points": 2, "points_max": 9}),
+        (JobResult(Verdict.COMPILE_ERROR, points_max=9), {"points": 0, "points_max": 9}),
+        (JobResult(Verdict.CHECKER_ERROR, points_max=9), {"points": None, "points_max": 9}),
+        (JobResult(Verdict.CHECKER_ERROR, runs=(RIGHT, UNKNOWN)), {"points": None, "points_max": 7}),
+        (JobResult(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)), {"points": 1, "points_max": 4}),
     ],
 )
-def test_points_are_those_of_all_tests_unless_nobody_knows(outcome: Outcome, points: dict[str, Any]) -> None:
+def test_points_are_those_of_all_tests_unless_nobody_knows(
+    outcome: JobResult, points: dict[str, Any]
+) -> None:
     result = told(outcome)
     assert {name: result[name] for name in ("points", "points_max") if name in result} == points
 
 
 def test_a_run_reports_its_name_and_points_where_it_has_some() -> None:
-    runs = told(Outcome(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG, UNKNOWN, UNCOUNTED)))["runs"]
+    runs = told(JobResult(Verdict.WRONG_ANSWER, runs=(RIGHT, WRONG, UNKNOWN, UNCOUNTED)))["runs"]
     names = ("name", "points", "points_max")
     assert [{name: run[name] for name in names if name in run} for run in runs] == [
         {"name": "a", "points": 2, "points_max": 2},
@@ -56,7 +58,7 @@ def test_a_run_reports_its_name_and_points_where_it_has_some() -> None:
 
 
 def test_unit_tests_and_what_was_left_out() -> None:
-    result = told(Outcome(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED), left_out=("T.java",)))
+    result = told(JobResult(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED), left_out=("T.java",)))
     assert result["left_out"] == ["T.java"]
     assert result["unit_tests"][1] == {
         "class": "T",
@@ -73,11 +75,11 @@ def test_unit_tests_and_what_was_left_out() -> None:
         "points": 0.0,
         "points_max": 3.0,
     }
-    assert not {"left_out", "unit_tests"} & told(Outcome(Verdict.OK, runs=(RIGHT,))).keys()
+    assert not {"left_out", "unit_tests"} & told(JobResult(Verdict.OK, runs=(RIGHT,))).keys()
 
 
 def test_interfaces_without_unit_tests_get_them_as_text() -> None:
-    answered = JobResponse("j", Outcome(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)))
+    answered = JobResponse("j", JobResult(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)))
     text = "passed: T.a()\nfailed: T.b()\n    expected: <1> but was: <2>\n"
     reply = job_reply(answered)
     assert (reply.status, reply.body.decode()) == (400, text)
@@ -85,13 +87,13 @@ def test_interfaces_without_unit_tests_get_them_as_text() -> None:
 
 
 def test_unverified_tells_no_reason_from_no_analysis() -> None:
-    assert "unverified" not in told(Outcome(Verdict.OK, unit_tests=(PASSED,)))
-    assert told(Outcome(Verdict.OK, unit_tests=(PASSED,), unverified=()))["unverified"] == []
+    assert "unverified" not in told(JobResult(Verdict.OK, unit_tests=(PASSED,)))
+    assert told(JobResult(Verdict.OK, unit_tests=(PASSED,), unverified=()))["unverified"] == []
 
 
 def test_a_reason_has_its_place_and_its_remedy() -> None:
     reason = Unverified(UnverifiedKind.TEST_CLASS, "A.java", 3, "ATest")
-    assert told(Outcome(Verdict.OK, unit_tests=(PASSED,), unverified=(reason,)))["unverified"] == [
+    assert told(JobResult(Verdict.OK, unit_tests=(PASSED,), unverified=(reason,)))["unverified"] == [
         {
             "kind": "test_class",
             "file": "A.java",

@@ -36,7 +36,7 @@ from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
 from cluster.limits import MIB, Limits
-from cluster.wire.jobs import Job, Outcome, Program, Source, Verdict, deterministic
+from cluster.wire.jobs import Job, JobResult, Program, Source, Verdict, has_deterministic_verdict
 from tests.conftest import LoggedFailures
 from tests.support.pool_scene import Scene
 from tests.support.runner_host import Compiled, Host, Performing, entry_of_a, started
@@ -242,14 +242,14 @@ def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Performing:
 
 def test_a_crash_of_the_compiler_is_told_as_one(tmp_path: Path) -> None:
     """The host may have caused the crash, so no cache keeps the answer (C2)."""
-    scene, outcomes = Scene(), list[Outcome | None]()
+    scene, outcomes = Scene(), list[JobResult | None]()
     compiled = Compiled()
     compiled.answer = Answer(0, CRASHED, "the compiler ran out of stack", (), "", {})
     java = started(scene, tmp_path, compiled)
     java.run(Job("0" * 32, 1, Program((Source("", "class A {}"),))), 60.0).addCallback(outcomes.append)
     assert outcomes[0] is not None
     assert outcomes[0].verdict is Verdict.COMPILE_ERROR
-    assert not deterministic(outcomes[0])
+    assert not has_deterministic_verdict(outcomes[0])
 
 
 def test_what_is_kept_of_where_a_program_starts_is_bounded() -> None:

@@ -17,7 +17,7 @@ from cluster.errors import StorageError
 from cluster.ids import NodeId
 from cluster.net.driver import Driver, Ports
 from cluster.wire.jobs import Job, Program, Verdict
-from cluster.wire.messages import AttemptKey, Ping, Progressed, Resign
+from cluster.wire.messages import DispatchKey, Ping, Progressed, Resign
 from tests.conftest import LoggedFailures
 
 RECORD = Record("c", 1, "ff00", boot=5)
@@ -110,8 +110,8 @@ def world() -> World:
 
 
 def test_effects_are_performed_in_order(world: World) -> None:
-    answer = fx.Answer(1, "a", None)
-    progress = fx.ShowProgress((1,), Progressed(1, 1, AttemptKey("a", 1, 1)))
+    answer = fx.Respond(1, "a", None)
+    progress = fx.ShowProgress((1,), Progressed(1, 1, DispatchKey("a", 1, 1)))
     log = fx.Log(fx.Level.SUMMARY, "hello")
     world.core.answers["start"] = (
         fx.Send(NodeId(2), Resign(1)),

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.telemetry.metrics import WORKERS_MAX, Metrics, Reading
 from cluster.telemetry.readings import access_readings
-from cluster.wire.jobs import Compilation, Outcome, Reason, Refusal, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Refusal, RefusalReason, Run, Verdict
 
-OK = Outcome(
+OK = JobResult(
     Verdict.OK,
     compilation=Compilation(seconds=0.004),
     runs=(Run(Verdict.OK, wall_s=0.02), Run(Verdict.OK, wall_s=0.03)),
@@ -51,20 +51,20 @@ def count_by_worker(metrics):
 
 def test_verdicts_are_counted_by_worker_once_for_each_run():
     metrics = Metrics(tuple)
-    slow = Outcome(Verdict.TIME_LIMIT, worker=2)
-    metrics.count_verdict(Answer(1, "a", Outcome(Verdict.OK, worker=1)))
-    metrics.count_verdict(Answer(2, "b", slow))
-    metrics.count_verdict(Answer(3, "b", slow))
-    metrics.count_verdict(Answer(4, "c", slow, cached=True))
-    metrics.count_verdict(Answer(5, "d", Outcome(Verdict.INTERNAL_ERROR, worker=1, missing=("hash",))))
-    metrics.count_verdict(Answer(6, "e", Refusal(Reason.OVERLOADED, "full")))
+    slow = JobResult(Verdict.TIME_LIMIT, worker=2)
+    metrics.count_verdict(Respond(1, "a", JobResult(Verdict.OK, worker=1)))
+    metrics.count_verdict(Respond(2, "b", slow))
+    metrics.count_verdict(Respond(3, "b", slow))
+    metrics.count_verdict(Respond(4, "c", slow, cached=True))
+    metrics.count_verdict(Respond(5, "d", JobResult(Verdict.INTERNAL_ERROR, worker=1, missing=("hash",))))
+    metrics.count_verdict(Respond(6, "e", Refusal(RefusalReason.OVERLOADED, "full")))
     assert count_by_worker(metrics) == {("1", "ok"): 1, ("2", "time_limit"): 1}
 
 
 def test_the_number_of_worker_labels_is_bounded():
     metrics = Metrics(tuple)
     for worker in range(WORKERS_MAX + 10):
-        metrics.count_verdict(Answer(worker, str(worker), Outcome(Verdict.OK, worker=worker)))
+        metrics.count_verdict(Respond(worker, str(worker), JobResult(Verdict.OK, worker=worker)))
     counts = count_by_worker(metrics)
     assert len(counts) == WORKERS_MAX + 1
     assert counts["other", "ok"] == 10
@@ -74,7 +74,7 @@ def test_answers_are_counted_by_verdict_and_phase() -> None:
     metrics = Metrics(tuple)
     metrics.answered(OK, cached=False, seconds=0.06)
     metrics.answered(OK, cached=True, seconds=0.001)
-    metrics.answered(Refusal(Reason.OVERLOADED, "full"), cached=False, seconds=0.002)
+    metrics.answered(Refusal(RefusalReason.OVERLOADED, "full"), cached=False, seconds=0.002)
     found = samples(metrics)
     assert found["javacluster_jobs_total", (("verdict", "ok"),)] == 2
     assert found["javacluster_jobs_total", (("verdict", "overloaded"),)] == 1

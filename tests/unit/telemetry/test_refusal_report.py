@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from twisted.internet.task import Clock
 
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.telemetry.refusal_report import EVERY_S, RefusalReport
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 
-FULL = Refusal(Reason.OVERLOADED, "1000 jobs wait", 1.0)
+FULL = Refusal(RefusalReason.OVERLOADED, "1000 jobs wait", 1.0)
 
 
 def test_the_first_refusal_is_told_at_once_and_the_others_together() -> None:
     clock, lines = Clock(), list[str]()
     report = RefusalReport(clock, lines.append)
     for request in range(100):
-        report.answered(Answer(request, "0123456789", FULL))
-        report.answered(Answer(request, "fine", Outcome(Verdict.RUNTIME_ERROR, "the program's own")))
-    report.answered(Answer(0, "lost", Outcome(Verdict.WORKER_LOST, "3 workers died")))
+        report.answered(Respond(request, "0123456789", FULL))
+        report.answered(Respond(request, "fine", JobResult(Verdict.RUNTIME_ERROR, "the program's own")))
+    report.answered(Respond(0, "lost", JobResult(Verdict.WORKER_LOST, "3 workers died")))
     assert lines == ["job 01234567 refused, overloaded: 1000 jobs wait"]
     clock.advance(EVERY_S)
     assert lines[1:] == [
@@ -33,7 +33,7 @@ def test_what_was_counted_is_told_at_the_end() -> None:
     report = RefusalReport(clock, lines.append)
     report.close()
     for request in range(3):
-        report.answered(Answer(request, "0123456789", FULL))
+        report.answered(Respond(request, "0123456789", FULL))
     report.close()
     assert lines[1:] == ["more jobs within 60 s: 2 refused, overloaded; the last: 1000 jobs wait"]
     assert clock.getDelayedCalls() == []

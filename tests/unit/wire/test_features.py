@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.wire.features import JUDGING, RUNTIMES, SUPPORT_FILES, needs_of
+from cluster.wire.features import JUDGING, RUNTIMES, SUPPORT_FILES, list_needs
 from cluster.wire.jobs import (
     Helper,
     Judging,
@@ -25,14 +25,14 @@ def test_a_worker_has_the_jdk_and_the_libraries_of_a_checker_too() -> None:
     source = (Source("M.java", ""),)
     checker = Helper(source, options=Options(java=21, libraries=("assertj", "junit5")))
     program = Program(source, options=Options(libraries=("junit5",)), judging=Judging((), checker=checker))
-    needs = needs_of(program)
+    needs = list_needs(program)
     assert needs == (JUDGING, RUNTIMES, "java:21", "library:junit5", "library:assertj")
 
 
 def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> None:
     source = (Source("M.java", ""),)
-    assert needs_of(Program(source)) == ()
-    assert needs_of(Program(source, support=Support(source))) == (SUPPORT_FILES,)
+    assert list_needs(Program(source)) == ()
+    assert list_needs(Program(source, support=Support(source))) == (SUPPORT_FILES,)
 
 
 @pytest.mark.parametrize(
@@ -54,10 +54,10 @@ def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> Non
     ],
 )
 def test_a_field_that_old_workers_would_ignore_needs_a_feature(fields, feature):
-    assert feature in needs_of(Program((), **fields))
+    assert feature in list_needs(Program((), **fields))
 
 
 @pytest.mark.parametrize("fields", [{"protected": True}, {"submitted": ()}])
 def test_protected_tests_need_a_feature(fields):
-    assert "protected-tests" in needs_of(Program((), unit_tests=UnitTests(**fields)))
-    assert "protected-tests" not in needs_of(Program((), unit_tests=UnitTests()))
+    assert "protected-tests" in list_needs(Program((), unit_tests=UnitTests(**fields)))
+    assert "protected-tests" not in list_needs(Program((), unit_tests=UnitTests()))

@@ -9,11 +9,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster.errors import LocalProtocolError, RemoteProtocolError
-from cluster.wire.framing import FRAME_WITH_JARS_MAX, FrameDecoder, prefix
+from cluster.wire.framing import FRAME_WITH_JARS_MAX, FrameDecoder, encode_length_prefix
 
 
 def framed(*bodies: bytes) -> bytes:
-    return b"".join(prefix(body) + body for body in bodies)
+    return b"".join(encode_length_prefix(body) + body for body in bodies)
 
 
 @given(st.lists(st.binary(max_size=50), max_size=8), st.integers(1, 30))
@@ -50,4 +50,4 @@ def test_only_the_first_frame_has_the_smaller_bound() -> None:
 
 def test_a_frame_larger_than_a_frame_may_be_never_leaves() -> None:
     with pytest.raises(LocalProtocolError):
-        prefix(bytes(FRAME_WITH_JARS_MAX + 1))
+        encode_length_prefix(bytes(FRAME_WITH_JARS_MAX + 1))

@@ -13,7 +13,7 @@ import pytest
 from msgspec.structs import replace
 
 from cluster.wire import codec
-from cluster.wire.features import FEATURES, needs_of
+from cluster.wire.features import FEATURES, list_needs
 from cluster.wire.jobs import Options
 from cluster.wire.messages import Feed, IdInUse, Offers
 from tests.support.messages import DATAGRAMS, FRAMES, JOB
@@ -107,7 +107,7 @@ def test_an_earlier_release_reads_each_message_of_this_one(version: str) -> None
     """Some messages have all fields set that were added since then; new kinds are never sent to it."""
     options = Options(True, 21, ("junit5",), 17, True, ("all",), True, 1 << 20)
     program = replace(JOB.program, options=options)
-    new = replace(JOB, program=program, needs=needs_of(program))
+    new = replace(JOB, program=program, needs=list_needs(program))
     frames = [replace(frame, job=new) if hasattr(frame, "job") else frame for frame in FRAMES[:6]]
     frames = [replace(frame, features=FEATURES) if hasattr(frame, "features") else frame for frame in frames]
     known_kinds = [frame for frame in FRAMES if not isinstance(frame, NEW_KINDS.get(version, ()))]

@@ -79,7 +79,7 @@ def test_g6_a_cut_table_fits_and_lacks_nothing(
     table: list[GossipEntry], own: GossipEntry, interval: int
 ) -> None:
     table.sort(key=lambda row: row.node)
-    parts = list(r.cut(own, table, interval, ROOM))
+    parts = list(r.split_rows(own, table, interval, ROOM))
     assert all(part[0] == own for part in parts)
     assert [row for part in parts for row in part[1:]] == table
     assert all(
@@ -91,7 +91,9 @@ def test_g6_a_cut_table_fits_and_lacks_nothing(
 def test_g6_a_stretch_fits_also_where_own_row_is_long_and_far_from_the_next() -> None:
     own = GossipEntry(2**61, 2**40, 2**60, 2**40)
     for count in (*range(275, 290), *range(555, 575)):
-        for part in r.cut(own, [GossipEntry(node, 2**40, 2**60, 1) for node in range(count)], 1000, ROOM):
+        for part in r.split_rows(
+            own, [GossipEntry(node, 2**40, 2**60, 1) for node in range(count)], 1000, ROOM
+        ):
             assert len(encode(r.pack(Gossip(part)).rows[1:])) - len("\xdc\x01\x00") <= ROOM
 
 
@@ -104,4 +106,4 @@ def test_g6_a_table_of_500_takes_two_datagrams_or_four_a_year_later() -> None:
             GossipEntry(node, now - age, age * 4 - min(age, node % 30), 1 + node % 100)
             for node, age in enumerate(ages)
         ]
-        assert len(list(r.cut(table[0], table[1:], 250, ROOM))) == most
+        assert len(list(r.split_rows(table[0], table[1:], 250, ROOM))) == most

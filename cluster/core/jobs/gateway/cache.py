@@ -12,7 +12,13 @@ import msgspec
 
 from cluster.config import CacheSettings
 from cluster.core.shared.sizes import outcome_bytes
-from cluster.wire.jobs import DETERMINISTIC, Outcome, Program, deterministic, varies
+from cluster.wire.jobs import (
+    DETERMINISTIC_VERDICTS,
+    JobResult,
+    Program,
+    compilation_varies,
+    has_deterministic_verdict,
+)
 
 CacheKey = bytes
 
@@ -28,13 +34,13 @@ SEARCHED_BYTES_MAX = 512 * 1024
 """Bounds the time for which the search in an outcome blocks the gateway."""
 
 
-def is_nondeterministic(outcome: Outcome) -> bool:
+def is_nondeterministic(outcome: JobResult) -> bool:
     """Whether another run may have another result, judging by the program's classes and by its runs.
 
     The classes show neither an uncaught stack overflow, whose depth depends on the JIT compiler, nor an
     implicit call of `Object.toString`.
     """
-    if varies(outcome) or any("StackOverflowError" in run.message for run in outcome.runs):
+    if compilation_varies(outcome) or any("StackOverflowError" in run.message for run in outcome.runs):
         return True
     return _may_have_identity_hash(
         text
@@ -71,7 +77,7 @@ def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:
 
 @attrs.frozen
 class _Entry:
-    outcome: Outcome
+    outcome: JobResult
     at: float
     size: int
 
@@ -97,7 +103,7 @@ class Cache:
         self._varying: OrderedDict[CacheKey, None] = OrderedDict()
         self._hits = self._misses = self._evictions = 0
 
-    def get(self, key: CacheKey, now: float) -> tuple[Outcome, float] | None:
+    def get(self, key: CacheKey, now: float) -> tuple[JobResult, float] | None:
         """The outcome and its age in seconds (C3)."""
         entry = self._entries.get(key)
         if entry is None:
@@ -107,7 +113,7 @@ class Cache:
         self._entries.move_to_end(key)
         return entry.outcome, now - entry.at
 
-    def put(self, key: CacheKey, outcome: Outcome, now: float) -> None:
+    def put(self, key: CacheKey, outcome: JobResult, now: float) -> None:
         """Keep an outcome if it is deterministic (C2) and fits."""
         size = outcome_bytes(outcome)
         if not self._is_kept(outcome) or size > self._settings.bytes_max:
@@ -121,13 +127,15 @@ class Cache:
             self._drop(next(iter(self._entries)))
             self._evictions += 1
 
-    def _is_kept(self, outcome: Outcome) -> bool:
+    def _is_kept(self, outcome: JobResult) -> bool:
         # The outcome has the verdict of the first run that failed; a later one may have reached a limit.
-        if not deterministic(outcome) or any(run.verdict not in DETERMINISTIC for run in outcome.runs):
+        if not has_deterministic_verdict(outcome) or any(
+            run.verdict not in DETERMINISTIC_VERDICTS for run in outcome.runs
+        ):
             return False
         return self._settings.nondeterministic or not is_nondeterministic(outcome)
 
-    def must_run_each(self, key: CacheKey, outcome: Outcome) -> bool:
+    def must_run_each(self, key: CacheKey, outcome: JobResult) -> bool:
         """Whether each request needs a run of its own, as chance or time decides the outcome (C4)."""
         if self._settings.nondeterministic or not is_nondeterministic(outcome):
             return False

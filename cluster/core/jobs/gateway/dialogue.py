@@ -11,9 +11,9 @@ from bisect import bisect_left, insort
 from cluster.core.dialogue_events import Compiled, DialogueEvent, Restarted, Waiting
 from cluster.core.jobs.gateway.transcript import Transcript
 from cluster.limits import DIALOGUE_INPUT_MAX, FEED_MAX
-from cluster.wire.dialogues import Action, DialogueState
+from cluster.wire.dialogues import DialogueState, FeedAction
 from cluster.wire.interleaving import split_output
-from cluster.wire.jobs import Compilation, Outcome, Piece, Run, Stream
+from cluster.wire.jobs import Compilation, JobResult, Piece, Run, Stream
 from cluster.wire.messages import Feed, Progressed
 
 POLL_S = 1.0
@@ -92,7 +92,7 @@ class Dialogue:
         if state.run not in self._void:
             steps += self._advance(frame.pieces)
         if state.run in self._void:
-            steps += self._recover(Action.RESTART)
+            steps += self._recover(FeedAction.RESTART)
         quiet = state.waiting and self._in_flight is None and not self._recovering
         self.poll_at = now + QUIET_POLL_S if quiet else min(self.poll_at, now + POLL_S)
         return steps
@@ -105,7 +105,7 @@ class Dialogue:
         self._recovering = False
         return self._feed() or [Feed(0, self._job, self._state.run)]
 
-    def finish(self, outcome: Outcome) -> list[Step]:
+    def finish(self, outcome: JobResult) -> list[Step]:
         """Return the events that the client still lacks; the outcome may be that of any run."""
         steps = self._compiled(outcome.compilation)
         for run in outcome.runs[:1]:
@@ -153,7 +153,7 @@ class Dialogue:
         state = self._state
         transcript = self._transcript
         if self._compilation is None:
-            return self._recover(Action.REPEAT)
+            return self._recover(FeedAction.REPEAT)
         steps: list[Step] = []
         for piece in pieces:
             if piece.offset > transcript.seen(piece.stream):
@@ -169,7 +169,7 @@ class Dialogue:
             self._recovering = False
             return [*steps, self._discard(DIFFERS)]
         if not complete:
-            return steps + self._recover(Action.REPEAT)
+            return steps + self._recover(FeedAction.REPEAT)
         self._recovering = False
         if state.waiting:
             self._note_pause(state.received)
@@ -189,7 +189,7 @@ class Dialogue:
         at = bisect_left(self._pauses, offset)
         return self._pauses[at] if at < len(self._pauses) else None
 
-    def _recover(self, action: Action) -> list[Step]:
+    def _recover(self, action: FeedAction) -> list[Step]:
         """Give an order once; the next poll allows it again."""
         if self._recovering:
             return []

@@ -16,7 +16,7 @@ from cluster.core.jobs.gateway.dialogue import Dialogue, Step
 from cluster.core.jobs.gateway.refusals import RETRY_STOPPING_S
 from cluster.core.shared.timers import Timers
 from cluster.limits import TENANT_MAX
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import Feed, Progressed
 
 
@@ -28,7 +28,7 @@ class _Entry:
     opened_at: float
 
 
-def show_cached(request: int, outcome: Outcome) -> Effects:
+def show_cached(request: int, outcome: JobResult) -> Effects:
     """Return the events of an interactive request that is served from the cache."""
     events = tuple(step for step in Dialogue("", 0.0).finish(outcome) if not isinstance(step, Feed))
     return (ShowDialogue(request, events),)
@@ -65,7 +65,7 @@ class DialogueTable:
             text = f"this tenant has {count} interactive programs: end one, or try again later"
         else:
             return None
-        return Refusal(Reason.OVERLOADED, text, RETRY_STOPPING_S)
+        return Refusal(RefusalReason.OVERLOADED, text, RETRY_STOPPING_S)
 
     def open(self, event: RequestArrived, now: float) -> None:
         """Add the job of a request."""
@@ -98,7 +98,7 @@ class DialogueTable:
         """Return whether a job's outcome may depend on its client (D5)."""
         return self._entries[job].dialogue.had_input
 
-    def finish(self, job: str, outcome: Outcome, now: float) -> tuple[Effects, Outcome]:
+    def finish(self, job: str, outcome: JobResult, now: float) -> tuple[Effects, JobResult]:
         """Return a job's last events, and its outcome as the client gets it."""
         entry = self._entries[job]
         started_at = entry.dialogue.started_at

@@ -10,7 +10,7 @@ import msgspec
 from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.library_detector import LibraryDetector, find_foreign, runners
 from cluster.wire.jobs import Helper, Judging, Options, Program, Refusal, Source
-from cluster.wire.runtimes import Offer, capabilities, feature_release, java_need, library_need
+from cluster.wire.runtimes import Offer, collect_capabilities, feature_release, java_need, library_need
 
 KEPT_S = 60.0
 """Seconds that an offer counts after its last report, so that no program is refused because a worker
@@ -70,7 +70,7 @@ class Inventory:
         return min(moments, default=None)
 
     def _learn(self) -> None:
-        self._has = {offer: capabilities((), "", offer) for offer in self._until}
+        self._has = {offer: collect_capabilities((), "", offer) for offer in self._until}
         self._mentions = LibraryDetector(library for offer in self._until for library in offer.libraries)
 
     # --- programs ----------------------------------------------------------------------------------

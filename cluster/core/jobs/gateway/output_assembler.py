@@ -14,7 +14,7 @@ import attrs
 
 from cluster.core.shared.sizes import live_results_bytes
 from cluster.wire.interleaving import split_output
-from cluster.wire.jobs import Compilation, LiveResults, Outcome, Run, Stream
+from cluster.wire.jobs import Compilation, JobResult, LiveResults, Run, Stream
 from cluster.wire.messages import Progressed
 
 WROTE_MAX = 64 * 1024
@@ -116,7 +116,7 @@ class OutputAssembler:
             found.append(progress.results)
         return tuple(found)
 
-    def end(self, outcome: Outcome | None) -> tuple[Happening, ...]:
+    def end(self, outcome: JobResult | None) -> tuple[Happening, ...]:
         """End the job and return everything not given out yet; `outcome` is None when there is none."""
         if self._ended:
             return ()
@@ -167,7 +167,7 @@ class OutputAssembler:
             self._room(held - self._live)
             self._live = held
 
-    def _give_in_order(self, outcome: Outcome) -> Iterator[Happening]:
+    def _give_in_order(self, outcome: JobResult) -> Iterator[Happening]:
         left = ORDERED_MAX
         for number, run in enumerate(outcome.runs):
             ends = dict.fromkeys(Stream, 0)

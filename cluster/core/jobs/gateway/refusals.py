@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from cluster.wire.jobs import Features, Options, Reason, Refusal
+from cluster.wire.jobs import Features, Options, Refusal, RefusalReason
 from cluster.wire.runtimes import Offer, feature_release
 
 RETRY_LEADER_S = 1.0
@@ -25,16 +25,16 @@ _ADD_LIBRARY = "To add one, name its jars in java.libraries; `javacluster doctor
 
 def stopping() -> Refusal:
     """Refuse because this gateway is draining."""
-    return Refusal(Reason.STOPPING, "this gateway is stopping: use another one", RETRY_STOPPING_S)
+    return Refusal(RefusalReason.STOPPING, "this gateway is stopping: use another one", RETRY_STOPPING_S)
 
 
 def crowded(requests: int) -> Refusal:
     """Refuse because there is no capacity for another request, or for another one of this tenant."""
     text = f"the gateway's queue is full ({requests} requests), or this tenant's part of it: try again later"
-    return Refusal(Reason.OVERLOADED, text, RETRY_OVERLOADED_S)
+    return Refusal(RefusalReason.OVERLOADED, text, RETRY_OVERLOADED_S)
 
 
-def without_leader(why: tuple[Reason, str], waited_s: float) -> Refusal:
+def without_leader(why: tuple[RefusalReason, str], waited_s: float) -> Refusal:
     """Refuse because there was no leader to take the job; `why` says what is missing."""
     reason, text = why
     return Refusal(reason, f"waited {waited_s:g} s for a leader: {text}", RETRY_LEADER_S)
@@ -43,26 +43,26 @@ def without_leader(why: tuple[Reason, str], waited_s: float) -> Refusal:
 def older_leader(needs: Features) -> Refusal:
     """Refuse because the leader's release lacks features that the job needs, and no other leader came."""
     text = f"the leader's release does not support {', '.join(needs)}: update that node, or leave this out"
-    return Refusal(Reason.NO_WORKER, text, RETRY_STOPPING_S)
+    return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
 
 
 def no_worker() -> Refusal:
     """Refuse because no worker of the cluster has been ready while the job waited."""
     text = "no worker can run programs now: `javacluster status` or /cluster-info shows why"
-    return Refusal(Reason.NO_WORKER, text, RETRY_STOPPING_S)
+    return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
 
 
 def unread() -> Refusal:
     """Refuse because the leader, while the job waited, had not read the jobs sent before it (W14)."""
     text = "the leader accepts jobs from this gateway too slowly: try again later"
-    return Refusal(Reason.OVERLOADED, text, RETRY_OVERLOADED_S)
+    return Refusal(RefusalReason.OVERLOADED, text, RETRY_OVERLOADED_S)
 
 
 def release_above(release: int, java: int, *, by_default: bool) -> Refusal:
     """Refuse because a JDK can't compile for a release after its own."""
     whose = ", the cluster's default" if by_default else ""
     text = f"release {release} is above Java {java}{whose}: ask for Java {release} or a lower release"
-    return Refusal(Reason.UNSUPPORTED, text, RETRY_UNSUPPORTED_S, "java.release")
+    return Refusal(RefusalReason.UNSUPPORTED, text, RETRY_UNSUPPORTED_S, "java.release")
 
 
 def unsupported(options: Options, offers: Sequence[Offer], *, by_default: bool) -> Refusal:
@@ -73,8 +73,8 @@ def unsupported(options: Options, offers: Sequence[Offer], *, by_default: bool) 
     option, missing = _missing(options, offers, by_default)
     text = f"no worker has {missing}"
     if by_default and not any(_has_jdk(offer, options.java) for offer in offers):
-        return Refusal(Reason.NO_WORKER, text, RETRY_STOPPING_S)
-    return Refusal(Reason.UNSUPPORTED, text, RETRY_UNSUPPORTED_S, option)
+        return Refusal(RefusalReason.NO_WORKER, text, RETRY_STOPPING_S)
+    return Refusal(RefusalReason.UNSUPPORTED, text, RETRY_UNSUPPORTED_S, option)
 
 
 def _has_jdk(offer: Offer, release: int) -> bool:

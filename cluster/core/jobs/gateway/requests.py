@@ -14,7 +14,7 @@ import attrs
 import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Answer, Effect, Effects, Level, Log, SendFrame, ShowProgress
+from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, ShowProgress
 from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived
 from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
@@ -31,15 +31,15 @@ from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
 from cluster.ids import NO_EPOCH, Epoch, NodeId
 from cluster.limits import SHARE_MAX, TENANT_MAX, WAIT_MAX_S, Limits, measure_remaining
-from cluster.wire.features import INTERACTIVE, RUNTIMES, needs_of
+from cluster.wire.features import INTERACTIVE, RUNTIMES, list_needs
 from cluster.wire.jobs import (
     ANONYMOUS,
     Features,
     Job,
-    Outcome,
+    JobResult,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Retries,
     Verdict,
     describe_verdict,
@@ -49,7 +49,6 @@ from cluster.wire.messages import (
     Frame,
     LossCounted,
     Offers,
-    Place,
     Placed,
     Pong,
     Progressed,
@@ -58,8 +57,9 @@ from cluster.wire.messages import (
     ResultAck,
     Submit,
     Withdraw,
+    WorkerBoot,
 )
-from cluster.wire.runtimes import Offer, is_of_host
+from cluster.wire.runtimes import Offer, is_runtime_need
 
 
 @attrs.frozen
@@ -111,7 +111,7 @@ class PendingJob:
     share: int
     sent: bool = False
     losses: int = 0
-    location: Place | None = None
+    location: WorkerBoot | None = None
     watchers: dict[int, None] = attrs.Factory(dict)
     shown: tuple[int, int] = (0, 0)
     lease: int = 0
@@ -180,7 +180,7 @@ def _owner_of(event: RequestArrived) -> str:
     return (event.tenant if event.owner is None else event.owner)[:TENANT_MAX] or ANONYMOUS
 
 
-def with_queue_time(outcome: Outcome, seconds: float) -> Outcome:
+def with_queue_time(outcome: JobResult, seconds: float) -> JobResult:
     """Set the queue time: the part of `seconds` in which the job neither compiled nor ran."""
     busy = sum(run.wall_s for run in outcome.runs)
     busy += outcome.compilation.seconds if outcome.compilation is not None else 0.0
@@ -240,7 +240,7 @@ class Requests:
         self._shared: dict[tuple[CacheKey, str], str] = {}
         self._bytes = Quota(gateway.pending_bytes)
         self._timers: Timers[_TimerKey] = Timers()
-        self._why = (Reason.NO_LEADER, "no leader is known")
+        self._why = (RefusalReason.NO_LEADER, "no leader is known")
         self._cancellations = Cancellations()
         self._dialogues = DialogueTable(work.dialogues, self._send_feed)
         self._draining = False
@@ -264,7 +264,7 @@ class Requests:
         if key is not None and event.use_cache and (hit := self._cache.get(key, now)) is not None:
             outcome, age = hit
             shown = show_cached(event.request, outcome) if event.interactive else ()
-            return (*shown, Answer(event.request, event.job_id, outcome, cached=True, age_s=age))
+            return (*shown, Respond(event.request, event.job_id, outcome, cached=True, age_s=age))
         if not self._has_room(event):
             return self._refuse(event, refusals.crowded(len(self._job_of)))
         if event.interactive and event.job_id not in self._jobs:
@@ -349,7 +349,7 @@ class Requests:
         """Note the epoch that is followed now; a new one empties the cache (C3)."""
         self._follow(epoch)
 
-    def explain(self, reason: Reason, text: str) -> None:
+    def explain(self, reason: RefusalReason, text: str) -> None:
         """Set the reason why jobs wait now; it becomes the message of a 503 (W11)."""
         self._why = (reason, text)
 
@@ -417,7 +417,7 @@ class Requests:
             return ()
         pending.shown = attempt
         # Coalesced requests must not see the output of a run that will not be theirs (C4).
-        compiled = Outcome(Verdict.OK, compilation=frame.compilation)
+        compiled = JobResult(Verdict.OK, compilation=frame.compilation)
         varies = pending.key is not None and self._cache.must_run_each(pending.key, compiled)
         others = self._separate(pending) if varies else ()
         steps: list[Effect] = [ShowProgress(tuple(pending.watchers), frame)] if pending.watchers else []
@@ -514,7 +514,7 @@ class Requests:
         self._dialogues.open(event, now)
         return self._open(event, program, key, now, now + self._work.dialogues.total_s)
 
-    def _end_dialogue(self, pending: PendingJob, outcome: Outcome, now: float) -> Effects:
+    def _end_dialogue(self, pending: PendingJob, outcome: JobResult, now: float) -> Effects:
         """Respond to the client; only a program that never had input is cached (D5)."""
         keep = any(waiting.keep for waiting in pending.requests.values())
         shown, outcome = self._dialogues.finish(pending.job.id, outcome, now)
@@ -532,7 +532,7 @@ class Requests:
 
     def _refuse(self, event: RequestArrived, refusal: Refusal) -> Effects:
         self._refused += 1
-        return (Answer(event.request, event.job_id, refusal),)
+        return (Respond(event.request, event.job_id, refusal),)
 
     def _has_room(self, event: RequestArrived) -> bool:
         new = event.job_id not in self._jobs
@@ -559,7 +559,7 @@ class Requests:
         interactive = event.interactive or pending.job.interactive
         if interactive or (event.job_id == job and event.program != pending.asked):
             text = "this job id is in use for another program: send a new idempotency key"
-            return (Answer(event.request, job, Outcome(Verdict.INTERNAL_ERROR, text)),)
+            return (Respond(event.request, job, JobResult(Verdict.INTERNAL_ERROR, text)),)
         self._joined += 1
         self._wait(pending, event, deadline)
         return ()
@@ -599,7 +599,7 @@ class Requests:
         return ()
 
     def _needs(self, program: Program, interactive: bool) -> Features:
-        needs = needs_of(program, self._inventory.default_java)
+        needs = list_needs(program, self._inventory.default_java)
         return (*needs, INTERACTIVE) if interactive else needs
 
     def _told(self, frame: Offers, now: float) -> Effects:
@@ -707,7 +707,7 @@ class Requests:
         ping = self._window.sent(pending.size)
         return (submit,) if ping is None else (submit, self._to_leader(ping))
 
-    def _answer(self, pending: PendingJob, result: Outcome | Refusal) -> Effects:
+    def _answer(self, pending: PendingJob, result: JobResult | Refusal) -> Effects:
         """Give the one response to each client that waits for this job (W8)."""
         requests = tuple(pending.requests)
         for request in requests:
@@ -715,13 +715,13 @@ class Requests:
         self._forget_job(pending)
         if isinstance(result, Refusal):
             self._refused += len(requests)
-            quotes_request = result.reason is Reason.UNSUPPORTED
+            quotes_request = result.reason is RefusalReason.UNSUPPORTED
             word = f"refused, {result.reason}:{PRIVATE if quotes_request else ' '}{result.message}"
         else:
             self._answered += len(requests)
             word = f"answered: {describe_verdict(result)}"
         log = self._log(f"job {pending.job.id[:8]} {word}")
-        return (*(Answer(request, pending.job.id, result) for request in requests), log)
+        return (*(Respond(request, pending.job.id, result) for request in requests), log)
 
     def _expire(self, request: int, now: float) -> Effects:
         """Respond to a client that has waited long enough; others may go on waiting for the same job (W4)."""
@@ -730,7 +730,7 @@ class Requests:
         asked = self._jobs[job].job
         limit_s = self._work.dialogues.total_s if asked.interactive else self._patience_s(asked.program)
         text = f"no outcome within {limit_s:g} s"
-        answer = Answer(request, job, add_retries(Outcome(Verdict.EXPIRED, text), self._jobs[job].retries))
+        answer = Respond(request, job, add_retries(JobResult(Verdict.EXPIRED, text), self._jobs[job].retries))
         return (answer, *self._leave(request, now))
 
     def _leave(self, request: int, now: float) -> Effects:
@@ -769,7 +769,7 @@ class Requests:
 
     def _kind(self, pending: PendingJob) -> Features:
         """Needs that a leader must meet: features of its release, and perhaps that it reports the offers."""
-        features = tuple(need for need in pending.job.needs if not is_of_host(need))
+        features = tuple(need for need in pending.job.needs if not is_runtime_need(need))
         return (*features, _INCOMPLETE) if pending.incomplete and not pending.sent else features
 
     def _leader_takes(self, kind: Features) -> bool:

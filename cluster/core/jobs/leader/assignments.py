@@ -12,18 +12,18 @@ from cluster.core.jobs.leader.pools import UNKNOWN_S, estimate_wait
 from cluster.core.jobs.leader.result_delivery import Counters, ResultDelivery
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
 from cluster.core.jobs.leader.timer_keys import TimerKey, TimerKind
-from cluster.core.jobs.leader.workers import Attempt, Connection, Worker, Workers
+from cluster.core.jobs.leader.workers import Connection, Dispatch, Worker, Workers
 from cluster.core.shared.retries import add_retries, classify_failure, describe_cause
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
 from cluster.limits import ATTEMPTS_BELIEVED, measure_remaining
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import RUNTIMES
-from cluster.wire.jobs import Features, Outcome, Reason, Refusal, Retry, Verdict, describe_verdict
+from cluster.wire.jobs import Features, JobResult, JobRetry, Refusal, RefusalReason, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Feed,
     Finished,
     LossCounted,
@@ -32,7 +32,7 @@ from cluster.wire.messages import (
     Release,
     Submit,
 )
-from cluster.wire.runtimes import in_words, is_of_host
+from cluster.wire.runtimes import format_need, is_runtime_need
 
 RETRY_MAX_S = 30.0
 """The longest `Retry-After` that an overloaded leader asks for."""
@@ -88,7 +88,9 @@ class Assignments:
         job = frame.job.id
         state = self._job_table.jobs.get(job)
         if state is not None and not self._may_have(connection, frame, state.request):
-            owned = Refusal(Reason.OVERLOADED, "another gateway has a job with this id: try again later")
+            owned = Refusal(
+                RefusalReason.OVERLOADED, "another gateway has a job with this id: try again later"
+            )
             self.delivery.refuse(connection.node, job, owned)
             return
         if state is None and self._too_much(frame):
@@ -163,7 +165,7 @@ class Assignments:
             return True
         return soonest.sure and soonest.wait_s > frame.queue_s
 
-    def reported(self, worker: Worker, key: AttemptKey, now: float, *, finished: bool) -> None:
+    def reported(self, worker: Worker, key: DispatchKey, now: float, *, finished: bool) -> None:
         """Note that a worker runs this attempt, or has finished it and will send the result."""
         if key.job in worker.attempts:
             return
@@ -186,7 +188,7 @@ class Assignments:
         self._timers.clear(("queue", key.job, 0))
         state.workers[worker.node] = None
         state.attempt = max(state.attempt, min(key.attempt, ATTEMPTS_BELIEVED))
-        self._workers.put(worker, key.job, Attempt(key, finished=finished))
+        self._workers.put(worker, key.job, Dispatch(key, finished=finished))
         self._note_location(key.job, now)
         self.counters.attached += 1
         if finished:
@@ -196,8 +198,8 @@ class Assignments:
         word = "is finished at" if finished else "runs at"
         self._out.log(f"job {key.job[:8]} {word} node {worker.node} already: not assigned again")
 
-    def _stop_duplicate(self, worker: Worker, key: AttemptKey) -> None:
-        self._workers.put(worker, key.job, Attempt(key, cancelled=True))
+    def _stop_duplicate(self, worker: Worker, key: DispatchKey) -> None:
+        self._workers.put(worker, key.job, Dispatch(key, cancelled=True))
         self._out.send(worker.channel, CancelRun(self._epoch, (key.job,)))
 
     def _resend_output(self, job: str, state: JobState) -> None:
@@ -262,14 +264,14 @@ class Assignments:
             self.counters.duplicates += 1
             self._out.send(worker.channel, Release((job,)))
 
-    def _retry(self, worker: Worker, key: AttemptKey, cause: str, now: float) -> bool:
+    def _retry(self, worker: Worker, key: DispatchKey, cause: str, now: float) -> bool:
         """Discard the result of a worker that has failed a job, if the job may run again (W16).
 
         A worker sends that result again if its `Release` was lost. The failure then counts only once.
         """
         job = key.job
         state = self._job_table.jobs[job]
-        retry = Retry(worker.node, cause)
+        retry = JobRetry(worker.node, cause)
         is_latest = (key.epoch, key.attempt) == (self._epoch, state.attempt) and not state.failed
         if is_latest or retry not in state.retries:
             if state.request is None or state.request.job.program.query is None:
@@ -307,7 +309,7 @@ class Assignments:
         del self._job_table.jobs[job].workers[node]
         self.requeue(job, now)
 
-    def returned(self, worker: Worker, key: AttemptKey, now: float) -> None:
+    def returned(self, worker: Worker, key: DispatchKey, now: float) -> None:
         """Take back a job: its cancelled run has stopped, or the worker is full and is paused (W10)."""
         attempt = worker.attempts.get(key.job)
         if attempt is None or attempt.key != key:
@@ -385,8 +387,8 @@ class Assignments:
         state.failed = False
         state.workers[worker.node] = None
         state.given_to.add(worker.node)
-        key = AttemptKey(job, self._epoch, state.attempt)
-        self._workers.put(worker, job, Attempt(key, since=None if is_query else now, is_query=is_query))
+        key = DispatchKey(job, self._epoch, state.attempt)
+        self._workers.put(worker, job, Dispatch(key, since=None if is_query else now, is_query=is_query))
         worker.given += not is_query
         self._note_location(job, now)
         self.counters.assigned += 1
@@ -430,7 +432,7 @@ class Assignments:
             return
         self.counters.worker_lost += 1
         text = f"{state.losses} workers failed while they ran this program: `javacluster logs ID` shows why"
-        self._finish(job, Outcome(Verdict.WORKER_LOST, text), now)
+        self._finish(job, JobResult(Verdict.WORKER_LOST, text), now)
 
     def give_up_waiting(self, job: str) -> None:
         """Refuse a job that has waited long enough for a slot (W4, W11)."""
@@ -438,10 +440,10 @@ class Assignments:
         assert state.request is not None
         needs = state.request.job.needs
         slots = sum(pool.slots for pool in self._workers.pools(needs))
-        reason = Reason.NO_WORKER
+        reason = RefusalReason.NO_WORKER
         text = "no worker can run programs now: `javacluster status` or /cluster-info shows why"
         if slots:
-            reason = Reason.QUEUE_TIMEOUT
+            reason = RefusalReason.QUEUE_TIMEOUT
             text = f"all {slots} slots stayed busy: try again later"
         elif self._workers.slots():
             text = self._missing(needs)
@@ -451,15 +453,15 @@ class Assignments:
     def _explain_dropped(self, needs: Features) -> Refusal:
         """Return the refusal of a query, which never waits in the queue (Q2)."""
         if self._workers.slots() and not self._workers.pools(needs):
-            return Refusal(Reason.NO_WORKER, self._missing(needs), RETRY_MAX_S)
-        return Refusal(Reason.OVERLOADED, "no worker has capacity for editors now: try again later")
+            return Refusal(RefusalReason.NO_WORKER, self._missing(needs), RETRY_MAX_S)
+        return Refusal(RefusalReason.OVERLOADED, "no worker has capacity for editors now: try again later")
 
     def _missing(self, needs: Features) -> str:
         """Say what no worker has that a job needs."""
-        unknown = [need for need in needs if not (is_of_host(need) or self._workers.pools((need,)))]
+        unknown = [need for need in needs if not (is_runtime_need(need) or self._workers.pools((need,)))]
         if unknown:
             return f"no worker's release supports {', '.join(unknown)}: update the workers, or leave this out"
-        things = " and ".join(in_words(need) for need in needs if need != RUNTIMES)
+        things = " and ".join(format_need(need) for need in needs if need != RUNTIMES)
         return f"no running worker has {things}: try again later"
 
     def past_deadline(self, job: str, now: float) -> None:
@@ -474,7 +476,7 @@ class Assignments:
         else:
             self._timers.set(("forget", job, 0), now + self._settings.absence_s)
 
-    def _finish(self, job: str, outcome: Outcome, now: float) -> None:
+    def _finish(self, job: str, outcome: JobResult, now: float) -> None:
         """Set the outcome of a job: cancel every other attempt, and notify the gateway (W8)."""
         state = self._job_table.jobs[job]
         self._job_table.unqueue(job)
@@ -499,7 +501,7 @@ class Assignments:
         assert request is not None
         text = "this gateway reads its results too slowly: try again later"
         retry_s = self._retry_after(request.job.needs)
-        self.delivery.refuse(request.gateway, job, Refusal(Reason.OVERLOADED, text, retry_s))
+        self.delivery.refuse(request.gateway, job, Refusal(RefusalReason.OVERLOADED, text, retry_s))
         self.end(job)
 
     def end(self, job: str) -> None:
@@ -543,11 +545,11 @@ class Assignments:
 
     def _expire(self, job: str, now: float) -> None:
         self.counters.expired += 1
-        self._finish(job, Outcome(Verdict.EXPIRED, "the job's deadline passed before a worker ran it"), now)
+        self._finish(job, JobResult(Verdict.EXPIRED, "the job's deadline passed before a worker ran it"), now)
 
     def _overloaded(self, needs: Features) -> Refusal:
         text = f"the leader's queue is full ({self._job_table.waiting()} jobs): try again later"
-        return Refusal(Reason.OVERLOADED, text, self._retry_after(needs))
+        return Refusal(RefusalReason.OVERLOADED, text, self._retry_after(needs))
 
     def _retry_after(self, needs: Features) -> float:
         """Seconds after which those will have gone that wait now for the same workers."""

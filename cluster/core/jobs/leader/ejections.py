@@ -19,13 +19,13 @@ from cluster.core.jobs.leader.pools import Tier
 from cluster.core.jobs.leader.probes import PROBE_S, Reading, build_probe, read_probe
 from cluster.core.jobs.leader.result_delivery import Counters
 from cluster.core.jobs.leader.timer_keys import TimerKey
-from cluster.core.jobs.leader.workers import Attempt, Worker, Workers
+from cluster.core.jobs.leader.workers import Dispatch, Worker, Workers
 from cluster.core.shared.retries import describe_cause, select_failures
 from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
-from cluster.wire.jobs import HostFault, Outcome, Retries
-from cluster.wire.messages import Assign, AttemptKey, CancelRun, Finished, Release, Returned
+from cluster.wire.jobs import HostFault, JobResult, Retries
+from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned
 
 FAILURE_S = 60.0
 """A worker is ejected if two jobs that it failed succeed elsewhere within this time. For as long after a
@@ -149,7 +149,7 @@ class Ejections:
 
     # --- evidence from clients' jobs -----------------------------------------------------------------
 
-    def note_result(self, worker: Worker, held_s: float, outcome: Outcome, now: float) -> None:
+    def note_result(self, worker: Worker, held_s: float, outcome: JobResult, now: float) -> None:
         """Note how long a job took that its worker has not failed."""
         if not worker.ejected and self._latencies.add(worker.node, held_s, outcome):
             self._suspect(worker, now)
@@ -249,7 +249,7 @@ class Ejections:
         check.probe = (job.id, worker)
         self._check_of[job.id] = check
         self._out.log(f"job {job.id[:8]} is a probe of node {worker.node}", Level.VERBOSE)
-        self._workers.put(worker, job.id, Attempt(AttemptKey(job.id, self._epoch, 1), is_probe=True))
+        self._workers.put(worker, job.id, Dispatch(DispatchKey(job.id, self._epoch, 1), is_probe=True))
         self._out.send(worker.channel, Assign(self._epoch, 1, job, PROBE_S))
         if (ping := self._workers.sent(worker, program_bytes(job.program))) is not None:
             self._out.send(worker.channel, ping)

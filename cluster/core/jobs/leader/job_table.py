@@ -13,7 +13,7 @@ from cluster.core.shared.fair_queue import FairQueue, Kind
 from cluster.core.shared.quota import PLACES_FACTOR, admits
 from cluster.core.shared.sizes import outcome_bytes, program_bytes
 from cluster.ids import NodeId
-from cluster.wire.jobs import Job, Outcome, Retries
+from cluster.wire.jobs import Job, JobResult, Retries
 
 SETTLED_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
@@ -75,7 +75,7 @@ class JobState:
     attempt: int = 0
     losses: int = 0
     workers: dict[NodeId, None] = attrs.Factory(dict)
-    outcome: Outcome | None = None
+    outcome: JobResult | None = None
     holders: dict[NodeId, None] = attrs.Factory(dict)
     given_to: set[NodeId] = attrs.Factory(set)
     size: int = 0
@@ -153,7 +153,7 @@ class JobTable:
         self.avoiding.pop(job, None)
         self.held.pop(job, None)
 
-    def finish(self, job: str, outcome: Outcome) -> list[str]:
+    def finish(self, job: str, outcome: JobResult) -> list[str]:
         """Store a job's outcome; return the jobs, the oldest first, whose outcomes no longer fit."""
         state = self.jobs[job]
         state.outcome = outcome

@@ -9,7 +9,7 @@ from __future__ import annotations
 import attrs
 
 from cluster.ids import NodeId
-from cluster.wire.jobs import Outcome
+from cluster.wire.jobs import JobResult
 
 SLOW_FACTOR = 3.0
 SLOW_MARGIN_S = 0.05
@@ -48,7 +48,7 @@ class Latencies:
         self._last: _Latency | None = None
         self._other: _Latency | None = None
 
-    def add(self, node: NodeId, held_s: float, outcome: Outcome) -> bool:
+    def add(self, node: NodeId, held_s: float, outcome: JobResult) -> bool:
         """Add a finished job; return whether its worker is slow."""
         held_s = max(held_s, _SHORTEST_S)
         latency = self._latencies.get(node)

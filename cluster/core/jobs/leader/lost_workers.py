@@ -17,7 +17,7 @@ from cluster.core.jobs.leader.timer_keys import TimerKey
 from cluster.core.jobs.leader.workers import Workers
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
-from cluster.wire.messages import Place, Placed
+from cluster.wire.messages import Placed, WorkerBoot
 
 
 class LostWorkers:
@@ -71,7 +71,7 @@ class LostWorkers:
         for absence in self._away.pop(node):
             self._assignments.count_losses(node, absence, now)
 
-    def was_at(self, job: str, location: Place, now: float) -> None:
+    def was_at(self, job: str, location: WorkerBoot, now: float) -> None:
         """Note a gateway's word that an earlier leader had given this job to that worker (W7).
 
         Neither of the two can inform this leader: the earlier one is gone, and the worker is away or has
@@ -90,7 +90,7 @@ class LostWorkers:
 
     def tell_locations(self) -> None:
         """Report to every gateway which of the jobs that came to a worker are still there, and at which."""
-        locations: dict[NodeId, list[tuple[str, Place]]] = defaultdict(list)
+        locations: dict[NodeId, list[tuple[str, WorkerBoot]]] = defaultdict(list)
         for job in self._assignments.take_relocated():
             state = self._job_table.jobs.get(job)
             if state is None or state.request is None or state.outcome is not None:
@@ -98,7 +98,7 @@ class LostWorkers:
             for node in state.workers:
                 worker = self._workers.worker(node)
                 assert worker is not None
-                locations[state.request.gateway].append((job, Place(node, worker.boot)))
+                locations[state.request.gateway].append((job, WorkerBoot(node, worker.boot)))
         for gateway, jobs in locations.items():
             channel = self._workers.channel_of(gateway)
             if channel is not None:

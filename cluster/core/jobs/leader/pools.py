@@ -43,7 +43,7 @@ class Pool:
     """Workers with the same capabilities and tier.
 
     Attributes:
-        has: everything that a job may ask of them (`wire.runtimes.capabilities`).
+        has: everything that a job may ask of them (`wire.runtimes.collect_capabilities`).
         leaves: whether they leave jobs with such needs to other workers.
         members: their number; slots: the usable ones of all of them.
         ready: the workers that can take a job now, in order.

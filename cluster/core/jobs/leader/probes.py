@@ -11,7 +11,7 @@ import attrs
 
 from cluster.core.shared.retries import ERROR, classify_failure
 from cluster.ids import Epoch, NodeId
-from cluster.wire.jobs import HostFault, Job, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import HostFault, Job, JobResult, Program, Source, Verdict
 
 PROBE_TENANT = "@probe"
 """`Job.tenant` of probes; no tenant's name has an `@`."""
@@ -56,7 +56,7 @@ def build_probe(leader: NodeId, epoch: Epoch, number: int) -> Job:
     return Job(job, leader, Program((source,)), tenant=PROBE_TENANT)
 
 
-def read_probe(outcome: Outcome) -> Reading:
+def read_probe(outcome: JobResult) -> Reading:
     """Return what the outcome of a probe says about its worker."""
     if outcome.verdict is Verdict.OK and outcome.runs:
         run = outcome.runs[0]

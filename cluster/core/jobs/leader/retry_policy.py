@@ -9,7 +9,7 @@ from cluster.core.jobs.leader.job_table import JobState
 from cluster.core.jobs.leader.workers import Workers
 from cluster.core.shared.retries import LOST, select_failures
 from cluster.ids import NodeId
-from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, Retries, Retry
+from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
 
 RETRY_MIN_S = 2.0
 """Seconds that a retry needs before the job's deadline. With less, the client gets the failure."""
@@ -27,9 +27,9 @@ class RetryPolicy:
     def __init__(self, settings: WorkSettings, workers: Workers) -> None:
         self._settings = settings
         self._workers = workers
-        self._unclaimed: OrderedDict[str, Retry] = OrderedDict()
+        self._unclaimed: OrderedDict[str, JobRetry] = OrderedDict()
 
-    def allows(self, state: JobState, retry: Retry, now: float) -> bool:
+    def allows(self, state: JobState, retry: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
@@ -47,7 +47,7 @@ class RetryPolicy:
         failed = {retry.worker, *(earlier.worker for earlier in select_failures(state.retries))}
         return any(worker.node not in failed for worker in self._workers.list_capable(job.needs))
 
-    def note_failure(self, job: str, state: JobState, retry: Retry) -> None:
+    def note_failure(self, job: str, state: JobState, retry: JobRetry) -> None:
         """Count a failure, after which the job runs again."""
         self._set_retries(state, (*state.retries, retry))
         if state.request is None and not state.workers:
@@ -58,7 +58,7 @@ class RetryPolicy:
     def note_loss(self, state: JobState, node: NodeId) -> None:
         """List a worker that was lost while it ran the job."""
         if len(state.retries) < LOSSES_LISTED_MAX:
-            state.retries = (*state.retries, Retry(node, LOST))
+            state.retries = (*state.retries, JobRetry(node, LOST))
 
     def note_return(self, state: JobState, node: NodeId) -> None:
         """Avoid a worker that hands a job back twice: it reports slots, but can't start the job."""

@@ -18,8 +18,8 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import NodeId, Role
 from cluster.wire.features import LARGE_INPUTS, RUNTIMES
 from cluster.wire.jobs import Features
-from cluster.wire.messages import AttemptKey, Hello, Ping, Slots
-from cluster.wire.runtimes import NO_OFFER, Offer, capabilities
+from cluster.wire.messages import DispatchKey, Hello, Ping, Slots
+from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
 
 QUERIES_PREFERRED = 2
 """Queries at one worker from which on the next worker gets some, and so starts a compiler for them (Q2)."""
@@ -28,7 +28,7 @@ QUERIES_MAX = 8
 
 
 @attrs.define
-class Attempt:
+class Dispatch:
     """A job at a worker.
 
     Attributes:
@@ -41,7 +41,7 @@ class Attempt:
         is_probe: a job of the leader itself, which is not in the job table (W17).
     """
 
-    key: AttemptKey
+    key: DispatchKey
     cancelled: bool = False
     finished: bool = False
     since: float | None = None
@@ -83,7 +83,7 @@ class Worker:
     offer: Offer
     pool: Pool = attrs.field(init=False)
     spare: Pool | None = None
-    attempts: dict[str, Attempt] = attrs.Factory(dict)
+    attempts: dict[str, Dispatch] = attrs.Factory(dict)
     running: int = 0
     paused: bool = False
     given: int = 0
@@ -248,14 +248,14 @@ class Workers:
 
     # --- readiness of workers ----------------------------------------------------------------------
 
-    def put(self, worker: Worker, job: str, attempt: Attempt) -> None:
+    def put(self, worker: Worker, job: str, attempt: Dispatch) -> None:
         """Note that a worker has this job."""
         assert job not in worker.attempts
         worker.attempts[job] = attempt
         worker.running += attempt.holds_slot
         self._sort_in(worker)
 
-    def take(self, worker: Worker, job: str) -> Attempt | None:
+    def take(self, worker: Worker, job: str) -> Dispatch | None:
         """Note that a worker no longer has this job, if it had it."""
         attempt = worker.attempts.pop(job, None)
         if attempt is not None:
@@ -264,7 +264,7 @@ class Workers:
             self._sort_in(worker)
         return attempt
 
-    def park(self, worker: Worker, attempt: Attempt, *, parked: bool) -> None:
+    def park(self, worker: Worker, attempt: Dispatch, *, parked: bool) -> None:
         """Note that an interactive run has released its slot, or needs one again (D6)."""
         worker.running -= attempt.holds_slot
         self.parked += parked - attempt.parked
@@ -306,7 +306,7 @@ class Workers:
 
     def _join_pools(self, worker: Worker) -> None:
         """Add a worker to its pools. `runtimes` asks something of the leader alone: to choose the worker."""
-        has = capabilities((*worker.features, RUNTIMES), "", worker.offer)
+        has = collect_capabilities((*worker.features, RUNTIMES), "", worker.offer)
         tier = Tier.LEADER if worker.channel == OWN_CHANNEL and not self._alone else Tier.FOLLOWER
         worker.pool = self._join_pool(has, Tier.EJECTED if worker.ejected else tier)
         has_spare = worker.pool.tier is Tier.LEADER and self._settings.leader_slots

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import msgspec
 
-from cluster.wire.jobs import Outcome, Run, Verdict
+from cluster.wire.jobs import JobResult, Run, Verdict
 
 RETURN_S = 1.0
 """Seconds, or a tenth of what a short job has, that are left for the outcome's way to the client."""
@@ -17,7 +17,7 @@ def time_to_run(remaining_s: float) -> float:
     return max(remaining_s - RETURN_S, 0.9 * remaining_s)
 
 
-def at_deadline(outcome: Outcome, inputs: int) -> Outcome:
+def at_deadline(outcome: JobResult, inputs: int) -> JobResult:
     """Return the outcome as `expired`, with a message that says how many of the `inputs` were run.
 
     The run that was stopped is the last one, with what it had written.

@@ -34,11 +34,11 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import FEATURES
-from cluster.wire.jobs import Outcome, Verdict, describe_verdict
+from cluster.wire.jobs import JobResult, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Feed,
     Fenced,
     Finished,
@@ -49,7 +49,7 @@ from cluster.wire.messages import (
     Returned,
     Slots,
 )
-from cluster.wire.runtimes import NO_OFFER, Offer, capabilities
+from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
 
 
 @attrs.define
@@ -68,8 +68,8 @@ class Run:
         is_query: it needs no slot (Q2).
     """
 
-    key: AttemptKey
-    began: AttemptKey
+    key: DispatchKey
+    began: DispatchKey
     deadline: float
     inputs: int
     token: int | None
@@ -93,7 +93,7 @@ class ExecutorSnapshot:
     """
 
     slots: int
-    running: tuple[AttemptKey, ...]
+    running: tuple[DispatchKey, ...]
     kept: int
     kept_bytes: int
     draining: bool
@@ -127,15 +127,15 @@ class Executor:
         self._durable_state = durable_state
         self._slots = 0
         self.offer = NO_OFFER
-        self._has = capabilities(FEATURES, "", NO_OFFER)
+        self._has = collect_capabilities(FEATURES, "", NO_OFFER)
         self._channel: ChannelId | None = None
         self._runs: dict[str, Run] = {}
         self._parked: set[str] = set()
         self._suspended: dict[str, None] = {}
         """Runs that were parked and wait for a slot, the oldest first. They come before new jobs (D6)."""
         self._results = ResultStore(settings)
-        self._seen: OrderedDict[AttemptKey, None] = OrderedDict()
-        self._to_hand_back: deque[AttemptKey] = deque(maxlen=SEEN_MAX)
+        self._seen: OrderedDict[DispatchKey, None] = OrderedDict()
+        self._to_hand_back: deque[DispatchKey] = deque(maxlen=SEEN_MAX)
         self._timers: Timers[str] = Timers()
         self._draining = False
         self._drained = False
@@ -159,7 +159,7 @@ class Executor:
         if offer == self.offer:
             return ()
         self.offer = offer
-        self._has = capabilities(FEATURES, "", offer)
+        self._has = collect_capabilities(FEATURES, "", offer)
         return self._send_slots()
 
     def _capacity(self) -> Slots:
@@ -181,7 +181,7 @@ class Executor:
         reports = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.interactive)
         return news + handed_back + self._send_results() + reports
 
-    def hello_fields(self) -> tuple[int, tuple[AttemptKey, ...], tuple[AttemptKey, ...], bool]:
+    def hello_fields(self) -> tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool]:
         """Slots, attempts running, attempts whose results are stored, draining: for HELLO (W2)."""
         running = tuple(run.key for run in self._runs.values() if not run.cancelled)
         self._capacity_told = self._capacity()  # a change before the WELCOME is sent after it
@@ -255,7 +255,7 @@ class Executor:
             ),
         )
 
-    def run_finished(self, job: str, outcome: Outcome, now: float) -> Effects:
+    def run_finished(self, job: str, outcome: JobResult, now: float) -> Effects:
         """Store the result of a finished run, and send it if there is a leader (W5)."""
         run = self._runs.pop(job, None)
         if run is None:
@@ -277,7 +277,7 @@ class Executor:
         """Hand back a job that this host can't run now: another may be able to (W10)."""
         run = self._runs.get(job)
         if run is not None and run.expired:
-            return self.run_finished(job, Outcome(Verdict.CANCELLED), now)
+            return self.run_finished(job, JobResult(Verdict.CANCELLED), now)
         if run is None:
             self._strays += 1
             return ()
@@ -379,7 +379,7 @@ class Executor:
 
         Whatever becomes of the job, the order of a higher epoch raises the fence (L6).
         """
-        key = AttemptKey(frame.job.id, frame.epoch, frame.attempt)
+        key = DispatchKey(frame.job.id, frame.epoch, frame.attempt)
         steps = self._decide(channel, key, now, frame)
         if frame.epoch > self._durable_state.record.fence_epoch:
             # Handing a job back does not depend on the record, and must not be lost with a write that fails.
@@ -393,7 +393,7 @@ class Executor:
             self._note_write(steps, frame.job.id)
         return steps
 
-    def _decide(self, channel: ChannelId, key: AttemptKey, now: float, frame: Assign) -> Effects:
+    def _decide(self, channel: ChannelId, key: DispatchKey, now: float, frame: Assign) -> Effects:
         run = self._runs.get(key.job)
         if run is not None:
             if run.cancelled:
@@ -494,7 +494,7 @@ class Executor:
         run.stop = write.token
         return (write,)
 
-    def _hand_back(self, channel: ChannelId | None, key: AttemptKey) -> Effects:
+    def _hand_back(self, channel: ChannelId | None, key: DispatchKey) -> Effects:
         """Hand a job back to the leader; also a cancelled run that has stopped, to report its slot as free.
 
         Without a leader this is sent after the next WELCOME: if that comes over the same channel, the leader
@@ -541,5 +541,5 @@ def _hands_back(step: Effect) -> bool:
     return isinstance(step, SendFrame) and isinstance(step.frame, Returned)
 
 
-def _order(key: AttemptKey) -> tuple[int, int]:
+def _order(key: DispatchKey) -> tuple[int, int]:
     return key.epoch, key.attempt

@@ -10,8 +10,8 @@ import attrs
 
 from cluster.config import WorkSettings
 from cluster.core.shared.flow_control import SendWindow
-from cluster.wire.jobs import Outcome
-from cluster.wire.messages import AttemptKey, Ping
+from cluster.wire.jobs import JobResult
+from cluster.wire.messages import DispatchKey, Ping
 
 RESULTS_MAX = 10_000
 """Most results stored, so that a HELLO can list them all in its first frame."""
@@ -21,8 +21,8 @@ RESULTS_MAX = 10_000
 class StoredResult:
     """A result that waits for its `Release`; `at` is when it came."""
 
-    key: AttemptKey
-    outcome: Outcome
+    key: DispatchKey
+    outcome: JobResult
     at: float
     size: int
 
@@ -57,7 +57,7 @@ class ResultStore:
         """The result of this job."""
         return self._results.get(job)
 
-    def keys(self) -> tuple[AttemptKey, ...]:
+    def keys(self) -> tuple[DispatchKey, ...]:
         """The attempt that each result belongs to."""
         return tuple(result.key for result in self._results.values())
 
@@ -100,7 +100,7 @@ class ResultStore:
             result = self._results[self._due.popitem(last=False)[0]]
             yield result, self._window.sent(result.size)
 
-    def crowded(self, now: float) -> list[AttemptKey]:
+    def crowded(self, now: float) -> list[DispatchKey]:
         """Drop results that are too many or too old; return those that the leader was still to be sent."""
         missed = []
         while len(self._results) > 1:

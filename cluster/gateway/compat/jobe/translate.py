@@ -29,14 +29,14 @@ from cluster.limits import Limits
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     DataFile,
     HostFault,
     Input,
     Options,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Source,
     Support,
     Verdict,
@@ -213,7 +213,7 @@ def limits_of(parameters: Mapping[str, Any], default: Limits, limits_max: Limits
 def result_of(response: JobResponse) -> RunResult:
     """Translate a response into the result that Jobe would give."""
     result = as_run(response.result)
-    if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
+    if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
         return RunResult(response.job or None, COMPILATION_ERROR, cmpinfo=result.message)
     if isinstance(result, Refusal) or result.host_fault == HostFault.STARVED:
         return RunResult(response.job or None, SERVER_OVERLOAD, stderr=result.message)
@@ -221,7 +221,7 @@ def result_of(response: JobResponse) -> RunResult:
     if outcome == COMPILATION_ERROR or not result.runs:
         text = (result.compilation.text if result.compilation else "") or result.message
         if outcome in {COMPILATION_ERROR, TIME_LIMIT}:
-            text = text.replace(OR_NAME_IT, _OR_NAME_IT) or "The source does not compile"
+            text = text.replace(MAIN_CLASS_ADVICE, _OR_NAME_IT) or "The source does not compile"
             return RunResult(response.job, COMPILATION_ERROR, cmpinfo=text)
         return RunResult(response.job, outcome, stderr=text)
     run = result.runs[0]

@@ -31,7 +31,7 @@ from cluster.gateway.compat.output import merged_output, printed_output
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.server.body_stream import CHUNK_BYTES
 from cluster.gateway.suite_results import as_run
-from cluster.wire.jobs import OR_NAME_IT, Outcome, Reason, Refusal, Run, Verdict
+from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 
 _BY_SIGNAL: Mapping[int, int] = {11: SIGSEGV, 25: SIGXFSZ, 8: SIGFPE, 6: SIGABRT}
 _FILE_SIZE_SIGNAL = 25
@@ -79,12 +79,12 @@ class Ended(msgspec.Struct, frozen=True, kw_only=True):
 def ended_of(response: JobResponse, submission: Submission) -> Ended:
     """Translate a response into the result that Judge0 would give."""
     result = as_run(response.result)
-    if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
+    if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
         return Ended(status=COMPILATION_ERROR, compile_output=result.message.encode())
     if isinstance(result, Refusal):
         return Ended(status=INTERNAL_ERROR, message=result.message.encode())
     text = result.compilation.text if result.compilation else ""
-    compiled = text.replace(OR_NAME_IT, "").encode() or None
+    compiled = text.replace(MAIN_CLASS_ADVICE, "").encode() or None
     run = _decisive_run(result)
     if result.verdict is Verdict.COMPILE_ERROR:
         return Ended(status=COMPILATION_ERROR, compile_output=compiled or result.message.encode())
@@ -206,7 +206,7 @@ def fields_of(asked: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
     return names or DEFAULT_FIELDS, tuple(name for name in names if name not in ALL_FIELDS)
 
 
-def _decisive_run(outcome: Outcome) -> Run | None:
+def _decisive_run(outcome: JobResult) -> Run | None:
     """Return the run that decides the result: the first one that did not end well, else the last."""
     for run in outcome.runs:
         if run.verdict is not Verdict.OK:
@@ -252,7 +252,7 @@ def _written(run: Run, *, merged: bool) -> bytes:
     return merged_output(run) if merged else printed_output(run)
 
 
-def _as_expected(outcome: Outcome, submission: Submission) -> bool:
+def _as_expected(outcome: JobResult, submission: Submission) -> bool:
     """Whether every run wrote what was expected, white space at the ends of lines and of the text aside."""
     expected = submission.expected_output
     merged = submission.redirect_stderr_to_stdout

@@ -39,7 +39,7 @@ from cluster.gateway.routes.responses import cache_headers, entry_headers
 from cluster.gateway.server.large_json import encode_large_json, encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.limits import MIB
-from cluster.wire.jobs import Outcome, Program, Reason, Refusal
+from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason
 
 BATCH_BYTES = 32 * MIB
 """Maximum bytes of the submissions that one response shows, as it is made in memory.
@@ -341,7 +341,7 @@ class Judge0:
     def _version(self, job: StoredJob, language: int) -> str:
         """Return the version of the JDK that ran a submission, or is to run it."""
         result = None if job.response is None else job.response.result
-        if isinstance(result, Outcome) and result.compilation is not None and result.compilation.java:
+        if isinstance(result, JobResult) and result.compilation is not None and result.compilation.java:
             return result.compilation.java
         known = self._context
         return judge0_info.version_of(language, known.default_version, known.releases())
@@ -453,7 +453,7 @@ def _token(job: StoredJob) -> str:
 
 def _overloaded(job: StoredJob) -> bool:
     result = None if job.response is None else job.response.result
-    return isinstance(result, Refusal) and result.reason in {Reason.OVERLOADED, Reason.STOPPING}
+    return isinstance(result, Refusal) and result.reason in {RefusalReason.OVERLOADED, RefusalReason.STOPPING}
 
 
 def _batch(given: object) -> list[Any]:

@@ -19,7 +19,7 @@ from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.responses import cache_headers, entry_headers, job_headers, status_of
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of
-from cluster.wire.jobs import Reason, Refusal
+from cluster.wire.jobs import Refusal, RefusalReason
 
 BASE = "/api/v2"
 BASES = (BASE, f"{BASE}/piston")
@@ -107,7 +107,7 @@ class Piston:
         except HttpProblem as problem:
             return _refused(problem)
         result = response.result
-        if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
+        if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
             return encode_reply({"message": result.message}, HTTPStatus.BAD_REQUEST)
         if piston.is_unfinished(result):
             message = {"message": result.message or "the cluster could not run it: try again"}

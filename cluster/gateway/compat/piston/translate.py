@@ -27,11 +27,11 @@ from cluster.limits import Limits, written
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     Compilation,
     Input,
+    JobResult,
     Options,
-    Outcome,
     Program,
     Refusal,
     Run,
@@ -221,7 +221,7 @@ def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits)
     return msgspec.structs.replace(default_limits, **changed)
 
 
-def is_unfinished(result: Outcome | Refusal) -> bool:
+def is_unfinished(result: JobResult | Refusal) -> bool:
     """Return whether the cluster did not run the program to its end, for which Piston has no result."""
     if isinstance(result, Refusal):
         return True
@@ -234,7 +234,7 @@ def execution_of(response: JobResponse, version: str) -> Execution:
     `version` is that of the JDK where the response does not report it.
     """
     result = as_run(response.result)
-    assert isinstance(result, Outcome)  # noqa: S101 (for the type checker: refusals are statuses)
+    assert isinstance(result, JobResult)  # noqa: S101 (for the type checker: refusals are statuses)
     compilation = result.compilation or Compilation()
     version = compilation.java or version
     if result.verdict is Verdict.COMPILE_ERROR or any(run.detail == "compile" for run in result.runs):
@@ -320,8 +320,8 @@ def _args(given: Any) -> tuple[str, ...]:
     return words
 
 
-def _compile_failed(result: Outcome, compilation: Compilation) -> Stage:
-    text = (compilation.text or result.message).replace(OR_NAME_IT, "")
+def _compile_failed(result: JobResult, compilation: Compilation) -> Stage:
+    text = (compilation.text or result.message).replace(MAIN_CLASS_ADVICE, "")
     late = result.verdict is Verdict.TIME_LIMIT
     return Stage(
         stderr=text,

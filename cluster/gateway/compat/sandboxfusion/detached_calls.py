@@ -20,7 +20,7 @@ from cluster.core.shared.sizes import OVERHEAD, outcome_bytes
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import shielded
 from cluster.limits import MIB
-from cluster.wire.jobs import Outcome
+from cluster.wire.jobs import JobResult
 
 KEPT_S = 15.0
 """Seconds that a call goes on without a client; frameworks come back within a few."""
@@ -98,7 +98,7 @@ class DetachedCalls:
         """
         if kept in self._calls.get(key, ()):
             result = response and response.result
-            size = outcome_bytes(result) if isinstance(result, Outcome) else OVERHEAD
+            size = outcome_bytes(result) if isinstance(result, JobResult) else OVERHEAD
             if response is not None and self._bytes.admits(key[0], size):
                 self._bytes.take(key[0], size)
                 kept.size += size

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 
 from cluster.api.returned_files import BYTES_MAX, FILES_MAX, describe_omission, is_valid_name
 from cluster.gateway.parsing.data_files import PATH_MAX
-from cluster.wire.jobs import Outcome, ReturnFiles
+from cluster.wire.jobs import JobResult, ReturnFiles
 
 _WORKING_DIRECTORY = "/tmp/"  # noqa: S108 (inside the sandbox)
 
@@ -32,7 +32,7 @@ def request_files(paths: Mapping[str, str]) -> ReturnFiles | None:
     return ReturnFiles(BYTES_MAX, FILES_MAX, tuple(sorted(set(paths.values())))) if paths else None
 
 
-def encode_files(outcome: Outcome, paths: Mapping[str, str]) -> dict[str, str]:
+def encode_files(outcome: JobResult, paths: Mapping[str, str]) -> dict[str, str]:
     """Return the files in base64, by their names in the request; missing ones are left out, as there."""
     found = {file.name: file.data for run in outcome.runs for file in run.files}
     free = BYTES_MAX  # several names may stand for one file
@@ -44,7 +44,7 @@ def encode_files(outcome: Outcome, paths: Mapping[str, str]) -> dict[str, str]:
     return encoded
 
 
-def describe_omissions(outcome: Outcome) -> str:
+def describe_omissions(outcome: JobResult) -> str:
     """Return the message about files that exist but are not returned; empty if there are none."""
     omitted = [describe_omission(file) for run in outcome.runs for file in run.files_omitted]
     return f"not fetched: {'; '.join(omitted)}" if omitted else ""

@@ -13,7 +13,7 @@ from cluster.api.protection import describe
 from cluster.gateway.compat.sandboxfusion.console import has_failed
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
-from cluster.wire.jobs import Outcome, Source, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import JobResult, Source, TestVerdict, UnitTest, Verdict
 
 _TEST_CLASS = re.compile(r"(?:^|[.$])Test|Tests?(?:$|\$)")
 """Matches the classes that JUnit's console launcher runs by default, and those nested in them."""
@@ -47,7 +47,7 @@ def select_tests(tests: Sequence[UnitTest], test_classes: frozenset[str]) -> tup
     return named if is_trusted else tuple(tests)
 
 
-def find_fault(outcome: Outcome, counted: Sequence[UnitTest], *, protected: bool) -> str:
+def find_fault(outcome: JobResult, counted: Sequence[UnitTest], *, protected: bool) -> str:
     """Return why the tests fail even if the launcher would exit with 0; empty if there is no such cause."""
     reasons = outcome.unverified
     if protected and (reasons is None or not all(each.allowed or each.stubbed for each in reasons)):
@@ -62,12 +62,12 @@ def find_fault(outcome: Outcome, counted: Sequence[UnitTest], *, protected: bool
     return "" if outcome.verdict is Verdict.OK or is_explained else outcome.message
 
 
-def describe_reasons(outcome: Outcome) -> str:
+def describe_reasons(outcome: JobResult) -> str:
     """Return how the solution could have influenced its tests; empty if no way was found."""
     return f"unverified: {_join(map(describe, outcome.unverified), '; ')}" if outcome.unverified else ""
 
 
-def describe_names(outcome: Outcome, counted: Sequence[UnitTest]) -> str:
+def describe_names(outcome: JobResult, counted: Sequence[UnitTest]) -> str:
     """Name the failed classes that the console launcher would not run, and say whether they count."""
     classes = [test.test_class for test in outcome.unit_tests if test.test_class and has_failed(test)]
     if not (unnamed := [name for name in classes if not _TEST_CLASS.search(name)]):

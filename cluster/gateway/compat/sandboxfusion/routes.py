@@ -33,7 +33,7 @@ from cluster.gateway.semaphore import FairSemaphore
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.server.requests import body_of, sender_of
-from cluster.wire.jobs import Reason, Refusal, Verdict
+from cluster.wire.jobs import Refusal, RefusalReason, Verdict
 
 OUTAGE_S = 600.0
 """Seconds after which a call is given up whose turn it is, and which the cluster does not take."""
@@ -44,7 +44,7 @@ TRIES_MAX = 3
 PAUSE_S = (0.1, 10.0)
 """The shortest and the longest pause before a call is sent again that the cluster did not take."""
 
-_FINAL = frozenset({Reason.UNSUPPORTED, Reason.STOPPING})
+_FINAL = frozenset({RefusalReason.UNSUPPORTED, RefusalReason.STOPPING})
 """Reasons of refusals that this gateway would only repeat."""
 _FAULTS = frozenset({Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Ends of a program that another try may change; one that lost several workers may be their end, too."""
@@ -170,7 +170,7 @@ def _reply(response: JobResponse, call: Call, ignored: Iterable[str]) -> Reply:
     What the cluster could not run gets the status 504, upon which training frameworks try again.
     """
     result = response.result
-    if isinstance(result, Refusal) and result.reason is Reason.UNSUPPORTED:
+    if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
         return encode_reply({"detail": Unprocessable(result.message).detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
     failed = isinstance(result, Refusal) or result.verdict in {*_FAULTS, Verdict.CANCELLED}
     headers = cache_headers(response) | entry_headers(response)

@@ -30,10 +30,10 @@ from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
 from cluster.wire.hints import OTHER_MAIN, quote_code
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     Input,
+    JobResult,
     Options,
-    Outcome,
     Program,
     Refusal,
     Run,
@@ -319,7 +319,7 @@ def _within(value: float, least: float, most: float) -> float:
     return min(value, most) if value > least else least
 
 
-def second_try(call: Call, outcome: Outcome) -> Call | None:
+def second_try(call: Call, outcome: JobResult) -> Call | None:
     """Return a call with more memory if its program exceeded a limit that the client did not set."""
     limits = call.program.limits
     verdicts = {outcome.verdict.value, *(test.verdict.value for test in outcome.unit_tests)}
@@ -374,12 +374,12 @@ def answer_of(response: JobResponse, call: Call) -> Answer:
     )
 
 
-def _describe_other_mains(outcome: Outcome) -> str:
+def _describe_other_mains(outcome: JobResult) -> str:
     hints = outcome.compilation.hints if outcome.compilation else ()
     return next((quote_code(hint.message).removesuffix(".") for hint in hints if hint.code == OTHER_MAIN), "")
 
 
-def _refuse_ambiguous_start(outcome: Outcome) -> Outcome:
+def _refuse_ambiguous_start(outcome: JobResult) -> JobResult:
     """Discard the run of a program with several `main` methods and no class `Main`.
 
     SandboxFusion starts only `Main`. Another choice could be a solution's demonstration, not the checks.
@@ -392,14 +392,14 @@ def _refuse_ambiguous_start(outcome: Outcome) -> Outcome:
     return msgspec.structs.replace(outcome, verdict=Verdict.COMPILE_ERROR, message=_NO_MAIN, runs=())
 
 
-def _output_limit_message(outcome: Outcome, tests: Sequence[UnitTest]) -> str:
+def _output_limit_message(outcome: JobResult, tests: Sequence[UnitTest]) -> str:
     """Return the message about too much output, which SandboxFusion's statuses can only call a timeout."""
     messages = [run.message for run in outcome.runs if run.verdict is Verdict.OUTPUT_LIMIT]
     messages += [test.message for test in tests if test.verdict is TestVerdict.OUTPUT_LIMIT]
     return f"output limit exceeded: {messages[0]}".removesuffix(": ") if messages else ""
 
 
-def _compiled(outcome: Outcome) -> CommandResult | None:
+def _compiled(outcome: JobResult) -> CommandResult | None:
     """Return how compiling ended; None if the cluster did not come so far."""
     compilation = outcome.compilation
     if outcome.verdict is Verdict.TIME_LIMIT and not outcome.unit_tests and _in_compiler(outcome):
@@ -415,14 +415,14 @@ def _compiled(outcome: Outcome) -> CommandResult | None:
     return CommandResult(execution_time=compilation.seconds, return_code=code, stdout="", stderr=text)
 
 
-def _in_compiler(outcome: Outcome) -> bool:
+def _in_compiler(outcome: JobResult) -> bool:
     return not outcome.runs or outcome.runs[0].detail == "compile"
 
 
-def _ran(outcome: Outcome) -> CommandResult | None:
+def _ran(outcome: JobResult) -> CommandResult | None:
     """Return how a program ended; None if that was not its own doing."""
     if outcome.verdict is Verdict.COMPILE_ERROR:  # it compiles, and has nothing to start
-        message = outcome.message.replace(OR_NAME_IT, "")
+        message = outcome.message.replace(MAIN_CLASS_ADVICE, "")
         return CommandResult(execution_time=0.0, return_code=1, stdout="", stderr=f"Error: {message}\n")
     if not outcome.runs:
         return None

@@ -12,7 +12,7 @@ from cluster.assessment.scoring.responses import Compilation, Diagnostic, RunRes
 from cluster.assessment.scoring.rubric import Rubric, build_items
 from cluster.errors import ConfigError
 from cluster.grading.assignment import read_assignment
-from cluster.wire.jobs import IGNORED_TEST
+from cluster.wire.jobs import IGNORED_TEST_CODE
 from tests.support.grading_files import made
 
 
@@ -40,7 +40,7 @@ def test_a_class_failure_from_an_old_worker_costs_the_points_of_its_tests(grade_
 
 def test_a_test_that_junit_ignores_is_not_in_the_maximum(grade_with):
     warning = "the test T.u does not run: TestNG is not supported"
-    compilation = Compilation(f"T.java:1: warning: {warning}\n", (Diagnostic(IGNORED_TEST, warning),))
+    compilation = Compilation(f"T.java:1: warning: {warning}\n", (Diagnostic(IGNORED_TEST_CODE, warning),))
     result = RunResult("ok", compilation=compilation, unit_tests=(UnitResult("T", "t()", "passed"),))
     grade = grade_with("class T { @Test void t() { } @org.testng.annotations.Test void u() { } }", result)
     assert (grade.points, grade.points_max, grade.compiler) == (1, 1, "")

@@ -6,22 +6,22 @@ from cluster.core.health.reporter import FINDINGS_BYTES_MAX, HealthReporter
 from cluster.core.membership.node_metadata import MetadataStore, encoded_size
 from cluster.ids import Role
 from cluster.wire.health import Cause
-from cluster.wire.messages import Finding, NodeFacts
+from cluster.wire.messages import NodeMetadata, ObservedFault
 
 
 def test_findings_lose_their_details_before_any_node_is_omitted():
     reporter = HealthReporter(1)
     reporter.set_findings(Cause.EJECTED, {2: "starved"})
-    assert reporter.findings == (Finding(2, "ejected", "starved"),)
+    assert reporter.findings == (ObservedFault(2, "ejected", "starved"),)
     reporter.set_findings(Cause.EJECTED, dict.fromkeys(range(10), "x" * 60))
-    assert reporter.findings == tuple(Finding(node, "ejected") for node in range(10))
+    assert reporter.findings == tuple(ObservedFault(node, "ejected") for node in range(10))
     reporter.set_findings(Cause.EJECTED, dict.fromkeys(range(1000), "starved"))
     assert encoded_size(reporter.findings) <= FINDINGS_BYTES_MAX + 3
 
 
 def test_a_copy_without_findings_keeps_the_last_ones_until_a_whole_copy_arrives():
-    store = MetadataStore(NodeFacts(0, 1, 1, Role.GATEWAY))
-    ejected = NodeFacts(1, 7, 4, Role.PEER, findings=(Finding(2, "ejected"),))
+    store = MetadataStore(NodeMetadata(0, 1, 1, Role.GATEWAY))
+    ejected = NodeMetadata(1, 7, 4, Role.PEER, findings=(ObservedFault(2, "ejected"),))
     readmitted = msgspec.structs.replace(ejected, version=5, running=1, findings=())
     store.accept(ejected)
     store.accept(msgspec.structs.replace(readmitted, findings=None))

@@ -10,7 +10,7 @@ from cluster.config import GossipSettings
 from cluster.core.effects import Level
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
-from cluster.wire.messages import NodeFacts
+from cluster.wire.messages import NodeMetadata
 from tests.support.gossip_net import GossipNet
 
 
@@ -171,7 +171,7 @@ def test_status_speaks_for_strangers_and_for_the_node_itself() -> None:
 def test_what_stood_still_holds_that_time_against_nobody_g4() -> None:
     """A minute in which this node stood still, then four silent rounds: only the four rounds count."""
     other = NodeId(2)
-    facts = NodeFacts(NodeId(1), Boot(1), 1, Role.PEER)
+    facts = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
     mine = Membership(GossipSettings(interval_s=1.0), facts, frozenset({other}), random.Random(1), 0.0)
     mine.heard(other, Boot(1), 1.0)
     mine.lagged(60.0, 61.0)
@@ -183,7 +183,7 @@ def test_what_stood_still_holds_that_time_against_nobody_g4() -> None:
 
 
 def test_aligned_rounds_are_due_at_multiples_of_the_interval_g1() -> None:
-    facts = NodeFacts(NodeId(1), Boot(1), 1, Role.PEER)
+    facts = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
     mine = Membership(GossipSettings(interval_s=1.0), facts, frozenset(), random.Random(1), 0.3, aligned=True)
     deadlines = []
     for now in (0.3, 1.0, 2.4):

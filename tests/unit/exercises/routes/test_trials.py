@@ -10,7 +10,7 @@ from cluster.assessment.model.settings import JavaSettings, LimitSettings, Setti
 from cluster.assessment.published.version import create_version
 from cluster.config import GatewaySettings
 from cluster.core.dialogue_events import Compiled
-from cluster.wire.jobs import Compilation, Outcome, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Verdict
 from cluster.wire.queries import QueryResult
 from tests.support.connect_world import ended
 from tests.support.exercise_world import FILES, SECRET, ExerciseWorld, build_version, describe_publication
@@ -91,7 +91,7 @@ def test_a_query_sees_locked_sources_and_no_secret(path, body):
     (arrived,) = world.list_waiting()
     assert sorted(each.name for each in arrived.program.sources) == ["Given.java", "Main.java"]
     assert (arrived.tenant, arrived.program.options.release) == ("ann", 11)
-    world.respond(Outcome(Verdict.OK, query=QueryResult()))
+    world.respond(JobResult(Verdict.OK, query=QueryResult()))
     assert world.read(sent)[0] == 200
 
 

@@ -6,7 +6,16 @@ import pytest
 from cluster.api.exercises import FREE_FAILURES
 from cluster.exercises.routes import student_routes
 from cluster.exercises.service.queue import HOLD_S, HOST_TRIES_MAX, POLL_S, RETRY_S, TRIES_MAX
-from cluster.wire.jobs import Compilation, HostFault, Outcome, Reason, Refusal, Run, Verdict, build_host_fault
+from cluster.wire.jobs import (
+    Compilation,
+    HostFault,
+    JobResult,
+    Refusal,
+    RefusalReason,
+    Run,
+    Verdict,
+    build_host_fault,
+)
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
 
 
@@ -18,7 +27,7 @@ def test_an_attempt_waits_while_the_cluster_refuses_programs():
     world = ExerciseWorld()
     world.submit(world.first)
     for _each in range(10):
-        world.respond(Refusal(Reason.OVERLOADED, "busy"))
+        world.respond(Refusal(RefusalReason.OVERLOADED, "busy"))
         wait(world, RETRY_S)
     assert world.list_statuses(world.first) == ["pending"]
     world.respond()
@@ -30,7 +39,7 @@ def test_an_attempt_that_the_cluster_never_finishes_is_not_used():
     world.submit(world.first)
     for _each in range(TRIES_MAX):
         assert world.list_statuses(world.first) == ["pending"]
-        world.respond(Outcome(Verdict.WORKER_LOST, "three workers failed"))
+        world.respond(JobResult(Verdict.WORKER_LOST, "three workers failed"))
         wait(world, RETRY_S)
     assert world.list_statuses(world.first) == ["ungraded"]
     assert world.submit(world.first)[0] == 202
@@ -41,7 +50,7 @@ def test_a_submission_that_breaks_the_checker_is_free_only_a_few_times():
     runs = (Run(Verdict.CHECKER_ERROR, message="4711"),)
     for _each in range(FREE_FAILURES + 1):
         assert world.submit(world.first)[0] == 202
-        world.respond(Outcome(Verdict.CHECKER_ERROR, compilation=Compilation(), runs=runs))
+        world.respond(JobResult(Verdict.CHECKER_ERROR, compilation=Compilation(), runs=runs))
     assert world.submit(world.first)[0] == 403
     assert "4711" not in str(world.call("GET", "/v1/student/attempts/1", world.first))
 
@@ -52,7 +61,7 @@ def test_a_submission_that_never_finishes_shows_no_test_and_is_free_only_a_few_t
     for _each in range(FREE_FAILURES + 1):
         assert world.submit(world.first)[0] == 202
         for _try in range(TRIES_MAX):
-            world.respond(Outcome(verdict, "4711", compilation=Compilation(), runs=(Run(Verdict.OK),)))
+            world.respond(JobResult(verdict, "4711", compilation=Compilation(), runs=(Run(Verdict.OK),)))
             wait(world, RETRY_S)
     assert world.submit(world.first)[0] == 403
     result = world.call("GET", "/v1/student/attempts/1", world.first)[1]["result"]

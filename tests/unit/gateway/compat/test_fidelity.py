@@ -7,7 +7,7 @@ import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.routes import INTERFACES
-from cluster.wire.jobs import Compilation, Outcome, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Compilation, JobResult, TestVerdict, UnitTest, Verdict
 from tests.support.drop_in_requests import exchange, fusion, jobe, judge0, piston
 from tests.support.fake_gateway import Gateway, a_view, header
 
@@ -28,7 +28,7 @@ def test_junit_mode_counts_the_classes_that_the_console_launcher_runs(gateway, p
         UnitTest(passing, "a()", "a", TestVerdict.PASSED),
         UnitTest("Checks", "b()", "b", TestVerdict.FAILED),
     )
-    outcome = Outcome(Verdict.TESTS_FAILED, compilation=Compilation(), unit_tests=tests)
+    outcome = JobResult(Verdict.TESTS_FAILED, compilation=Compilation(), unit_tests=tests)
     code = "package p; class SumTest {}" if "." in passing else "class TestSum {}"
     _, response, body = exchange(gateway, fusion(language="junit", code=code), outcome)
     assert (body["status"], header(response, "X-Ignored")) == (status, ignored)

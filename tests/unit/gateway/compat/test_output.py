@@ -7,7 +7,7 @@ import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.routes import INTERFACES
-from cluster.wire.jobs import Compilation, Outcome, Run, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from tests.support.drop_in_requests import exchange, fusion, judge0, piston
 from tests.support.fake_gateway import Gateway, a_view
 
@@ -27,5 +27,5 @@ def test_merged_output_keeps_its_order(gateway):
 
 def test_too_much_output_has_a_message(gateway):
     run = Run(Verdict.OUTPUT_LIMIT, "stdout", "more than 9 bytes")
-    body = exchange(gateway, fusion(), Outcome(run.verdict, compilation=Compilation(), runs=(run,)))[2]
+    body = exchange(gateway, fusion(), JobResult(run.verdict, compilation=Compilation(), runs=(run,)))[2]
     assert (body["status"], body["message"]) == ("Failed", "output limit exceeded: more than 9 bytes")

@@ -13,10 +13,10 @@ from cluster.gateway.compat.piston.routes import BASE
 from cluster.gateway.compat.versions import newest_matching
 from cluster.wire.jobs import (
     Compilation,
+    JobResult,
     Options,
-    Outcome,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Verdict,
 )
@@ -84,8 +84,8 @@ def listed(gateway: Gateway, path: str) -> Any:
     return json.loads(gateway.fetch("GET", path)[1])
 
 
-def ran(version: str = "21.0.5") -> Outcome:
-    return Outcome(Verdict.OK, compilation=Compilation(java=version), runs=(Run(Verdict.OK, exit_code=0),))
+def ran(version: str = "21.0.5") -> JobResult:
+    return JobResult(Verdict.OK, compilation=Compilation(java=version), runs=(Run(Verdict.OK, exit_code=0),))
 
 
 def piston(version: str) -> dict[str, Any]:
@@ -170,7 +170,7 @@ def test_judge0_has_a_number_for_each_jdk() -> None:
 
 def test_what_no_worker_has_is_reported_in_each_systems_words() -> None:
     gateway = a_gateway()
-    refusal = Refusal(Reason.UNSUPPORTED, "release 30 is above Java 17", option="java.release")
+    refusal = Refusal(RefusalReason.UNSUPPORTED, "release 30 is above Java 17", option="java.release")
     _, sent = send(gateway, "/api/v2/execute", piston("*"))
     gateway.answer(refusal)
     response, answer = gateway.result(sent)

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.gateway.hints.finder import IN_HINT, find_hints, format_first
 from cluster.wire.hints import Hint
-from cluster.wire.jobs import Compilation, Diagnostic, Outcome, Verdict
+from cluster.wire.jobs import Compilation, Diagnostic, JobResult, Verdict
 
 MESSAGE = "cannot find symbol\n  symbol:   method {}()\n  location: variable l of type List<String>"
 
@@ -17,7 +17,7 @@ def missing_method(name, hints=()):
     error = Diagnostic(
         "A.java", 1, 2, "error", "compiler.err.cant.resolve.location.args", MESSAGE.format(name)
     )
-    return Outcome(Verdict.COMPILE_ERROR, first, Compilation((error,), text, java="17.0.9", hints=hints))
+    return JobResult(Verdict.COMPILE_ERROR, first, Compilation((error,), text, java="17.0.9", hints=hints))
 
 
 def with_jdks(*versions):
@@ -44,7 +44,7 @@ def test_a_name_that_a_library_lacks_is_not_called_a_misspelling():
 
 def test_new_codes_stay_out_of_the_field_that_old_graders_take_for_a_wrong_jdk():
     short = Hint("short_main", "Needs Java 25.", {"needed": 25, "used": 17})
-    hints = find_hints(Outcome(Verdict.COMPILE_ERROR, "", Compilation(hints=(short,))), with_jdks("25"))
+    hints = find_hints(JobResult(Verdict.COMPILE_ERROR, "", Compilation(hints=(short,))), with_jdks("25"))
     assert hints[0].parameters["java"] == 25
     assert format_first([*hints, *find_hints(missing_method("later"), None)], IN_HINT) == ""
 
@@ -55,13 +55,13 @@ def test_method_after_the_class_is_still_explained_with_the_java_that_allows_it(
         "A.java", 1, 1, "error", "compiler.err.implicit.class.does.not.have.main.method", message
     )
     text = f"A.java:1: error: {message}\npublic class A {{\n^\n1 error\n"
-    outcome = Outcome(Verdict.COMPILE_ERROR, message, Compilation((error,), text, java="25.0.1"))
+    outcome = JobResult(Verdict.COMPILE_ERROR, message, Compilation((error,), text, java="25.0.1"))
     assert [hint.code for hint in find_hints(outcome, None)] == ["outside_class"]
 
 
 def test_bare_statements_are_not_said_to_need_a_newer_java():
     text = "Main.java:1: error: class, interface, enum, or record expected\nint x = 5;\n^\n"
     compilation = Compilation(text=text, java="17.0.9", hints=(Hint("bare_statements", "Write `main`."),))
-    (hint,) = find_hints(Outcome(Verdict.COMPILE_ERROR, "", compilation), with_jdks("25"))
+    (hint,) = find_hints(JobResult(Verdict.COMPILE_ERROR, "", compilation), with_jdks("25"))
     assert hint.code == "bare_statements"
     assert "java.statements" in hint.remedy

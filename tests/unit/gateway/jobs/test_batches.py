@@ -16,7 +16,7 @@ from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestAbandoned
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.wire.jobs import Outcome, Program, Reason, Refusal, Source, Verdict
+from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Source, Verdict
 from tests.support.deferreds import failure_result_of, success_result_of
 from tests.support.fake_gateway import Gateway, header, returned
 
@@ -103,7 +103,7 @@ def test_jobs_are_found_by_what_is_known_of_them(gateway: Gateway, query: str, f
     ):
         send(gateway, program(label, f"class {label} {{}}"))
         if verdict is not None:
-            gateway.answer(Outcome(verdict))
+            gateway.answer(JobResult(verdict))
         gateway.clock.advance(10)
     assert jobs(gateway, query) == (found, None)
 
@@ -178,7 +178,7 @@ def test_without_a_label_nothing_is_deleted(gateway: Gateway) -> None:
 
 def test_each_program_of_a_batch_has_a_response_of_its_own(gateway: Gateway) -> None:
     gateway.jobs.unsupported = lambda asked: (
-        Refusal(Reason.UNSUPPORTED, "no worker") if asked.main_class == "X" else None
+        Refusal(RefusalReason.UNSUPPORTED, "no worker") if asked.main_class == "X" else None
     )
     response, answers = send(
         gateway,

@@ -20,11 +20,11 @@ from cluster.gateway.store.retries import RETRY_S
 from cluster.limits import Limits
 from cluster.wire.jobs import (
     Input,
+    JobResult,
     Options,
-    Outcome,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Source,
     TestVerdict,
     UnitTest,
@@ -45,7 +45,7 @@ def sent(scene: Scene) -> list[str]:
     return [event.job_id for event in scene.events if isinstance(event, RequestArrived)]
 
 
-def refused(reason: Reason, retry_after_s: float = 2.0) -> Refusal:
+def refused(reason: RefusalReason, retry_after_s: float = 2.0) -> Refusal:
     return Refusal(reason, "no", retry_after_s)
 
 
@@ -105,9 +105,10 @@ def test_each_unit_test_may_run_into_its_limit(method: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "reason", [Reason.OVERLOADED, Reason.NO_LEADER, Reason.QUEUE_TIMEOUT, Reason.STOPPING]
+    "reason",
+    [RefusalReason.OVERLOADED, RefusalReason.NO_LEADER, RefusalReason.QUEUE_TIMEOUT, RefusalReason.STOPPING],
 )
-def test_cluster_wide_refusal_pauses_all_jobs(reason: Reason) -> None:
+def test_cluster_wide_refusal_pauses_all_jobs(reason: RefusalReason) -> None:
     scene = Scene(slots=1)
     jobs = [send(scene) for _ in range(4)]
     scene.end(jobs[0], refused(reason))
@@ -127,7 +128,7 @@ def test_unaccepted_kind_backs_off_and_blocks_no_other() -> None:
     usual = [send(scene) for _ in range(3)]
     assert sent(scene) == [job.id for job in (*strange[:2], *usual[:2])]
     for job in strange[:2]:
-        scene.end(job, refused(Reason.NO_WORKER))
+        scene.end(job, refused(RefusalReason.NO_WORKER))
     for job in usual:
         scene.end(job)
     before = len(sent(scene))
@@ -137,7 +138,7 @@ def test_unaccepted_kind_backs_off_and_blocks_no_other() -> None:
         if len(sent(scene)) > before:
             times.append(scene.clock.seconds() - 1000)
             before = len(sent(scene))
-            scene.end(scene.jobs._active[sent(scene)[-1]], refused(Reason.NO_WORKER))
+            scene.end(scene.jobs._active[sent(scene)[-1]], refused(RefusalReason.NO_WORKER))
     assert times == [4, 12, 28, 60, 120, 180]
     scene.clock.advance(60)
     scene.end(scene.jobs._active[sent(scene)[-1]])
@@ -148,9 +149,9 @@ def test_a_job_that_no_worker_could_ever_take_ends_with_the_reason() -> None:
     scene = Scene()
     job = send(scene, java=99)
     scene.clock.advance(1001)
-    scene.end(job, refused(Reason.NO_WORKER))
+    scene.end(job, refused(RefusalReason.NO_WORKER))
     assert job.response is not None
-    assert job.response.result == Outcome(Verdict.EXPIRED, "no")
+    assert job.response.result == JobResult(Verdict.EXPIRED, "no")
 
 
 def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
@@ -159,7 +160,7 @@ def test_job_that_reaches_its_deadline_gets_three_attempts() -> None:
     job = send(scene)
     for _ in range(3):
         assert job.response is None
-        scene.end(job, Outcome(Verdict.EXPIRED))
+        scene.end(job, JobResult(Verdict.EXPIRED))
     assert job.response is not None
     assert len(sent(scene)) == 3
 
@@ -171,7 +172,7 @@ def test_expired_job_is_not_rerun_after_a_protected_test_failed(protected, verdi
     scene = Scene()
     program = Program((Source("", "class A {}"),), unit_tests=UnitTests(protected=protected))
     job = result(scene.jobs.send(JobRequest(program)))
-    scene.end(job, Outcome(Verdict.EXPIRED, unit_tests=(UnitTest("A", "a()", "a", TestVerdict(verdict)),)))
+    scene.end(job, JobResult(Verdict.EXPIRED, unit_tests=(UnitTest("A", "a()", "a", TestVerdict(verdict)),)))
     assert len(sent(scene)) == runs
 
 
@@ -183,7 +184,7 @@ def test_reading_an_upload_is_retried_unless_it_is_missing(uploaded: bool) -> No
     program = Program((Source("", "class A {}"),), uploads=(Upload("stdin", name, size=4),))
     job = result(scene.jobs.send(JobRequest(program)))
     with patch.object(scene.store, "do", lambda _work: fail(StorageError("unreachable"))):
-        scene.end(job, Outcome(Verdict.INTERNAL_ERROR, missing=(name,)))
+        scene.end(job, JobResult(Verdict.INTERNAL_ERROR, missing=(name,)))
         scene.clock.advance(RETRY_S)
     assert job.response is None
     scene.clock.advance(RETRY_S)

@@ -21,8 +21,19 @@ from cluster.gateway.jobs.stored_job import StoredJob, digest_of
 from cluster.gateway.parsing.run_request import program_of
 from cluster.gateway.store.records import JobRecord
 from cluster.limits import MIB, Limits
-from cluster.wire.jobs import Options, Outcome, Piece, Program, Reason, Refusal, Run, Source, Stream, Verdict
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.jobs import (
+    JobResult,
+    Options,
+    Piece,
+    Program,
+    Refusal,
+    RefusalReason,
+    Run,
+    Source,
+    Stream,
+    Verdict,
+)
+from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
 from tests.support.fake_gateway import returned
 from tests.support.jobs_scene import Scene, request, result
@@ -83,7 +94,7 @@ def test_deleting_abandons_the_request_and_notifies_the_waiters(scene: Scene, ke
     success_result_of(waiter)
     assert isinstance(scene.events[-1], RequestAbandoned)
     assert job.response is not None
-    assert isinstance(job.response.result, Outcome)
+    assert isinstance(job.response.result, JobResult)
     assert job.response.result.verdict is Verdict.CANCELLED
     assert scene.get(job) is None
 
@@ -150,7 +161,7 @@ def test_synchronous_run_has_its_clients_tenant_and_returns_a_refusal(scene: Sce
     """A retry starts a new job (W4)."""
     job = scene.run()
     assert scene.arrived(job.id).tenant == ""
-    scene.end(job, Refusal(Reason.OVERLOADED, "full"))
+    scene.end(job, Refusal(RefusalReason.OVERLOADED, "full"))
     assert job.response is not None
     assert isinstance(job.response.result, Refusal)
     assert scene.get(job) is None
@@ -163,7 +174,7 @@ def test_synchronous_run_has_its_clients_tenant_and_returns_a_refusal(scene: Sce
 def test_a_run_that_was_accepted_as_a_job_meanwhile_is_not_refused(scene: Scene) -> None:
     job = scene.run()
     assert scene.send(key="k") is job
-    scene.end(job, Refusal(Reason.OVERLOADED, "full"))
+    scene.end(job, Refusal(RefusalReason.OVERLOADED, "full"))
     assert job.response is None
     assert scene.arrived(job.id).tenant == TENANT, "it is sent again when its turn comes"
     scene.end(job)
@@ -192,7 +203,7 @@ def test_too_many_pending_jobs_are_refused_when_they_are_sent(scene: Scene) -> N
 
 def test_a_job_that_would_wait_for_too_long_is_refused_when_it_is_sent(scene: Scene) -> None:
     """The time is estimated by how long jobs held a slot of late: 2 slots, 200 s each, 1,000 s at most."""
-    scene.end(scene.send(), Outcome(Verdict.OK, runs=(Run(Verdict.OK, wall_s=200),)))
+    scene.end(scene.send(), JobResult(Verdict.OK, runs=(Run(Verdict.OK, wall_s=200),)))
     for _ in range(11):
         scene.send(tenant="greedy")
     late = Deferred.fromCoroutine(scene.jobs.send(request(tenant="greedy")))
@@ -203,7 +214,7 @@ def test_a_job_that_would_wait_for_too_long_is_refused_when_it_is_sent(scene: Sc
 
 
 def wrote(job: StoredJob, data: bytes) -> None:
-    key = AttemptKey(job.id, 1, 1)
+    key = DispatchKey(job.id, 1, 1)
     job.log.take(Progressed(1, 7, key, pieces=(Piece(0, Stream.STDOUT, 0, data),)))
 
 
@@ -258,7 +269,7 @@ def test_restarted_gateway_resumes_its_jobs(tmp_path: Path) -> None:
     found = after.get(ended)
     assert found is not None
     assert found.response is not None
-    assert isinstance(found.response.result, Outcome)
+    assert isinstance(found.response.result, JobResult)
     assert found.response.result.runs == returned(b"done").runs
     assert after.send("class A3 {}", "k3").id == pending[2].id
     for job in pending:

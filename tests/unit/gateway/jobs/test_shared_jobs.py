@@ -20,7 +20,7 @@ from cluster.gateway.store.records import JobRecord, Ownership, StoredResult
 from cluster.gateway.store.retries import RETRY_S
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Outcome, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, Verdict
 from tests.support.deferreds import assert_no_result, success_result_of
 from tests.support.fake_gateway import InlineStore, returned
 from tests.support.jobs_scene import SETTINGS, Scene
@@ -69,7 +69,7 @@ class Shared(Scene):
     def taken_over(self, job: StoredJob) -> None:
         self.engine.elsewhere = frozenset({job.id})
 
-    def ended_elsewhere(self, job: StoredJob, outcome: Outcome) -> None:
+    def ended_elsewhere(self, job: StoredJob, outcome: JobResult) -> None:
         elsewhere, self.engine.elsewhere = self.engine.elsewhere, frozenset()
         with self.database.transaction():
             assert self.database.end(job.id, StoredResult(outcome), self.clock.seconds())
@@ -105,7 +105,7 @@ def test_a_job_that_was_deleted_at_another_gateway_is_cancelled_here(scene: Shar
     scene.clock.advance(POLL_S)
     success_result_of(waits)
     assert job.response is not None
-    assert isinstance(job.response.result, Outcome)
+    assert isinstance(job.response.result, JobResult)
     assert job.response.result.verdict is Verdict.CANCELLED
     assert any(isinstance(event, RequestAbandoned) for event in scene.events)
 

@@ -19,11 +19,11 @@ from cluster.gateway.routes.jobs import JobRoutes
 from cluster.gateway.server.site import BoundedSite, make_site
 from cluster.wire.jobs import (
     Compilation,
+    JobResult,
     LiveResults,
-    Outcome,
     Piece,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Stream,
     TestVerdict,
@@ -39,9 +39,9 @@ def out(offset: int, data: bytes, run: int = 0) -> Piece:
     return Piece(run, Stream.STDOUT, offset, data)
 
 
-def printed(stdout: bytes, stderr: bytes = b"") -> Outcome:
+def printed(stdout: bytes, stderr: bytes = b"") -> JobResult:
     run = Run(Verdict.OK, stdout=stdout, stderr=stderr, exit_code=0)
-    return Outcome(Verdict.OK, compilation=Compilation(main_class="A", entry="main"), runs=(run,), worker=1)
+    return JobResult(Verdict.OK, compilation=Compilation(main_class="A", entry="main"), runs=(run,), worker=1)
 
 
 @pytest.fixture
@@ -372,7 +372,7 @@ def test_what_the_cluster_refuses_at_once_is_a_response_and_no_stream(
 
     def refuse(event: Any) -> None:
         given(event)
-        gateway.answer(Refusal(Reason.OVERLOADED, "full"))
+        gateway.answer(Refusal(RefusalReason.OVERLOADED, "full"))
 
     gateway.requests._feed = refuse
     answer = post(reader, "/v1/run", b'{"source": "class A {}"}', STREAM)
@@ -388,14 +388,14 @@ def test_a_refused_stream_may_be_sent_again_under_its_key(gateway: Gateway, conn
 
     def refuse(event: Any) -> None:
         given(event)
-        gateway.answer(Refusal(Reason.OVERLOADED, "full"))
+        gateway.answer(Refusal(RefusalReason.OVERLOADED, "full"))
 
     gateway.requests._feed = refuse
     assert post(connect(), "/v1/run", body, keyed).startswith(b"HTTP/1.1 503 ")
     gateway.requests._feed = given
     late = connect()
     post(late, "/v1/run", body, keyed)
-    gateway.answer(Refusal(Reason.NO_LEADER, "no leader"))
+    gateway.answer(Refusal(RefusalReason.NO_LEADER, "no leader"))
     assert names(so_far(late)) == ["queued", "verdict"]
     again = connect()
     post(again, "/v1/run", body, keyed)
@@ -413,6 +413,6 @@ def test_live_results_are_events_until_the_verdict_replaces_them(gateway: Gatewa
     assert compiled.data["text"] == "Note: deprecated"
     assert tests.name == "tests"
     assert tests.data["listed"] == {"A": 1}
-    gateway.answer(Outcome(Verdict.OK, unit_tests=(test,)))
+    gateway.answer(JobResult(Verdict.OK, unit_tests=(test,)))
     assert tests.data["unit_tests"] == so_far(reader)[-1].data["result"]["unit_tests"]
     assert names(events_of(follow(connect()))) == ["queued", "assigned", "compiled", "verdict"]

@@ -29,7 +29,14 @@ from cluster.gateway.mcp.results import (
 from cluster.gateway.mcp.tools import schema_of
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.hints import Hint
-from cluster.wire.jobs import IGNORED_TEST, OR_NAME_IT, Diagnostic, TestVerdict, UnverifiedKind, Verdict
+from cluster.wire.jobs import (
+    IGNORED_TEST_CODE,
+    MAIN_CLASS_ADVICE,
+    Diagnostic,
+    TestVerdict,
+    UnverifiedKind,
+    Verdict,
+)
 
 SOURCE = "class Main {\n  static int f(int n) {\n    return 1 / n;\n  }\n}\n"
 TRACE = (
@@ -130,7 +137,10 @@ def check(answer: msgspec.Struct) -> None:
             ),
             "not as `&lt;`",
         ),
-        (not_compiled(f"several classes could be started{OR_NAME_IT}", line=0), "or pass `main_class`."),
+        (
+            not_compiled(f"several classes could be started{MAIN_CLASS_ADVICE}", line=0),
+            "or pass `main_class`.",
+        ),
     ],
 )
 def test_an_answer_says_what_to_do(result: ProgramResult, told: str) -> None:
@@ -270,7 +280,7 @@ def test_reasons_that_stop_protected_tests_replace_their_list() -> None:
 
 
 def test_ignored_tests_and_reasons_follow_the_number_of_passed_tests() -> None:
-    ignored = Diagnostic("SumTest.java", 2, 1, "warning", IGNORED_TEST, "the test b does not run")
+    ignored = Diagnostic("SumTest.java", 2, 1, "warning", IGNORED_TEST_CODE, "the test b does not run")
     result = ProgramResult(
         job="j",
         verdict=Verdict.OK,

@@ -11,8 +11,8 @@ from cluster.config import GatewaySettings
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller
 from cluster.gateway.problems import HttpProblem
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
-from cluster.wire.queries import Candidate, Cursor, QueryResult, RangeDiagnostic
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
+from cluster.wire.queries import CompletionCandidate, Cursor, QueryResult, RangeDiagnostic
 from tests.support.fake_gateway import Gateway
 
 FILES = {"B.java": "\ufeff// 😀\r\nclass B\r{ }\n", "A.java": "class A { }", "data.txt": "x"}
@@ -22,7 +22,7 @@ def post(gateway, path, result=None, **fields):
     body = json.dumps({"files": FILES} | fields).encode()
     pending = gateway.send("POST", path, data=body, headers={"Content-Type": "application/json"})
     if result is not None:
-        gateway.answer(Outcome(Verdict.OK, query=result) if isinstance(result, QueryResult) else result)
+        gateway.answer(JobResult(Verdict.OK, query=result) if isinstance(result, QueryResult) else result)
     response, content = gateway.result(pending)
     return response.code, json.loads(content)
 
@@ -49,7 +49,7 @@ def test_a_query_bypasses_the_cache_the_store_and_the_statistics():
 )
 def test_the_cursor_counts_utf16_units_after_any_line_end(line, column, offset):
     gateway = Gateway()
-    result = QueryResult(prefix="b", completions=(Candidate("break", "keyword"),))
+    result = QueryResult(prefix="b", completions=(CompletionCandidate("break", "keyword"),))
     _status, body = post(gateway, COMPLETIONS, result, file="B.java", line=line, column=column)
     assert gateway.arrived().program.query.cursor == Cursor(1, offset)
     assert body["completions"] == [{"name": "break", "kind": "keyword", "detail": "", "import": None}]
@@ -80,10 +80,10 @@ def test_an_unknown_field_gets_no_suggestion_that_only_a_run_takes(field):
 @pytest.mark.parametrize(
     ("result", "status"),
     [
-        (Refusal(Reason.OVERLOADED, "busy"), 503),
-        (Refusal(Reason.UNSUPPORTED, "no such JDK", option="java.version"), 422),
-        (Outcome(Verdict.EXPIRED), 503),
-        (Outcome(Verdict.COMPILE_ERROR, "too slow"), 422),
+        (Refusal(RefusalReason.OVERLOADED, "busy"), 503),
+        (Refusal(RefusalReason.UNSUPPORTED, "no such JDK", option="java.version"), 422),
+        (JobResult(Verdict.EXPIRED), 503),
+        (JobResult(Verdict.COMPILE_ERROR, "too slow"), 422),
     ],
 )
 def test_only_failures_that_a_retry_can_fix_are_503(result, status):

@@ -11,7 +11,7 @@ from cluster.core.events import RequestAbandoned
 from cluster.gateway.routes.socket_session import START_S
 from cluster.gateway.server.connection import LINGER_S
 from cluster.gateway.server.websocket import BACKLOG_BYTES, OVERHEAD_BYTES, PING_S
-from cluster.wire.jobs import Compilation, Outcome, Reason, Refusal, Run, Stream, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Refusal, RefusalReason, Run, Stream, Verdict
 from tests.support.connect_world import BOB, CLIENTS, REQUEST, SOURCE, World, ended
 from tests.support.fake_gateway import JOB
 from tests.support.http_connection import STALLING, Connection
@@ -41,7 +41,7 @@ def test_waiting_for_input_is_not_latency(world):
     world.running()
     world.clock.advance(15)
     runs = (Run(Verdict.OK, wall_s=0.25),)
-    world.answer(Outcome(Verdict.OK, "", Compilation(seconds=0.5), runs, queue_s=1.0))
+    world.answer(JobResult(Verdict.OK, "", Compilation(seconds=0.5), runs, queue_s=1.0))
     assert [seconds for _, _, seconds in world.observer.answers] == [1.75]
 
 
@@ -146,7 +146,7 @@ def test_refused_input_ends_the_program(world, messages, status):
 
 def test_a_refusal_of_the_cluster_says_when_to_retry(world):
     client = world.start()
-    world.answer(Refusal(reason=Reason.OVERLOADED, message="full", retry_after_s=3))
+    world.answer(Refusal(reason=RefusalReason.OVERLOADED, message="full", retry_after_s=3))
     last = client.take()[-1]
     assert (last["problem"]["verdict"], last["retry_after_s"], client.code) == ("overloaded", 3, 4503)
 

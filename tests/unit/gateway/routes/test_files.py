@@ -11,7 +11,7 @@ import pytest
 from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.store import uploads
-from cluster.wire.jobs import DataFile, Outcome, Upload, Verdict
+from cluster.wire.jobs import DataFile, JobResult, Upload, Verdict
 from tests.support.fake_gateway import Gateway, header, returned
 from tests.support.jars import make_jar
 from tests.support.upload_requests import DATA, PROGRAM, put, send
@@ -204,6 +204,6 @@ def test_a_worker_is_sent_no_damaged_file(gateway: Gateway) -> None:
     damage_uploads(gateway)
     body = json.dumps(PROGRAM | {"stdin": {"sha256": HASH}}).encode()
     pending = gateway.send("POST", "/v1/run", data=body, headers={"Content-Type": "application/json"})
-    gateway.answer(Outcome(Verdict.INTERNAL_ERROR, missing=(HASH,)))
+    gateway.answer(JobResult(Verdict.INTERNAL_ERROR, missing=(HASH,)))
     assert b"upload it again" in gateway.result(pending)[1]
     assert gateway.fetch("HEAD", f"/v1/files/{HASH}")[0].code == 404

@@ -9,7 +9,7 @@ import pytest
 from cluster.gateway.routes import jars
 from cluster.limits import FRAME_MAX
 from cluster.wire.codec import decode_frame, encode_frame
-from cluster.wire.features import JARS, needs_of
+from cluster.wire.features import JARS, list_needs
 from cluster.wire.jobs import Job, Program, Upload
 from cluster.wire.messages import Submit
 from tests.support.fake_gateway import Gateway
@@ -32,7 +32,7 @@ def test_jars_keep_their_order_and_go_out_by_hash(gateway: Gateway) -> None:
         Upload("files", sha256(SECOND), 0, "lib/a.jar", len(SECOND), jar=True),
     )
     assert (program.contents, program.files) == ((), ())
-    assert JARS in needs_of(program)
+    assert JARS in list_needs(program)
 
 
 @pytest.mark.parametrize(

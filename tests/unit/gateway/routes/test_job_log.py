@@ -10,8 +10,8 @@ import pytest
 from cluster.api.job_log import TEXT_MAX
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
-from cluster.core.effects import Answer
-from cluster.wire.jobs import Outcome, Reason, Refusal, Retry, TestVerdict, UnitTest, Verdict
+from cluster.core.effects import Respond
+from cluster.wire.jobs import JobResult, JobRetry, Refusal, RefusalReason, TestVerdict, UnitTest, Verdict
 from tests.support.exercise_world import ExerciseWorld
 from tests.support.fake_gateway import JOB, Gateway, a_view, returned
 from tests.support.operators import fetch_signed
@@ -46,7 +46,7 @@ def test_a_line_has_tenant_workers_retries_verdict_times_and_the_clients_ids(gat
     gateway.access.replace(TOKENS)
     post(gateway, "/v1/run", {"source": SOURCE}, IDS | ANN)
     gateway.clock.advance(1.5)
-    gateway.answer(returned(b"x", retries=(Retry(2, "starved"),)))
+    gateway.answer(returned(b"x", retries=(JobRetry(2, "starved"),)))
     assert read_lines(gateway) == [
         {
             "job": JOB,
@@ -68,7 +68,7 @@ def test_a_line_has_tenant_workers_retries_verdict_times_and_the_clients_ids(gat
 def test_a_line_counts_unit_tests_as_run_time_and_not_as_queue_time(gateway):
     post(gateway, "/v1/run", {"source": SOURCE})
     test = UnitTest("SumTest", "adds()", "adds()", TestVerdict.PASSED, wall_s=2.0)
-    gateway.answer(Outcome(Verdict.OK, worker=1, queue_s=2.5, unit_tests=(test,)))
+    gateway.answer(JobResult(Verdict.OK, worker=1, queue_s=2.5, unit_tests=(test,)))
     (line,) = read_lines(gateway)
     assert line["run_s"] == 2.0
     assert line["queue_s"] == 0.5
@@ -103,7 +103,7 @@ def test_each_interface_logs_one_line_with_the_request_id(path, body, headers):
 
 def test_a_stored_job_that_shares_a_run_is_logged_under_its_own_id(gateway):
     post(gateway, "/v1/jobs", {"source": SOURCE})
-    gateway.requests.answered(Answer(gateway.arrived().request, "f" * 32, returned(b"x")))
+    gateway.requests.answered(Respond(gateway.arrived().request, "f" * 32, returned(b"x")))
     assert [line["job"] for line in read_lines(gateway)] == [JOB]
 
 
@@ -111,8 +111,8 @@ def test_a_sharded_job_has_one_line_with_the_workers_of_all_shards(gateway):
     gateway.jobs.requests.slots = lambda: 2
     post(gateway, "/v1/run", {"source": SOURCE, "tests": [{"stdin": "1"}, {"stdin": "2"}]})
     for worker, shard in enumerate(gateway.events[:], 1):
-        outcome = msgspec.structs.replace(returned(b"x"), worker=worker, retries=(Retry(3, "lost"),))
-        gateway.requests.answered(Answer(shard.request, shard.job_id, outcome))
+        outcome = msgspec.structs.replace(returned(b"x"), worker=worker, retries=(JobRetry(3, "lost"),))
+        gateway.requests.answered(Respond(shard.request, shard.job_id, outcome))
     (line,) = read_lines(gateway)
     assert line.items() >= {"job": JOB, "workers": [3, 1, 2], "retries": 2}.items()
 
@@ -121,7 +121,7 @@ def test_cached_and_refused_jobs_have_lines_without_workers(gateway):
     gateway.run()
     gateway.answer(returned(b"x"), cached=True)
     gateway.run()
-    gateway.answer(Refusal(Reason.OVERLOADED, "full"))
+    gateway.answer(Refusal(RefusalReason.OVERLOADED, "full"))
     cached, refused = read_lines(gateway)
     assert cached.items() >= {"cached": True, "workers": [], "run_s": 0}.items()
     assert refused.items() >= {"verdict": "overloaded", "workers": []}.items()

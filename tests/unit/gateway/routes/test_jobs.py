@@ -11,8 +11,8 @@ from twisted.web.client import ResponseFailed
 
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.wire.jobs import (
-    Reason,
     Refusal,
+    RefusalReason,
 )
 from tests.conftest import LoggedFailures
 from tests.support.deferreds import assert_no_result, failure_result_of
@@ -129,7 +129,7 @@ def test_a_keyed_run_refused_at_once_is_503_and_forgotten(gateway: Gateway) -> N
 
     def refuse(event: Any) -> None:
         feed(event)
-        gateway.answer(Refusal(Reason.OVERLOADED, "full"))
+        gateway.answer(Refusal(RefusalReason.OVERLOADED, "full"))
 
     gateway.requests._feed = refuse
     response, _ = gateway.result(post(gateway, "/v1/run", Idempotency_Key="k"))
@@ -138,7 +138,7 @@ def test_a_keyed_run_refused_at_once_is_503_and_forgotten(gateway: Gateway) -> N
 
 
 def test_a_job_that_no_worker_can_run_is_not_accepted(gateway: Gateway) -> None:
-    gateway.jobs.unsupported = lambda _program: Refusal(Reason.UNSUPPORTED, "no worker has Java 99")
+    gateway.jobs.unsupported = lambda _program: Refusal(RefusalReason.UNSUPPORTED, "no worker has Java 99")
     response, body = gateway.result(post(gateway, "/v1/jobs"))
     assert (response.code >= 400, json.loads(body)["detail"]) == (True, "no worker has Java 99")
     assert not gateway.events
@@ -146,7 +146,7 @@ def test_a_job_that_no_worker_can_run_is_not_accepted(gateway: Gateway) -> None:
 
 def test_an_accepted_job_that_is_refused_is_tried_again(gateway: Gateway) -> None:
     post(gateway, "/v1/jobs")
-    gateway.answer(Refusal(Reason.OVERLOADED, "full", 3.0))
+    gateway.answer(Refusal(RefusalReason.OVERLOADED, "full", 3.0))
     assert document(gateway, "GET", f"/v1/jobs/{JOB}")["status"] == "pending"
     assert len(gateway.events) == 1
     gateway.clock.advance(3)
@@ -164,7 +164,7 @@ def test_a_wait_that_is_none_is_400(gateway: Gateway, wait: str) -> None:
 def test_a_run_that_was_refused_may_be_sent_again_under_its_key(gateway: Gateway) -> None:
     """A client that sends again what got 503 must not be given that 503 for ten minutes."""
     sent = post(gateway, "/v1/run", Idempotency_Key="k")
-    gateway.answer(Refusal(Reason.NO_LEADER, "no leader"))
+    gateway.answer(Refusal(RefusalReason.NO_LEADER, "no leader"))
     assert gateway.result(sent)[0].code == 503
     sent = post(gateway, "/v1/run", Idempotency_Key="k")
     gateway.answer(returned(b"hello"))

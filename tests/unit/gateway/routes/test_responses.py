@@ -17,12 +17,12 @@ from cluster.wire.hints import Hint
 from cluster.wire.jobs import (
     Compilation,
     DataFile,
+    JobResult,
     OmissionReason,
     OmittedFile,
-    Outcome,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     ReturnFiles,
     Run,
     TestVerdict,
@@ -33,14 +33,14 @@ from cluster.wire.traces import Trace, TraceEvent, TraceStep
 from tests.support.fake_gateway import JOB, Gateway, a_view, header, returned
 
 
-def printed(stdout: bytes, **changes: object) -> Outcome:
+def printed(stdout: bytes, **changes: object) -> JobResult:
     run = Run(Verdict.OK, stdout=stdout, exit_code=0, **changes)
-    return Outcome(Verdict.OK, compilation=Compilation(entry="main"), runs=(run,))
+    return JobResult(Verdict.OK, compilation=Compilation(entry="main"), runs=(run,))
 
 
-def ended(verdict: Verdict, message: str = "", stderr: bytes = b"", **changes: object) -> Outcome:
+def ended(verdict: Verdict, message: str = "", stderr: bytes = b"", **changes: object) -> JobResult:
     run = Run(verdict, message=message, stderr=stderr, **changes)
-    return Outcome(verdict, message, Compilation(entry="run"), (run,))
+    return JobResult(verdict, message, Compilation(entry="run"), (run,))
 
 
 @pytest.mark.parametrize(
@@ -53,11 +53,11 @@ def ended(verdict: Verdict, message: str = "", stderr: bytes = b"", **changes: o
         (printed(b"line\n"), 200, b"line\n"),
         (printed(b"\xff!"), 200, "\ufffd!".encode()),
         (
-            Outcome(Verdict.COMPILE_ERROR, "1 error", Compilation(text="A.java:1: error: x\n")),
+            JobResult(Verdict.COMPILE_ERROR, "1 error", Compilation(text="A.java:1: error: x\n")),
             400,
             b"1 error\nA.java:1: error: x\n",
         ),
-        (Outcome(Verdict.COMPILE_ERROR), 400, b"Code did not compile\n"),
+        (JobResult(Verdict.COMPILE_ERROR), 400, b"Code did not compile\n"),
         (
             ended(Verdict.RUNTIME_ERROR, "java.lang.Error: no", b"java.lang.Error: no\n\tat A.run\n"),
             400,
@@ -83,20 +83,24 @@ def ended(verdict: Verdict, message: str = "", stderr: bytes = b"", **changes: o
         (ended(Verdict.MEMORY_LIMIT, "heap"), 400, b"memory_limit: heap\n"),
         (ended(Verdict.OUTPUT_LIMIT, "stdout"), 400, b"output_limit: stdout\n"),
         (ended(Verdict.SIGNALLED), 400, b"signalled\n"),
-        (Outcome(Verdict.INTERNAL_ERROR, "no runner"), 500, b"internal_error: no runner\n"),
-        (Outcome(Verdict.WORKER_LOST, "lost three"), 502, b"worker_lost: lost three\n"),
-        (Outcome(Verdict.CANCELLED), 503, b"cancelled\n"),
-        (Outcome(Verdict.EXPIRED, "after 60 s"), 504, b"expired: after 60 s\n"),
+        (JobResult(Verdict.INTERNAL_ERROR, "no runner"), 500, b"internal_error: no runner\n"),
+        (JobResult(Verdict.WORKER_LOST, "lost three"), 502, b"worker_lost: lost three\n"),
+        (JobResult(Verdict.CANCELLED), 503, b"cancelled\n"),
+        (JobResult(Verdict.EXPIRED, "after 60 s"), 504, b"expired: after 60 s\n"),
         *(
             (Refusal(reason, "try later", 2.5), 503, f"{reason.value}: try later\n".encode())
-            for reason in Reason
-            if reason is not Reason.UNSUPPORTED
+            for reason in RefusalReason
+            if reason is not RefusalReason.UNSUPPORTED
         ),
-        (Refusal(Reason.UNSUPPORTED, "no junit5", option="libraries"), 400, b"unsupported: no junit5\n"),
+        (
+            Refusal(RefusalReason.UNSUPPORTED, "no junit5", option="libraries"),
+            400,
+            b"unsupported: no junit5\n",
+        ),
     ],
 )
 def test_each_verdict_has_its_status_and_text(
-    gateway: Gateway, result: Outcome | Refusal, status: int, body: bytes
+    gateway: Gateway, result: JobResult | Refusal, status: int, body: bytes
 ) -> None:
     sent = gateway.run()
     gateway.answer(result)
@@ -118,13 +122,13 @@ def test_every_verdict_and_reason_has_a_status() -> None:
     from cluster.gateway.routes.responses import STATUS_OF_REASON, STATUS_OF_VERDICT
 
     assert set(STATUS_OF_VERDICT) == set(Verdict)
-    assert set(STATUS_OF_REASON) == set(Reason)
+    assert set(STATUS_OF_REASON) == set(RefusalReason)
 
 
 def test_retry_after_is_whole_seconds_and_at_least_one(gateway: Gateway) -> None:
     for asked, said in ((0.0, "1"), (2.5, "3"), (1e9, "60")):
         sent = gateway.run()
-        gateway.answer(Refusal(Reason.OVERLOADED, "full", asked))
+        gateway.answer(Refusal(RefusalReason.OVERLOADED, "full", asked))
         assert header(gateway.result(sent)[0], "Retry-After") == said
 
 
@@ -155,7 +159,7 @@ def test_truncated_output_is_said_in_a_header(gateway: Gateway) -> None:
 def outcome_with(*contents):
     files = tuple(DataFile(f'"{number}}}', data) for number, data in enumerate(contents))
     run = Run(Verdict.OK, files=files, files_omitted=(OmittedFile("x", OmissionReason.TOO_LARGE),))
-    return Outcome(Verdict.OK, runs=(run, Run(Verdict.OK)))
+    return JobResult(Verdict.OK, runs=(run, Run(Verdict.OK)))
 
 
 def test_large_files_are_sent_in_chunks_that_equal_the_whole_document():
@@ -172,7 +176,7 @@ def test_a_traced_unit_test_has_its_steps_and_no_points(count):
     trace = Trace((TraceStep(TraceEvent.LINE, "A.java", 1, 1),) * count)
     tests = (UnitTest("ATest", "adds()", "adds()", TestVerdict.PASSED),)
     reply = json_reply(
-        JobResponse("j", Outcome(Verdict.OK, unit_tests=tests, trace=msgspec.json.encode(trace)))
+        JobResponse("j", JobResult(Verdict.OK, unit_tests=tests, trace=msgspec.json.encode(trace)))
     )
     result = json.loads(b"".join(reply.chunks.iterator) if reply.chunks else reply.body)
     assert (reply.chunks is not None) == (count > 1)
@@ -190,7 +194,7 @@ def test_the_cache_counts_files_and_keeps_none_that_vary():
 
 
 TEXT = "Main.java:1: error: class, interface, enum, or record expected\nvoid main() {}\n^\n1 error\n"
-FAILED = Outcome(Verdict.COMPILE_ERROR, "Code did not compile", Compilation(text=TEXT, java="17.0.9"))
+FAILED = JobResult(Verdict.COMPILE_ERROR, "Code did not compile", Compilation(text=TEXT, java="17.0.9"))
 
 
 @pytest.mark.parametrize(("jdks", "remedy"), [((), "install-jdk 25"), (("17.0.9", "25.0.1"), "--java 25")])
@@ -219,7 +223,7 @@ def test_a_null_console_has_a_hint(gateway, method, hinted):
     sent = gateway.send(
         "POST", "/v1/run", data=b'{"source":"a"}', headers={"Content-Type": "application/json"}
     )
-    gateway.answer(Outcome(Verdict.RUNTIME_ERROR, message, runs=(Run(Verdict.RUNTIME_ERROR),)))
+    gateway.answer(JobResult(Verdict.RUNTIME_ERROR, message, runs=(Run(Verdict.RUNTIME_ERROR),)))
     assert ("Scanner" in json.loads(gateway.result(sent)[1]).get("hint", "")) == hinted
 
 
@@ -229,7 +233,7 @@ def test_library_hint_stays_out_of_the_field_that_old_graders_take_for_a_wrong_j
     )
     hint = Hint("junit_lacks", "JUnit 5.9.2.", {"library": "junit5"})
     compilation = Compilation(text="M.java:1: error: cannot find symbol", java="17.0.9", hints=(hint,))
-    gateway.answer(Outcome(Verdict.COMPILE_ERROR, "cannot find symbol", compilation))
+    gateway.answer(JobResult(Verdict.COMPILE_ERROR, "cannot find symbol", compilation))
     result = json.loads(gateway.result(sent)[1])
     assert ("hint" in result, result["hints"][0]["code"]) == (False, "junit_lacks")
     assert result["library_hint"] == f"JUnit 5.9.2. {result['hints'][0]['remedy']}"

@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster.gateway.routes.stats import INTERVAL_S, INTERVALS, RollingStats, is_cluster_failure
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 
 
 def test_responses_are_counted_by_interval_with_their_age() -> None:
@@ -20,8 +20,12 @@ def test_responses_are_counted_by_interval_with_their_age() -> None:
 
 
 def test_failures_of_the_cluster_are_counted_apart_from_those_of_programs() -> None:
-    own = [Outcome(Verdict.WORKER_LOST), Outcome(Verdict.INTERNAL_ERROR), Refusal(Reason.OVERLOADED, "")]
-    others = [Outcome(Verdict.COMPILE_ERROR), Refusal(Reason.UNSUPPORTED, "")]
+    own = [
+        JobResult(Verdict.WORKER_LOST),
+        JobResult(Verdict.INTERNAL_ERROR),
+        Refusal(RefusalReason.OVERLOADED, ""),
+    ]
+    others = [JobResult(Verdict.COMPILE_ERROR), Refusal(RefusalReason.UNSUPPORTED, "")]
     recent = RollingStats()
     for result in own + others:
         recent.add(100.0, 0.01, ok=False, cached=False, cluster_failed=is_cluster_failure(result))

@@ -12,11 +12,11 @@ from cluster.gateway.routes.responses import OURS
 from cluster.wire.jobs import (
     Compilation,
     Diagnostic,
+    JobResult,
     Options,
-    Outcome,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Source,
     Verdict,
@@ -50,7 +50,7 @@ def test_a_run_responds_with_the_whole_result(gateway: Gateway) -> None:
 def test_a_programs_own_failure_is_200(gateway: Gateway, verdict: Verdict) -> None:
     """The status is 200 for each of these verdicts."""
     sent = post(gateway, "/v1/run")
-    gateway.answer(Outcome(verdict, "so it went", Compilation(), (Run(verdict),)))
+    gateway.answer(JobResult(verdict, "so it went", Compilation(), (Run(verdict),)))
     response, body = gateway.result(sent)
     assert response.code == 200
     assert json.loads(body)["verdict"] == verdict.value
@@ -59,19 +59,19 @@ def test_a_programs_own_failure_is_200(gateway: Gateway, verdict: Verdict) -> No
 @pytest.mark.parametrize(
     ("result", "status", "word"),
     [
-        (Outcome(Verdict.INTERNAL_ERROR, "no runner"), 500, "internal_error"),
-        (Outcome(Verdict.WORKER_LOST), 502, "worker_lost"),
-        (Outcome(Verdict.CANCELLED), 503, "cancelled"),
-        (Outcome(Verdict.EXPIRED), 504, "expired"),
+        (JobResult(Verdict.INTERNAL_ERROR, "no runner"), 500, "internal_error"),
+        (JobResult(Verdict.WORKER_LOST), 502, "worker_lost"),
+        (JobResult(Verdict.CANCELLED), 503, "cancelled"),
+        (JobResult(Verdict.EXPIRED), 504, "expired"),
         *(
             (Refusal(reason, "try later", 2.5), 503, reason.value)
-            for reason in Reason
-            if reason is not Reason.UNSUPPORTED
+            for reason in RefusalReason
+            if reason is not RefusalReason.UNSUPPORTED
         ),
     ],
 )
 def test_the_clusters_failure_is_a_problem(
-    gateway: Gateway, result: Outcome | Refusal, status: int, word: str
+    gateway: Gateway, result: JobResult | Refusal, status: int, word: str
 ) -> None:
     """The response follows RFC 9457, with the job's id and one word on which clients can branch."""
     sent = post(gateway, "/v1/run")
@@ -91,7 +91,7 @@ def test_a_job_past_its_deadline_has_the_runs_that_were_done(gateway: Gateway, p
     sent = post(gateway, path)
     runs = (Run(Verdict.OK, stdout=b"x" * size), Run(Verdict.EXPIRED))
     for _try in range(1 if path == "/v1/run" else ATTEMPTS_MAX):
-        gateway.answer(Outcome(Verdict.EXPIRED, "after 1 of 9 runs", Compilation(), runs))
+        gateway.answer(JobResult(Verdict.EXPIRED, "after 1 of 9 runs", Compilation(), runs))
     response, body = gateway.result(sent)
     if path == "/v1/run":
         assert (response.code, header(response, "Content-Type")) == (504, PROBLEM)
@@ -105,7 +105,7 @@ def test_a_job_past_its_deadline_has_the_runs_that_were_done(gateway: Gateway, p
 def test_bytes_that_are_no_text_come_back_in_base64_too(gateway: Gateway) -> None:
     sent = post(gateway, "/v1/run")
     run = Run(Verdict.OK, stdout=b"a\xffb", stderr="é".encode(), exit_code=0)
-    gateway.answer(Outcome(Verdict.OK, compilation=Compilation(entry="main"), runs=(run,)))
+    gateway.answer(JobResult(Verdict.OK, compilation=Compilation(entry="main"), runs=(run,)))
     told = json.loads(gateway.result(sent)[1])["runs"][0]
     assert (told["stdout"], told["stdout_base64"]) == ("a\ufffdb", "Yf9i")
     assert told["stderr"] == "é"
@@ -115,7 +115,7 @@ def test_bytes_that_are_no_text_come_back_in_base64_too(gateway: Gateway) -> Non
 def test_diagnostics_come_with_their_places(gateway: Gateway) -> None:
     sent = post(gateway, "/v1/run")
     found = Diagnostic("A.java", 3, 7, "error", "compiler.err.expected", "';' expected")
-    gateway.answer(Outcome(Verdict.COMPILE_ERROR, "1 error", Compilation((found,), "text")))
+    gateway.answer(JobResult(Verdict.COMPILE_ERROR, "1 error", Compilation((found,), "text")))
     told = json.loads(gateway.result(sent)[1])["compilation"]["diagnostics"]
     assert told == [
         {
@@ -143,7 +143,7 @@ def test_a_client_may_decline_the_cache(gateway: Gateway) -> None:
 
 @pytest.mark.parametrize("path", ["/v1/run", "/v1/jobs"])
 def test_what_no_worker_has_is_refused_with_its_place_in_the_request(gateway: Gateway, path: str) -> None:
-    refusal = Refusal(Reason.UNSUPPORTED, "no worker has Java 99", option="java.version")
+    refusal = Refusal(RefusalReason.UNSUPPORTED, "no worker has Java 99", option="java.version")
     gateway.jobs.unsupported = lambda program: refusal if program.options == Options(java=99) else None
     sent = post(gateway, path, b'{"source":"class A {}","java":{"version":99}}')
     if path == "/v1/run":  # the core refuses it; a job is refused before it is stored
@@ -159,7 +159,7 @@ def test_what_no_worker_has_is_refused_with_its_place_in_the_request(gateway: Ga
 def test_the_response_names_the_jdk_that_ran(gateway: Gateway) -> None:
     for compilation, version in ((Compilation(java="21.0.5"), "21.0.5"), (Compilation(), None), (None, None)):
         sent = post(gateway, "/v1/run")
-        gateway.answer(Outcome(Verdict.OK, compilation=compilation, runs=(Run(Verdict.OK),)))
+        gateway.answer(JobResult(Verdict.OK, compilation=compilation, runs=(Run(Verdict.OK),)))
         assert json.loads(gateway.result(sent)[1])["java"] == version
 
 
@@ -264,7 +264,7 @@ def test_responses_are_counted_by_route_and_not_by_job(gateway: Gateway) -> None
 def test_results_end_with_a_newline_and_have_times_in_microseconds(gateway: Gateway, output: bytes) -> None:
     seconds = 0.026127205999979308
     run = Run(Verdict.OK, stdout=output, wall_s=seconds, cpu_s=seconds)
-    outcome = Outcome(Verdict.OK, "", Compilation(seconds=seconds), (run,), queue_s=seconds)
+    outcome = JobResult(Verdict.OK, "", Compilation(seconds=seconds), (run,), queue_s=seconds)
     sent = post(gateway, "/v1/run")
     gateway.answer(outcome)
     bodies = [gateway.result(sent)[1]]

@@ -36,7 +36,7 @@ from cluster.gateway.server.body_stream import (
     with_runs,
 )
 from cluster.gateway.server.site import BoundedSite, make_site
-from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, TestVerdict, UnitTest, Verdict
 from tests.support.event_streams import events_of, post
 from tests.support.fake_gateway import JOB, Gateway
 from tests.support.http_connection import Connection, Transport
@@ -44,7 +44,7 @@ from tests.support.http_connection import Connection, Transport
 HELD = 64 * 1024
 """Bytes that Twisted's transports buffer before they ask for a pause."""
 EACH = 128 * 1024
-BINARY = Outcome(
+BINARY = JobResult(
     Verdict.OK,
     compilation=Compilation(main_class="A", entry="main"),
     runs=tuple(Run(Verdict.OK, stdout=b"\xff" * EACH, stderr=b"\xfe" * EACH) for _ in range(12)),
@@ -120,7 +120,7 @@ def connect(gateway: Gateway, clock: Clock) -> Connect:
     return lambda *address: Reader(site, *address)
 
 
-def ended(gateway: Gateway, connect: Connect, outcome: Outcome) -> None:
+def ended(gateway: Gateway, connect: Connect, outcome: JobResult) -> None:
     """Send a job and end it with this outcome."""
     post(connect(), body=b'{"source": "class A {}"}')
     gateway.answer(outcome)
@@ -143,12 +143,12 @@ def test_chunks_are_the_document_split_into_chunks(
         UnitTest("T", "t()", "t", TestVerdict.FAILED, message='"unit_tests":[]', stdout=out)
         for out, *_rest in texts[1:]
     )
-    outcome = Outcome(Verdict.OK, '"value":null,"stdout":"","stderr":""', runs=runs, unit_tests=tests)
+    outcome = JobResult(Verdict.OK, '"value":null,"stdout":"","stderr":""', runs=runs, unit_tests=tests)
     answered = JobResponse(JOB, outcome)
     bare = msgspec.json.encode(result_of(answered, runs=False))
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("cluster.gateway.server.body_stream.CHUNK_BYTES", 3 * size)
-        assert isinstance(answered.result, Outcome)
+        assert isinstance(answered.result, JobResult)
         pieces = list(with_runs(bare, answered.result))
         text = b"".join(text_of(texts[0][0])) if texts else b""
     assert b"".join(pieces) == msgspec.json.encode(result_of(answered))
@@ -173,7 +173,7 @@ def test_the_compileandrun_response_in_chunks_is_the_same(verdict: Verdict, entr
         run = Run(
             verdict, value=b"v" * size, stdout=b"\xffo" * size, stderr=b"\xfee" * size, message="why\nnot"
         )
-        outcome = Outcome(verdict, compilation=Compilation(main_class="A", entry=entry), runs=(run,))
+        outcome = JobResult(verdict, compilation=Compilation(main_class="A", entry=entry), runs=(run,))
         reply = job_reply(JobResponse(JOB, outcome))
         body = reply.body if reply.chunks is None else b"".join(reply.chunks.iterator)
         assert (reply.chunks is None) == (size == 10)
@@ -310,7 +310,7 @@ def test_unread_responses_of_one_client_are_bounded_and_shut_out_nobody(
     assert gateway.resource.site._outgoing.held == 0
 
 
-def remade() -> Outcome:
+def remade() -> JobResult:
     """Return another outcome of the same size as `BINARY`."""
     return msgspec.structs.replace(BINARY)
 

@@ -11,7 +11,7 @@ import pytest
 from twisted.internet.defer import CancelledError, Deferred, execute, fail, succeed
 from twisted.internet.task import Clock
 
-from cluster.core.effects import Answer, ShowProgress
+from cluster.core.effects import Respond, ShowProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
@@ -22,12 +22,12 @@ from cluster.gateway.sharding.transfers import BATCH_BYTES
 from cluster.wire.jobs import (
     Compilation,
     Input,
+    JobResult,
     Judging,
-    Outcome,
     Piece,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Sharing,
     Source,
@@ -36,7 +36,7 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
 
 JOB = "0123456789abcdef0123456789abcdef"
@@ -101,15 +101,15 @@ class Scene:
             if runs[-1].verdict is not Verdict.OK and judging is not None and judging.stop:
                 break
         telling = next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
-        self.answer(shard, Outcome(telling.verdict, telling.message, COMPILED, tuple(runs), 1), cached)
+        self.answer(shard, JobResult(telling.verdict, telling.message, COMPILED, tuple(runs), 1), cached)
 
-    def answer(self, shard: RequestArrived, result: Outcome | Refusal, cached: bool = False) -> None:
-        self.core.answered(Answer(shard.request, shard.job_id, result, cached, 2.0 * cached))
+    def answer(self, shard: RequestArrived, result: JobResult | Refusal, cached: bool = False) -> None:
+        self.core.answered(Respond(shard.request, shard.job_id, result, cached, 2.0 * cached))
 
 
-def outcome_of(answer: Deferred[JobResponse]) -> Outcome:
+def outcome_of(answer: Deferred[JobResponse]) -> JobResult:
     result = success_result_of(answer).result
-    assert isinstance(result, Outcome)
+    assert isinstance(result, JobResult)
     return result
 
 
@@ -228,7 +228,7 @@ def test_an_earlier_failure_counts_whichever_is_reported_first() -> None:
 def test_a_program_that_does_not_compile_is_reported_once() -> None:
     scene = Scene()
     answer = scene.submit(program())
-    scene.answer(scene.shards[1], Outcome(Verdict.COMPILE_ERROR, "';' expected", COMPILED))
+    scene.answer(scene.shards[1], JobResult(Verdict.COMPILE_ERROR, "';' expected", COMPILED))
     outcome = outcome_of(answer)
     assert (outcome.verdict, outcome.runs, outcome.points_max) == (Verdict.COMPILE_ERROR, (), 7)
     assert scene.core.pending == 0
@@ -238,7 +238,7 @@ def test_a_refusal_costs_only_the_shard() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program())
     first, second = scene.shards
-    scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
+    scene.answer(first, Refusal(RefusalReason.OVERLOADED, "full", 5.0))
     scene.clock.advance(4.9)
     assert len(scene.shards) == 2
     scene.clock.advance(0.2)
@@ -254,7 +254,7 @@ def test_a_shard_that_found_no_place_gets_that_of_the_next_one_that_ends() -> No
     scene = Scene(slots=2)
     scene.submit(program())
     first, second = scene.shards
-    scene.answer(first, Refusal(Reason.OVERLOADED, "full", 5.0))
+    scene.answer(first, Refusal(RefusalReason.OVERLOADED, "full", 5.0))
     scene.end(second)
     assert scene.shards[-1].job_id == first.job_id
 
@@ -262,7 +262,7 @@ def test_a_shard_that_found_no_place_gets_that_of_the_next_one_that_ends() -> No
 def test_where_nothing_is_accepted_the_whole_is_refused() -> None:
     scene = Scene()
     answer = scene.submit(program())
-    refusal = Refusal(Reason.NO_WORKER, "none")
+    refusal = Refusal(RefusalReason.NO_WORKER, "none")
     for shard in scene.shards:
         scene.answer(shard, refusal)
     assert success_result_of(answer) == JobResponse(JOB, refusal)
@@ -274,11 +274,11 @@ def test_a_shard_is_not_sent_again_past_the_deadline() -> None:
     scene = Scene(slots=2)
     answer = scene.submit(program())
     scene.clock.advance(61)
-    scene.answer(scene.shards[0], Refusal(Reason.OVERLOADED, "full"))
+    scene.answer(scene.shards[0], Refusal(RefusalReason.OVERLOADED, "full"))
     assert isinstance(success_result_of(answer).result, Refusal)
 
 
-PREPARING = Outcome(Verdict.EXPIRED, "Java 25 is being prepared", preparing=True)
+PREPARING = JobResult(Verdict.EXPIRED, "Java 25 is being prepared", preparing=True)
 
 
 @pytest.mark.parametrize("tests", [1, 3])
@@ -316,7 +316,7 @@ def test_a_lost_shard_keeps_the_runs_of_the_others_in_their_places() -> None:
     answer = scene.submit(program(5))
     first, second = scene.shards
     scene.end(first)
-    scene.answer(second, Outcome(Verdict.WORKER_LOST, "three workers died"))
+    scene.answer(second, JobResult(Verdict.WORKER_LOST, "three workers died"))
     outcome = outcome_of(answer)
     assert outcome.verdict is Verdict.WORKER_LOST
     lost = Verdict.WORKER_LOST
@@ -329,7 +329,7 @@ def test_at_the_deadline_the_response_says_how_many_runs_there_were() -> None:
     answer = scene.submit(program(5))
     first, second = scene.shards
     scene.end(first)
-    scene.answer(second, Outcome(Verdict.EXPIRED, "late", COMPILED, (run_of(second.program.inputs[0]),)))
+    scene.answer(second, JobResult(Verdict.EXPIRED, "late", COMPILED, (run_of(second.program.inputs[0]),)))
     outcome = outcome_of(answer)
     assert (outcome.verdict, outcome.message) == (
         Verdict.EXPIRED,
@@ -369,7 +369,7 @@ def test_a_program_whose_outcome_is_not_kept_is_sharded_anew() -> None:
     assert len(shard.program.inputs) == 7
     compilation = msgspec.structs.replace(COMPILED, varies=True)
     runs = tuple(map(run_of, shard.program.inputs))
-    scene.answer(shard, Outcome(Verdict.OK, "", compilation, runs))
+    scene.answer(shard, JobResult(Verdict.OK, "", compilation, runs))
     assert first.called
     for other in others:
         other.cancel()
@@ -387,13 +387,13 @@ def test_live_output_has_the_numbers_of_the_whole() -> None:
     scene.submissions.submit(program(5), SubmitOptions(job_id=JOB, watch=told.append))
     for shard, attempt in zip((*scene.shards, scene.shards[1]), (3, 1, 2), strict=True):
         progress = Progressed(
-            9, 4, AttemptKey(shard.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
+            9, 4, DispatchKey(shard.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
         )
         scene.core.show(ShowProgress((shard.request,), progress))
     assert [(one.key, one.pieces[0].run) for one in told] == [
-        (AttemptKey(JOB, 9, 1), 2),
-        (AttemptKey(JOB, 9, 1), 3),
-        (AttemptKey(JOB, 9, 2), 3),  # a shard began anew, and so did the whole
+        (DispatchKey(JOB, 9, 1), 2),
+        (DispatchKey(JOB, 9, 1), 3),
+        (DispatchKey(JOB, 9, 2), 3),  # a shard began anew, and so did the whole
     ]
 
 
@@ -420,7 +420,7 @@ def test_a_worker_gets_the_uploads_that_it_lacks(slots: int) -> None:
     answer = scene.submit(with_uploads())
     first, *others = scene.shards
     missing = ("0" * 64, "f" * 64)
-    scene.answer(first, Outcome(Verdict.INTERNAL_ERROR, "uploads are missing", worker=7, missing=missing))
+    scene.answer(first, JobResult(Verdict.INTERNAL_ERROR, "uploads are missing", worker=7, missing=missing))
     again = scene.shards[-1]
     assert (first.worker, again.worker) == (-1, 7), "round-robin would never let this worker cache them"
     assert again.program == msgspec.structs.replace(first.program, contents=(b"zero", b"data"))
@@ -436,7 +436,7 @@ def test_another_worker_that_lacks_others_gets_all() -> None:
     scene.files = {name: name[:1].encode() for name in (*names, "f" * 64)}
     answer = scene.submit(with_uploads(tests=2))
     for missing in (names[:1], names[1:], names[1:]):
-        lacking = Outcome(Verdict.INTERNAL_ERROR, "lacking", missing=tuple(missing))
+        lacking = JobResult(Verdict.INTERNAL_ERROR, "lacking", missing=tuple(missing))
         scene.answer(scene.shards[-1], lacking)
     assert [shard.program.contents for shard in scene.shards] == [(), (b"0",), (b"0", b"1", b"f")]
     assert len({shard.job_id for shard in scene.shards}) == 3
@@ -446,7 +446,7 @@ def test_another_worker_that_lacks_others_gets_all() -> None:
 def test_an_upload_that_is_gone_ends_the_whole() -> None:
     scene = Scene()
     answer = scene.submit(with_uploads())
-    scene.answer(scene.shards[0], Outcome(Verdict.INTERNAL_ERROR, "", missing=("0" * 64,)))
+    scene.answer(scene.shards[0], JobResult(Verdict.INTERNAL_ERROR, "", missing=("0" * 64,)))
     assert outcome_of(answer).message == "an uploaded file can't be read: gone"
     assert scene.core.pending == 0
 
@@ -464,7 +464,7 @@ def test_uploads_wait_until_there_is_capacity_for_them_in_memory(monkeypatch: py
     answer = scene.submit(with_uploads(size=10))
     shards = list(scene.shards)
     for number, shard in enumerate(shards):
-        scene.answer(shard, Outcome(Verdict.INTERNAL_ERROR, "", missing=(f"{number}" * 64,)))
+        scene.answer(shard, JobResult(Verdict.INTERNAL_ERROR, "", missing=(f"{number}" * 64,)))
     assert [shard.program.contents for shard in scene.shards[4:]] == [(b"0",), (b"1",)]
     scene.end(scene.shards[4])
     assert [shard.program.contents for shard in scene.shards[4:]] == [(b"0",), (b"1",), (b"2",)]
@@ -484,12 +484,12 @@ def test_a_large_input_goes_to_one_worker_part_by_part():
     scene.submit(with_large_input(3))
     hashes = tuple(scene.files)
     for worker, missing in ((7, hashes), (7, hashes[1:]), (8, hashes), (8, hashes[1:]), (8, hashes[2:])):
-        scene.answer(scene.shards[-1], Outcome(Verdict.INTERNAL_ERROR, worker=worker, missing=missing))
+        scene.answer(scene.shards[-1], JobResult(Verdict.INTERNAL_ERROR, worker=worker, missing=missing))
         assert scene.submissions.upload_budget.held == BATCH_BYTES
     sent = [(shard.worker, *shard.program.contents) for shard in scene.shards]
     assert sent == [(-1,), (7, b"0"), (7, b"1"), (8, b"0"), (8, b"1"), (8, b"2")]
     assert set(scene.submissions.uploads_in_use) == set(hashes)
-    scene.answer(scene.shards[-1], Outcome(Verdict.OK, runs=(Run(Verdict.OK),)))
+    scene.answer(scene.shards[-1], JobResult(Verdict.OK, runs=(Run(Verdict.OK),)))
     assert (scene.submissions.upload_budget.held, scene.submissions.uploads_in_use) == (0, {})
 
 
@@ -499,7 +499,7 @@ def test_a_worker_that_stores_no_parts_ends_the_transfer():
     answer = scene.submit(with_large_input(2))
     while scene.core.pending:
         assert len(scene.shards) < 20
-        scene.answer(scene.shards[-1], Outcome(Verdict.INTERNAL_ERROR, "lacks", missing=tuple(scene.files)))
+        scene.answer(scene.shards[-1], JobResult(Verdict.INTERNAL_ERROR, "lacks", missing=tuple(scene.files)))
     assert outcome_of(answer).message == "lacks"
 
 
@@ -512,7 +512,7 @@ def test_no_shard_has_more_tests_than_a_job_may():
 
 
 def _end_early(scene: Scene, shard: RequestArrived, done: int, verdict: Verdict = Verdict.OK) -> None:
-    scene.answer(shard, Outcome(verdict, "", COMPILED, tuple(map(run_of, shard.program.inputs[:done])), 1))
+    scene.answer(shard, JobResult(verdict, "", COMPILED, tuple(map(run_of, shard.program.inputs[:done])), 1))
 
 
 @pytest.mark.parametrize(("slots", "sharing"), [(1, Sharing.ON), (20, Sharing.WHILE_FAST)])

@@ -30,7 +30,7 @@ from cluster.gateway.store.records import (
 from cluster.gateway.store.schema import FORMAT
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.wire.jobs import Options, Outcome, Program, Run, Source, Verdict
+from cluster.wire.jobs import JobResult, Options, Program, Run, Source, Verdict
 from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ended, ending, job
 
 RECORDED = Path(__file__).parent / "jobs-format-1.sql"
@@ -52,7 +52,7 @@ def test_scrub_erases_deleted_jobs_from_the_disk(tmp_path: Path) -> None:
     def found(word: bytes) -> bool:
         return any(word in path.read_bytes() for path in tmp_path.iterdir())
 
-    outcome = Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"of ann"),))
+    outcome = JobResult(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"of ann"),))
     for number in range(20):
         text = f"class Secret{number} {{}}" + "// of ann" * number * 100
         spec = JobSpec(Program((Source("", text),)))

@@ -15,7 +15,7 @@ from cluster.java.execution.job_run import TRIES
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB, Limits
-from cluster.wire.jobs import HostFault, Input, Job, Options, Outcome, Program, Source, Verdict
+from cluster.wire.jobs import HostFault, Input, Job, JobResult, Options, Program, Source, Verdict
 from tests.support.pool_scene import Scene
 from tests.support.runner_host import Compiled, Performing, entry_of_a, started
 from tests.support.runner_jobs import class_without_entry
@@ -101,8 +101,8 @@ def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_on
 
     monkeypatch.setattr(entry_finder, "choosing", counted)
 
-    def outcomes(number: int, main_class: str = "") -> list[Outcome | None]:
-        found = list[Outcome | None]()
+    def outcomes(number: int, main_class: str = "") -> list[JobResult | None]:
+        found = list[JobResult | None]()
         program = Program((Source("", "class A {}"),), main_class=main_class)
         java.run(Job(f"{number:032x}", 1, program), 60.0).addCallback(found.append)
         return found

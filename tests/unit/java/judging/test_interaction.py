@@ -19,9 +19,9 @@ from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
     HostFault,
     Input,
+    JobResult,
     Judging,
     Options,
-    Outcome,
     TestCase,
     Verdict,
 )
@@ -35,7 +35,7 @@ def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Judged:
     return Judged(tmp_path)
 
 
-def _results(outcome: Outcome) -> list[tuple[str, str, float | None, float | None]]:
+def _results(outcome: JobResult) -> list[tuple[str, str, float | None, float | None]]:
     return [(run.verdict.value, run.name, run.points, run.points_max) for run in outcome.runs]
 
 

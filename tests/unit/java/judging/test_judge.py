@@ -18,9 +18,9 @@ from cluster.wire.jobs import (
     Compilation,
     Input,
     Job,
+    JobResult,
     Judging,
     Options,
-    Outcome,
     Program,
     Source,
     TestCase,
@@ -37,7 +37,7 @@ def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Judged:
     return Judged(tmp_path)
 
 
-def _results(outcome: Outcome) -> list[tuple[str, str, float | None, float | None]]:
+def _results(outcome: JobResult) -> list[tuple[str, str, float | None, float | None]]:
     return [(run.verdict.value, run.name, run.points, run.points_max) for run in outcome.runs]
 
 

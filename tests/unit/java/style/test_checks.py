@@ -16,14 +16,14 @@ from cluster.java.style.process import CHECKS_MAX, LIFETIME_S, RESIDENT_MAX
 from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.process import Usage
 from cluster.java.vm.protocol import FAILED, Answer
-from cluster.wire.jobs import HostFault, Job, Outcome, Verdict
+from cluster.wire.jobs import HostFault, Job, JobResult, Verdict
 from tests.support.checkstyle import STYLE_CAPS, style_job
 from tests.support.fake_jvm import FakeJvm
 from tests.support.one_shot_scene import READY
 from tests.support.runner_host import Compiled, Host
 
 PROGRAM = style_job({}, "rules", {"A.java": "class A { }"})
-COLD = Outcome(Verdict.OK, "from a new JVM")
+COLD = JobResult(Verdict.OK, "from a new JVM")
 DEADLINE_S = 60.0
 
 
@@ -66,7 +66,7 @@ class Worker:
 @pytest.fixture
 def worker(monkeypatch):
     def run_cold(work):
-        return succeed(COLD if work.remaining_s > 0 else Outcome(Verdict.EXPIRED))
+        return succeed(COLD if work.remaining_s > 0 else JobResult(Verdict.EXPIRED))
 
     monkeypatch.setattr(input_runs, "perform", run_cold)
     return Worker()

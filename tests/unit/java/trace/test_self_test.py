@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from cluster.java.trace.self_test import review_probe
-from cluster.wire.jobs import Outcome, Verdict
+from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.traces import ObjectKind, Trace, TraceEvent, TraceFrame, TraceObject, TraceStep
 
 PRIMITIVES = {"i": "-1", "l": "1099511627776", "d": "0.1", "f": "2.5", "c": "'x'", "z": "true"}
@@ -22,7 +22,7 @@ def create_outcome(**changed):
     frames = (TraceFrame(0, "TraceProbe", "main", "TraceProbe.java", 8, variables),)
     statics = {"TraceProbe": {"level": "-7"}}
     step = TraceStep(TraceEvent.LINE, "", 8, 1, stdout=2, frames=frames, statics=statics, objects=OBJECTS)
-    return Outcome(Verdict.OK, trace=msgspec.json.encode(Trace((step,))))
+    return JobResult(Verdict.OK, trace=msgspec.json.encode(Trace((step,))))
 
 
 def test_right_values_pass():
@@ -31,7 +31,7 @@ def test_right_values_pass():
 
 @pytest.mark.parametrize(
     "outcome",
-    [create_outcome(i="0"), create_outcome(list=None), Outcome(Verdict.RUNTIME_ERROR, "no such field")],
+    [create_outcome(i="0"), create_outcome(list=None), JobResult(Verdict.RUNTIME_ERROR, "no such field")],
 )
 def test_wrong_value_or_crash_refuses_the_job_with_a_remedy(outcome):
     refusal = review_probe(outcome, 31)
@@ -41,6 +41,6 @@ def test_wrong_value_or_crash_refuses_the_job_with_a_remedy(outcome):
 
 
 def test_probe_without_time_lets_another_worker_try():
-    refusal = review_probe(Outcome(Verdict.TIME_LIMIT), 17)
+    refusal = review_probe(JobResult(Verdict.TIME_LIMIT), 17)
     assert refusal.verdict is Verdict.INTERNAL_ERROR
     assert not refusal.request_fault

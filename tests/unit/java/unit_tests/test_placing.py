@@ -12,7 +12,16 @@ from twisted.internet.task import Clock
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.vm.protocol import FAILED, SUCCEEDED, Answer, CompilerOptions, Omission
-from cluster.wire.jobs import Compilation, DataFile, Diagnostic, Outcome, Program, Source, UnitTests, Verdict
+from cluster.wire.jobs import (
+    Compilation,
+    DataFile,
+    Diagnostic,
+    JobResult,
+    Program,
+    Source,
+    UnitTests,
+    Verdict,
+)
 
 ERROR = Diagnostic("A.java", 3, 1, "error", "", "no")
 
@@ -24,7 +33,7 @@ def compile_(
     status: int = SUCCEEDED,
     tests: str = "",
     **more: object,
-) -> Outcome | tuple[Compilation, Placed]:
+) -> JobResult | tuple[Compilation, Placed]:
     """Let a compiler that makes these classes compile a program whose client names some of them."""
     program = Program(
         (Source("A.java", f"{package} class A {{}}"),),

@@ -27,7 +27,7 @@ from cluster.java.unit_tests.results import (
 from cluster.java.unit_tests.running import outcome_of
 from cluster.java.vm.protocol import DeclaredTest
 from cluster.limits import FRAME_MAX
-from cluster.wire.jobs import Compilation, Outcome, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, TestVerdict, UnitTest, Verdict
 
 EXITED = Run(Verdict.OK, exit_code=0, stdout=b"last words", wall_s=0.5)
 KILLED = Run(Verdict.SIGNALLED, message="it died of SIGKILL", signal=SIGKILL)
@@ -263,7 +263,7 @@ def test_however_long_names_and_messages_are_the_outcome_fits_a_frame() -> None:
         scene.tell("ended", number=-1, test_class=f"{each}{text}", verdict="failed", **failure)
     tests = scene.results.unit_tests()
     assert (tests[0].display_name, tests[0].trace) == (text, text)
-    size = len(msgspec.msgpack.encode(Outcome(Verdict.TESTS_FAILED, unit_tests=tests)))
+    size = len(msgspec.msgpack.encode(JobResult(Verdict.TESTS_FAILED, unit_tests=tests)))
     assert size < FRAME_MAX - OUTPUTS_MAX // STREAMS - TESTS_MAX * LEAST_OUTPUT, "there is room for output"
 
 
@@ -299,7 +299,7 @@ def test_tests_beyond_the_limit_do_not_pass_unseen():
 def test_drop_in_interfaces_show_a_compile_error_that_no_test_reached():
     passed = UnitTest("A", "a()", "a()", TestVerdict.PASSED)
     (run,) = as_run(
-        Outcome(Verdict.TESTS_FAILED, "does not compile: A.java:1: no", unit_tests=(passed,))
+        JobResult(Verdict.TESTS_FAILED, "does not compile: A.java:1: no", unit_tests=(passed,))
     ).runs
     assert (run.exit_code, run.stderr) == (1, b"does not compile: A.java:1: no\n")
 

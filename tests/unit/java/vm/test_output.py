@@ -10,11 +10,11 @@ from cluster.java.sandbox.sandbox import STDOUT
 from cluster.java.vm.live_output import PAUSE_S, LiveOutput
 from cluster.limits import MIB, PIECES_MAX, SEGMENTS_MAX
 from cluster.wire.interleaving import Interleaving, merge_output
-from cluster.wire.jobs import Outcome, Run, Stream, Verdict
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.jobs import JobResult, Run, Stream, Verdict
+from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.one_shot_scene import Scene
 
-KEY = AttemptKey("a", 1, 1)
+KEY = DispatchKey("a", 1, 1)
 
 
 def _started(**limits):
@@ -62,7 +62,7 @@ def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
         messages.clear()
     stdout, stderr = map(bytes, streams.values())
     run = Run(Verdict.OK, stdout=stdout, stderr=stderr, interleaving=record.freeze())
-    events += assembler.end(Outcome(Verdict.OK, runs=(run,)))
+    events += assembler.end(JobResult(Verdict.OK, runs=(run,)))
     assert _merged(assembler, events) == b"".join(b"%4d" % number for number in range(len(steps)))
 
 
@@ -77,6 +77,6 @@ def test_messages_and_events_are_bounded_and_complete():
     assert max(len(message.pieces) for message in messages) <= PIECES_MAX
     assert b"".join(piece.data for message in messages for piece in message.pieces) == b"oe" * half
     assembler = OutputAssembler(1, MIB)
-    events = assembler.end(Outcome(Verdict.OK, runs=(run,)))
+    events = assembler.end(JobResult(Verdict.OK, runs=(run,)))
     ordered, rest = ORDERED_MAX // 2, half - ORDERED_MAX // 2
     assert _merged(assembler, events) == b"oe" * ordered + b"o" * rest + b"e" * rest

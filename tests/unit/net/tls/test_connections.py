@@ -24,13 +24,13 @@ from cluster.limits import FRAME_MAX, MIB
 from cluster.net.tls import connection as one
 from cluster.net.tls import connections as many
 from cluster.wire.codec import encode_frame
-from cluster.wire.framing import prefix
+from cluster.wire.framing import encode_length_prefix
 from cluster.wire.jobs import Input, Job, Piece, Program, Source, Stream
 from cluster.wire.messages import (
-    AttemptKey,
+    DispatchKey,
     FactsReply,
     Fenced,
-    NodeFacts,
+    NodeMetadata,
     Ping,
     Pong,
     Progress,
@@ -172,8 +172,8 @@ def open_raw(net: Net) -> Raw:
     [
         (b"\xff" * 100, "frame_too_long"),
         (struct.pack(">I", 2 * 1024 * 1024), "frame_too_long"),
-        (prefix(b"\xc1\xc1") + b"\xc1\xc1", "undecodable"),
-        (prefix(b""), "undecodable"),
+        (encode_length_prefix(b"\xc1\xc1") + b"\xc1\xc1", "undecodable"),
+        (encode_length_prefix(b""), "undecodable"),
     ],
 )
 def test_x3_garbage_ends_the_channel_and_nothing_else(net: Net, garbage: bytes, reason: str) -> None:
@@ -215,7 +215,7 @@ def test_w2_a_peer_that_says_nothing_after_the_handshake_is_closed(net: Net) -> 
     silent, talking = open_raw(net), open_raw(net)
     assert talking.transport is not None
     body = encode_frame(Ping(1))
-    talking.transport.write(prefix(body) + body)
+    talking.transport.write(encode_length_prefix(body) + body)
     net.settle()
     net.advance(one.FIRST_FRAME_S)
     assert (silent.lost, talking.lost) == (True, False)
@@ -398,7 +398,7 @@ def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> N
     raw = open_raw(net)
     assert raw.transport is not None
     hello, body = encode_frame(Ping(1)), encode_frame(ResultAck(tuple(f"{n:032x}" for n in range(1000))))
-    raw.transport.write(prefix(hello) + hello + prefix(body))
+    raw.transport.write(encode_length_prefix(hello) + hello + encode_length_prefix(body))
     for at in range(0, len(body), 1000):
         raw.transport.write(body[at : at + 1000])
         net.advance(0.1)
@@ -435,7 +435,7 @@ def test_w13_a_crowded_channel_drops_progress_and_nothing_else(net: Net) -> None
     net.settle()
     channel = worker.channels._open[1]
     channel.pauseProducing()
-    progress = Progress(AttemptKey("a", 1, 1), pieces=(Piece(0, Stream.STDOUT, 0, bytes(65536)),))
+    progress = Progress(DispatchKey("a", 1, 1), pieces=(Piece(0, Stream.STDOUT, 0, bytes(65536)),))
     for _ in range(40):
         worker.channels.send(1, progress)
     worker.channels.send(1, Ping(1))
@@ -451,7 +451,7 @@ def test_a_frame_that_is_too_large_is_our_own_fault(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
-    fact = NodeFacts(1, 1, 1, Role.PEER, java="x" * (FRAME_MAX // 2))
+    fact = NodeMetadata(1, 1, 1, Role.PEER, java="x" * (FRAME_MAX // 2))
     with pytest.raises(LocalProtocolError):
         leader.channels.send(1, FactsReply((fact, fact, fact)))
     leader.channels.send(1, Ping(1))

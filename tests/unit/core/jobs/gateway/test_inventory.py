@@ -16,8 +16,8 @@ from cluster.wire.jobs import (
     Judging,
     Options,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Source,
     Support,
     UnitTests,
@@ -117,7 +117,7 @@ def test_what_no_worker_has_is_refused_with_what_there_is(
         assert isinstance(found, Program)
     else:
         assert isinstance(found, Refusal)
-        assert (found.reason, found.message) == (Reason.UNSUPPORTED, words)
+        assert (found.reason, found.message) == (RefusalReason.UNSUPPORTED, words)
 
 
 def test_the_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
@@ -130,7 +130,7 @@ def test_the_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
     )
     missing = inventory(Offer(("21.0.1",)), default=17).complete(program())
     assert missing.message == "no worker has Java 17, the cluster's default; available: 21"
-    assert missing.reason is Reason.NO_WORKER, "the client has asked for nothing unusual"
+    assert missing.reason is RefusalReason.NO_WORKER, "the client has asked for nothing unusual"
 
 
 def test_nothing_is_refused_until_an_offer_is_known() -> None:

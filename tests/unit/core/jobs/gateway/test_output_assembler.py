@@ -15,20 +15,20 @@ from cluster.core.jobs.gateway.output_assembler import (
     Wrote,
     whole_characters,
 )
-from cluster.wire.jobs import Compilation, LiveResults, Outcome, Piece, Run, Stream, Verdict
-from cluster.wire.messages import AttemptKey, Progressed
+from cluster.wire.jobs import Compilation, JobResult, LiveResults, Piece, Run, Stream, Verdict
+from cluster.wire.messages import DispatchKey, Progressed
 
 MAX = 1000
 
 
 def told(*pieces: tuple[int, bytes], attempt: int = 1, stream: Stream = Stream.STDOUT) -> Progressed:
     made = tuple(Piece(0, stream, offset, data) for offset, data in pieces)
-    return Progressed(1, 7, AttemptKey("a", 1, attempt), pieces=made)
+    return Progressed(1, 7, DispatchKey("a", 1, attempt), pieces=made)
 
 
-def ended(stdout: bytes, stderr: bytes = b"") -> Outcome:
+def ended(stdout: bytes, stderr: bytes = b"") -> JobResult:
     run = Run(Verdict.OK, stdout=stdout, stderr=stderr)
-    return Outcome(Verdict.OK, compilation=Compilation(main_class="A"), runs=(run,))
+    return JobResult(Verdict.OK, compilation=Compilation(main_class="A"), runs=(run,))
 
 
 def texts(assembler: OutputAssembler, happenings: tuple[Happening, ...]) -> list[bytes]:
@@ -65,7 +65,7 @@ def test_a_run_of_its_own_after_a_shared_one_begins_anew() -> None:
     """A program that chance decides is run for each request; its attempts count from 1 again (C4)."""
     assembler = OutputAssembler(1, MAX)
     assembler.take(told((0, b"first"), attempt=2))
-    own = msgspec.structs.replace(told((0, b"second")), key=AttemptKey("b", 1, 1))
+    own = msgspec.structs.replace(told((0, b"second")), key=DispatchKey("b", 1, 1))
     found = assembler.take(own)
     assert found[:2] == (Restarted(), Assigned(7, 1, 1))
     assert texts(assembler, found) == [b"second"]
@@ -83,7 +83,7 @@ def test_an_outcome_that_says_otherwise_begins_the_story_anew() -> None:
 def test_an_end_without_a_run_keeps_what_was_told() -> None:
     assembler = OutputAssembler(1, MAX)
     assembler.take(told((0, b"so far")))
-    assert assembler.end(Outcome(Verdict.EXPIRED)) == ()
+    assert assembler.end(JobResult(Verdict.EXPIRED)) == ()
     assert assembler.end(ended(b"too late")) == ()
     assert assembler.take(told((0, b"so far and on"))) == ()
 
@@ -103,7 +103,7 @@ def test_nothing_past_its_bounds_is_held() -> None:
     assert held == [3, 2, -5, 2]
     assembler.end(ended(b"12"))
     assert sum(held) == 0
-    stranger = Progressed(1, 7, AttemptKey("a", 1, 1), pieces=(Piece(1, Stream.STDOUT, 0, b"x"),))
+    stranger = Progressed(1, 7, DispatchKey("a", 1, 1), pieces=(Piece(1, Stream.STDOUT, 0, b"x"),))
     assert assembler.take(stranger) == ()
     narrow = OutputAssembler(1, MAX, room=lambda size: size < 4)
     assert texts(narrow, narrow.take(told((0, b"1234")))) == []
@@ -118,7 +118,7 @@ def test_what_an_outcome_does_not_replace_stays_accounted() -> None:
         held.append(size)
         return True
 
-    for outcome, kept in ((None, 7), (Outcome(Verdict.EXPIRED), 7), (ended(b"1234"), 0)):
+    for outcome, kept in ((None, 7), (JobResult(Verdict.EXPIRED), 7), (ended(b"1234"), 0)):
         held.clear()
         assembler = OutputAssembler(1, MAX, room)
         assembler.take(told((0, b"1234")))

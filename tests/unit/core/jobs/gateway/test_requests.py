@@ -9,7 +9,7 @@ import msgspec
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.ids import Epoch
-from cluster.wire.jobs import Outcome, Reason, Refusal, Verdict
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import LossCounted, Refused, Result, Submit
 from tests.support.work import EPOCH, GATEWAY, LEADER, answers, frames, outcome, request
 
@@ -18,14 +18,14 @@ def make(**settings: Any) -> Requests:
     return Requests(WorkSettings(), GatewaySettings(**settings), CacheSettings(), GATEWAY)
 
 
-def refusal_of(client_requests: Requests, number: int, text: str = "") -> Reason | None:
+def refusal_of(client_requests: Requests, number: int, text: str = "") -> RefusalReason | None:
     given = answers(client_requests.request(request(number, f"job{number}", text), 0.0))
     return given[0].result.reason if given and isinstance(given[0].result, Refusal) else None
 
 
 def test_requests_beyond_the_bound_are_refused_at_once() -> None:
     client_requests = make(pending_max=2)
-    assert [refusal_of(client_requests, n) for n in range(3)] == [None, None, Reason.OVERLOADED]
+    assert [refusal_of(client_requests, n) for n in range(3)] == [None, None, RefusalReason.OVERLOADED]
     client_requests.validate()
 
 
@@ -33,7 +33,7 @@ def test_bytes_beyond_the_bound_are_refused_at_once() -> None:
     client_requests = make(pending_bytes=4000)
     assert [refusal_of(client_requests, n, "x" * 2000 + str(n)) for n in range(2)] == [
         None,
-        Reason.OVERLOADED,
+        RefusalReason.OVERLOADED,
     ]
     client_requests.validate()
 
@@ -71,7 +71,7 @@ def test_a_repeated_id_shares_the_job_and_another_program_under_it_is_refused() 
     client_requests.request(request(1, "job", "same", use_cache=False), 0.0)
     assert client_requests.request(request(2, "job", "same", use_cache=False), 0.0) == ()
     (answer,) = answers(client_requests.request(request(3, "job", "other"), 0.0))
-    assert isinstance(answer.result, Outcome)
+    assert isinstance(answer.result, JobResult)
     assert answer.result.verdict is Verdict.INTERNAL_ERROR
     client_requests.validate()
     client_requests.welcomed(4, LEADER, EPOCH, 1.0)
@@ -83,7 +83,7 @@ def test_a_leaders_refusal_is_passed_on_and_not_retried() -> None:
     client_requests = make()
     client_requests.welcomed(4, LEADER, EPOCH, 0.0)
     client_requests.request(request(1, "a"), 0.0)
-    refusal = Refusal(Reason.OVERLOADED, "full", 3.0)
+    refusal = Refusal(RefusalReason.OVERLOADED, "full", 3.0)
     steps = client_requests.receive(4, Refused(1, "a", refusal), 0.1)
     assert [answer.result for answer in answers(steps)] == [refusal]
     assert frames(steps, Submit) == []
@@ -120,7 +120,7 @@ def test_w8_a_refusal_of_a_leader_below_the_one_followed_is_not_passed_on() -> N
     client_requests = make()
     client_requests.welcomed(4, LEADER, Epoch(3), 0.0)
     client_requests.request(request(1, "a"), 0.0)
-    refusal = Refusal(Reason.OVERLOADED, "full", 3.0)
+    refusal = Refusal(RefusalReason.OVERLOADED, "full", 3.0)
     assert client_requests.receive(4, Refused(2, "a", refusal), 0.1) == ()
     assert client_requests.snapshot().stale == 1
     assert answers(client_requests.receive(4, Result(3, "a", outcome()), 0.2))

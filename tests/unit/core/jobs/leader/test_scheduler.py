@@ -17,11 +17,11 @@ from cluster.ids import NodeId, Role
 from cluster.limits import ATTEMPTS_MAX
 from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.features import LARGE_INPUTS
-from cluster.wire.jobs import Reason
+from cluster.wire.jobs import RefusalReason
 from cluster.wire.messages import (
     Assign,
-    AttemptKey,
     CancelRun,
+    DispatchKey,
     Finished,
     Pong,
     Refused,
@@ -73,7 +73,7 @@ def test_w3_shares_of_equal_workers_differ_by_at_most_one(workers: set[int], job
         under_way.append(given_to)
         if len(under_way) >= at_once:
             channel, name = under_way.pop(0)
-            scheduler.receive(channel, Finished(AttemptKey(name, 1, 1), outcome()), 1.0)
+            scheduler.receive(channel, Finished(DispatchKey(name, 1, 1), outcome()), 1.0)
         scheduler.validate()
         assert max(shares.values()) - min(shares.values()) <= 1
     assert {view.node: view.given for view in scheduler.snapshot().workers} == dict(shares)
@@ -82,7 +82,7 @@ def test_w3_shares_of_equal_workers_differ_by_at_most_one(workers: set[int], job
 def test_a_worker_that_hands_back_gets_nothing_for_a_moment() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    assert assigned(scheduler.receive(10, Returned(AttemptKey("a", 1, 1)), 0.0)) == []
+    assert assigned(scheduler.receive(10, Returned(DispatchKey("a", 1, 1)), 0.0)) == []
     assert scheduler.next_deadline() == PAUSE_S
     assert assigned(scheduler.tick(PAUSE_S)) == [(10, "a")]
     scheduler.validate()
@@ -102,14 +102,14 @@ def test_saying_the_same_suspects_again_sets_no_timer() -> None:
 def test_a_stale_hand_back_is_ignored() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.receive(10, Returned(AttemptKey("a", 0, 9)), 0.0)
+    scheduler.receive(10, Returned(DispatchKey("a", 0, 9)), 0.0)
     assert scheduler.snapshot().running == 1
 
 
 def test_a_newer_channel_of_the_same_incarnation_replaces_the_older_without_a_rerun() -> None:
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[AttemptKey("a", 1, 1)]), 1.0)
+    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 1.0)
     assert any(isinstance(step, Close) and step.channel == 10 for step in steps)
     assert assigned(steps) == []
     assert scheduler.channel_closed(10, "closed", 1.1) == ()
@@ -133,7 +133,7 @@ def test_a_gateway_cannot_touch_anothers_job() -> None:
     assert scheduler.receive(80, Withdraw(("a",)), 0.0) == ()
     other = Submit(job("a", NodeId(8)), again=False, losses=0, queue_s=1.0, remaining_s=1.0)
     (refused,) = frames(scheduler.receive(80, other, 0.0), Refused, 80)
-    assert refused.refusal.reason is Reason.OVERLOADED
+    assert refused.refusal.reason is RefusalReason.OVERLOADED
     scheduler.validate()
 
 
@@ -142,14 +142,14 @@ def test_w8_a_worker_answers_for_no_job_that_it_was_not_given() -> None:
     scheduler = leading(1, 2)
     assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)) == [(10, "a")]
     for name in "ab":
-        forged = Finished(AttemptKey(name, 1, 1), outcome(stdout=b"forged"))
+        forged = Finished(DispatchKey(name, 1, 1), outcome(stdout=b"forged"))
         assert scheduler.receive(20, forged, 0.1) == ()
     assert dict(scheduler.snapshot().counters)["strays"] == 2
     scheduler.validate()
     assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("b"), 0.2)) == [(20, "b")], (
         "not answered before"
     )
-    real = Finished(AttemptKey("a", 1, 1), outcome(stdout=b"real"))
+    real = Finished(DispatchKey("a", 1, 1), outcome(stdout=b"real"))
     (told,) = frames(scheduler.receive(10, real, 0.3), Result)
     assert told.outcome == real.outcome
 
@@ -160,7 +160,7 @@ def test_w8_a_result_is_taken_of_a_worker_that_was_given_the_job_once() -> None:
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     assert assigned(scheduler.channel_closed(10, "broken", 0.1)) == [(20, "a")]
     welcome_worker(scheduler, 1, 0.2)
-    steps = scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 0.3)
+    steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.3)
     assert frames(steps, Result)
     assert frames(steps, CancelRun, 20)
     scheduler.validate()
@@ -170,7 +170,7 @@ def test_w8_only_its_own_gateway_acknowledges_an_outcome() -> None:
     scheduler = leading(1)
     scheduler.hello(80, NodeId(8), Role.GATEWAY, hello(8, Role.GATEWAY), 0.0)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 0.1)
+    scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.1)
     assert scheduler.receive(80, ResultAck(("a",)), 0.2) == ()
     assert scheduler.snapshot().done == 1
     assert frames(scheduler.receive(GATEWAY_CHANNEL, ResultAck(("a",)), 0.3), Release, 10)
@@ -180,7 +180,7 @@ def test_outcomes_that_no_gateway_takes_are_bounded_by_bytes() -> None:
     scheduler = leading(1, slots=50, settings=WorkSettings(kept_bytes=2000))
     scheduler.channel_closed(GATEWAY_CHANNEL, "away", 0.0)
     for number in range(20):
-        key = AttemptKey(f"j{number}", 0, 1)
+        key = DispatchKey(f"j{number}", 0, 1)
         scheduler.receive(10, Finished(key, outcome(stdout=b"x" * 900)), 0.1)
         scheduler.validate()
         assert scheduler._job_table.outcome_bytes <= OUTCOMES_FACTOR * 2000
@@ -196,17 +196,17 @@ def test_a_change_of_leader_refuses_nobody_who_waited_already() -> None:
 def test_an_acknowledged_job_that_is_reported_late_is_released_or_stopped() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 1.0)
+    scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
     scheduler.receive(GATEWAY_CHANNEL, ResultAck(("a",)), 1.1)
-    assert frames(welcome_worker(scheduler, 2, kept=[AttemptKey("a", 0, 1)]), Release, 20)
-    assert frames(welcome_worker(scheduler, 3, running=[AttemptKey("a", 0, 1)]), CancelRun, 30)
+    assert frames(welcome_worker(scheduler, 2, kept=[DispatchKey("a", 0, 1)]), Release, 20)
+    assert frames(welcome_worker(scheduler, 3, running=[DispatchKey("a", 0, 1)]), CancelRun, 30)
     scheduler.validate()
 
 
 def test_the_highest_attempt_that_can_be_reported_has_a_successor_that_a_message_holds() -> None:
     """N6: else one worker's bad number would close the channels of all others: they can't decode the next."""
     scheduler = leading(1)
-    welcome_worker(scheduler, 2, running=[AttemptKey("a" * 32, 0, ATTEMPTS_MAX)])
+    welcome_worker(scheduler, 2, running=[DispatchKey("a" * 32, 0, ATTEMPTS_MAX)])
     scheduler.receive(GATEWAY_CHANNEL, submit("a" * 32, again=True), 0.0)
     (given_anew,) = frames(scheduler.channel_closed(20, "gone", 1.0), Assign, 10)
     assert decode_frame(encode_frame(given_anew)) == given_anew
@@ -216,7 +216,7 @@ def test_an_id_that_ended_may_be_submitted_anew() -> None:
     scheduler = leading(1)
     for second in (0.0, 5.0):
         assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a"), second)) == [(10, "a")]
-        steps = scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), second)
+        steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), second)
         assert frames(steps, Result)
         scheduler.receive(GATEWAY_CHANNEL, ResultAck(("a",)), second)
 
@@ -248,7 +248,7 @@ def test_a_job_leaves_one_readable_line_a_step() -> None:
 def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> None:
     scheduler = leading(1)
     scheduler.receive(GATEWAY_CHANNEL, submit("a", left=5.0), 0.0)
-    scheduler.receive(10, Finished(AttemptKey("a", 1, 1), outcome()), 1.0)
+    scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
     for second in range(2, 12):
         scheduler.receive(GATEWAY_CHANNEL, ResultAck((f"x{GATEWAY}",)), float(second))
         steps = scheduler.tick(float(second))
@@ -277,7 +277,7 @@ def test_w3_a_large_input_waits_for_its_preferred_worker_until_that_one_is_gone(
     ((channel, _name),) = submit_to_11(scheduler, "first", (LARGE_INPUTS,))
     assert channel // 10 == 11
     assert [submit_to_11(scheduler, name, (LARGE_INPUTS,)) for name in ("second", "third")] == [[], []]
-    done = Finished(AttemptKey("first", 1, 1), outcome())
+    done = Finished(DispatchKey("first", 1, 1), outcome())
     assert assigned(scheduler.receive(channel, done, 1.0)) == [(channel, "second")]
     ((other, _name),) = assigned(scheduler.channel_closed(channel, "reset", 1.0))
     assert other // 10 == 10

@@ -13,8 +13,8 @@ from cluster.ids import NodeId
 from cluster.limits import ATTEMPTS_MAX, SLOTS_MAX
 from cluster.wire.codec import encode_frame
 from cluster.wire.framing import FIRST_FRAME_MAX
-from cluster.wire.jobs import Input, Outcome, Program, Run, Verdict
-from cluster.wire.messages import Assign, AttemptKey, CancelRun, Finished, Release, Returned, Slots
+from cluster.wire.jobs import Input, JobResult, Program, Run, Verdict
+from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned, Slots
 from tests.support.work import BOOT, EPOCH, LEADER, durable_state, frames, hello, job, outcome, quiet
 
 
@@ -42,7 +42,7 @@ def test_a_run_that_outlives_its_deadline_is_stopped_and_reported_expired() -> N
     assign(executor, "a", left=3.0)
     assert executor.next_deadline() == 2.7, "its outcome is back before the client stops waiting"
     assert quiet(executor.tick(2.7)) == [StopRun("a")]
-    (finished,) = frames(executor.run_finished("a", Outcome(Verdict.CANCELLED), 3.1), Finished)
+    (finished,) = frames(executor.run_finished("a", JobResult(Verdict.CANCELLED), 3.1), Finished)
     assert finished.outcome.verdict is Verdict.EXPIRED
 
 
@@ -51,7 +51,7 @@ def test_a_job_that_is_stopped_at_its_deadline_keeps_the_runs_that_it_had() -> N
     asked = msgspec.structs.replace(job("a"), program=Program((), inputs=(Input(),) * 5))
     executor.receive(7, LEADER, BOOT, Assign(1, 1, asked, 3.0), 0.0)
     executor.tick(3.0)
-    stopped = Outcome(Verdict.CANCELLED, runs=(Run(Verdict.OK), Run(Verdict.CANCELLED, stdout=b"so far")))
+    stopped = JobResult(Verdict.CANCELLED, runs=(Run(Verdict.OK), Run(Verdict.CANCELLED, stdout=b"so far")))
     (finished,) = frames(executor.run_finished("a", stopped, 3.1), Finished)
     assert finished.outcome.message == "stopped at the job's deadline after 1 of 5 runs"
     assert [run.verdict for run in finished.outcome.runs] == [Verdict.OK, Verdict.EXPIRED]
@@ -71,7 +71,7 @@ def test_a_failed_write_hands_back_what_waited_for_it() -> None:
     (write,) = executor.receive(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
     assert isinstance(write, Persist)
     assert executor.persist_failed(write.token + 1, 0.1) == ()
-    assert frames(executor.persist_failed(write.token, 0.1), Returned) == [Returned(AttemptKey("a", 2, 1))]
+    assert frames(executor.persist_failed(write.token, 0.1), Returned) == [Returned(DispatchKey("a", 2, 1))]
     assert executor.load() == (2, 0)
     assert executor.next_deadline() is None
     executor.validate()
@@ -139,7 +139,7 @@ def test_a_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> N
     executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)
     assert executor.hello_fields()[1] == ()
     steps = executor.receive(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 1.1)
-    assert frames(steps, Returned) == [Returned(AttemptKey("a", 1, 2))]
+    assert frames(steps, Returned) == [Returned(DispatchKey("a", 1, 2))]
     assert executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.2) == ()
 
 
@@ -170,7 +170,7 @@ def test_a_slot_freed_without_a_leader_is_told_with_the_next_welcome() -> None:
     assign(executor, "a")
     executor.receive(1, LEADER, BOOT, CancelRun(EPOCH, ("a",)), 1.0)
     executor.disconnected(1.1)
-    assert not frames(executor.run_finished("a", Outcome(Verdict.CANCELLED), 1.2), Returned)
+    assert not frames(executor.run_finished("a", JobResult(Verdict.CANCELLED), 1.2), Returned)
     steps = executor.welcomed(1, EPOCH, 1.3)
     assert [frame.key.job for frame in frames(steps, Returned)] == ["a"]
     assert not frames(executor.welcomed(1, EPOCH, 1.4), Returned)
@@ -189,7 +189,7 @@ def test_a_job_that_this_host_can_not_work_on_is_handed_back() -> None:
     """W10: nothing of the job ran, so another worker may get it, or this one again under a new attempt."""
     executor = make()
     assign(executor, "a")
-    assert frames(executor.run_unstarted("a", 1.0), Returned) == [Returned(AttemptKey("a", 1, 1))]
+    assert frames(executor.run_unstarted("a", 1.0), Returned) == [Returned(DispatchKey("a", 1, 1))]
     assert executor.load() == (2, 0)
     assert executor.next_deadline() is None
     steps = executor.receive(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 2.0)
@@ -216,6 +216,6 @@ def test_w5_results_are_bounded_by_number_too_so_that_hello_can_list_them() -> N
     _, _, kept, _ = executor.hello_fields()
     assert len(kept) == RESULTS_MAX
     assert kept[-1].job == name
-    worst = tuple(AttemptKey(key.job, 2**62, ATTEMPTS_MAX) for key in kept)
+    worst = tuple(DispatchKey(key.job, 2**62, ATTEMPTS_MAX) for key in kept)
     frame = hello(1, running=worst[:SLOTS_MAX], kept=worst)
     assert len(encode_frame(frame)) < FIRST_FRAME_MAX

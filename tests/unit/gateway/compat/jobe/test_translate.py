@@ -12,13 +12,13 @@ from cluster.gateway.compat.jobe.routes import BASE
 from cluster.gateway.compat.jobe.translate import OUTCOMES, limits_of
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     Compilation,
     DataFile,
     Input,
-    Outcome,
-    Reason,
+    JobResult,
     Refusal,
+    RefusalReason,
     Run,
     Source,
     Support,
@@ -28,7 +28,7 @@ from tests.support.fake_gateway import JOB, Gateway
 from tests.support.jobe import FILE, JSON, OWN, SOURCE, program, put, refusal, spec
 
 
-def result(gateway: Gateway, outcome: Outcome | Refusal) -> dict[str, Any]:
+def result(gateway: Gateway, outcome: JobResult | Refusal) -> dict[str, Any]:
     sent = gateway.send("POST", f"{BASE}/runs", data=spec(), headers=JSON)
     gateway.answer(outcome)
     response, body = gateway.result(sent)
@@ -133,8 +133,8 @@ def test_too_much_source_is_refused(gateway: Gateway) -> None:
     assert refusal(gateway, spec(sourcecode="x" * 1001))[0] == 413
 
 
-def _outcome(run: Run, message: str = "") -> Outcome:
-    return Outcome(run.verdict, message, Compilation(main_class="Test", entry="main"), (run,), worker=1)
+def _outcome(run: Run, message: str = "") -> JobResult:
+    return JobResult(run.verdict, message, Compilation(main_class="Test", entry="main"), (run,), worker=1)
 
 
 @pytest.mark.parametrize(
@@ -178,28 +178,28 @@ def test_every_verdict_has_an_outcome() -> None:
 
 def test_a_compile_error_brings_the_compilers_words(gateway: Gateway) -> None:
     text = "Test.java:1: error: ';' expected"
-    told = result(gateway, Outcome(Verdict.COMPILE_ERROR, "short", Compilation(text=text)))
+    told = result(gateway, JobResult(Verdict.COMPILE_ERROR, "short", Compilation(text=text)))
     assert (told["outcome"], told["cmpinfo"]) == (11, text)
 
 
 def test_of_several_classes_one_can_be_named_in_the_parameters(gateway: Gateway) -> None:
-    text = f"error: several: A, B; call one of them `Main`{OR_NAME_IT}\n"
-    told = result(gateway, Outcome(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
+    text = f"error: several: A, B; call one of them `Main`{MAIN_CLASS_ADVICE}\n"
+    told = result(gateway, JobResult(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
     assert told["cmpinfo"].endswith("`Main`, or name it in the parameter `main_class`\n")
 
 
 def test_warnings_are_no_failure(gateway: Gateway) -> None:
-    outcome = Outcome(Verdict.OK, "", Compilation(text="Note: unchecked"), (Run(Verdict.OK, exit_code=0),))
+    outcome = JobResult(Verdict.OK, "", Compilation(text="Note: unchecked"), (Run(Verdict.OK, exit_code=0),))
     told = result(gateway, outcome)
     assert (told["outcome"], told["cmpinfo"]) == (15, "")
 
 
 @pytest.mark.parametrize("verdict", [Verdict.INTERNAL_ERROR, Verdict.WORKER_LOST, Verdict.EXPIRED])
 def test_our_own_failures_are_internal_errors(gateway: Gateway, verdict: Verdict) -> None:
-    told = result(gateway, Outcome(verdict, "so it went"))
+    told = result(gateway, JobResult(verdict, "so it went"))
     assert (told["outcome"], told["stderr"]) == (20, "so it went")
 
 
 def test_overload_is_an_outcome_and_no_status(gateway: Gateway) -> None:
-    told = result(gateway, Refusal(Reason.OVERLOADED, "1000 wait"))
+    told = result(gateway, Refusal(RefusalReason.OVERLOADED, "1000 wait"))
     assert (told["outcome"], told["stderr"]) == (21, "1000 wait")

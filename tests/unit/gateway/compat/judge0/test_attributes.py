@@ -14,11 +14,11 @@ from cluster.limits import MIB
 from cluster.wire.jobs import (
     DataFile,
     Input,
+    JobResult,
     Options,
-    Outcome,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     ReturnFiles,
     Run,
     Source,
@@ -77,7 +77,7 @@ def test_texts_may_come_and_go_in_base64(gateway: Gateway) -> None:
         options=Options(expected_class="Main"),
         return_files=ReturnFiles(MIB, 100, optional=True),
     )
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x" * 60, exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x" * 60, exit_code=0),)))
     answer = told(gateway, "?base64_encoded=true&fields=stdout,stdin,status_id,source_code")
     assert list(answer) == ["stdout", "stdin", "status_id", "source_code"]
     assert answer["stdout"] == encoded("x" * 60)[:60] + "\n" + encoded("x" * 60)[60:] + "\n"
@@ -130,7 +130,7 @@ def test_additional_files_are_unpacked(gateway: Gateway) -> None:
 def test_workers_without_support_files_compile_all_sources(gateway: Gateway) -> None:
     """While a cluster is updated, all workers may be of the release before."""
     gateway.jobs.unsupported = lambda program: (
-        None if program.support is None else Refusal(Reason.UNSUPPORTED, "support-files")
+        None if program.support is None else Refusal(RefusalReason.UNSUPPORTED, "support-files")
     )
     program = create(gateway, additional_files=archive(Helper_java=b"class Helper {}", X_class=b"\xca"))
     assert (program.sources, program.files) == (

@@ -10,7 +10,7 @@ import pytest
 
 from cluster.gateway.compat.judge0.results import DEFAULT_FIELDS
 from cluster.limits import MIB
-from cluster.wire.features import RETURNED_FILES, needs_of
+from cluster.wire.features import RETURNED_FILES, list_needs
 from cluster.wire.jobs import (
     DataFile,
     OmissionReason,
@@ -61,4 +61,4 @@ def test_only_a_submission_that_names_the_filesystem_needs_an_updated_worker(
 ) -> None:
     gateway.result(post(gateway, body(), query))
     program = gateway.arrived().program
-    assert (program.return_files.bytes_max, RETURNED_FILES in needs_of(program)) == (size, needs_feature)
+    assert (program.return_files.bytes_max, RETURNED_FILES in list_needs(program)) == (size, needs_feature)

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from cluster.gateway.compat.judge0 import query_and_body
 from cluster.gateway.compat.judge0.query_and_body import UNEVEN
 from cluster.wire.jobs import (
-    Outcome,
+    JobResult,
     Run,
     Source,
     Verdict,
@@ -61,7 +61,7 @@ def test_a_form_may_hold_a_batch(gateway: Gateway) -> None:
 
 def test_a_body_may_say_how_it_gets_a_response(gateway: Gateway) -> None:
     sent = post(gateway, body(wait="true", fields="stdout"))
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
     assert json.loads(gateway.result(sent)[1]) == {"stdout": "x"}
 
 

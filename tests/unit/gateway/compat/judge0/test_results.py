@@ -9,9 +9,9 @@ import pytest
 from cluster.gateway.compat.judge0.attributes import Submission
 from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, Timestamps, document
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     Compilation,
-    Outcome,
+    JobResult,
     Program,
     Run,
     Verdict,
@@ -91,7 +91,7 @@ def test_what_is_compared_is_what_is_shown(
 
 def test_compile_errors_come_as_compile_output(gateway: Gateway) -> None:
     create(gateway)
-    gateway.answer(Outcome(Verdict.COMPILE_ERROR, "x", Compilation(text="Main.java:1: error")))
+    gateway.answer(JobResult(Verdict.COMPILE_ERROR, "x", Compilation(text="Main.java:1: error")))
     answer = told(gateway)
     assert answer["status"] == {"id": 6, "description": "Compilation Error"}
     assert answer["compile_output"] == "Main.java:1: error"
@@ -100,8 +100,8 @@ def test_compile_errors_come_as_compile_output(gateway: Gateway) -> None:
 
 def test_of_several_classes_one_is_to_be_called_main(gateway: Gateway) -> None:
     create(gateway)
-    text = f"error: several: A, B; call one of them `Main`{OR_NAME_IT}\n"
-    gateway.answer(Outcome(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
+    text = f"error: several: A, B; call one of them `Main`{MAIN_CLASS_ADVICE}\n"
+    gateway.answer(JobResult(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
     assert told(gateway)["compile_output"] == "error: several: A, B; call one of them `Main`\n"
 
 
@@ -113,7 +113,7 @@ def test_a_compilation_that_takes_too_long_says_so(gateway: Gateway) -> None:
 
 def test_our_own_failures_are_internal_errors(gateway: Gateway) -> None:
     create(gateway)
-    gateway.answer(Outcome(Verdict.WORKER_LOST))
+    gateway.answer(JobResult(Verdict.WORKER_LOST))
     answer = told(gateway)
     assert answer["status"] == {"id": 13, "description": "Internal Error"}
     assert answer["message"]
@@ -125,7 +125,7 @@ def test_the_default_attributes_are_judge0s(gateway: Gateway) -> None:
     assert tuple(pending) == DEFAULT_FIELDS
     assert pending["status"] == {"id": 2, "description": "Processing"}
     run = Run(Verdict.OK, stdout=b"x\n", exit_code=0, wall_s=0.5, cpu_s=0.25, peak_memory_bytes=2048)
-    gateway.answer(Outcome(Verdict.OK, "", Compilation(), (run,), worker=1))
+    gateway.answer(JobResult(Verdict.OK, "", Compilation(), (run,), worker=1))
     assert told(gateway) == {
         "token": TOKEN,
         "time": "0.250",
@@ -162,7 +162,7 @@ def test_averages_are_reported_over_all_runs(gateway: Gateway) -> None:
         Run(Verdict.OK, stdout=b"x", exit_code=0, cpu_s=0.1, peak_memory_bytes=1024),
         Run(Verdict.OK, stdout=b"y", exit_code=0, cpu_s=0.3, peak_memory_bytes=3072),
     )
-    gateway.answer(Outcome(Verdict.OK, "", Compilation(), runs))
+    gateway.answer(JobResult(Verdict.OK, "", Compilation(), runs))
     answer = told(gateway)
     assert (answer["time"], answer["memory"], answer["status"]["id"]) == ("0.200", 2, 4)
 
@@ -176,7 +176,7 @@ def test_attributes_that_do_not_exist_are_refused(gateway: Gateway, query: str) 
 
 def test_bytes_that_are_no_text_need_base64(gateway: Gateway) -> None:
     sent = post(gateway, body(), "?wait=true")
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"\xfe", exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"\xfe", exit_code=0),)))
     response, answer = gateway.result(sent)
     assert response.code == 201
     assert json.loads(answer)["token"] == TOKEN

@@ -15,9 +15,9 @@ from cluster.gateway.callbacks.signatures import SIGNATURE
 from cluster.gateway.compat.judge0.results import DEFAULT_FIELDS
 from cluster.limits import MIB
 from cluster.wire.jobs import (
-    Outcome,
-    Reason,
+    JobResult,
     Refusal,
+    RefusalReason,
     Run,
     Verdict,
 )
@@ -33,7 +33,7 @@ def test_it_is_off_unless_it_is_switched_on() -> None:
 
 def test_a_client_may_wait(gateway: Gateway) -> None:
     sent = post(gateway, body(), "?wait=true&fields=stdout")
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
     response, answer = gateway.result(sent)
     assert (response.code, json.loads(answer)) == (201, {"stdout": "x"})
 
@@ -41,7 +41,7 @@ def test_a_client_may_wait(gateway: Gateway) -> None:
 def test_overload_is_a_full_queue_to_a_client_that_waits(gateway: Gateway) -> None:
     def refuse(event: Any) -> None:
         gateway.events.append(event)
-        gateway.answer(Refusal(Reason.OVERLOADED, "1000 wait"))
+        gateway.answer(Refusal(RefusalReason.OVERLOADED, "1000 wait"))
 
     gateway.requests._feed = refuse
     response, answer = gateway.result(post(gateway, body(), "?wait=true"))
@@ -61,7 +61,7 @@ def test_only_what_has_ended_can_be_deleted(gateway: Gateway) -> None:
     response, answer = gateway.fetch("DELETE", f"/submissions/{TOKEN}")
     assert response.code == 400
     assert json.loads(answer)["error"].endswith("because its status is 2 (Processing)")
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
     response, answer = gateway.fetch("DELETE", f"/submissions/{TOKEN}?fields=stdout")
     assert (response.code, json.loads(answer)) == (200, {"stdout": "eA==\n"})
     assert gateway.fetch("GET", f"/submissions/{TOKEN}")[0].code == 404
@@ -97,7 +97,7 @@ def test_a_batch_is_not_as_large_as_twenty_times_the_largest(gateway: Gateway) -
         data=json.dumps({"source_code": SOURCE, "language_id": 62}).encode(),
         headers=JSON,
     )
-    gateway.answer(Outcome(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * (2 * MIB)),)))
+    gateway.answer(JobResult(Verdict.OK, runs=(Run(Verdict.OK, stdout=b"x" * (2 * MIB)),)))
     for count, status in ((15, 200), (16, 413)):
         path = "/submissions/batch?tokens=" + ",".join([TOKEN] * count)
         response, answer = gateway.fetch("GET", path + "&fields=token")
@@ -149,7 +149,7 @@ def test_a_batch_is_taken_whole_or_not_at_all(gateway: Gateway) -> None:
 def test_a_callback_is_signed_and_holds_the_default_attributes(gateway: Gateway) -> None:
     create(gateway, callback_url=f"https://{HOST}/done")
     assert gateway.puts == []
-    gateway.answer(Outcome(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
+    gateway.answer(JobResult(Verdict.OK, "", None, (Run(Verdict.OK, stdout=b"x", exit_code=0),)))
     ((url, sent, headers, answer),) = gateway.puts
     assert url == f"https://{HOST}/done"
     decoded = json.loads(sent)

@@ -4,7 +4,7 @@ import pytest
 
 from cluster.core.dialogue_events import Output, Restarted, Waiting
 from cluster.gateway.routes.socket_session import START_S
-from cluster.wire.jobs import Compilation, Outcome, Stream, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Stream, Verdict
 from tests.support.connect_world import CLIENTS, INIT, World, ended
 
 
@@ -39,7 +39,7 @@ def test_piston_has_a_dialogue_in_its_own_messages(world):
 
 def test_piston_gets_compile_errors_on_stderr(world):
     client = world.piston()
-    world.answer(Outcome(verdict=Verdict.COMPILE_ERROR, compilation=Compilation(text="error: no")))
+    world.answer(JobResult(verdict=Verdict.COMPILE_ERROR, compilation=Compilation(text="error: no")))
     data, last = client.take()
     assert (data["stream"], data["data"], last["code"]) == ("stderr", "error: no", 1)
 

@@ -11,15 +11,15 @@ import pytest
 from cluster.gateway.compat.piston.routes import BASE
 from cluster.limits import MIB
 from cluster.wire.jobs import (
-    OR_NAME_IT,
+    MAIN_CLASS_ADVICE,
     Compilation,
     DataFile,
     Input,
+    JobResult,
     Options,
-    Outcome,
     Program,
-    Reason,
     Refusal,
+    RefusalReason,
     Run,
     Source,
     Support,
@@ -34,7 +34,7 @@ def program(gateway: Gateway, **changes: Any) -> Program:
     return gateway.arrived().program
 
 
-def execution(gateway: Gateway, outcome: Outcome, **changes: Any) -> dict[str, Any]:
+def execution(gateway: Gateway, outcome: JobResult, **changes: Any) -> dict[str, Any]:
     sent = gateway.send("POST", f"{BASE}/execute", data=body(**changes), headers=JSON)
     gateway.answer(outcome)
     response, answer = gateway.result(sent)
@@ -157,8 +157,8 @@ def test_a_bad_request_is_refused_in_pistons_words(gateway: Gateway, sent: bytes
     assert told.startswith(message)
 
 
-def _outcome(run: Run, text: str = "") -> Outcome:
-    return Outcome(run.verdict, "", Compilation(text=text, seconds=0.25), (run,), worker=1)
+def _outcome(run: Run, text: str = "") -> JobResult:
+    return JobResult(run.verdict, "", Compilation(text=text, seconds=0.25), (run,), worker=1)
 
 
 STAGE = {
@@ -238,29 +238,29 @@ def test_bytes_that_are_no_text_are_replaced(gateway: Gateway) -> None:
 
 def test_a_compile_error_is_in_both_stages(gateway: Gateway) -> None:
     """Piston does the same, so that clients that read only `run` see the error."""
-    told = execution(gateway, Outcome(Verdict.COMPILE_ERROR, "x", Compilation(text="A.java:1: error: x")))
+    told = execution(gateway, JobResult(Verdict.COMPILE_ERROR, "x", Compilation(text="A.java:1: error: x")))
     assert told["run"] == told["compile"]
     assert (told["run"]["code"], told["run"]["stderr"]) == (1, "A.java:1: error: x")
 
 
 def test_of_several_classes_one_is_to_be_called_main(gateway: Gateway) -> None:
-    text = f"error: several: A, B; call one of them `Main`{OR_NAME_IT}\n"
-    told = execution(gateway, Outcome(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
+    text = f"error: several: A, B; call one of them `Main`{MAIN_CLASS_ADVICE}\n"
+    told = execution(gateway, JobResult(Verdict.COMPILE_ERROR, "x", Compilation(text=text)))
     assert told["run"]["stderr"] == "error: several: A, B; call one of them `Main`\n"
 
 
 def test_a_compilation_that_takes_too_long_is_killed(gateway: Gateway) -> None:
     run = Run(Verdict.TIME_LIMIT, "compile", "compiling took longer than 10 s")
-    told = execution(gateway, Outcome(Verdict.TIME_LIMIT, run.message, Compilation(), (run,)))
+    told = execution(gateway, JobResult(Verdict.TIME_LIMIT, run.message, Compilation(), (run,)))
     assert (told["compile"]["status"], told["compile"]["signal"]) == ("TO", "SIGKILL")
 
 
 @pytest.mark.parametrize(
     ("result", "code"),
-    [(Refusal(Reason.OVERLOADED, "1000 wait"), 503), (Outcome(Verdict.EXPIRED, "late"), 504)],
+    [(Refusal(RefusalReason.OVERLOADED, "1000 wait"), 503), (JobResult(Verdict.EXPIRED, "late"), 504)],
 )
 def test_what_the_cluster_could_not_run_is_a_status_with_a_message(
-    gateway: Gateway, result: Outcome | Refusal, code: int
+    gateway: Gateway, result: JobResult | Refusal, code: int
 ) -> None:
     sent = gateway.send("POST", f"{BASE}/execute", data=body(), headers=JSON)
     gateway.answer(result)

@@ -7,7 +7,7 @@ import msgspec
 from cluster.gateway.compat.sandboxfusion.console import console_text
 from cluster.wire.jobs import (
     Compilation,
-    Outcome,
+    JobResult,
     TestVerdict,
     UnitTest,
     Verdict,
@@ -21,7 +21,7 @@ def test_unit_tests_are_reported_as_junits_console_does(gateway: Gateway) -> Non
     trace = "org.opentest4j.AssertionFailedError: 3, not 2\n\tat demo.ATest.bad(ATest.java:6)"
     bad = UnitTest("demo.ATest", "bad()", "it counts", TestVerdict.FAILED, message="3, not 2", trace=trace)
     off = UnitTest("demo.BTest", "off()", "off()", TestVerdict.SKIPPED, message="later")
-    outcome = Outcome(Verdict.TESTS_FAILED, compilation=Compilation(), unit_tests=(good, bad, off))
+    outcome = JobResult(Verdict.TESTS_FAILED, compilation=Compilation(), unit_tests=(good, bad, off))
     _, body = answer(gateway, outcome, language="junit")
     assert (body["status"], body["run_result"]["return_code"]) == ("Failed", 1)
     text = body["run_result"]["stdout"]

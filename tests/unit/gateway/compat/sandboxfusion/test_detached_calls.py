@@ -16,7 +16,7 @@ from cluster.gateway.compat.sandboxfusion import detached_calls as kept
 from cluster.gateway.compat.sandboxfusion.detached_calls import KEPT_S
 from cluster.gateway.core_bridge import JobResponse
 from cluster.wire.jobs import (
-    Outcome,
+    JobResult,
     Run,
     Verdict,
 )
@@ -77,7 +77,7 @@ def test_results_that_nobody_fetches_have_a_bounded_capacity(monkeypatch: pytest
             clock.advance(1.0)
             assert late.result is None
             run = Run(Verdict.OK, stdout=bytes(written))
-            begun[-1].callback(JobResponse("", Outcome(Verdict.OK, runs=(run,))))
+            begun[-1].callback(JobResponse("", JobResult(Verdict.OK, runs=(run,))))
             again = call()
             assert len(begun) == runs
             if runs > 1:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from cluster.wire.jobs import (
     Compilation,
     DataFile,
+    JobResult,
     OmissionReason,
     OmittedFile,
-    Outcome,
     Run,
     Verdict,
 )
@@ -23,7 +23,7 @@ def test_fetched_files_have_the_names_of_the_request(gateway):
     )
     sent = send(gateway, fetch_files=["./out/a", "/tmp/out/a", "missing", "link", "../etc/passwd"])
     assert gateway.arrived().program.return_files.patterns == ("link", "missing", "out/a")
-    gateway.answer(Outcome(Verdict.OK, compilation=Compilation(), runs=(run,)))
+    gateway.answer(JobResult(Verdict.OK, compilation=Compilation(), runs=(run,)))
     _status, body = told(gateway, sent)
     assert body["files"] == {"./out/a": "MTI=", "/tmp/out/a": "MTI="}
     assert body["message"] == "not fetched: 'link' is a link or a special file"

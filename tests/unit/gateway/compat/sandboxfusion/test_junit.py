@@ -11,7 +11,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.wire.jobs import (
     Compilation,
     DataFile,
-    Outcome,
+    JobResult,
     Run,
     Source,
     Support,
@@ -43,7 +43,7 @@ def judge(gateway: Gateway, verdicts: dict[str, str], outcome=None, **fields: An
     is_ok = set(verdicts.values()) - {"skipped"} == {"passed"}
     parts = {"verdict": Verdict.OK if is_ok else Verdict.TESTS_FAILED, "unverified": (), **(outcome or {})}
     fields = {"code": CALC, "files": in_base64(CalcTest_java=CALC_TEST)} | fields
-    result = Outcome(compilation=Compilation(), unit_tests=tests, **parts)
+    result = JobResult(compilation=Compilation(), unit_tests=tests, **parts)
     _, body = answer(gateway, result, language="junit", **fields)
     assert body["run_result"]["return_code"] == (body["status"] == "Failed")
     return body["status"], body["message"]

@@ -9,16 +9,16 @@ import pytest
 
 from twisted.web.client import ResponseNeverReceived
 
-from cluster.core.effects import Answer
+from cluster.core.effects import Respond
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
 from cluster.limits import HIGHEST
 from cluster.wire.jobs import (
     Compilation,
-    Outcome,
-    Reason,
+    JobResult,
     Refusal,
+    RefusalReason,
     Run,
     Verdict,
 )
@@ -55,7 +55,7 @@ def test_a_token_may_be_in_the_address(gateway: Gateway, monkeypatch: pytest.Mon
 def test_a_program_that_needs_more_than_the_default_memory_gets_it(gateway: Gateway) -> None:
     full = Run(Verdict.MEMORY_LIMIT, "heap", exit_code=1)
     sent = send(gateway)
-    gateway.answer(Outcome(full.verdict, compilation=Compilation(), runs=(full,)))
+    gateway.answer(JobResult(full.verdict, compilation=Compilation(), runs=(full,)))
     assert gateway.arrived().program.limits.memory_bytes == HIGHEST.memory_bytes
     gateway.answer(GOOD)
     assert told(gateway, sent)[1]["status"] == "Success"
@@ -65,12 +65,14 @@ def test_a_time_limit_is_final_whatever_share_of_a_cpu_the_run_had(gateway: Gate
     gateway.run()
     sent = send(gateway, run_timeout=10)
     late = Run(Verdict.TIME_LIMIT, "wall", wall_s=10.0, cpu_s=4.0)
-    gateway.answer(Outcome(late.verdict, compilation=Compilation(), runs=(late,)))
+    gateway.answer(JobResult(late.verdict, compilation=Compilation(), runs=(late,)))
     assert told(gateway, sent)[1]["run_result"]["status"] == "TimeLimitExceeded"
 
 
-@pytest.mark.parametrize("reason", [Reason.OVERLOADED, Reason.NO_LEADER, Reason.NO_WORKER])
-def test_a_call_waits_while_the_cluster_can_not_take_it(gateway: Gateway, reason: Reason) -> None:
+@pytest.mark.parametrize(
+    "reason", [RefusalReason.OVERLOADED, RefusalReason.NO_LEADER, RefusalReason.NO_WORKER]
+)
+def test_a_call_waits_while_the_cluster_can_not_take_it(gateway: Gateway, reason: RefusalReason) -> None:
     sent = send(gateway)
     for _ in range(50):
         before = len(gateway.events)
@@ -83,20 +85,20 @@ def test_a_call_waits_while_the_cluster_can_not_take_it(gateway: Gateway, reason
 
 def test_what_the_cluster_can_not_run_is_sent_again(gateway: Gateway) -> None:
     """Training frameworks send a call again that gets a 504, and take other errors as the program's."""
-    status, body = answer(gateway, Refusal(Reason.STOPPING, "it stops"))
+    status, body = answer(gateway, Refusal(RefusalReason.STOPPING, "it stops"))
     assert (status, body["status"], body["message"]) == (504, "SandboxError", "it stops")
     sent = send(gateway)
     gateway.clock.advance(OUTAGE_S)
-    gateway.answer(Refusal(Reason.NO_WORKER, "nobody"))
+    gateway.answer(Refusal(RefusalReason.NO_WORKER, "nobody"))
     assert told(gateway, sent)[0] == 504
     sent = send(gateway)
     before = len(gateway.events)
     for _ in range(3):
-        gateway.answer(Outcome(Verdict.INTERNAL_ERROR, "the worker failed"))
+        gateway.answer(JobResult(Verdict.INTERNAL_ERROR, "the worker failed"))
     assert len(gateway.events) == before + 2
     assert told(gateway, sent)[0] == 504
-    assert answer(gateway, Outcome(Verdict.WORKER_LOST, "3 lost"))[1]["status"] == "SandboxError"
-    assert answer(gateway, Refusal(Reason.UNSUPPORTED, "no junit5"))[0] == 422
+    assert answer(gateway, JobResult(Verdict.WORKER_LOST, "3 lost"))[1]["status"] == "SandboxError"
+    assert answer(gateway, Refusal(RefusalReason.UNSUPPORTED, "no junit5"))[0] == 422
 
 
 def test_calls_wait_for_their_turn_and_one_whose_client_leaves_frees_its_place(gateway: Gateway) -> None:
@@ -116,5 +118,5 @@ def test_calls_wait_for_their_turn_and_one_whose_client_leaves_frees_its_place(g
                 number = int(event.program.inputs[0].stdin)
                 if number not in done:
                     done.add(number)
-                    gateway.requests.answered(Answer(event.request, JOB, GOOD))
+                    gateway.requests.answered(Respond(event.request, JOB, GOOD))
                     assert told(gateway, sent[number])[1]["status"] == "Success"

@@ -13,7 +13,7 @@ from cluster.wire.jobs import (
     DataFile,
     Diagnostic,
     Input,
-    Outcome,
+    JobResult,
     Run,
     Source,
     Support,
@@ -156,7 +156,7 @@ def test_a_good_end_is_a_success(gateway: Gateway) -> None:
 def test_a_bad_end_of_a_program_is_a_failure(
     gateway: Gateway, run: Run, status: str, code: int | None
 ) -> None:
-    outcome = Outcome(run.verdict, compilation=Compilation(), runs=(run,))
+    outcome = JobResult(run.verdict, compilation=Compilation(), runs=(run,))
     sent = send(gateway, memory_limit_MB=64)
     gateway.answer(outcome)
     _, body = told(gateway, sent)
@@ -171,14 +171,14 @@ def test_a_bad_end_of_a_program_is_a_failure(
     ("outcome", "status", "code", "stderr"),
     [
         (
-            Outcome(Verdict.COMPILE_ERROR, "no", Compilation((ERROR,), "M:1: no\n")),
+            JobResult(Verdict.COMPILE_ERROR, "no", Compilation((ERROR,), "M:1: no\n")),
             "Finished",
             1,
             "M:1: no\n",
         ),
-        (Outcome(Verdict.COMPILE_ERROR, "full", Compilation(crashed=True)), "Finished", 3, "full"),
+        (JobResult(Verdict.COMPILE_ERROR, "full", Compilation(crashed=True)), "Finished", 3, "full"),
         (
-            Outcome(Verdict.TIME_LIMIT, runs=(Run(Verdict.TIME_LIMIT, "compile"),)),
+            JobResult(Verdict.TIME_LIMIT, runs=(Run(Verdict.TIME_LIMIT, "compile"),)),
             "TimeLimitExceeded",
             None,
             "",
@@ -186,7 +186,7 @@ def test_a_bad_end_of_a_program_is_a_failure(
     ],
 )
 def test_a_program_that_does_not_compile_is_not_run(
-    gateway: Gateway, outcome: Outcome, status: str, code: int | None, stderr: str
+    gateway: Gateway, outcome: JobResult, status: str, code: int | None, stderr: str
 ) -> None:
     http, body = answer(gateway, outcome)
     compiled = body["compile_result"]
@@ -196,7 +196,7 @@ def test_a_program_that_does_not_compile_is_not_run(
 
 def test_a_program_without_a_main_method_compiles_and_fails(gateway: Gateway) -> None:
     compilation = Compilation(text="M:1: warning\nerror: nothing to start\n")
-    _, body = answer(gateway, Outcome(Verdict.COMPILE_ERROR, "nothing to start", compilation))
+    _, body = answer(gateway, JobResult(Verdict.COMPILE_ERROR, "nothing to start", compilation))
     assert (body["compile_result"]["return_code"], body["compile_result"]["stderr"]) == (0, "M:1: warning\n")
     assert (body["run_result"]["return_code"], body["run_result"]["stderr"]) == (
         1,
