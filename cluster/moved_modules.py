@@ -47,6 +47,9 @@ EXERCISE_MODULES: Mapping[str, tuple[str, ...]] = {
 """The modules of exercises, which were part of the gateway up to 0.5.0."""
 
 MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
+    **_map_folder(
+        "api", "assessment.gradebook", "change_warnings course_labels grade_tables grades student_identity"
+    ),
     "cluster.assessment.formatting": ("cluster.formatting",),
     "cluster.client.answers": ("cluster.client.encoding", "cluster.client.errors"),
     "cluster.client.blocking": ("cluster.client.cli_requests",),

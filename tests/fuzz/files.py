@@ -12,7 +12,7 @@ import yaml
 
 from cluster.api.exercises import Enrolments
 from cluster.api.exercises import Student as Enrolled
-from cluster.api.student_identity import fold_id
+from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.assessment.model.settings import read_settings
 from cluster.assessment.model.submission import Student, Submission
 from cluster.assessment.scoring.grades import Grade

@@ -7,6 +7,11 @@ import pytest
 from cluster.moved_modules import EXERCISE_MODULES, MOVED_MODULES, RENAMED_NAMES
 
 NAMES = {
+    "cluster.api.change_warnings": "ExerciseChange check_deadline list_change_warnings",
+    "cluster.api.course_labels": "SHORT_ID label_courses",
+    "cluster.api.grade_tables": "tabulate_gradebook tabulate_students",
+    "cluster.api.grades": "compute_grade is_late",
+    "cluster.api.student_identity": "Entry fold_id reconcile",
     "cluster.assessment.formatting": "abbreviate pluralize",
     "cluster.grading.classroom.case_files": "Pair pairs_of",
     "cluster.client.answers": "ClusterView NodeView Refused Rejected",

@@ -8,9 +8,9 @@ from typing import Any, get_args
 import click
 from msgspec import UNSET
 
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import RulesChange, Student
 from cluster.api.gradebook import AdjustmentsAsked, CourseRule, CourseRulesAsked
+from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.preview import count_changed_grades, print_preview, require_previews
 from cluster.cli.exercises.rule_options import (
     NONE,

@@ -8,16 +8,16 @@ from typing import Any
 
 import click
 
-from cluster.api.change_warnings import explain_twins
-from cluster.api.course_labels import SHORT_ID
 from cluster.api.exercises import Enrolment
-from cluster.api.grade_tables import tabulate_term
 from cluster.api.gradebook import (
     COURSE_PAGE,
     SHIFT_DAYS_MAX,
     CourseRulesAsked,
     CourseStudent,
 )
+from cluster.assessment.gradebook.change_warnings import explain_twins
+from cluster.assessment.gradebook.course_labels import SHORT_ID
+from cluster.assessment.gradebook.grade_tables import tabulate_term
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.class_changes import COURSE_COMMANDS
 from cluster.cli.exercises.course_targets import CourseTarget, course_argument

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import click
 
-from cluster.api.course_labels import label_courses
-from cluster.api.grade_tables import tabulate_students
+from cluster.assessment.gradebook.course_labels import label_courses
+from cluster.assessment.gradebook.grade_tables import tabulate_students
 from cluster.cli.csv_files import decimal_option, select_dialect, write_csv
 from cluster.cli.exercises.stored_submissions import list_files
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument

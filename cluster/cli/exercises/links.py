@@ -14,7 +14,7 @@ import click
 
 from cluster.api.exercises import Enrolment, Student
 from cluster.api.gradebook import CourseStudent
-from cluster.api.student_identity import Change, Judge
+from cluster.assessment.gradebook.student_identity import Change, Judge
 from cluster.cli.exercises.class_lists import id_option
 from cluster.cli.exercises.targets import Target, exercise_argument
 from cluster.cli.grade_output import print_warnings

@@ -7,9 +7,9 @@ from datetime import UTC, datetime
 
 import click
 
-from cluster.api.change_warnings import ExerciseChange, list_change_warnings
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import Exercise
+from cluster.assessment.gradebook.change_warnings import ExerciseChange, list_change_warnings
+from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.grade_output import print_warnings
 from cluster.errors import ConfigError

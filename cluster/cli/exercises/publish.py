@@ -13,11 +13,11 @@ import click
 from msgspec import UNSET
 from msgspec.structs import asdict
 
-from cluster.api.change_warnings import check_deadline
-from cluster.api.course_labels import SHORT_ID, label_courses
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
-from cluster.api.student_identity import fold_id
+from cluster.assessment.gradebook.change_warnings import check_deadline
+from cluster.assessment.gradebook.course_labels import SHORT_ID, label_courses
+from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.assessment.published.version import Version, describe_task
 from cluster.assessment.statement.attachments import detect_image_type
 from cluster.cli.exercises.preview import count_changed_grades, has_previews, print_preview

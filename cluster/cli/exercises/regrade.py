@@ -9,7 +9,7 @@ from time import monotonic, sleep
 import click
 
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
-from cluster.api.grades import compare_grades
+from cluster.assessment.gradebook.grades import compare_grades
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.grade_output import print_warnings

@@ -8,9 +8,9 @@ from typing import Any
 
 import click
 
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import ATTEMPTS_MAX, Exercise, Rules, RulesAsked
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.time_parser import EXAMPLE, parse_time
 from cluster.client.exercises import Link
 from cluster.formatting import number, shown

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 import attrs
 from msgspec.structs import replace
 
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import Attempt, AttemptSummary, Rules, Student
 from cluster.api.gradebook import Score
-from cluster.api.grades import compute_grade, scale_points
+from cluster.assessment.gradebook.course_labels import label_courses
+from cluster.assessment.gradebook.grades import compute_grade, scale_points
 from cluster.assessment.model import submission as model
 from cluster.assessment.model.files import File
 from cluster.assessment.model.submission import Submission

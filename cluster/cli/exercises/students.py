@@ -8,9 +8,9 @@ import click
 from msgspec.structs import replace
 
 from cluster.api.exercises import Student
-from cluster.api.grade_tables import list_remarks, tabulate_students
 from cluster.api.gradebook import StudentDetails
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.grade_tables import list_remarks, tabulate_students
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.rule_options import describe_rules
 from cluster.cli.exercises.tables import format_points, print_student_table

@@ -11,10 +11,10 @@ import attrs
 import click
 
 from cluster import client
-from cluster.api.course_labels import SHORT_ID, label_courses
 from cluster.api.exercises import PAGE, Exercise, ExerciseCourse, Student
 from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent
-from cluster.api.student_identity import fold_id, is_same_name
+from cluster.assessment.gradebook.course_labels import SHORT_ID, label_courses
+from cluster.assessment.gradebook.student_identity import fold_id, is_same_name
 from cluster.cli.grade_output import print_warnings
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.client.exercises import Exercises, Link, parse_link

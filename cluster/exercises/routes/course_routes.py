@@ -14,7 +14,6 @@ from msgspec.structs import replace
 from twisted.web.server import Request
 
 from cluster.api.exercises import STUDENTS_MAX, Enrolments
-from cluster.api.grade_tables import scale_scores, tabulate_term
 from cluster.api.gradebook import (
     COURSES,
     OWN_COURSE,
@@ -27,6 +26,7 @@ from cluster.api.gradebook import (
     OwnExercise,
     Score,
 )
+from cluster.assessment.gradebook.grade_tables import scale_scores, tabulate_term
 from cluster.exercises.routes.gradebook_routes import ROW_BYTES, Rendering, wants_export
 from cluster.exercises.service.adoption import count_adoptable
 from cluster.exercises.service.credentials import CourseCredential, Credential, Sign

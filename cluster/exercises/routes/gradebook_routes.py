@@ -12,9 +12,9 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.api.exercises import STUDENTS_MAX, Enrolments, Student, StudentList
-from cluster.api.grade_tables import tabulate_gradebook
 from cluster.api.gradebook import AdjustmentsAsked, Gradebook, GradebookRow, StudentDetails
-from cluster.api.grades import is_late
+from cluster.assessment.gradebook.grade_tables import tabulate_gradebook
+from cluster.assessment.gradebook.grades import is_late
 from cluster.exercises.routes.teacher_routes import EXERCISE
 from cluster.exercises.service.adjustments import adjust_student
 from cluster.exercises.service.documents import (

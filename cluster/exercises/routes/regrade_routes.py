@@ -12,7 +12,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import StudentGrade
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
-from cluster.api.grades import compare_grades
+from cluster.assessment.gradebook.grades import compare_grades
 from cluster.exercises.routes.gradebook_routes import ROW_BYTES, Rendering
 from cluster.exercises.routes.teacher_routes import EXERCISE
 from cluster.exercises.service import regrading

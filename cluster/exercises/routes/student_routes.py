@@ -21,7 +21,7 @@ from cluster.api.exercises import (
     StudentView,
     SubmittedFiles,
 )
-from cluster.api.grades import is_late
+from cluster.assessment.gradebook.grades import is_late
 from cluster.core.shared.quota import Quota
 from cluster.exercises.service import rules
 from cluster.exercises.service.catalog import Catalog

@@ -8,7 +8,7 @@ import attrs
 
 from cluster.api.class_changes import ClassChange
 from cluster.api.schema_errors import quoted
-from cluster.api.student_identity import fold_id
+from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.exercises.service.adoption import read_twins
 from cluster.exercises.service.standings import resolve_version
 from cluster.exercises.service.tally import NO_WORK, Tally, describe_amount, describe_students, describe_work

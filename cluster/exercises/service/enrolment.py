@@ -7,7 +7,14 @@ from http import HTTPStatus
 
 from cluster.api.exercises import Enrolment, Enrolments
 from cluster.api.schema_errors import quoted
-from cluster.api.student_identity import Change, Entry, IdInUse, fold_id, match_unchanged, reconcile
+from cluster.assessment.gradebook.student_identity import (
+    Change,
+    Entry,
+    IdInUse,
+    fold_id,
+    match_unchanged,
+    reconcile,
+)
 from cluster.exercises.store.courses import MemberRecord
 from cluster.exercises.store.exercises import StudentRecord
 from cluster.gateway.problems import HttpProblem, invalid

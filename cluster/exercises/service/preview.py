@@ -12,10 +12,10 @@ from datetime import UTC, datetime
 import attrs
 import msgspec
 
-from cluster.api.change_warnings import ExerciseChange, explain_twins, list_change_warnings
 from cluster.api.exercises import ChangedGrade, Exercise, Score
-from cluster.api.grades import compare_grades, scale_points
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.change_warnings import ExerciseChange, explain_twins, list_change_warnings
+from cluster.assessment.gradebook.grades import compare_grades, scale_points
 from cluster.exercises.service.documents import describe_exercise, read_totals
 from cluster.exercises.service.rules import adjust_rules
 from cluster.exercises.service.standings import Cohort, read_cohorts

@@ -12,7 +12,7 @@ from datetime import UTC, datetime
 import attrs
 
 from cluster.api.exercises import Cause, GradeChange, StudentGrade
-from cluster.api.grades import find_submission_time
+from cluster.assessment.gradebook.grades import find_submission_time
 from cluster.exercises.service import regrading
 from cluster.exercises.service.standings import Standing, read_standings
 from cluster.exercises.store import attempts, courses, exercises, lti, regrades, standings

@@ -8,7 +8,7 @@ import attrs
 import msgspec
 
 from cluster.api.exercises import AttemptSummary
-from cluster.api.grades import scale_points
+from cluster.assessment.gradebook.grades import scale_points
 from cluster.exercises.store.exercises import StudentRecord
 from cluster.exercises.store.regrades import NewResult
 

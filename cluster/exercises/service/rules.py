@@ -9,9 +9,9 @@ from typing import Any
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.change_warnings import find_reveal_time
 from cluster.api.exercises import ATTEMPTS_MAX, FREE_FAILURES, Adjustments, AttemptSummary, Rules, RulesAsked
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.change_warnings import find_reveal_time
 from cluster.gateway.problems import invalid
 
 NO_ATTEMPTS = "you have no attempts left"

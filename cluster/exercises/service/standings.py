@@ -9,7 +9,7 @@ import msgspec
 
 from cluster.api.exercises import AttemptSummary, Rules, StudentGrade
 from cluster.api.gradebook import Score
-from cluster.api.grades import compute_grade, is_late
+from cluster.assessment.gradebook.grades import compute_grade, is_late
 from cluster.exercises.service.rules import adjust_rules, override_rules
 from cluster.exercises.store import attempts, courses, exercises
 from cluster.exercises.store.courses import CourseRecord, Offering

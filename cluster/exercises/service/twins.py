@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from cluster.api.student_identity import Entry, match_unchanged
+from cluster.assessment.gradebook.student_identity import Entry, match_unchanged
 from cluster.exercises.store.exercises import NO_COURSE, StudentRecord
 
 

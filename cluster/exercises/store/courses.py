@@ -13,7 +13,7 @@ import attrs
 import msgspec
 
 from cluster.api.exercises import ID_DIGITS, STUDENTS_MAX, RulesAsked
-from cluster.api.student_identity import fold_id
+from cluster.assessment.gradebook.student_identity import fold_id
 from cluster.exercises.store import exercises
 from cluster.exercises.store.exercises import (
     OVERHEAD,

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 
 import attrs
 
-from cluster.api.student_identity import fold_id, is_same_name
+from cluster.assessment.gradebook.student_identity import fold_id, is_same_name
 from cluster.errors import ConfigError
 from cluster.grading.students.headings import (
     find_name_columns,

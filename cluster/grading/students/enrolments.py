@@ -11,7 +11,7 @@ import attrs
 from cluster.api.exercises import STUDENTS_MAX, Enrolment
 from cluster.api.exercises import Student as Enrolled
 from cluster.api.gradebook import CourseStudent
-from cluster.api.student_identity import (
+from cluster.assessment.gradebook.student_identity import (
     Change,
     Entry,
     Judge,

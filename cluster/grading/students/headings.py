@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from cluster.api.student_identity import split_words
+from cluster.assessment.gradebook.student_identity import split_words
 
 _QUALIFIERS = re.compile(
     "(?:student|learner|candidate|participant|pupil|university|school|institutional|official|primary|legal)s?"

@@ -10,7 +10,7 @@ from itertools import combinations, pairwise
 
 import attrs
 
-from cluster.api.student_identity import fold_id, split_words
+from cluster.assessment.gradebook.student_identity import fold_id, split_words
 from cluster.assessment.model.paths import composed
 from cluster.assessment.model.submission import Student, Submission
 from cluster.grading.students.class_list import ClassList, is_reliable_id

@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime
 
-from cluster.api.change_warnings import check_deadline, list_loopholes
 from cluster.api.exercises import Rules
+from cluster.assessment.gradebook.change_warnings import check_deadline, list_loopholes
 from cluster.cli.exercises.rule_options import describe_rules
 
 

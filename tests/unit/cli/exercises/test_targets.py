@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import Rules
 from cluster.api.gradebook import Course
+from cluster.assessment.gradebook.course_labels import label_courses
 from cluster.cli.exercises.targets import select_course
 from cluster.errors import ConfigError
 

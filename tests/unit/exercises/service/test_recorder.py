@@ -10,7 +10,7 @@ from twisted.internet.defer import fail
 
 from cluster.api.exercises import AttemptSummary, Rules
 from cluster.api.gradebook import Score
-from cluster.api.grades import compute_grade
+from cluster.assessment.gradebook.grades import compute_grade
 from cluster.exercises.lti.sender import BACKOFF_MAX_S, HOLD_S
 from tests.support.exercise_world import describe_publication
 from tests.support.gradebook_world import GradebookWorld, build_numbered_version, world_fixture  # noqa: F401 (a fixture)

@@ -2,8 +2,8 @@
 
 import msgspec
 
-from cluster.api.grade_tables import tabulate_students
 from cluster.api.gradebook import Gradebook
+from cluster.assessment.gradebook.grade_tables import tabulate_students
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.two_courses import ClassList
 

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.api.exercises import AttemptSummary, Rules, StudentGrade
 from cluster.api.gradebook import Score
-from cluster.api.grades import compute_grade, find_submission_time
+from cluster.assessment.gradebook.grades import compute_grade, find_submission_time
 
 DEADLINE = datetime(2030, 1, 1, tzinfo=UTC)
 LATE = Rules(deadline=DEADLINE, late_penalty=25)

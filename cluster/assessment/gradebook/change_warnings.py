@@ -12,9 +12,9 @@ from datetime import datetime
 
 import attrs
 
-from cluster.api.course_labels import label_courses
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.course_labels import label_courses
 
 _TIME_RULES = {
     "opens": "the opening time",

@@ -10,11 +10,11 @@ from datetime import datetime
 
 import msgspec
 
-from cluster.api.course_labels import SHORT_ID
 from cluster.api.exercises import Score, Student
 from cluster.api.gradebook import CourseExercise, CourseTable, Gradebook, GradebookColumn, Table
-from cluster.api.grades import scale_points
 from cluster.api.times import format_time
+from cluster.assessment.gradebook.course_labels import SHORT_ID
+from cluster.assessment.gradebook.grades import scale_points
 from cluster.formatting import number
 
 Cell = str | float | None
