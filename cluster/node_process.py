@@ -35,11 +35,11 @@ from cluster.core.effects import Level, Respond
 from cluster.core.events import (
     CapacityChanged,
     DrainChanged,
+    HostFaultChanged,
     RunFinished,
-    RunnerDescribed,
+    RunnerOfferChanged,
     RunnerPreparing,
-    RunnerTroubled,
-    RunUnstarted,
+    RunNotStarted,
     StopRequested,
 )
 from cluster.core.membership.node_metadata import PREPARING
@@ -124,7 +124,7 @@ class RunnerRuns:
 
         def finished(outcome: JobResult | None) -> None:
             if self.driver is not None:
-                self.driver.feed(RunUnstarted(job.id) if outcome is None else RunFinished(job.id, outcome))
+                self.driver.feed(RunNotStarted(job.id) if outcome is None else RunFinished(job.id, outcome))
 
         self.checks.supervise(job, self.runner.run(job, remaining_s)).addCallback(finished)
 
@@ -342,7 +342,7 @@ class Node:
             config.limits_max,
             lambda slots: self._feed(CapacityChanged(slots)),
             self._feed,
-            lambda trouble: self._feed(RunnerTroubled(trouble)),
+            lambda trouble: self._feed(HostFaultChanged(trouble)),
             config.limits,
             self._start_report.step,
             self._on_offer,
@@ -482,7 +482,7 @@ class Node:
     def _describe_runner(self) -> None:
         """Report to the core what programs may ask of this worker now."""
         if self._runner is not None:
-            self._feed(RunnerDescribed(self._runner.java_version, self._sandbox_level, self._runner.offer))
+            self._feed(RunnerOfferChanged(self._runner.java_version, self._sandbox_level, self._runner.offer))
             self._checks.check_jdks()
 
     def _runner_failed(self, failure: Failure) -> None:

@@ -19,14 +19,14 @@ from cluster.wire.jobs import Job, JobResult, Refusal
 from cluster.wire.messages import Datagram, Feed, Frame, Progressed
 
 
-class Send(msgspec.Struct, frozen=True):
+class SendDatagram(msgspec.Struct, frozen=True):
     """Send a datagram."""
 
     to: NodeId
     message: Datagram
 
 
-class SendToAddress(msgspec.Struct, frozen=True):
+class SendDatagramToAddress(msgspec.Struct, frozen=True):
     """Send a datagram to a process that claims the id `to`, at an address that is not that node's (G9)."""
 
     to: NodeId
@@ -48,18 +48,18 @@ class SendFrame(msgspec.Struct, frozen=True):
 
 
 class Dial(msgspec.Struct, frozen=True):
-    """Keep a channel to this node open, with reconnection, until `HangUp`; at most one exists at a time."""
+    """Keep one channel to this node open, with reconnection, until `StopDialling` or the next `Dial`."""
 
     to: NodeId
 
 
-class HangUp(msgspec.Struct, frozen=True):
+class StopDialling(msgspec.Struct, frozen=True):
     """Stop dialling, and close the channel that was dialled."""
 
     reason: str
 
 
-class Close(msgspec.Struct, frozen=True):
+class CloseChannel(msgspec.Struct, frozen=True):
     """Close a channel; `ChannelClosed` follows."""
 
     channel: ChannelId
@@ -80,7 +80,7 @@ class Persist(msgspec.Struct, frozen=True):
 
 
 class StartRun(msgspec.Struct, frozen=True):
-    """Compile and run a job; `RunFinished` or `RunUnstarted` always follows.
+    """Compile and run a job; `RunFinished` or `RunNotStarted` always follows.
 
     Attributes:
         remaining_s: seconds until the job's deadline.
@@ -111,13 +111,13 @@ class Respond(msgspec.Struct, frozen=True):
     age_s: float = 0.0
 
 
-class RepeatProgress(msgspec.Struct, frozen=True):
+class ResendProgress(msgspec.Struct, frozen=True):
     """Report the live output of this run again, from its beginning (W13)."""
 
     job: str
 
 
-class ShowProgress(msgspec.Struct, frozen=True):
+class StreamProgress(msgspec.Struct, frozen=True):
     """Show these requests the live output of their job's run (W13)."""
 
     requests: tuple[int, ...]
@@ -136,7 +136,7 @@ class ResumeRun(msgspec.Struct, frozen=True):
     job: str
 
 
-class ShowDialogue(msgspec.Struct, frozen=True):
+class StreamDialogue(msgspec.Struct, frozen=True):
     """Deliver events to the client of an interactive request (D3)."""
 
     request: int
@@ -162,22 +162,22 @@ class Stopped(msgspec.Struct, frozen=True):
 
 
 Effect = (
-    Send
-    | SendToAddress
+    SendDatagram
+    | SendDatagramToAddress
     | CheckLink
     | SendFrame
     | Dial
-    | HangUp
-    | Close
+    | StopDialling
+    | CloseChannel
     | Persist
     | StartRun
     | StopRun
-    | RepeatProgress
+    | ResendProgress
     | Respond
-    | ShowProgress
+    | StreamProgress
     | FeedRun
     | ResumeRun
-    | ShowDialogue
+    | StreamDialogue
     | Log
     | Stopped
 )
@@ -186,7 +186,7 @@ Effect = (
 # --- decisions: from one part of the core to the node that composes it -----------------------------
 
 
-class Elected(msgspec.Struct, frozen=True):
+class ElectionDecided(msgspec.Struct, frozen=True):
     """The ballot is over (E5): `candidate` should lead. It opens the handshake; the others wait for it."""
 
     candidate: NodeId
@@ -205,7 +205,7 @@ class LostLeadership(msgspec.Struct, frozen=True):
     reason: str
 
 
-class Following(msgspec.Struct, frozen=True):
+class BecameFollower(msgspec.Struct, frozen=True):
     """This node follows a leader's own heartbeat (E6)."""
 
     leader: NodeId
@@ -232,7 +232,7 @@ class MemberRecovered(msgspec.Struct, frozen=True):
     node: NodeId
 
 
-class FetchFacts(msgspec.Struct, frozen=True):
+class FetchMetadata(msgspec.Struct, frozen=True):
     """More node metadata is missing than fits a datagram: ask over a channel, if there is one (G5)."""
 
     peer: NodeId
@@ -257,14 +257,14 @@ class LeaderChannelBroke(msgspec.Struct, frozen=True):
 
 
 Decision = (
-    Elected
+    ElectionDecided
     | BecameLeader
     | LostLeadership
-    | Following
+    | BecameFollower
     | LostLeader
     | MemberFailed
     | MemberRecovered
-    | FetchFacts
+    | FetchMetadata
     | HandshakeFailed
     | HigherEpochProven
     | LeaderChannelBroke

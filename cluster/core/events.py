@@ -78,7 +78,7 @@ class FrameArrived(msgspec.Struct, frozen=True):
     frame: Frame
 
 
-class ChannelMoved(msgspec.Struct, frozen=True):
+class ChannelProgressed(msgspec.Struct, frozen=True):
     """Part of a long frame was sent or received, so the other end is alive; reported now and then."""
 
     channel: ChannelId
@@ -104,7 +104,7 @@ class RunFinished(msgspec.Struct, frozen=True):
     outcome: JobResult
 
 
-class RunUnstarted(msgspec.Struct, frozen=True):
+class RunNotStarted(msgspec.Struct, frozen=True):
     """The host can't run a job that `StartRun` gave it, but another host may: hand the job back."""
 
     job: str
@@ -126,7 +126,7 @@ class CapacityChanged(msgspec.Struct, frozen=True):
     slots: int
 
 
-class RunnerDescribed(msgspec.Struct, frozen=True):
+class RunnerOfferChanged(msgspec.Struct, frozen=True):
     """The Java runner has started, or has more or less to offer: for the node metadata (G5) and HELLO (W2).
 
     Attributes:
@@ -140,10 +140,10 @@ class RunnerDescribed(msgspec.Struct, frozen=True):
     offer: Offer = Offer()
 
 
-class RunnerTroubled(msgspec.Struct, frozen=True):
-    """The host lacks something that programs need: `trouble` describes what (G5); empty when solved."""
+class HostFaultChanged(msgspec.Struct, frozen=True):
+    """The host lacks something that programs need: `detail` describes what (G5); empty when solved."""
 
-    trouble: str
+    detail: str
 
 
 class RunnerPreparing(msgspec.Struct, frozen=True):
@@ -253,15 +253,15 @@ Event = (
     | ChannelClosed
     | DialFailed
     | FrameArrived
-    | ChannelMoved
+    | ChannelProgressed
     | Persisted
     | PersistFailed
     | RunFinished
-    | RunUnstarted
+    | RunNotStarted
     | RunProgressed
     | CapacityChanged
-    | RunnerDescribed
-    | RunnerTroubled
+    | RunnerOfferChanged
+    | HostFaultChanged
     | RunnerPreparing
     | FaultChanged
     | DrainChanged

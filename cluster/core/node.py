@@ -19,13 +19,13 @@ from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     DECISIONS,
+    BecameFollower,
     BecameLeader,
     Decision,
     Effect,
     Effects,
-    Elected,
-    FetchFacts,
-    Following,
+    ElectionDecided,
+    FetchMetadata,
     HandshakeFailed,
     HigherEpochProven,
     LeaderChannelBroke,
@@ -47,7 +47,7 @@ from cluster.core.jobs.router import JobRouter
 from cluster.core.links.id_guard import IdGuard
 from cluster.core.links.link_monitor import LinkMonitor, find_unreached
 from cluster.core.membership.membership import Membership
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, NodeSnapshot
 from cluster.ids import Boot, NodeId, Role, Status
@@ -70,7 +70,7 @@ class NodeCore:
         self, settings: NodeSettings, record: Record, metadata: NodeMetadata, rng: random.Random, now: float
     ) -> None:
         me = settings.me
-        electorate = Electorate.of(settings.cluster, settings.voters)
+        electorate = VoterSet.of(settings.cluster, settings.voters)
         self._settings = settings
         self._me = me
         self._durable_state = DurableState(record)
@@ -210,13 +210,13 @@ class NodeCore:
                 self.membership.lagged(event.seconds, now)
                 self._link_monitor.lagged(event.seconds)
                 return ()
-            case events.RunnerDescribed():
+            case events.RunnerOfferChanged():
                 libraries = tuple(library.name for library in event.offer.libraries)
                 told = {"java": event.java, "sandbox": event.sandbox, "jdks": event.offer.java}
                 metadata = self.membership.update_metadata(now, **told, libraries=libraries)
                 return (*metadata, *self.work.local(event, now, may_act=may_act))
-            case events.RunnerTroubled():
-                return self.health.set_fault(Cause.HOST, event.trouble)
+            case events.HostFaultChanged():
+                return self.health.set_fault(Cause.HOST, event.detail)
             case events.RunnerPreparing():
                 return self.health.set_fault(Cause.PREPARING, event.step)
             case events.FaultChanged():
@@ -265,7 +265,7 @@ class NodeCore:
 
     def _on_decision(self, decision: Decision, now: float) -> Steps:
         match decision:
-            case Elected():
+            case ElectionDecided():
                 return self.consensus.elected(decision, now)
             case HandshakeFailed():
                 return self.consensus.handshake_failed(decision, now)
@@ -274,7 +274,7 @@ class NodeCore:
             case LostLeadership():
                 text = f"{self._me}: no longer leading epoch {decision.epoch}: {decision.reason}"
                 return (*self.work.stop_leading(now), Log(Level.SUMMARY, text))
-            case Following():
+            case BecameFollower():
                 return self._on_following(decision, now)
             case LostLeader():
                 lost = f"lost leader {decision.leader} of epoch {decision.epoch}: {decision.reason}"
@@ -289,13 +289,13 @@ class NodeCore:
                 lost_leader = self.consensus.suspect_leader(decision.node, "gossip declared it failed")
                 may_act = self.consensus.may_act(now)
                 return (*lost_leader, *self.work.member_failed(decision.node, now, may_act=may_act))
-            case FetchFacts():
+            case FetchMetadata():
                 channel = self.work.channel_to(decision.peer)
                 return () if channel is None else (SendFrame(channel, FactsRequest(decision.known)),)
             case _:
                 return ()  # MemberRecovered: membership has logged it, and other parts ask it for the status
 
-    def _on_following(self, decision: Following, now: float) -> Steps:
+    def _on_following(self, decision: BecameFollower, now: float) -> Steps:
         leader = decision.leader
         epoch = decision.epoch
         self._last_leader = leader

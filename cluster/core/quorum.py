@@ -15,7 +15,7 @@ def quorum_of(voters: int) -> int:
 
 
 @attrs.frozen
-class Electorate:
+class VoterSet:
     """The voters of a cluster: configured, never learnt (N1).
 
     Attributes:
@@ -29,7 +29,7 @@ class Electorate:
     hash: str
 
     @classmethod
-    def of(cls, cluster: str, voters: Iterable[NodeId]) -> Electorate:
+    def of(cls, cluster: str, voters: Iterable[NodeId]) -> VoterSet:
         """The electorate of a cluster with these voters."""
         ordered = tuple(sorted(set(voters)))
         return cls(ordered, quorum_of(len(ordered)), voters_hash(cluster, ordered))

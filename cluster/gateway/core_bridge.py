@@ -18,7 +18,7 @@ from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.api.job_log import NO_CORRELATION, PREFIX_DIGITS, Correlation
-from cluster.core.effects import Respond, ShowDialogue, ShowProgress
+from cluster.core.effects import Respond, StreamDialogue, StreamProgress
 from cluster.core.events import Event, InputArrived, ProgramScan, RequestAbandoned, RequestArrived
 from cluster.gateway.dialogue import Dialogue
 from cluster.wire.jobs import JobResult, JobRetry, Program, Refusal, Verdict
@@ -190,13 +190,13 @@ class CoreBridge:
             return
         waiter.callback(JobResponse(effect.job, effect.result, effect.cached, effect.age_s))
 
-    def show(self, effect: ShowProgress) -> None:
+    def show(self, effect: StreamProgress) -> None:
         for number in effect.requests:
             if (watch := self._watchers.get(number)) is not None:
                 watch(effect.progress)
 
-    def show_dialogue(self, effect: ShowDialogue) -> None:
-        """Perform a `ShowDialogue`."""
+    def show_dialogue(self, effect: StreamDialogue) -> None:
+        """Perform a `StreamDialogue`."""
         if dialogue := self._dialogues.get(effect.request):
             dialogue.show(
                 effect.events, lambda data, end: self._feed(InputArrived(effect.request, data, end))

@@ -19,25 +19,25 @@ from twisted.python.failure import Failure
 
 from cluster.core.effects import (
     CheckLink,
-    Close,
+    CloseChannel,
     Dial,
     Effect,
     Effects,
     FeedRun,
-    HangUp,
     Log,
     Persist,
-    RepeatProgress,
+    ResendProgress,
     Respond,
     ResumeRun,
-    Send,
+    SendDatagram,
+    SendDatagramToAddress,
     SendFrame,
-    SendToAddress,
-    ShowDialogue,
-    ShowProgress,
     StartRun,
+    StopDialling,
     Stopped,
     StopRun,
+    StreamDialogue,
+    StreamProgress,
 )
 from cluster.core.events import Address, ChannelId, Event, LoopLagged, Persisted, PersistFailed, RunFinished
 from cluster.core.record import Record
@@ -73,7 +73,7 @@ class Core(Protocol):
 
 
 class Datagrams(Protocol):
-    """Performs `Send` and `SendToAddress`."""
+    """Performs `SendDatagram` and `SendDatagramToAddress`."""
 
     def send(self, to: NodeId, message: Datagram) -> None:
         """Send a message; a network failure is never raised."""
@@ -83,7 +83,7 @@ class Datagrams(Protocol):
 
 
 class Channels(Protocol):
-    """Performs `SendFrame`, `Dial`, `HangUp`, `Close` and `CheckLink`."""
+    """Performs `SendFrame`, `Dial`, `StopDialling`, `CloseChannel` and `CheckLink`."""
 
     def send(self, channel: ChannelId, frame: Frame) -> None:
         """Send a frame; it is dropped if the channel is closed."""
@@ -109,7 +109,7 @@ class Store(Protocol):
 
 
 class Runs(Protocol):
-    """Performs `StartRun`, `StopRun`, `RepeatProgress`, `FeedRun` and `ResumeRun`."""
+    """Performs `StartRun`, `StopRun`, `ResendProgress`, `FeedRun` and `ResumeRun`."""
 
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job."""
@@ -138,8 +138,8 @@ class Ports:
     answer: Callable[[Respond], None]
     log: Callable[[Log], None]
     stopped: Callable[[], None]
-    show: Callable[[ShowProgress], None] = lambda _progress: None
-    show_dialogue: Callable[[ShowDialogue], None] = lambda _events: None
+    show: Callable[[StreamProgress], None] = lambda _progress: None
+    show_dialogue: Callable[[StreamDialogue], None] = lambda _events: None
 
 
 class Driver:
@@ -243,37 +243,37 @@ class Driver:
     def _perform(self, effect: Effect) -> None:
         ports = self._ports
         match effect:
-            case Send(to, message):
+            case SendDatagram(to, message):
                 ports.datagrams.send(to, message)
             case Log():  # second, as these two are nearly all effects of an idle node
                 ports.log(effect)
-            case SendToAddress(to, address, message):
+            case SendDatagramToAddress(to, address, message):
                 ports.datagrams.send_to_address(to, address, message)
-            case SendFrame() | Dial() | HangUp() | Close() | CheckLink():
+            case SendFrame() | Dial() | StopDialling() | CloseChannel() | CheckLink():
                 self._to_channels(effect)
             case Persist():
                 self._persist(effect)
-            case StartRun() | StopRun() | RepeatProgress() | FeedRun() | ResumeRun():
+            case StartRun() | StopRun() | ResendProgress() | FeedRun() | ResumeRun():
                 self._to_runner(effect)
             case Respond():
                 ports.answer(effect)
-            case ShowProgress():
+            case StreamProgress():
                 ports.show(effect)
-            case ShowDialogue():
+            case StreamDialogue():
                 ports.show_dialogue(effect)
             case Stopped():
                 ports.stopped()
 
-    def _to_channels(self, effect: SendFrame | Dial | HangUp | Close | CheckLink) -> None:
+    def _to_channels(self, effect: SendFrame | Dial | StopDialling | CloseChannel | CheckLink) -> None:
         channels = self._ports.channels
         match effect:
             case SendFrame(channel, frame):
                 channels.send(channel, frame)
             case Dial(to):
                 channels.dial(to)
-            case HangUp(reason):
+            case StopDialling(reason):
                 channels.hang_up(reason)
-            case Close(channel, reason):
+            case CloseChannel(channel, reason):
                 channels.close(channel, reason)
             case CheckLink(peer):
                 channels.check_link(peer)
@@ -298,13 +298,13 @@ class Driver:
         writing.addCallbacks(durable, failed)
         writing.addErrback(lambda failure: self._log.failure("after a write", failure))
 
-    def _to_runner(self, effect: StartRun | StopRun | RepeatProgress | FeedRun | ResumeRun) -> None:
+    def _to_runner(self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun) -> None:
         match effect:
             case StartRun(job, remaining_s):
                 self._start_run(job, remaining_s)
             case StopRun(job_id):
                 self._ports.runs.stop(job_id)
-            case RepeatProgress(job_id):
+            case ResendProgress(job_id):
                 self._ports.runs.repeat(job_id)
             case FeedRun(feed):
                 self._ports.runs.feed(feed)

@@ -82,7 +82,7 @@ class _Mind:
     def perform(self, effects: fx.Effects) -> None:
         for effect in effects:
             match effect:
-                case fx.Send(to, message):
+                case fx.SendDatagram(to, message):
                     require(to != ME, "a node does not talk to itself")
                     encode_datagram(message)
                 case fx.SendFrame(_channel, frame):
@@ -98,7 +98,7 @@ class _Mind:
                     self.feed(ev.RunFinished(job.id, OUTCOME))
                 case fx.StopRun(job_id):
                     self.feed(ev.RunFinished(job_id, JobResult(Verdict.CANCELLED)))
-                case fx.Close(channel, reason):
+                case fx.CloseChannel(channel, reason):
                     self.closed(channel, reason)
                 case fx.Log(_level, text):
                     text.encode("utf-8", "surrogatepass")

@@ -6,8 +6,8 @@ import msgspec
 import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import ShowProgress
-from cluster.core.events import RequestArrived, RunnerDescribed
+from cluster.core.effects import StreamProgress
+from cluster.core.events import RequestArrived, RunnerOfferChanged
 from cluster.core.jobs.gateway.cache import Cache, cache_key
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.ids import Epoch
@@ -108,7 +108,7 @@ def test_c1_the_jdks_that_the_workers_have_are_in_the_key() -> None:
     """A gateway has no JDK of its own; an upgraded worker may answer otherwise than before."""
     world = World(3, seed=4)
     for node in world.peers:
-        world.feed(node, RunnerDescribed("17.0.1", "full"))
+        world.feed(node, RunnerOfferChanged("17.0.1", "full"))
     assert world.run_until(world.settled, 20)
     world.run(3.0)
 
@@ -119,7 +119,7 @@ def test_c1_the_jdks_that_the_workers_have_are_in_the_key() -> None:
 
     assert [cached(), cached()] == [False, True]
     world.feed(
-        next(node for node in world.peers if node != world.leader()), RunnerDescribed("21.0.2", "full")
+        next(node for node in world.peers if node != world.leader()), RunnerOfferChanged("21.0.2", "full")
     )
     world.run(3.0)
     assert [cached(), cached()] == [False, True]
@@ -326,7 +326,7 @@ def test_c4_a_coalesced_request_sees_no_live_output_of_a_nondeterministic_run() 
     frame = Progressed(Epoch(1), 1, DispatchKey("job1", 1, 1), compilation=DICE.compilation)
     steps = client_requests.receive(4, frame, 1.0)
     client_requests.validate()
-    assert [step.requests for step in steps if isinstance(step, ShowProgress)] == [(1,)]
+    assert [step.requests for step in steps if isinstance(step, StreamProgress)] == [(1,)]
     assert [submit.job.id for submit in frames(steps, Submit)] == ["job2"]
 
 

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
-from cluster.core.effects import FeedRun, ResumeRun, ShowDialogue, StartRun
+from cluster.core.effects import FeedRun, ResumeRun, StartRun, StreamDialogue
 from cluster.core.events import InputArrived, RunProgressed
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
@@ -43,7 +43,7 @@ CHANNEL = 7
 
 
 def events(steps):
-    return [event for step in steps if isinstance(step, ShowDialogue) for event in step.events]
+    return [event for step in steps if isinstance(step, StreamDialogue) for event in step.events]
 
 
 class Gateway:

@@ -11,7 +11,7 @@ from twisted.internet.defer import succeed
 from twisted.internet.task import Clock
 
 from cluster.config import CacheSettings, GatewaySettings, GossipSettings, TimingSettings, WorkSettings
-from cluster.core.effects import Close
+from cluster.core.effects import CloseChannel
 from cluster.core.events import ChannelOpened, FrameArrived, StopRequested
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
@@ -240,7 +240,7 @@ def test_g9_channel_is_replaced_neither_without_hello_nor_by_an_older_boot(netwo
 
     def closed_by(event):
         effects = leader.receive(event, network.clock.seconds())
-        return [effect.channel for effect in effects if isinstance(effect, Close)]
+        return [effect.channel for effect in effects if isinstance(effect, CloseChannel)]
 
     def hello(channel, boot):
         voters = voters_hash("c", PEERS)

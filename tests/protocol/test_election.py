@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 from cluster.config import TimingSettings
 from cluster.core.consensus.election import Election
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Elected, Send, Steps
-from cluster.core.quorum import Electorate
+from cluster.core.effects import ElectionDecided, SendDatagram, Steps
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Boot, Epoch, NodeId, State
 from cluster.wire.messages import Datagram, Notification, Propose
@@ -22,13 +22,13 @@ from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
 VOTERS = (ME, TWO, THREE)
-ELECTORATE = Electorate.of("c", VOTERS)
-OF_FIVE = Electorate.of("c", (*VOTERS, NodeId(4), NodeId(5)))
+ELECTORATE = VoterSet.of("c", VOTERS)
+OF_FIVE = VoterSet.of("c", (*VOTERS, NodeId(4), NodeId(5)))
 HASH = ELECTORATE.hash
 TIMING = TimingSettings()
 
 
-def election(voters: Electorate = ELECTORATE, seed: int = 1, **record: object) -> Election:
+def election(voters: VoterSet = ELECTORATE, seed: int = 1, **record: object) -> Election:
     """Return voter 1 of these voters (three by default), LOOKING at time 0."""
     base = Record("c", ME, voters.hash, boot=1, may_vote=True)
     durable_state = DurableState(msgspec.structs.replace(base, **record))
@@ -56,11 +56,15 @@ def note(vote: int, **changes: object) -> Notification:
 
 
 def said(steps: Steps) -> list[tuple[NodeId, Notification]]:
-    return [(s.to, s.message) for s in steps if isinstance(s, Send) and isinstance(s.message, Notification)]
+    return [
+        (s.to, s.message)
+        for s in steps
+        if isinstance(s, SendDatagram) and isinstance(s.message, Notification)
+    ]
 
 
 def decided(steps: Steps) -> list[NodeId]:
-    return [s.candidate for s in steps if isinstance(s, Elected)]
+    return [s.candidate for s in steps if isinstance(s, ElectionDecided)]
 
 
 def due(made: Election) -> float:
@@ -72,7 +76,7 @@ def due(made: Election) -> float:
 
 def test_e1_a_looking_voter_raises_its_round_votes_for_itself_and_tells_all_voters() -> None:
     base = Record("c", ME, HASH, boot=1, may_vote=True, accepted=9, fence_epoch=7)
-    made = Election(TIMING, ME, Electorate.of("c", VOTERS), DurableState(base), random.Random(1))
+    made = Election(TIMING, ME, VoterSet.of("c", VOTERS), DurableState(base), random.Random(1))
     messages = said(made.start(0.0))
     assert [to for to, _ in messages] == [TWO, THREE]
     first = messages[0][1]

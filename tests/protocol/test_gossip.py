@@ -8,7 +8,7 @@ from collections import Counter
 import msgspec
 import pytest
 
-from cluster.core.effects import FetchFacts, Level, Log, MemberFailed, MemberRecovered, Send
+from cluster.core.effects import FetchMetadata, Level, Log, MemberFailed, MemberRecovered, SendDatagram
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, State, Status
 from cluster.limits import FACTS_MAX
@@ -30,11 +30,11 @@ def say(
     return mine.receive(NodeId(sender), Boot(entries[0].boot), Gossip(entries, ask, reply), now)
 
 
-def sends(steps: tuple[object, ...]) -> list[Send]:
-    return [step for step in steps if isinstance(step, Send)]
+def sends(steps: tuple[object, ...]) -> list[SendDatagram]:
+    return [step for step in steps if isinstance(step, SendDatagram)]
 
 
-def rows(send: Send) -> dict[int, GossipEntry]:
+def rows(send: SendDatagram) -> dict[int, GossipEntry]:
     assert isinstance(send.message, Gossip)
     return {row.node: row for row in send.message.entries}
 
@@ -86,7 +86,7 @@ def test_g1_who_says_less_than_is_known_gets_that_in_reply() -> None:
     say(mine, 2, entry(2, 7), entry(3, 9), entry(4, 6, boot=1001), entry(5, 3), now=0.1)
     behind = entry(3, 8), entry(4, 50), entry(2, 7), entry(6, 1), entry(1, 0)
     [reply] = sends(say(mine, 5, entry(5, 4), *behind, now=0.2))
-    assert reply == Send(
+    assert reply == SendDatagram(
         NodeId(5), Gossip((entry(1, 0, version=1), entry(3, 9), entry(4, 6, boot=1001)), reply=True)
     )
 
@@ -239,7 +239,7 @@ def test_g1_a_failed_peer_is_still_tried_now_and_then() -> None:
     mine = member(1, (2, 3))
     assert MemberFailed(NodeId(3)) in keep_talking(mine, 2, 11.0)
     steps = keep_talking(mine, 2, 40.0, start=11.5)
-    tries = [step for step in steps if isinstance(step, Send) and step.to == 3]
+    tries = [step for step in steps if isinstance(step, SendDatagram) and step.to == 3]
     assert 5 <= len(tries) <= 25
     assert all(isinstance(send.message, Gossip) and send.message.ask for send in tries)
 
@@ -303,7 +303,7 @@ def test_g3_suspect_after_six_rounds_and_asked_failed_after_ten_no_longer_passed
     assert mine.status(NodeId(3)) is Status.ALIVE
     steps = keep_talking(mine, 1, 6.0, start=6.0)
     assert mine.status(NodeId(3)) is Status.SUSPECT
-    questions = [s for s in steps if isinstance(s, Send) and s.to == 3 and rows(s).get(3)]
+    questions = [s for s in steps if isinstance(s, SendDatagram) and s.to == 3 and rows(s).get(3)]
     assert any(s.message.ask and rows(s)[3].suspected for s in questions)
     keep_talking(mine, 1, 9.9, start=6.5)
     assert mine.status(NodeId(3)) is Status.SUSPECT
@@ -311,7 +311,7 @@ def test_g3_suspect_after_six_rounds_and_asked_failed_after_ten_no_longer_passed
     assert MemberFailed(NodeId(3)) in steps
     assert Log(Level.SUMMARY, "2: no heartbeat from server 3 - SERVER FAILED") in steps
     later = keep_talking(mine, 1, 15.0, start=10.5)
-    assert all(3 not in rows(s) for s in later if isinstance(s, Send))
+    assert all(3 not in rows(s) for s in later if isinstance(s, SendDatagram))
 
 
 def test_g3_after_twenty_rounds_a_tombstone_is_left_that_only_more_can_lift() -> None:
@@ -416,7 +416,7 @@ def test_g5_a_gap_larger_than_a_datagram_is_fetched_over_a_channel() -> None:
     mine = member(1, (2,))
     news = [entry(node, 1, version=1) for node in range(2, 60)]
     steps = say(mine, 2, *news, now=0.1)
-    fetches = [step for step in steps if isinstance(step, FetchFacts)]
+    fetches = [step for step in steps if isinstance(step, FetchMetadata)]
     assert [fetch.peer for fetch in fetches] == [2]
     assert len(fetches[0].known) == 59
     (wanted,) = [send.message for send in sends(steps) if isinstance(send.message, FactsWanted)]

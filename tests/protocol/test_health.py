@@ -88,7 +88,7 @@ def test_g8_the_only_worker_with_a_jdk_keeps_its_slots_on_a_full_disk():
     damaged = list_followers(world)[0]
     for peer in world.peers:
         versions = ("17.0.1", "25") if peer == damaged else ("17.0.2",)
-        world.feed(peer, ev.RunnerDescribed(versions[0], "full", Offer(versions)))
+        world.feed(peer, ev.RunnerOfferChanged(versions[0], "full", Offer(versions)))
     world.run(1.5)
     world.feed(damaged, FULL)
     world.run(1.5)
@@ -129,7 +129,7 @@ def test_g8_a_refusal_names_why_no_worker_has_slots():
     world = start_world()
     for peer in world.peers:
         world.feed(peer, ev.CapacityChanged(0))
-        world.feed(peer, ev.RunnerTroubled("no memory"))
+        world.feed(peer, ev.HostFaultChanged("no memory"))
     refusal = ask(world)
     assert refusal.reason is RefusalReason.NO_WORKER
     assert refusal.message.endswith("(nodes 1, 2, 3: no memory)")

@@ -22,7 +22,7 @@ def test_a_leader_whose_host_can_run_nothing_leads_on_and_everybody_knows() -> N
     leader = world.leader()
     assert leader is not None
     world.feed(leader, ev.CapacityChanged(0))
-    world.feed(leader, ev.RunnerTroubled("no process can be started: " + "x" * 1000))
+    world.feed(leader, ev.HostFaultChanged("no process can be started: " + "x" * 1000))
     world.run(10.0)
     assert world.leader() == leader
     said = trouble_of(world, leader, world.gateways[0])
@@ -30,7 +30,7 @@ def test_a_leader_whose_host_can_run_nothing_leads_on_and_everybody_knows() -> N
     assert len(said) == TROUBLE_MAX
     request = world.ask("hello")
     assert world.run_until(world.answered(request), 5.0)
-    world.feed(leader, ev.RunnerTroubled(""))
+    world.feed(leader, ev.HostFaultChanged(""))
     world.feed(leader, ev.CapacityChanged(2))
     world.run(5.0)
     assert trouble_of(world, leader, world.gateways[0]) == ""
@@ -45,10 +45,10 @@ def test_everybody_knows_how_far_a_start_is_and_what_a_host_lacks_comes_first() 
     for event, said in (
         (ev.RunnerPreparing("warming the compiler (3 of 72)"), "preparing: warming the compiler (3 of 72)"),
         (ev.RunnerPreparing(""), ""),
-        (ev.RunnerTroubled("no memory; trying again in 5 s"), "no memory; trying again in 5 s"),
+        (ev.HostFaultChanged("no memory; trying again in 5 s"), "no memory; trying again in 5 s"),
         (ev.RunnerPreparing("finding the JDK"), "no memory; trying again in 5 s; preparing: finding the JDK"),
         (ev.RunnerPreparing(""), "no memory; trying again in 5 s"),
-        (ev.RunnerTroubled(""), ""),
+        (ev.HostFaultChanged(""), ""),
         (ev.RunnerPreparing("x" * 1000), f"preparing: {'x' * 1000}"[:TROUBLE_MAX]),
         (ev.RunnerPreparing(""), ""),
     ):
@@ -70,7 +70,7 @@ def test_a_job_that_can_begin_nowhere_ends_by_its_deadline_and_says_so() -> None
             for job in tuple(incarnation.running):
                 begun.append(node)
                 incarnation.running.pop(job)
-                world.feed(node, ev.RunUnstarted(job))
+                world.feed(node, ev.RunNotStarted(job))
         return request in world.answers
 
     assert world.run_until(handed_back, 600.0)
@@ -92,7 +92,7 @@ def test_a_worker_that_can_not_begin_hands_back_and_another_answers() -> None:
     (job,) = world.incarnations[worker].running
     world.incarnations[worker].running.clear()
     world.feed(worker, ev.CapacityChanged(0))
-    world.feed(worker, ev.RunUnstarted(job))
+    world.feed(worker, ev.RunNotStarted(job))
     assert world.run_until(lambda: bool(world.busy()), 2.0)
     assert not world.incarnations[worker].running
     assert world.run_until(world.answered(request), 10.0)

@@ -11,10 +11,10 @@ from msgspec.structs import replace
 from cluster.config import PROFILES, TimingSettings, parse
 from cluster.core.consensus.election import Election
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Log, Persist, Send
+from cluster.core.effects import Log, Persist, SendDatagram
 from cluster.core.events import DatagramArrived
 from cluster.core.jobs.handshake import Handshake, Peer
-from cluster.core.quorum import Electorate, quorum_of
+from cluster.core.quorum import VoterSet, quorum_of
 from cluster.core.record import Record
 from cluster.errors import ConfigError
 from cluster.ids import Boot, Epoch, NodeId, Role, Round, State, Status, voters_hash
@@ -65,7 +65,7 @@ def test_n1_an_even_number_or_fewer_than_three_works_and_is_warned_about(voters:
 
 
 def test_n1_nodes_that_do_not_vote_are_never_counted() -> None:
-    electorate = Electorate.of("c", [NodeId(1), NodeId(2), NodeId(3)])
+    electorate = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
     assert not electorate.is_quorum([NodeId(1), NodeId(100), NodeId(101)])
     assert electorate.is_quorum([NodeId(1), NodeId(3)])
 
@@ -97,17 +97,17 @@ def test_n1_gossip_changes_neither_the_voters_nor_the_quorum() -> None:
 
 
 def test_n1_the_hash_names_the_list_whatever_its_order() -> None:
-    one = Electorate.of("c", [NodeId(3), NodeId(1), NodeId(2)])
-    assert one.hash == Electorate.of("c", [NodeId(1), NodeId(2), NodeId(3)]).hash
-    assert one.hash != Electorate.of("c", [NodeId(1), NodeId(2), NodeId(4)]).hash
-    assert one.hash != Electorate.of("d", [NodeId(1), NodeId(2), NodeId(3)]).hash
+    one = VoterSet.of("c", [NodeId(3), NodeId(1), NodeId(2)])
+    assert one.hash == VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)]).hash
+    assert one.hash != VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(4)]).hash
+    assert one.hash != VoterSet.of("d", [NodeId(1), NodeId(2), NodeId(3)]).hash
 
 
 def test_n1_a_voter_with_another_list_is_not_heard() -> None:
     """The voter's election datagrams are dropped, so it neither votes nor is voted for."""
     world = World(3)
     stranger = world.core(NodeId(3)).consensus
-    stranger.election._electorate = Electorate.of("world", [NodeId(2), NodeId(3), NodeId(4)])
+    stranger.election._electorate = VoterSet.of("world", [NodeId(2), NodeId(3), NodeId(4)])
     assert world.run_until(world.has_leader, 5)
     assert world.leader() == NodeId(2)
 
@@ -116,12 +116,12 @@ def test_n1_a_voter_with_another_list_is_not_heard() -> None:
 def test_n1_a_word_of_another_list_is_neither_counted_nor_answered(looking: bool) -> None:
     """The notification is dropped whether this node looks for a leader or has one."""
     voters = [NodeId(1), NodeId(2), NodeId(3)]
-    electorate = Electorate.of("c", voters)
+    electorate = VoterSet.of("c", voters)
     durable_state = DurableState(Record("c", NodeId(1), electorate.hash, boot=1, may_vote=True))
     election = Election(TimingSettings(), NodeId(1), electorate, durable_state, random.Random(1))
     election.start(0.0)
     mine = election.notification()
-    theirs = replace(mine, voters=Electorate.of("c", [*voters, NodeId(4)]).hash)
+    theirs = replace(mine, voters=VoterSet.of("c", [*voters, NodeId(4)]).hash)
     if looking:
         assert election.receive(NodeId(2), Boot(1), 1, theirs, 0.0) == ()
     else:
@@ -212,7 +212,7 @@ def test_n3_the_fence_raises_acceptance_with_it() -> None:
 def test_n4_what_depends_on_a_record_waits_for_the_disk() -> None:
     """The promise is sent only after the write; messages sent meanwhile show the old numbers."""
     durable_state = DurableState(record())
-    promise = Send(NodeId(2), Promise(1, 9, "h"))
+    promise = SendDatagram(NodeId(2), Promise(1, 9, "h"))
     write = durable_state.accept(Epoch(1), NodeId(2), Boot(1), (promise,))
     assert isinstance(write, Persist)
     assert write.then == (promise,)
@@ -223,7 +223,7 @@ def test_n4_what_depends_on_a_record_waits_for_the_disk() -> None:
 
 def test_n4_when_durable_adds_a_write_only_while_one_is_pending() -> None:
     durable_state = DurableState(record())
-    effect = Send(NodeId(2), HeartbeatAck(1, 1))
+    effect = SendDatagram(NodeId(2), HeartbeatAck(1, 1))
     assert durable_state.when_durable((effect,)) == (effect,)
     durable_state.accept(Epoch(1), NodeId(2), Boot(1))
     (held,) = durable_state.when_durable((effect,))
@@ -369,7 +369,7 @@ def test_v5_the_digest_of_a_profile_is_that_of_every_release() -> None:
 
 
 def test_g7_a_node_with_other_intervals_is_not_taken_on() -> None:
-    electorate = Electorate.of("c", [NodeId(1), NodeId(2), NodeId(3)])
+    electorate = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
     leader = Handshake("c", NodeId(1), Role.PEER, "lan", electorate)
     peer = Peer(NodeId(2), Role.PEER, dialled=False)
 

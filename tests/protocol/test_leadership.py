@@ -11,9 +11,9 @@ from cluster.config import TimingSettings
 from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.leadership import Leadership, Phase
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import BecameLeader, HandshakeFailed, LostLeadership, Persist, Send, Steps
+from cluster.core.effects import BecameLeader, HandshakeFailed, LostLeadership, Persist, SendDatagram, Steps
 from cluster.core.jobs.handshake import Handshake
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, State
 from cluster.wire.jobs import JobResult, Refusal
@@ -31,7 +31,7 @@ from tests.support.scenarios import epoch_of, followers_of, leader_of, said_by, 
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = Electorate.of("c", (ME, TWO, THREE))
+ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 LONG_UP = 100.0
 """A moment at which the hold-off after the start (at 0) is long over."""
@@ -73,7 +73,7 @@ def _write(state: DurableState, steps: Steps) -> Steps:
 
 
 def _sent(steps: Steps) -> list[object]:
-    return [step.message for step in steps if isinstance(step, Send)]
+    return [step.message for step in steps if isinstance(step, SendDatagram)]
 
 
 def candidate(now: float = LONG_UP, *, aligned: bool = False, **record: object) -> tuple[Leadership, Propose]:
@@ -230,7 +230,7 @@ def test_l1_a_leader_with_its_lease_grants_nothing() -> None:
     assert acting is not None
     rival = next(peer for peer in world.peers if peer != acting)
     accepted = world.disks[acting].record.accepted
-    world.forge(rival, acting, Propose(accepted + 5, 1, Electorate.of("world", world.peers).hash))
+    world.forge(rival, acting, Propose(accepted + 5, 1, VoterSet.of("world", world.peers).hash))
     world.run(0.05)
     assert world.leader() == acting
     assert world.disks[acting].record.accepted == accepted
@@ -278,7 +278,7 @@ def test_l2_a_leader_tells_every_node_of_its_lease_with_each_heartbeat() -> None
     for count in range(1, 5):
         due = LONG_UP + count * TIMING.heartbeat_s
         assert made.next_deadline() == pytest.approx(due)
-        beats = [step for step in made.tick(due + 1e-9) if isinstance(step, Send)]
+        beats = [step for step in made.tick(due + 1e-9) if isinstance(step, SendDatagram)]
         assert [step.to for step in beats] == [TWO, THREE, NodeId(100)]
         assert {step.message for step in beats} == {Heartbeat(1, count + 1, TIMING.lease_s)}
 
@@ -557,7 +557,7 @@ def claims_an_epoch(world: World, node: NodeId, claim: str, epoch: int) -> None:
     """Let the node tell the leader on its channel that this epoch is established, whether true or not."""
     channel = world.core(node).work.channel_to(leader_of(world))
     assert channel is not None
-    electorate = Electorate.of(world.cluster, world.peers)
+    electorate = VoterSet.of(world.cluster, world.peers)
     handshake = Handshake(world.cluster, node, world.role(node), "same", electorate)
     hello = handshake.hello(
         boot=world.incarnations[node].boot, epoch=epoch, slots=2, java="", running=(), kept=(), draining=False

@@ -7,18 +7,18 @@ from msgspec.structs import replace
 
 from cluster.config import WorkSettings
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Close, HigherEpochProven, SendFrame
+from cluster.core.effects import CloseChannel, HigherEpochProven, SendFrame
 from cluster.core.events import ChannelClosed, ChannelOpened, FrameArrived
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.leader.lease_gate import LeaseGate
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId, Role
 from cluster.wire.messages import Fenced, Hello, Ping, Pong, Welcome
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-VOTERS = Electorate.of("c", (ME, TWO, THREE))
+VOTERS = VoterSet.of("c", (ME, TWO, THREE))
 EPOCH = Epoch(6)
 CHANNEL = 7
 
@@ -72,7 +72,7 @@ def test_w2_g7_a_hello_that_its_certificate_or_the_configuration_belies_is_neith
     steps = made.arrived(FrameArrived(CHANNEL, replace(hello(TWO, epoch), **said)), 0.0, may_act=True)
     assert frames(steps) == []
     assert not [step for step in steps if isinstance(step, HigherEpochProven)]
-    assert [step.channel for step in steps if isinstance(step, Close)] == [CHANNEL]
+    assert [step.channel for step in steps if isinstance(step, CloseChannel)] == [CHANNEL]
     assert made.refused == 1
     assert made.scheduler is not None
     assert not {TWO, THREE} & {worker.node for worker in made.scheduler.snapshot().workers}
@@ -94,7 +94,7 @@ def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
     durable_state.persisted(write.token)
     steps = made.arrived(asked, 0.0, may_act=False)
     assert frames(steps) == [Fenced(9)]
-    assert [step.channel for step in steps if isinstance(step, Close)] == [CHANNEL]
+    assert [step.channel for step in steps if isinstance(step, CloseChannel)] == [CHANNEL]
 
 
 @pytest.mark.parametrize("above", [1, MAX_EPOCH_JUMP, MAX_EPOCH_JUMP + 1, 2**60])

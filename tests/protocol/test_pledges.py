@@ -8,7 +8,7 @@ import pytest
 
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Persist
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, State
 from cluster.wire.messages import (
@@ -256,7 +256,7 @@ def test_n5_a_vote_is_not_gained_while_the_disk_is_broken() -> None:
 
 def test_n1_a_probe_of_another_list_of_voters_is_not_answered() -> None:
     voter = free()
-    voter.hear(TWO, Probe(NONCE, Electorate.of("d", (ME, TWO, THREE)).hash))
+    voter.hear(TWO, Probe(NONCE, VoterSet.of("d", (ME, TWO, THREE)).hash))
     assert not voter.sayings(ProbeReply)
     voter.hear(TWO, Probe(NONCE, VOTERS.hash))
     assert voter.sayings(ProbeReply)

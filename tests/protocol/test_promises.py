@@ -11,7 +11,7 @@ from cluster.config import WorkSettings
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Persist, Send
+from cluster.core.effects import Persist, SendDatagram
 from cluster.core.events import DatagramArrived
 from cluster.core.record import Record
 from cluster.ids import MAX_EPOCH_JUMP, Boot, NodeId, State
@@ -163,7 +163,7 @@ def test_n1_who_is_no_voter_any_longer_does_not_vote_whatever_its_record_says() 
     assert core.state is State.OBSERVING
     writes = [step for step in steps if isinstance(step, Persist)]
     assert [then for write in writes for then in write.then] == []
-    assert not [step for step in steps if isinstance(step, Send)]
+    assert not [step for step in steps if isinstance(step, SendDatagram)]
 
 
 def test_l1_the_epoch_is_above_every_one_that_a_refusal_told_of() -> None:
@@ -330,7 +330,7 @@ def test_n5_the_vote_is_gained_with_the_highest_epoch_heard(told: int, kept: int
         assert due is not None
         now = due
         for step in core.tick(now):
-            if isinstance(step, Send) and isinstance(step.message, Probe):
+            if isinstance(step, SendDatagram) and isinstance(step.message, Probe):
                 higher = step.to == TWO
                 answer = ProbeReply(
                     step.message.nonce, told if higher else 5, 0 if higher else 5, VOTERS.hash

@@ -10,14 +10,14 @@ import pytest
 from cluster.config import TimingSettings
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Persist, Send
-from cluster.core.quorum import Electorate
+from cluster.core.effects import Persist, SendDatagram
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.wire.messages import Probe, ProbeReply
 from tests.support.world import World
 
-VOTERS = Electorate.of("c", [NodeId(1), NodeId(2), NodeId(3)])
+VOTERS = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
 LEADER = NodeId(3)
 LONG_S = 40.0
 
@@ -57,7 +57,7 @@ def votes_at(
             if isinstance(step, Persist):
                 return now
             if (
-                isinstance(step, Send)
+                isinstance(step, SendDatagram)
                 and isinstance(step.message, Probe)
                 and step.to == LEADER
                 and reaches(now)
@@ -140,7 +140,7 @@ def test_n5_the_highest_epoch_heard_is_no_lower_for_an_answer_that_was_overtaken
         assert now is not None
         assert now < LONG_S
         for step in core.tick(now):
-            if isinstance(step, Send) and isinstance(step.message, Probe):
+            if isinstance(step, SendDatagram) and isinstance(step.message, Probe):
                 if step.to == LEADER:
                     core.answered(LEADER, ProbeReply(step.message.nonce, 5, 5, VOTERS.hash), now)
                     continue
@@ -153,15 +153,15 @@ def test_n5_the_highest_epoch_heard_is_no_lower_for_an_answer_that_was_overtaken
 
 def test_n5_n1_only_a_voter_of_the_same_list_is_heard_as_the_leader() -> None:
     assert votes_at(lambda _at: True, sender=NodeId(100)) == 0
-    assert votes_at(lambda _at: True, voters=Electorate.of("d", VOTERS.voters).hash) == 0
+    assert votes_at(lambda _at: True, voters=VoterSet.of("d", VOTERS.voters).hash) == 0
 
 
-@pytest.mark.parametrize("voters", [VOTERS.hash, Electorate.of("d", VOTERS.voters).hash])
+@pytest.mark.parametrize("voters", [VOTERS.hash, VoterSet.of("d", VOTERS.voters).hash])
 def test_n5_n1_that_every_voter_is_new_is_believed_of_those_of_the_same_list(voters: str) -> None:
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
     core = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
     for step in core.tick(0.0):
-        assert isinstance(step, Send)
+        assert isinstance(step, SendDatagram)
         assert isinstance(step.message, Probe)
         core.answered(step.to, ProbeReply(step.message.nonce, 0, 0, voters), 0.001)
     assert durable_state.record.may_vote == (voters == VOTERS.hash)

@@ -8,7 +8,7 @@ import pytest
 from cluster.config import TimingSettings
 from cluster.core.consensus.follower import Follower
 from cluster.core.durable_state import DurableState
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId
 from cluster.wire.jobs import JobResult, Verdict
@@ -28,7 +28,7 @@ from tests.support.scenarios import (
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = Electorate.of("c", (ME, TWO, THREE))
+ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
@@ -129,7 +129,7 @@ def test_m5_two_voter_lists_elect_no_two_leaders_of_one_epoch() -> None:
     world.run(1)  # it follows nobody, and its guard is over
     world.heal()
     world.sent.clear()
-    other = Electorate.of("world", [NodeId(n) for n in range(1, 6)]).hash
+    other = VoterSet.of("world", [NodeId(n) for n in range(1, 6)]).hash
     world.forge(stranger, one, Propose(1, 7, other))
     world.run(0.01)
     assert not any(isinstance(message, Promise | Refuse) for message in said_by(world, one))

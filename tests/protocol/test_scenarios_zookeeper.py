@@ -13,8 +13,8 @@ from cluster.config import TimingSettings
 from cluster.core.consensus.election import Election
 from cluster.core.consensus.leadership import Leadership, Phase
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Elected, Persist
-from cluster.core.quorum import Electorate
+from cluster.core.effects import ElectionDecided, Persist
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.errors import RemoteProtocolError
 from cluster.ids import Boot, Epoch, NodeId, State
@@ -39,7 +39,7 @@ from tests.support.scenarios import (
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = Electorate.of("c", (ME, TWO, THREE))
+ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
@@ -103,7 +103,7 @@ def test_s03_a_leader_is_followed_only_for_its_own_word() -> None:
             steps += made.receive(voter, Boot(1), sequence, told, 0.01 * sequence)
     steps += made.tick(1.0)
     assert made.looking
-    assert not any(isinstance(step, Elected) for step in steps)
+    assert not any(isinstance(step, ElectionDecided) for step in steps)
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -126,7 +126,7 @@ def test_s05_a_round_never_goes_back_and_nobody_is_crowned_by_old_words() -> Non
     for sequence, voter in enumerate((TWO, THREE), start=2):
         stale = note(ME, round=3, state=State.FOLLOWING, leader=ME, epoch=1)
         assert not any(
-            isinstance(step, Elected) for step in made.receive(voter, Boot(1), sequence, stale, 0.01)
+            isinstance(step, ElectionDecided) for step in made.receive(voter, Boot(1), sequence, stale, 0.01)
         )
     assert made.round == 20
 
@@ -304,7 +304,7 @@ def test_s18_a_voter_of_another_list_changes_nothing() -> None:
     """ZOOKEEPER-1699, 2212: configurations that change while an election runs."""
     world, acting = settled(3)
     stranger = followers_of(world)[0]
-    other = Electorate.of("world", [ME, TWO, NodeId(9)]).hash
+    other = VoterSet.of("world", [ME, TWO, NodeId(9)]).hash
     for victim in [peer for peer in world.peers if peer != stranger]:
         world.forge(stranger, victim, note(stranger, round=50, accepted=50, voters=other))
         world.forge(stranger, victim, Propose(51, 1, other))

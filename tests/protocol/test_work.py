@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Close, Persist, StartRun, StopRun
+from cluster.core.effects import CloseChannel, Persist, StartRun, StopRun
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
@@ -329,11 +329,11 @@ def test_w6_gossip_and_three_missed_pings_are_losses_too() -> None:
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     steps = scheduler.member_failed(NodeId(1), 0.5)
-    assert any(isinstance(step, Close) and step.channel == 10 for step in steps)
+    assert any(isinstance(step, CloseChannel) and step.channel == 10 for step in steps)
     assert assigned(steps) == [(20, "a")]
     for second in (1.0, 2.0, 3.0):
         assert frames(scheduler.tick(second), Ping, 20)
-    assert any(isinstance(step, Close) and step.channel == 20 for step in scheduler.tick(4.0))
+    assert any(isinstance(step, CloseChannel) and step.channel == 20 for step in scheduler.tick(4.0))
 
 
 def test_w6_a_worker_that_answers_pings_stays() -> None:

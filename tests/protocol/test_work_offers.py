@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Close
+from cluster.core.effects import CloseChannel
 from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.inventory import KEPT_S
 from cluster.core.jobs.gateway.requests import Requests
@@ -390,7 +390,9 @@ def test_v4_a_worker_of_the_first_release_says_hello_again_once_it_knows_its_jdk
     """Its first HELLO comes before its Java side has started, and no other message of it names a JDK."""
     scheduler = leading()
     scheduler.hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java=""), 0.0)
-    assert [step.channel for step in scheduler.receive(10, Slots(1), 5.0) if isinstance(step, Close)] == [10]
+    assert [
+        step.channel for step in scheduler.receive(10, Slots(1), 5.0) if isinstance(step, CloseChannel)
+    ] == [10]
     scheduler.hello(11, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 5.1)
     assert assigned(scheduler.receive(90, needing("a", java=17), 5.2)) == [(11, "a")]
     scheduler.validate()

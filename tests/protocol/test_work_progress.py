@@ -6,7 +6,7 @@ import msgspec
 import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Effect, RepeatProgress, ShowProgress
+from cluster.core.effects import Effect, ResendProgress, StreamProgress
 from cluster.core.events import RequestArrived, RunProgressed
 from cluster.core.jobs.gateway.requests import Requests
 from cluster.core.jobs.leader.scheduler import Scheduler
@@ -131,10 +131,10 @@ def test_w13_nothing_is_told_without_a_leader_or_of_a_run_that_is_unknown_or_can
 
 def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
     executor = executing()
-    assert quiet(executor.receive(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [RepeatProgress("a")]
+    assert quiet(executor.receive(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [ResendProgress("a")]
     refused = executor.receive(9, NodeId(3), BOOT, Recount(0, ("a",)), 1.0)
     assert frames(refused, Fenced, 9) == [Fenced(1)]
-    assert not any(isinstance(step, RepeatProgress) for step in refused)
+    assert not any(isinstance(step, ResendProgress) for step in refused)
 
 
 # --- leader ------------------------------------------------------------------------------------------
@@ -201,9 +201,9 @@ def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway
 def test_w13_the_gateway_shows_it_to_those_who_asked() -> None:
     client_requests = waiting(asking(1, "a"), asking(2, "b", "a"), request(3, "c", "a"))
     shown = client_requests.receive(4, progressed(), 1.0)
-    assert shown == (ShowProgress((1, 2), progressed()),)
+    assert shown == (StreamProgress((1, 2), progressed()),)
     client_requests.abandon(1, 1.0)
-    assert client_requests.receive(4, progressed(), 1.1) == (ShowProgress((2,), progressed()),)
+    assert client_requests.receive(4, progressed(), 1.1) == (StreamProgress((2,), progressed()),)
     client_requests.validate()
 
 
@@ -214,7 +214,7 @@ def test_w13_a_leader_of_the_past_and_an_attempt_of_the_past_show_nothing() -> N
     client_requests.epoch_changed(Epoch(3))
     assert client_requests.receive(4, progressed(attempt=3), 1.2) == ()
     run_goes_on = progressed(attempt=2, epoch=3)
-    assert client_requests.receive(4, run_goes_on, 1.3) == (ShowProgress((1,), run_goes_on),)
+    assert client_requests.receive(4, run_goes_on, 1.3) == (StreamProgress((1,), run_goes_on),)
 
 
 def test_w13_what_comes_after_the_answer_is_shown_to_nobody() -> None:
@@ -228,7 +228,7 @@ def test_w13_who_asks_shares_a_run_that_tells_and_only_before_it_began() -> None
     assert [s.job.id for s in frames(client_requests.request(asking(2, "b", "same"), 0.1), Submit)] == ["b"]
     assert frames(client_requests.request(asking(3, "c", "same"), 0.2), Submit) == []
     begun = Progressed(1, 1, DispatchKey("b", 1, 1))
-    assert client_requests.receive(4, begun, 0.3) == (ShowProgress((2, 3), begun),)
+    assert client_requests.receive(4, begun, 0.3) == (StreamProgress((2, 3), begun),)
     assert [s.job.id for s in frames(client_requests.request(asking(4, "d", "same"), 0.4), Submit)] == ["d"]
     assert frames(client_requests.request(request(5, "e", "same"), 0.5), Submit) == []
     client_requests.validate()

@@ -192,7 +192,7 @@ class Checks:
 
     # --- messages ---------------------------------------------------------------------------------------
 
-    def sent(self, host: Host, incarnation: Incarnation, effect: fx.Send) -> None:
+    def sent(self, host: Host, incarnation: Incarnation, effect: fx.SendDatagram) -> None:
         """Check that no message leaves before the record that it depends on is durable (I2)."""
         check = self._watched.get(type(effect.message))
         if check is not None:
@@ -437,7 +437,7 @@ class Checks:
         self.clients.answered(host, effect)
         self._cluster.note(msgspec.msgpack.encode(effect), host.id, effect.request)
 
-    def shown(self, host: Host, effect: fx.ShowProgress) -> None:
+    def shown(self, host: Host, effect: fx.StreamProgress) -> None:
         """A client is shown live output of its run (W13)."""
         self.clients.shown(host, effect)
 

@@ -220,7 +220,7 @@ class Clients:
 
     # --- progress ---------------------------------------------------------------------------------------
 
-    def shown(self, host: Host, effect: fx.ShowProgress) -> None:
+    def shown(self, host: Host, effect: fx.StreamProgress) -> None:
         """Check live output: only for waiting clients, never of an earlier attempt, without gaps (W13)."""
         key = effect.progress.key
         attempt = (key.epoch, key.attempt)

@@ -166,7 +166,7 @@ class Cluster:
 
     def _describe(self, host: Host, incarnation: Incarnation) -> None:
         offer = offer_of(host.has)
-        self.deliver(host, incarnation, ev.RunnerDescribed(offer.java[0], "", offer))
+        self.deliver(host, incarnation, ev.RunnerOfferChanged(offer.java[0], "", offer))
 
     def _utc_seconds(self, host: Host) -> int:
         return WALL_START_S + self.now // SECOND + host.wall_offset_s
@@ -343,7 +343,7 @@ class Cluster:
         """Perform a core's effects, in order."""
         for effect in effects:
             kind = type(effect)
-            if kind is fx.Send:
+            if kind is fx.SendDatagram:
                 self._send(host, incarnation, effect)  # type: ignore[arg-type]
             elif kind is fx.Log:
                 self.checks.logged(host, effect)  # type: ignore[arg-type]
@@ -355,7 +355,7 @@ class Cluster:
         """Perform an effect that concerns an interactive job; return whether it is one."""
         dialogues = self.dialogues
         match effect:
-            case fx.ShowDialogue():
+            case fx.StreamDialogue():
                 dialogues.shown(effect)
             case fx.Respond() if effect.request >= FIRST_REQUEST:
                 dialogues.answered(effect)
@@ -366,7 +366,7 @@ class Cluster:
                 if program := dialogues.find(host, effect.job):
                     program.resume()
                 dialogues.check_slots(host, incarnation)
-            case fx.RepeatProgress() if program := dialogues.find(host, effect.job):
+            case fx.ResendProgress() if program := dialogues.find(host, effect.job):
                 program.repeat()
             case _:
                 return False
@@ -382,28 +382,28 @@ class Cluster:
                 self.at(self.now + 2 * MS, self.wires.dial, host, incarnation, effect.to)
             case fx.CheckLink():
                 self.at(self.now + 2 * MS, self.wires.check_link, host, incarnation, effect.peer, self.now)
-            case fx.HangUp():
+            case fx.StopDialling():
                 self.wires.hang_up(host, incarnation, effect.reason)
-            case fx.Close():
+            case fx.CloseChannel():
                 self.wires.close_channel(host, effect.channel, effect.reason)
             case fx.StartRun():
                 self._start_run(host, incarnation, effect)
             case fx.StopRun():
                 self._stop_run(host, incarnation, effect)
-            case fx.RepeatProgress():
+            case fx.ResendProgress():
                 self._tell_progress(host, incarnation, effect.job, incarnation.running.get(effect.job))
             case fx.Respond():
                 self.checks.answered(host, effect)
                 still_s = (self.now - incarnation.still_until) / SECOND
                 self.patience.answered(effect, host.now(self.now), still_s)
-            case fx.ShowProgress():
+            case fx.StreamProgress():
                 self.checks.shown(host, effect)
             case fx.Stopped():
                 self._stopped(host)
             case _:
                 raise AssertionError(effect)
 
-    def _send(self, host: Host, incarnation: Incarnation, effect: fx.Send) -> None:
+    def _send(self, host: Host, incarnation: Incarnation, effect: fx.SendDatagram) -> None:
         packet = self._packet
         if packet is None or packet.said is not effect.message:
             packet = self._packet = Packet(effect.message, encode_datagram(effect.message))
@@ -497,7 +497,7 @@ class Cluster:
             self.dialogues.check_slots(host, incarnation)
             return
         if not self.checks.clients.run_started(host, effect.job):
-            self.at(self.now, self.deliver, host, incarnation, ev.RunUnstarted(effect.job.id))
+            self.at(self.now, self.deliver, host, incarnation, ev.RunNotStarted(effect.job.id))
             return
         if effect.job.interactive:
             self.dialogues.start(host, incarnation, effect.job)

@@ -1,4 +1,4 @@
-"""The state of dialling a node from `Dial` until `HangUp`: one attempt, channel or wait at a time (W2)."""
+"""Dialling a node, from `Dial` until `StopDialling`: one attempt, channel or wait at a time (W2)."""
 
 from __future__ import annotations
 

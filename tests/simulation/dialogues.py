@@ -122,7 +122,7 @@ class Dialogues:
         if not log.ended:
             log.data, log.ended = log.data + event.data, event.end
 
-    def shown(self, effect: fx.ShowDialogue) -> None:
+    def shown(self, effect: fx.StreamDialogue) -> None:
         """Check that output is complete and never repeated, and that only varying programs restart (I13)."""
         client = self._clients[effect.request]
         name = f"I13 dialogue {client.number}"

@@ -14,7 +14,7 @@ from typing import Any
 import attrs
 
 from cluster.config import GossipSettings
-from cluster.core.effects import Log, MemberFailed, MemberRecovered, Send
+from cluster.core.effects import Log, MemberFailed, MemberRecovered, SendDatagram
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
@@ -152,7 +152,7 @@ class GossipWorld:
 
     def _perform(self, node: int, member: Member, steps: Iterable[object]) -> None:
         for step in steps:
-            if isinstance(step, Send):
+            if isinstance(step, SendDatagram):
                 self._send(node, member, step)
             elif isinstance(step, MemberFailed):
                 self.verdicts.append((self.now, node, step.node, Status.FAILED))
@@ -161,7 +161,7 @@ class GossipWorld:
             else:
                 assert isinstance(step, Log) or step is not None
 
-    def _send(self, node: int, member: Member, step: Send) -> None:
+    def _send(self, node: int, member: Member, step: SendDatagram) -> None:
         payload = encode_datagram(step.message)
         assert len(payload) <= DATAGRAM_PAYLOAD_MAX, "a payload is at most 1,200 bytes (G6)"
         member.sent += 1

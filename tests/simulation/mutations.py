@@ -14,7 +14,7 @@ from cluster.core.consensus.follower import Follower
 from cluster.core.consensus.leadership import Leadership, Phase
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, Send, SendFrame, Steps
+from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import PendingJob, Requests
 from cluster.core.jobs.leader.assignments import Absence, Assignments
@@ -26,7 +26,7 @@ from cluster.core.jobs.worker.executor import Executor
 from cluster.core.membership.failure_detector import FailureDetector
 from cluster.core.membership.gossip_table import HeartbeatUpdate, Row, Table
 from cluster.core.node import NodeCore
-from cluster.core.quorum import Electorate, quorum_of
+from cluster.core.quorum import VoterSet, quorum_of
 from cluster.core.shared.fair_queue import FairQueue
 from cluster.ids import Boot, Epoch, NodeId, Round, State, Status, voters_hash
 from cluster.net.disk.state_file import GroupCommit
@@ -90,22 +90,22 @@ def _refusal_before_durable(self: Follower, sender: NodeId, message: Propose) ->
     """A refusal tells the accepted epoch while its record may still be on its way to the disk."""
     accepted = self._durable_state.record.accepted
     leader, epoch = (-1, 0) if self.leader is None else (self.leader, self.epoch)
-    return (Send(sender, Refuse(message.epoch, message.nonce, accepted, leader, epoch)),)
+    return (SendDatagram(sender, Refuse(message.epoch, message.nonce, accepted, leader, epoch)),)
 
 
 def _refusal_names_promised(self: Follower, sender: NodeId, message: Propose) -> Steps:
     """A refusal names the candidate that got the last promise, which may never have led."""
     told = self._durable_state.durable
     refusal = Refuse(message.epoch, message.nonce, told.accepted, told.promised_node, told.accepted)
-    return (Send(sender, refusal),)
+    return (SendDatagram(sender, refusal),)
 
 
 # --- quorum -----------------------------------------------------------------------------------------
 
 
-def _electorate_one_less(_cls: type[Electorate], cluster: str, voters: Any) -> Electorate:
+def _electorate_one_less(_cls: type[VoterSet], cluster: str, voters: Any) -> VoterSet:
     ordered = tuple(sorted(set(voters)))
-    return Electorate(ordered, max(1, quorum_of(len(ordered)) - 1), voters_hash(cluster, ordered))
+    return VoterSet(ordered, max(1, quorum_of(len(ordered)) - 1), voters_hash(cluster, ordered))
 
 
 _real_tick = NodeCore.tick
@@ -167,7 +167,7 @@ def _no_hold_off(
     self: Follower,
     settings: TimingSettings,
     me: NodeId,
-    electorate: Electorate,
+    electorate: VoterSet,
     durable_state: DurableState,
     now: float,
 ) -> None:
@@ -562,7 +562,7 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "refusal not durable": ("N4, L1", ((Follower, "refuse", _refusal_before_durable),)),
     "refusal names the promised": ("E6, L1", ((Follower, "refuse", _refusal_names_promised),)),
     "oldest of a batch written": ("N4", ((GroupCommit, "_begin", _oldest_written),)),
-    "quorum - 1": ("N1", ((Electorate, "of", classmethod(_electorate_one_less)),)),
+    "quorum - 1": ("N1", ((VoterSet, "of", classmethod(_electorate_one_less)),)),
     "quorum from gossip": ("N1", ((NodeCore, "tick", _quorum_from_gossip),)),
     "silence counts as a leader": ("N5", ((Rejoin, "tick", _silence_counts),)),
     "amnesiac votes": ("N5", ((Rejoin, "__init__", _amnesiac_votes),)),

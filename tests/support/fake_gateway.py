@@ -18,7 +18,7 @@ from twisted.internet.task import Clock
 from twisted.web.resource import IResource
 
 from cluster.config import GatewaySettings, WorkSettings
-from cluster.core.effects import Level, Respond, ShowProgress
+from cluster.core.effects import Level, Respond, StreamProgress
 from cluster.core.events import Event, RequestArrived
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.exercises.extension import Exercises
@@ -284,7 +284,7 @@ class Gateway:
     ) -> None:
         """Report live output of the last request's run, as the core does."""
         told = Progressed(12, 1, DispatchKey(JOB, 12, attempt), compilation, pieces, **fields)
-        self.requests.show(ShowProgress((self.arrived().request,), told))
+        self.requests.show(StreamProgress((self.arrived().request,), told))
 
     def answer(self, result: JobResult | Refusal, cached: bool = False, age_s: float = 0.0) -> None:
         """Answer the last request, as the core does."""

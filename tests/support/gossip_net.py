@@ -11,7 +11,7 @@ import attrs
 import msgspec
 
 from cluster.config import GossipSettings
-from cluster.core.effects import FetchFacts, Log, MemberFailed, MemberRecovered, Send
+from cluster.core.effects import FetchMetadata, Log, MemberFailed, MemberRecovered, SendDatagram
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.wire.codec import decode_datagram, encode_datagram
@@ -88,7 +88,7 @@ class GossipNet:
         self.failed: list[tuple[float, int, int]] = []
         self.recovered: list[tuple[float, int, int]] = []
         self.logs: list[Log] = []
-        self.fetches: list[FetchFacts] = []
+        self.fetches: list[FetchMetadata] = []
         self._count = count
         self._configured = configured or (lambda _node: range(count))
         self._queue: list[tuple[float, int, int, int, Message | None]] = []
@@ -159,19 +159,19 @@ class GossipNet:
 
     def _perform(self, node: int, steps: Iterable[object]) -> None:
         for step in steps:
-            if isinstance(step, Send):
+            if isinstance(step, SendDatagram):
                 self._send(node, step)
             elif isinstance(step, MemberFailed):
                 self.failed.append((self.now, node, step.node))
             elif isinstance(step, MemberRecovered):
                 self.recovered.append((self.now, node, step.node))
-            elif isinstance(step, FetchFacts):
+            elif isinstance(step, FetchMetadata):
                 self.fetches.append(step)
             elif isinstance(step, Log):
                 self.logs.append(step)
         self._arm(node)
 
-    def _send(self, node: int, step: Send) -> None:
+    def _send(self, node: int, step: SendDatagram) -> None:
         assert isinstance(step.message, Gossip | FactsWanted | FactsDelta)
         message = round_trip(step.message)
         self.sent.append(Sent(self.now, node, step.to, message))

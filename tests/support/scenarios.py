@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.ids import NodeId
 from cluster.wire.messages import Datagram
 from tests.support.world import World
@@ -40,7 +40,7 @@ def said_by(world: World, node: NodeId) -> list[Datagram]:
 
 def hash_of(world: World) -> str:
     """Return the hash of the world's voter list."""
-    return Electorate.of(world.cluster, world.peers).hash
+    return VoterSet.of(world.cluster, world.peers).hash
 
 
 def cut(world: World, *pairs: tuple[NodeId, NodeId]) -> None:

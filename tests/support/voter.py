@@ -9,15 +9,15 @@ from msgspec.structs import replace
 from cluster.config import TimingSettings
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Elected, LostLeadership, Persist, Send, Steps
+from cluster.core.effects import ElectionDecided, LostLeadership, Persist, SendDatagram, Steps
 from cluster.core.events import DatagramArrived
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, State
 from cluster.wire.messages import Datagram, Heartbeat, HeartbeatAck, Promise, Propose
 
 ME, TWO, THREE = NodeId(3), NodeId(2), NodeId(1)
-VOTERS = Electorate.of("c", (ME, TWO, THREE))
+VOTERS = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
@@ -39,9 +39,9 @@ class Voter:
     def perform(self, steps: Steps) -> None:
         for step in steps:
             self.effects.append(step)
-            if isinstance(step, Elected):
+            if isinstance(step, ElectionDecided):
                 self.perform(self.core.elected(step, self.now))
-            elif isinstance(step, Send):
+            elif isinstance(step, SendDatagram):
                 self.said.append(step.message)
             elif isinstance(step, Persist):
                 self.write(step)

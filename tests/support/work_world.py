@@ -13,16 +13,16 @@ import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import (
-    Close,
+    CloseChannel,
     Decision,
     Effect,
     Persist,
-    RepeatProgress,
+    ResendProgress,
     Respond,
     SendFrame,
-    ShowProgress,
     StartRun,
     StopRun,
+    StreamProgress,
 )
 from cluster.core.events import ChannelId, RunProgressed
 from cluster.core.jobs.gateway.requests import Requests
@@ -285,7 +285,7 @@ class WorkWorld:
         for step in steps:
             if isinstance(step, SendFrame) and step.channel in self.wires:
                 self.wires[step.channel].down.append(step.frame)
-            elif isinstance(step, Close):
+            elif isinstance(step, CloseChannel):
                 self.cut(step.channel)
 
     def _gateway(self, steps: Steps) -> None:
@@ -298,10 +298,10 @@ class WorkWorld:
                 self.answers[step.request].append(step)
                 assert len(self.answers[step.request]) == 1, "one answer (W8)"
 
-            elif isinstance(step, ShowProgress):
+            elif isinstance(step, StreamProgress):
                 self._show(step)
 
-    def _show(self, step: ShowProgress) -> None:
+    def _show(self, step: StreamProgress) -> None:
         attempt = (step.progress.key.epoch, step.progress.key.attempt)
         for number in step.requests:
             assert number not in self.abandoned
@@ -320,7 +320,7 @@ class WorkWorld:
                 worker.ends[step.job.id] = (self.now + self.rng.choice((0.0, 0.05, 0.3, 2.0)), False)
                 if step.job.progress:
                     self._write(worker, step.job.id)
-            elif isinstance(step, RepeatProgress):
+            elif isinstance(step, ResendProgress):
                 self._write(worker, step.job)
             elif isinstance(step, StopRun):
                 if step.job in worker.ends:

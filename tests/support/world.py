@@ -129,7 +129,7 @@ class World:
         self.stopped: list[NodeId] = []
         self.sent: list[Sent] = []
         self.repeated: list[tuple[NodeId, str]] = []
-        self.shown: list[fx.ShowProgress] = []
+        self.shown: list[fx.StreamProgress] = []
         for node in [*self.peers, *self.gateways]:
             self.disks[node] = Disk(self.fresh_record(node, may_vote=not new))
         for node in [*self.peers, *self.gateways]:
@@ -259,7 +259,7 @@ class World:
 
     def _perform_one(self, node: NodeId, incarnation: Incarnation, effect: fx.Effect) -> None:
         match effect:
-            case fx.Send():
+            case fx.SendDatagram():
                 self.sent.append(Sent(self.now, node, effect.to, effect.message))
                 self._send(node, incarnation, effect)
             case fx.SendFrame():
@@ -271,10 +271,10 @@ class World:
                 self.at(self.now + 0.002, lambda: self._dial(node, incarnation, effect.to))
             case fx.CheckLink():
                 self.at(self.now + 0.002, lambda: self._check_link(node, incarnation, effect.peer))
-            case fx.HangUp():
+            case fx.StopDialling():
                 incarnation.dialling = None
                 self._close_where(node, lambda link: link.dialler == node, effect.reason)
-            case fx.Close():
+            case fx.CloseChannel():
                 channel = effect.channel
                 self._close_where(node, lambda link: link.ends.get(node) == channel, effect.reason)
             case fx.StartRun():
@@ -284,25 +284,27 @@ class World:
                     incarnation.running.pop(effect.job)
                     stopped = ev.RunFinished(effect.job, JobResult(Verdict.CANCELLED))
                     self.at(self.now + 0.01, lambda: self._feed_incarnation(node, incarnation, stopped))
-            case fx.Respond() | fx.RepeatProgress() | fx.ShowProgress() | fx.Log():
+            case fx.Respond() | fx.ResendProgress() | fx.StreamProgress() | fx.Log():
                 self._note(node, effect)
             case fx.Stopped():
                 self.stopped.append(node)
                 self.crash(node)
 
-    def _note(self, node: NodeId, effect: fx.Respond | fx.RepeatProgress | fx.ShowProgress | fx.Log) -> None:
+    def _note(
+        self, node: NodeId, effect: fx.Respond | fx.ResendProgress | fx.StreamProgress | fx.Log
+    ) -> None:
         match effect:
             case fx.Respond():
                 assert effect.request not in self.answers, "one answer a request (I10)"
                 self.answers[effect.request] = effect
-            case fx.RepeatProgress():
+            case fx.ResendProgress():
                 self.repeated.append((node, effect.job))
-            case fx.ShowProgress():
+            case fx.StreamProgress():
                 self.shown.append(effect)
             case fx.Log():
                 self.logs.append((self.now, node, effect.text))
 
-    def _send(self, node: NodeId, incarnation: Incarnation, effect: fx.Send) -> None:
+    def _send(self, node: NodeId, incarnation: Incarnation, effect: fx.SendDatagram) -> None:
         durable = self.disks[node].record
         if isinstance(effect.message, Promise):
             assert durable.accepted >= effect.message.epoch, "persist before send (I2)"
@@ -317,7 +319,7 @@ class World:
 
     def forge(self, sender: NodeId, to: NodeId, message: Datagram) -> None:
         """A datagram that `sender`'s core never decided to send."""
-        self._send(sender, self.incarnations[sender], fx.Send(to, message))
+        self._send(sender, self.incarnations[sender], fx.SendDatagram(to, message))
 
     def _deliver(self, sender: NodeId, to: NodeId, event: ev.DatagramArrived) -> None:
         if (sender, to) not in self.cut and (sender, to) not in self.cut_datagrams:

@@ -19,9 +19,9 @@ from cluster.core.consensus.handover import Handover
 from cluster.core.consensus.leadership import Leadership
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Elected, HandshakeFailed, Level, Log, Steps
+from cluster.core.effects import ElectionDecided, HandshakeFailed, Level, Log, Steps
 from cluster.core.events import DatagramArrived
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, State
 from cluster.wire.messages import (
     Heartbeat,
@@ -48,7 +48,7 @@ class Consensus:
         self,
         timing: TimingSettings,
         me: NodeId,
-        electorate: Electorate,
+        electorate: VoterSet,
         durable_state: DurableState,
         audience: tuple[NodeId, ...],
         rng: random.Random,
@@ -233,7 +233,7 @@ class Consensus:
 
     # --- decisions of the parts, and findings of the rest of the node ---------------------------------
 
-    def elected(self, decision: Elected, now: float) -> Steps:
+    def elected(self, decision: ElectionDecided, now: float) -> Steps:
         """The ballot is over: open the handshake if it chose this node (E5, L1)."""
         if decision.candidate != self._me:
             return ()

@@ -21,8 +21,8 @@ import attrs
 from cluster.config import TimingSettings
 from cluster.core.consensus.handover import Priority
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Elected, Level, Log, Send, Steps
-from cluster.core.quorum import Electorate
+from cluster.core.effects import ElectionDecided, Level, Log, SendDatagram, Steps
+from cluster.core.quorum import VoterSet
 from cluster.ids import Boot, NodeId, Round, State
 from cluster.wire.messages import Notification
 
@@ -84,7 +84,7 @@ class Election:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: Electorate,
+        electorate: VoterSet,
         durable_state: DurableState,
         rng: random.Random,
     ) -> None:
@@ -153,7 +153,7 @@ class Election:
             self._tally.pop(sender, None)
             return self._settle(now)
         if note.round < self.round:
-            return (Send(sender, self.notification()), *self._settle(now))
+            return (SendDatagram(sender, self.notification()), *self._settle(now))
         steps: Steps = ()
         if note.round > self.round + ROUND_STEP:
             if now < self._step_at:
@@ -177,7 +177,7 @@ class Election:
             if len(self._foreign) >= FOREIGN_MAX:
                 self._foreign.clear()
             self._foreign[sender] = now + FOREIGN_ANSWER_S
-        return (Send(sender, reply),)
+        return (SendDatagram(sender, reply),)
 
     def _is_news(self, sender: NodeId, boot: Boot, sequence: int, note: Notification) -> bool:
         """Whether the notification is from a voter, plausible, and newer than the last one from it (N6)."""
@@ -278,14 +278,14 @@ class Election:
         self._wait_until = now + self._settings.handshake_s
         self.ballots += 1
         text = f"{self._me}: round {self.round} is decided for node {self.vote}"
-        return (Log(Level.VERBOSE, text), Elected(self.vote))
+        return (Log(Level.VERBOSE, text), ElectionDecided(self.vote))
 
     def _say(self, now: float) -> Steps:
         """Send the notification to all other voters, and set the time to repeat it (E3)."""
         self._said = (self.vote, self.hears_quorum(), self.is_eligible())
         self._resend_at = self._next_resend(now)
         note = self.notification()
-        return tuple(Send(voter, note) for voter in self._electorate.others(self._me))
+        return tuple(SendDatagram(voter, note) for voter in self._electorate.others(self._me))
 
     def _next_resend(self, now: float) -> float:
         return now + self._period * self._rng.uniform(1 - JITTER, 1 + JITTER)

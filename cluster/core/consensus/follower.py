@@ -18,8 +18,8 @@ import attrs
 from cluster.config import TimingSettings
 from cluster.core.consensus.epoch_guard import EpochGuard
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Following, Level, Log, LostLeader, Send, Steps
-from cluster.core.quorum import Electorate
+from cluster.core.effects import BecameFollower, Level, Log, LostLeader, SendDatagram, Steps
+from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
 
@@ -56,7 +56,7 @@ class Follower:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: Electorate,
+        electorate: VoterSet,
         durable_state: DurableState,
         now: float,
     ) -> None:
@@ -106,11 +106,15 @@ class Follower:
             return ()
         steps: Steps = ()
         epoch = Epoch(message.epoch)
-        ack = (Send(sender, HeartbeatAck(message.epoch, message.seq, priority)),) if self.may_vote else ()
+        ack = (
+            (SendDatagram(sender, HeartbeatAck(message.epoch, message.seq, priority)),)
+            if self.may_vote
+            else ()
+        )
         if (self.leader, self.epoch) != (sender, epoch):
             self.leader = sender
             self.epoch = epoch
-            steps = (Following(sender, epoch),)
+            steps = (BecameFollower(sender, epoch),)
             if epoch > self._durable_state.record.fence_epoch:
                 steps = (*steps, self._durable_state.fence(epoch, sender, boot, ack))
             else:
@@ -197,10 +201,10 @@ class Follower:
         accepted = self._durable_state.durable.accepted
         leader = -1 if self.leader is None else self.leader
         epoch = 0 if self.leader is None else self.epoch
-        return (Send(sender, Refuse(message.epoch, message.nonce, accepted, leader, epoch)),)
+        return (SendDatagram(sender, Refuse(message.epoch, message.nonce, accepted, leader, epoch)),)
 
-    def _promise(self, sender: NodeId, message: Propose) -> Send:
-        return Send(sender, Promise(message.epoch, message.nonce, self._electorate.hash))
+    def _promise(self, sender: NodeId, message: Propose) -> SendDatagram:
+        return SendDatagram(sender, Promise(message.epoch, message.nonce, self._electorate.hash))
 
     def forget_proposal(self) -> None:
         """Drop the proposal that waits for the guard: a leader grants none (L1), and candidates repeat it."""

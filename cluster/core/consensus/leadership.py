@@ -28,10 +28,10 @@ from cluster.core.effects import (
     Level,
     Log,
     LostLeadership,
-    Send,
+    SendDatagram,
     Steps,
 )
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.shared.timers import next_multiple
 from cluster.ids import EPOCH_STEP, MAX_EPOCH_JUMP, NO_EPOCH, Boot, Epoch, NodeId
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
@@ -77,7 +77,7 @@ class Leadership:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: Electorate,
+        electorate: VoterSet,
         durable_state: DurableState,
         audience: tuple[NodeId, ...],
         rng: random.Random,
@@ -218,7 +218,7 @@ class Leadership:
         self._propose_at = now + self._settings.propose_every_s
         message = Propose(self._proposed, self._nonce, self._electorate.hash)
         waiting = (v for v in self._electorate.others(self._me) if v not in self._promises)
-        return tuple(Send(voter, message) for voter in waiting)
+        return tuple(SendDatagram(voter, message) for voter in waiting)
 
     # --- leading --------------------------------------------------------------------------------------
 
@@ -230,7 +230,7 @@ class Leadership:
         if len(self._sent) > SENT_KEPT:
             del self._sent[min(self._sent)]
         message = Heartbeat(self.epoch, self._seq, self._settings.lease_s)
-        return tuple(Send(node, message) for node in self.audience)
+        return tuple(SendDatagram(node, message) for node in self.audience)
 
     def acknowledged(self, sender: NodeId, message: HeartbeatAck) -> None:
         """A voter acknowledged a heartbeat: the heartbeat's *sending* time counts for the lease (L3)."""
@@ -282,7 +282,7 @@ class Leadership:
         return (LostLeadership(epoch, reason), *self._send_resign(epoch))
 
     def _send_resign(self, epoch: Epoch) -> tuple[Effect, ...]:
-        return tuple(Send(node, Resign(epoch)) for node in self.audience)
+        return tuple(SendDatagram(node, Resign(epoch)) for node in self.audience)
 
     def storage_failed(self) -> Steps:
         """After a failed write a leader resigns, and a candidate gives up (N4, L5)."""

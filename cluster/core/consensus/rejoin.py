@@ -20,8 +20,8 @@ import attrs
 
 from cluster.config import TimingSettings
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Effect, Level, Log, Send, Steps
-from cluster.core.quorum import Electorate
+from cluster.core.effects import Effect, Level, Log, SendDatagram, Steps
+from cluster.core.quorum import VoterSet
 from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId
 from cluster.wire.messages import Probe, ProbeReply
 
@@ -46,7 +46,7 @@ class Rejoin:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: Electorate,
+        electorate: VoterSet,
         durable_state: DurableState,
         rng: random.Random,
         now: float,
@@ -73,7 +73,9 @@ class Rejoin:
         if sender not in self._electorate or message.voters != self._electorate.hash:
             return ()
         accepted = self._durable_state.durable.accepted
-        return (Send(sender, ProbeReply(message.nonce, accepted, leading_epoch, self._electorate.hash)),)
+        return (
+            SendDatagram(sender, ProbeReply(message.nonce, accepted, leading_epoch, self._electorate.hash)),
+        )
 
     def answered(self, sender: NodeId, message: ProbeReply, now: float) -> Steps:
         """Process a response to one of this node's nonces (X4)."""
@@ -125,7 +127,9 @@ class Rejoin:
         if len(self._asked) > NONCES_KEPT:
             del self._asked[next(iter(self._asked))]
         question = Probe(nonce, self._electorate.hash)
-        asked: tuple[Effect, ...] = tuple(Send(v, question) for v in self._electorate.others(self._me))
+        asked: tuple[Effect, ...] = tuple(
+            SendDatagram(v, question) for v in self._electorate.others(self._me)
+        )
         return (*asked, *self._tell(now), *self._conclude())
 
     def _tell(self, now: float) -> Steps:

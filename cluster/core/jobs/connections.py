@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from cluster.core.effects import Close, Dial, HangUp, Steps
+from cluster.core.effects import CloseChannel, Dial, Steps, StopDialling
 from cluster.core.events import ChannelId, ChannelOpened
 from cluster.core.jobs.handshake import Peer
 from cluster.ids import Epoch, NodeId
@@ -34,7 +34,7 @@ class Connections:
         if before is not None and before[0] == leader:
             return ()
         self.dialled = None
-        hang_up = () if before is None else (HangUp(f"node {leader} leads"),)
+        hang_up = () if before is None else (StopDialling(f"node {leader} leads"),)
         return (*hang_up, Dial(leader))
 
     def leave(self, reason: str) -> Steps:
@@ -42,12 +42,12 @@ class Connections:
         before = self.target
         self.target = None
         self.dialled = None
-        return () if before is None else (HangUp(reason),)
+        return () if before is None else (StopDialling(reason),)
 
     def opened(self, event: ChannelOpened) -> Steps:
         """Add a new channel. If dialled, it replaces an older one; else only its HELLO does that."""
         steps: Steps = tuple(
-            Close(channel, "replaced by a newer channel")
+            CloseChannel(channel, "replaced by a newer channel")
             for channel, peer in self._peers.items()
             if peer.node == event.peer and peer.dialled and event.dialled
         )
@@ -55,7 +55,7 @@ class Connections:
         if not event.dialled:
             return steps
         if self.target is None or self.target[0] != event.peer:
-            return (*steps, Close(event.channel, "no longer the leader"))
+            return (*steps, CloseChannel(event.channel, "no longer the leader"))
         self.dialled = event.channel
         return steps
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import attrs
 
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.ids import NodeId, Role
 from cluster.version import PROTOCOL_VERSION
 from cluster.wire.features import FEATURES
@@ -35,7 +35,7 @@ class Handshake:
     me: NodeId
     role: Role
     timing: str
-    electorate: Electorate
+    electorate: VoterSet
 
     def hello(
         self,

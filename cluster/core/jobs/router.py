@@ -29,16 +29,16 @@ from cluster.core.events import (
     CapacityChanged,
     ChannelClosed,
     ChannelId,
-    ChannelMoved,
     ChannelOpened,
+    ChannelProgressed,
     FrameArrived,
     InputArrived,
     RequestAbandoned,
     RequestArrived,
     RunFinished,
-    RunnerDescribed,
+    RunnerOfferChanged,
+    RunNotStarted,
     RunProgressed,
-    RunUnstarted,
 )
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import Requests, RequestsSnapshot
@@ -71,14 +71,14 @@ from cluster.wire.runtimes import NO_OFFER, Offer
 
 LocalEvent = (
     RunFinished
-    | RunUnstarted
+    | RunNotStarted
     | RunProgressed
     | CapacityChanged
-    | RunnerDescribed
+    | RunnerOfferChanged
     | RequestArrived
     | InputArrived
     | RequestAbandoned
-    | ChannelMoved
+    | ChannelProgressed
 )
 
 FROM_LEADER = (Welcome, Assign, CancelRun, Recount, Feed, Release)
@@ -321,9 +321,9 @@ class JobRouter:
         """Handle an event of this node itself: a run's end, a client's request, part of a long frame."""
         steps: Steps = ()
         match event:
-            case ChannelMoved() if self.scheduler is not None:
+            case ChannelProgressed() if self.scheduler is not None:
                 self.scheduler.moved(event.channel, now)
-            case RunUnstarted() if self.executor is not None:
+            case RunNotStarted() if self.executor is not None:
                 steps = self.executor.run_unstarted(event.job, now)
             case RunFinished() if self.executor is not None:
                 steps = self.executor.run_finished(event.job, event.outcome, now)
@@ -331,7 +331,7 @@ class JobRouter:
                 steps = self.executor.run_progressed(event)
             case CapacityChanged() if self.executor is not None:
                 steps = self.executor.capacity(event.slots, now)
-            case RunnerDescribed() if self.executor is not None:
+            case RunnerOfferChanged() if self.executor is not None:
                 self.java = event.java
                 offer = event.offer if event.offer.java else Offer((event.java,), event.offer.libraries)
                 steps = self.executor.described(offer)

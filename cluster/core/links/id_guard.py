@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import attrs
 
-from cluster.core.effects import Effect, Level, Log, SendToAddress, Steps
+from cluster.core.effects import Effect, Level, Log, SendDatagramToAddress, Steps
 from cluster.core.events import Address, DatagramArrived, IdClaimed
 from cluster.core.health.reporter import HealthReporter
 from cluster.core.membership.membership import Membership
@@ -115,7 +115,7 @@ class IdGuard:
             steps.append(Log(Level.SUMMARY, f"{self._me}: WARNING: {text}; {REMEDY} (G9)"))
         claim.holder = holder.source
         self._report_duplicates()
-        return (*steps, SendToAddress(node, event.source, refusal))
+        return (*steps, SendDatagramToAddress(node, event.source, refusal))
 
     def _report_duplicates(self) -> None:
         details = {

@@ -15,7 +15,7 @@ from types import MappingProxyType
 from typing import Any
 
 from cluster.config import GossipSettings
-from cluster.core.effects import FetchFacts, Level, Log, MemberFailed, MemberRecovered, Send, Steps
+from cluster.core.effects import FetchMetadata, Level, Log, MemberFailed, MemberRecovered, SendDatagram, Steps
 from cluster.core.membership.failure_detector import FailureDetector
 from cluster.core.membership.gossip_round import PeerCycle, RowWindow, datagrams
 from cluster.core.membership.gossip_table import (
@@ -136,7 +136,7 @@ class Membership:
             delta = self._metadata.delta(message)
             if delta is not None:
                 row.served_at = now
-                return (*steps, Send(sender, delta))
+                return (*steps, SendDatagram(sender, delta))
         return steps
 
     def heard(self, node: NodeId, boot: Boot, now: float) -> Steps:
@@ -163,7 +163,7 @@ class Membership:
             self._round_at = min(self._round_at, early)
         return ()
 
-    def ask(self, node: NodeId, now: float) -> tuple[Send, ...]:
+    def ask(self, node: NodeId, now: float) -> tuple[SendDatagram, ...]:
         """Ask a node for a direct response, at most once in a round."""
         row = self._table.rows.get(node)
         if row is None or now - row.asked_at < ASK_ROUNDS * self._interval:
@@ -175,7 +175,7 @@ class Membership:
         """Send other nodes the last metadata of this one, which stops before its next round (W10)."""
         live = [row.node for row in self._table if row.status is not Status.FAILED]
         for peer in self._rng.sample(live, min(len(live), PUSHED_MAX)):
-            yield Send(peer, FactsDelta((self._metadata.own,)))
+            yield SendDatagram(peer, FactsDelta((self._metadata.own,)))
 
     def merge_metadata(self, received: Iterable[NodeMetadata], now: float) -> Steps:
         """Keep the newer metadata of other nodes, from a datagram or a channel's reply (G5)."""
@@ -226,13 +226,15 @@ class Membership:
         live = [row.node for row in self._table if row.status is not Status.FAILED]
         peers = self._cycle.draw(self._fanout, live)
         whole = self._datagrams(ask=ask)
-        pushed = [Send(peer, part) for peer in peers for part in self._window.share(whole, self._share)]
+        pushed = [
+            SendDatagram(peer, part) for peer in peers for part in self._window.share(whole, self._share)
+        ]
         self._replies_left = ROUND_DATAGRAMS_MAX - len(pushed)
         yield from pushed
         given_up = [row.node for row in self._table if row.status is Status.FAILED]
         if given_up and self._rng.random() < len(given_up) / (len(live) + 1):
             peer = self._rng.choice(given_up)
-            yield from (Send(peer, part) for part in self._aside.share(self._datagrams(ask=True), 1))
+            yield from (SendDatagram(peer, part) for part in self._aside.share(self._datagrams(ask=True), 1))
 
     def _find_next_round(self, now: float) -> float:
         if self._aligned:
@@ -266,7 +268,7 @@ class Membership:
             row.asked_at = now
             accusation = self._row_entry(row, suspected=True)
             asked = datagrams(self._own_entry(), (accusation,), self._interval, ask=True)
-            yield from (Send(row.node, part) for part in asked)
+            yield from (SendDatagram(row.node, part) for part in asked)
 
     def _sentence(self, row: Row, now: float) -> Iterator[Any]:
         verdict = self._detector.judge(row.status, row.since, now)
@@ -360,7 +362,9 @@ class Membership:
             self._counters["refutations"] += 1
             yield from self._send_own_entry(sender, ask=False)
         else:
-            yield from (Send(sender, part) for part in self._aside.share(self._datagrams(), self._share))
+            yield from (
+                SendDatagram(sender, part) for part in self._aside.share(self._datagrams(), self._share)
+            )
 
     def _reply(self, sender: NodeId, boot: Boot, entries: Iterable[GossipEntry]) -> Iterator[Any]:
         """Send the sender the rows that are newer here, so that news travels both ways in each round (G1)."""
@@ -370,7 +374,7 @@ class Membership:
         rows = [self._row_entry(row) for row in self._table.newer_than(entries)]
         if rows:
             self._replies_left -= 1
-            yield Send(sender, datagrams(self._own_entry(), rows, self._interval, reply=True)[0])
+            yield SendDatagram(sender, datagrams(self._own_entry(), rows, self._interval, reply=True)[0])
 
     def _report(self, update: HeartbeatUpdate, source: NodeId, now: float) -> Steps:
         row = update.row
@@ -403,19 +407,21 @@ class Membership:
         wanted, large = self._metadata.wanted(nodes)
         for node, _, _ in wanted.known:
             self._table.rows[NodeId(node)].wanted_at = now
-        yield Send(peer, wanted)
+        yield SendDatagram(peer, wanted)
         if large and now >= self._fetch_at:
             self._fetch_at = now + FETCH_ROUNDS * self._interval
             self._counters["facts_fetched"] += 1
-            yield FetchFacts(peer, self._metadata.known((self._me, *self._table.rows)))
+            yield FetchMetadata(peer, self._metadata.known((self._me, *self._table.rows)))
 
     # --- what goes out ------------------------------------------------------------------------------
 
     def _datagrams(self, *, ask: bool = False) -> list[Gossip]:
         return datagrams(self._own_entry(), self._entries(), self._interval, ask=ask)
 
-    def _send_own_entry(self, to: NodeId, *, ask: bool) -> tuple[Send, ...]:
-        return tuple(Send(to, part) for part in datagrams(self._own_entry(), (), self._interval, ask=ask))
+    def _send_own_entry(self, to: NodeId, *, ask: bool) -> tuple[SendDatagram, ...]:
+        return tuple(
+            SendDatagram(to, part) for part in datagrams(self._own_entry(), (), self._interval, ask=ask)
+        )
 
     def _own_entry(self) -> GossipEntry:
         return GossipEntry(self._me, self._boot, self._heartbeat, self._metadata.own.version)

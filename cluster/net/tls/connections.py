@@ -32,8 +32,8 @@ from cluster.config import Member
 from cluster.core.events import (
     ChannelClosed,
     ChannelId,
-    ChannelMoved,
     ChannelOpened,
+    ChannelProgressed,
     DialFailed,
     Event,
     FrameArrived,
@@ -104,7 +104,7 @@ def endpoints_of(
 
 
 class Dialling:
-    """State of dialling from `Dial` until `HangUp`: one attempt, or one channel, or one wait at a time."""
+    """State of dialling from `Dial` until `StopDialling`: one attempt, channel or wait at a time."""
 
     def __init__(self, to: NodeId) -> None:
         """Start without an attempt, channel or wait."""
@@ -405,7 +405,7 @@ class Channels:
     def channel_moved(self, channel: Channel) -> None:
         """Notify the core that part of a frame was sent or received."""
         if channel.number in self._open:
-            self._feed(ChannelMoved(channel.number))
+            self._feed(ChannelProgressed(channel.number))
 
     def channel_dropped(self, frame: Frame) -> None:
         """Count the dropped frame."""

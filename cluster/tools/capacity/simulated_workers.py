@@ -24,7 +24,7 @@ from cluster.core.jobs.handshake import Handshake
 from cluster.core.membership.gossip_round import RowWindow, datagrams
 from cluster.core.membership.membership import PUSHED_MAX, PUSHED_ROUNDS
 from cluster.core.membership.node_metadata import MetadataStore
-from cluster.core.quorum import Electorate
+from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, Role, voters_hash
 from cluster.net.disk.state_file import RecordStore
@@ -132,7 +132,7 @@ class SimulatedWorker:
         self.facts = NodeMetadata(
             node=self.me, boot=self.boot, version=1, role=Role.WORKER, slots=self._slots, java="stand-in"
         )
-        electorate = Electorate.of(config.cluster, settings.voters)
+        electorate = VoterSet.of(config.cluster, settings.voters)
         self._terms = Handshake(config.cluster, self.me, Role.WORKER, settings.timing_digest, electorate)
         self._epoch = NO_EPOCH
         self._datagrams = self._make_datagrams(reactor)

@@ -60,7 +60,7 @@ def test_a_node_shows_the_present_step_of_its_start_whatever_it_published_before
     assert shown("") == ("", "the compiler is starting")
     world.feed(node, ev.RunnerPreparing("finding the JDK"))
     assert shown("making an image") == ("preparing: making an image",) * 2
-    world.feed(node, ev.RunnerTroubled("no memory"))
+    world.feed(node, ev.HostFaultChanged("no memory"))
     both = "no memory; preparing: making an image"
     assert shown("making an image") == (both, f"this host can't run programs: {both}")
 

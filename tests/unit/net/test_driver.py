@@ -111,17 +111,17 @@ def world() -> World:
 
 def test_effects_are_performed_in_order(world: World) -> None:
     answer = fx.Respond(1, "a", None)
-    progress = fx.ShowProgress((1,), Progressed(1, 1, DispatchKey("a", 1, 1)))
+    progress = fx.StreamProgress((1,), Progressed(1, 1, DispatchKey("a", 1, 1)))
     log = fx.Log(fx.Level.SUMMARY, "hello")
     world.core.answers["start"] = (
-        fx.Send(NodeId(2), Resign(1)),
+        fx.SendDatagram(NodeId(2), Resign(1)),
         fx.SendFrame(7, Ping(1)),
         fx.Dial(NodeId(2)),
-        fx.HangUp("why"),
-        fx.Close(7, "why"),
+        fx.StopDialling("why"),
+        fx.CloseChannel(7, "why"),
         fx.StartRun(JOB, 9.0),
         fx.StopRun("a"),
-        fx.RepeatProgress("a"),
+        fx.ResendProgress("a"),
         progress,
         answer,
         log,
@@ -147,7 +147,7 @@ def test_effects_are_performed_in_order(world: World) -> None:
 def test_the_core_is_never_re_entered(world: World) -> None:
     """An event caused by an effect waits until the other effects of the same step are performed."""
     first, second = ev.CapacityChanged(1), ev.CapacityChanged(2)
-    world.core.answers[first] = (fx.Send(NodeId(2), Resign(1)), fx.Dial(NodeId(2)))
+    world.core.answers[first] = (fx.SendDatagram(NodeId(2), Resign(1)), fx.Dial(NodeId(2)))
     world.core.answers[second] = (fx.Dial(NodeId(3)),)
     world.on_send = lambda: world.driver.feed(second)
     world.driver.start()
@@ -180,7 +180,7 @@ def test_n4_what_depends_on_the_disk_leaves_after_the_write_and_before_the_core_
     world: World,
 ) -> None:
     world.core.answers["start"] = (
-        fx.Persist(RECORD, 1, (fx.Send(NodeId(2), Resign(1)),)),
+        fx.Persist(RECORD, 1, (fx.SendDatagram(NodeId(2), Resign(1)),)),
         fx.Dial(NodeId(3)),
     )
     world.driver.start()
@@ -196,7 +196,7 @@ def test_n4_what_waited_for_the_disk_is_done_before_the_core_hears_what_that_cau
     """Events caused by these effects are queued, too: a run may end, or a channel break, at once."""
     caused = ev.CapacityChanged(2)
     world.core.answers["start"] = (
-        fx.Persist(RECORD, 1, (fx.Send(NodeId(2), Resign(1)), fx.Dial(NodeId(2)))),
+        fx.Persist(RECORD, 1, (fx.SendDatagram(NodeId(2), Resign(1)), fx.Dial(NodeId(2)))),
     )
     world.core.answers[caused] = (fx.Dial(NodeId(3)),)
     world.on_send = lambda: world.driver.feed(caused)
@@ -207,7 +207,7 @@ def test_n4_what_waited_for_the_disk_is_done_before_the_core_hears_what_that_cau
 
 
 def test_n4_nothing_leaves_after_a_failed_write(world: World, logged_failures: LoggedFailures) -> None:
-    world.core.answers["start"] = (fx.Persist(RECORD, 1, (fx.Send(NodeId(2), Resign(1)),)),)
+    world.core.answers["start"] = (fx.Persist(RECORD, 1, (fx.SendDatagram(NodeId(2), Resign(1)),)),)
     world.driver.start()
     world.writing[0].errback(StorageError("disk full"))
     assert world.done == [("store.write", RECORD)]
@@ -239,7 +239,7 @@ def test_an_effect_that_raises_is_logged_and_the_rest_goes_on(
 
     world.on_send = broken
     world.core.deadline = 1.0
-    world.core.answers["start"] = (fx.Send(NodeId(2), Resign(1)), fx.Dial(NodeId(3)))
+    world.core.answers["start"] = (fx.SendDatagram(NodeId(2), Resign(1)), fx.Dial(NodeId(3)))
     world.driver.start()
     assert world.done[-1] == ("channel.dial", NodeId(3))
     assert world.driver.counters["effect_errors"] == 1

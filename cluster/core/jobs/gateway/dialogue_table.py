@@ -10,7 +10,7 @@ import msgspec
 
 from cluster.config.dialogues import DialogueSettings
 from cluster.core.dialogue_events import Restarted
-from cluster.core.effects import Effect, Effects, ShowDialogue
+from cluster.core.effects import Effect, Effects, StreamDialogue
 from cluster.core.events import InputArrived, RequestArrived
 from cluster.core.jobs.gateway.dialogue import Dialogue, Step
 from cluster.core.jobs.gateway.refusals import RETRY_STOPPING_S
@@ -31,7 +31,7 @@ class _Entry:
 def show_cached(request: int, outcome: JobResult) -> Effects:
     """Return the events of an interactive request that is served from the cache."""
     events = tuple(step for step in Dialogue("", 0.0).finish(outcome) if not isinstance(step, Feed))
-    return (ShowDialogue(request, events),)
+    return (StreamDialogue(request, events),)
 
 
 class DialogueTable:
@@ -133,4 +133,4 @@ class DialogueTable:
         frames = tuple(effect for step in steps if isinstance(step, Feed) for effect in self._send(step))
         events = tuple(step for step in steps if not isinstance(step, Feed))
         self.restarts += sum(isinstance(event, Restarted) for event in events)
-        return (*frames, ShowDialogue(entry.request, events)) if events else frames
+        return (*frames, StreamDialogue(entry.request, events)) if events else frames

@@ -14,7 +14,7 @@ import attrs
 import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, ShowProgress
+from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, StreamProgress
 from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived
 from cluster.core.jobs.gateway import refusals
 from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
@@ -420,7 +420,7 @@ class Requests:
         compiled = JobResult(Verdict.OK, compilation=frame.compilation)
         varies = pending.key is not None and self._cache.must_run_each(pending.key, compiled)
         others = self._separate(pending) if varies else ()
-        steps: list[Effect] = [ShowProgress(tuple(pending.watchers), frame)] if pending.watchers else []
+        steps: list[Effect] = [StreamProgress(tuple(pending.watchers), frame)] if pending.watchers else []
         for event, deadline in others:
             steps.extend(self._run_alone(event, pending.job.program, now, deadline))
         return tuple(steps)

@@ -10,7 +10,7 @@ from collections import deque
 
 from cluster.config import WorkSettings
 from cluster.core.durable_state import DurableState
-from cluster.core.effects import Close, HigherEpochProven, Level, Log, SendFrame, Steps
+from cluster.core.effects import CloseChannel, HigherEpochProven, Level, Log, SendFrame, Steps
 from cluster.core.events import OWN_CHANNEL, ChannelClosed, ChannelId, FrameArrived
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.handshake import Handshake
@@ -75,7 +75,7 @@ class LeaseGate:
         """Stop leading: drop the held frames and close the channels that others dialled (L3)."""
         self.scheduler = None
         self._held.clear()
-        return tuple(Close(channel, "no longer the leader") for channel in self._connections.inbound())
+        return tuple(CloseChannel(channel, "no longer the leader") for channel in self._connections.inbound())
 
     def arrived(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
         """Handle a frame for the leader side."""
@@ -90,7 +90,7 @@ class LeaseGate:
             self._held.append(event)
             return ()
         # The sender still has everything that is in the frame, and sends it again on a new channel.
-        return (Close(event.channel, "the leader without its lease holds too many frames"),)
+        return (CloseChannel(event.channel, "the leader without its lease holds too many frames"),)
 
     def closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
         """Handle the closing of a channel that another node had dialled."""
@@ -114,7 +114,7 @@ class LeaseGate:
         if isinstance(event.frame, Hello):
             return (
                 SendFrame(event.channel, Fenced(self._durable_state.durable.fence_epoch)),
-                Close(event.channel, "this node does not lead"),
+                CloseChannel(event.channel, "this node does not lead"),
             )
         return ()
 
@@ -153,7 +153,7 @@ class LeaseGate:
         if problem:
             self.refused += 1
             text = f"{self._handshake.me}: refusing node {hello.node}: {problem}"
-            return (Log(Level.SUMMARY, text), Close(channel, problem))
+            return (Log(Level.SUMMARY, text), CloseChannel(channel, problem))
         if hello.epoch > self.epoch:
             return self._higher_epoch_claimed(channel, hello.epoch)
         if hello.epoch < self.epoch:
@@ -174,4 +174,4 @@ class LeaseGate:
         self.refused += 1
         refused = f"{peer.role} {peer.node}: it reports epoch {epoch}, and no peer does"
         text = f"{self._handshake.me}: refusing {refused}"
-        return (Log(Level.SUMMARY, text), Close(channel, "it reports an epoch that no peer reports"))
+        return (Log(Level.SUMMARY, text), CloseChannel(channel, "it reports an epoch that no peer reports"))

@@ -10,7 +10,7 @@ from __future__ import annotations
 import attrs
 
 from cluster.config import WorkSettings
-from cluster.core.effects import Close, Effects, Level, Outbox
+from cluster.core.effects import CloseChannel, Effects, Level, Outbox
 from cluster.core.events import OWN_CHANNEL, ChannelId
 from cluster.core.jobs.leader.assignments import Absence, Assignments
 from cluster.core.jobs.leader.ejections import Ejection
@@ -124,7 +124,7 @@ class Scheduler:
         self._out.send(channel, Welcome(self._epoch, FEATURES))
         old = self._workers.channel_of(peer)
         if old is not None and old != channel:
-            self._out.do(Close(old, "replaced by a newer channel"))
+            self._out.do(CloseChannel(old, "replaced by a newer channel"))
             self._lose(old, "replaced by a newer channel", now)
         connection = self._workers.connection(channel)
         if connection is None:
@@ -167,7 +167,7 @@ class Scheduler:
         """Treat the channel of a node that gossip declared FAILED as broken (W6, W9)."""
         channel = self._workers.channel_of(node)
         if channel is not None and channel != OWN_CHANNEL:
-            self._out.do(Close(channel, "the node has failed"))
+            self._out.do(CloseChannel(channel, "the node has failed"))
             self._lose(channel, "the node has failed", now)
         if ("gateway", "", node) in self._timers:
             self._gateway_gone(node)
@@ -292,7 +292,7 @@ class Scheduler:
 
     def _fell_silent(self, connection: Connection, now: float) -> None:
         reason = f"{self._settings.pings_missed_max} pings missed"
-        self._out.do(Close(connection.channel, reason))
+        self._out.do(CloseChannel(connection.channel, reason))
         self._lose(connection.channel, reason, now)
 
     def _lose(self, channel: ChannelId, reason: str, now: float) -> None:
@@ -374,7 +374,7 @@ class Scheduler:
                 self._assignments.returned(worker, frame.key, now)
             case Slots() if worker.names_its_jdk_in_hello and frame.slots and not worker.attempts:
                 # Its HELLO came before its Java side had started, so nobody knows yet which jobs suit it.
-                self._out.do(Close(worker.channel, "say HELLO again, with the JDK"))
+                self._out.do(CloseChannel(worker.channel, "say HELLO again, with the JDK"))
                 self._lose(worker.channel, "it says HELLO again, with its JDK", now)
             case Slots():
                 self._workers.offers(worker, frame)

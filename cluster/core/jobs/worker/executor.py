@@ -20,7 +20,7 @@ from cluster.core.effects import (
     Level,
     Log,
     Persist,
-    RepeatProgress,
+    ResendProgress,
     ResumeRun,
     SendFrame,
     StartRun,
@@ -221,7 +221,7 @@ class Executor:
         if isinstance(frame, CancelRun):
             return tuple(step for job in frame.jobs for step in self._cancel(job))
         if isinstance(frame, Recount):
-            return tuple(RepeatProgress(job) for job in frame.jobs if job in self._runs)
+            return tuple(ResendProgress(job) for job in frame.jobs if job in self._runs)
         if isinstance(frame, Feed):
             return (FeedRun(frame),) if frame.job in self._runs else ()
         return self._assign(channel, leader, leader_boot, frame, now)

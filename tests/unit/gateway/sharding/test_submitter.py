@@ -11,7 +11,7 @@ import pytest
 from twisted.internet.defer import CancelledError, Deferred, execute, fail, succeed
 from twisted.internet.task import Clock
 
-from cluster.core.effects import Respond, ShowProgress
+from cluster.core.effects import Respond, StreamProgress
 from cluster.core.events import Event, RequestAbandoned, RequestArrived
 from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
@@ -389,7 +389,7 @@ def test_live_output_has_the_numbers_of_the_whole() -> None:
         progress = Progressed(
             9, 4, DispatchKey(shard.job_id, 9, attempt), None, (Piece(1, Stream.STDOUT, 0, b"x"),)
         )
-        scene.core.show(ShowProgress((shard.request,), progress))
+        scene.core.show(StreamProgress((shard.request,), progress))
     assert [(one.key, one.pieces[0].run) for one in told] == [
         (DispatchKey(JOB, 9, 1), 2),
         (DispatchKey(JOB, 9, 1), 3),

@@ -12,8 +12,8 @@ from twisted.internet.ssl import CertificateOptions, TLSVersion
 
 from cluster.core.events import (
     ChannelClosed,
-    ChannelMoved,
     ChannelOpened,
+    ChannelProgressed,
     DialFailed,
     FrameArrived,
     PeerReached,
@@ -404,13 +404,13 @@ def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> N
         net.advance(0.1)
     assert [type(event) for event in leader.of(FrameArrived)] == [FrameArrived] * 2
     seconds = len(body) / 1000 * 0.1
-    assert seconds - 1 <= len(leader.of(ChannelMoved)) * one.MOVED_S <= seconds + 1
+    assert seconds - 1 <= len(leader.of(ChannelProgressed)) * one.MOVED_S <= seconds + 1
     leader.events.clear()
     leader.channels._open[1].pauseProducing()
     leader.channels.send(1, Ping(1))
     net.advance(1)
     leader.channels._open[1].resumeProducing()
-    assert leader.events == [ChannelMoved(1)], "so does one that is sent"
+    assert leader.events == [ChannelProgressed(1)], "so does one that is sent"
 
 
 def test_what_waits_while_the_network_is_full_follows_later(net: Net) -> None:

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 
 from cluster.config import WorkSettings
-from cluster.core.effects import Close, Level, Log
+from cluster.core.effects import CloseChannel, Level, Log
 from cluster.core.jobs.leader.assignments import LOCATIONS_S, PAUSE_S
 from cluster.core.jobs.leader.job_table import OUTCOMES_FACTOR
 from cluster.core.jobs.leader.scheduler import Scheduler
@@ -110,7 +110,7 @@ def test_a_newer_channel_of_the_same_incarnation_replaces_the_older_without_a_re
     scheduler = leading(1, 2)
     scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
     steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 1.0)
-    assert any(isinstance(step, Close) and step.channel == 10 for step in steps)
+    assert any(isinstance(step, CloseChannel) and step.channel == 10 for step in steps)
     assert assigned(steps) == []
     assert scheduler.channel_closed(10, "closed", 1.1) == ()
     scheduler.validate()
@@ -224,7 +224,7 @@ def test_an_id_that_ended_may_be_submitted_anew() -> None:
 def test_the_leader_late_by_minutes_counts_one_missed_ping_only() -> None:
     scheduler = leading(1)
     steps = scheduler.tick(300.0)
-    assert not any(isinstance(step, Close) for step in steps)
+    assert not any(isinstance(step, CloseChannel) for step in steps)
     assert len(scheduler.snapshot().workers) == 1
 
 
