@@ -61,21 +61,26 @@ from cluster.net.clock import now, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from cluster.net.disk.drain_mark import DrainMark
 from cluster.net.disk.state_file import RecordStore
-from cluster.net.driver import Driver, Ports
-from cluster.net.fd_limits import dialogues_of, joined_of, slots_of, within_descriptors
+from cluster.net.driver import Adapters, Driver
+from cluster.net.fd_limits import (
+    count_joined_channels,
+    count_slots,
+    limit_dialogue_settings,
+    limit_gateway_settings,
+)
 from cluster.net.signals import SKIP_DRAIN
 from cluster.net.tcp_listen import listen
-from cluster.net.tls.connections import Channels, endpoints_of
+from cluster.net.tls.connections import Channels, build_endpoints
 from cluster.net.tls.https_certificate import HttpsCertificate
 from cluster.net.tls.identity import (
     Identity,
-    certificate_ends,
-    contexts,
     load_authority_key,
     load_keyring,
+    load_tls_options,
+    read_certificate_expiry,
     require_identity,
 )
-from cluster.net.udp.addresses import Addresses, is_literal
+from cluster.net.udp.addresses import Addresses, is_ip_address
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.self_checks import SelfChecks
@@ -132,7 +137,7 @@ class RunnerRuns:
         """Stop a job now."""
         self.runner.cancel(job)
 
-    def repeat(self, job: str) -> None:
+    def resend_progress(self, job: str) -> None:
         """Send a job's live output again from the beginning."""
         self.runner.repeat(job)
 
@@ -156,7 +161,7 @@ class NoRuns:
         """Fail: a gateway has no job to stop."""
         raise AssertionError(f"a gateway was told to stop job {job}")
 
-    def repeat(self, job: str) -> None:
+    def resend_progress(self, job: str) -> None:
         """Fail: a gateway has no job with live output."""
         raise AssertionError(f"a gateway was told to repeat the progress of job {job}")
 
@@ -274,7 +279,7 @@ class Node:
         self._runner = self._make_runner()
         core = self._make_core(record)
         self._core = core
-        self._certificate_ends = certificate_ends(config.tls)
+        self._certificate_ends = read_certificate_expiry(config.tls)
         self._requests = CoreBridge(self._feed, lambda: secrets.token_hex(JOB_ID_BYTES))
         self._metrics = Metrics(self._readings)
         self._access = access_of(config.gateway, lambda: now(reactor))
@@ -288,16 +293,16 @@ class Node:
         self._driver = Driver(
             core,
             reactor,
-            Ports(
+            Adapters(
                 datagrams=self._datagrams,
                 channels=self._channels,
                 store=store,
                 runs=runs,
-                answer=self._answer,
+                respond=self._answer,
                 log=lambda effect: self._logs.write(effect.level, effect.text),
-                stopped=self._on_core_stopped,
-                show=self._requests.show,
-                show_dialogue=self._requests.show_dialogue,
+                on_stopped=self._on_core_stopped,
+                stream_progress=self._requests.show,
+                stream_dialogue=self._requests.show_dialogue,
             ),
         )
         if isinstance(runs, RunnerRuns):
@@ -338,7 +343,7 @@ class Node:
             config.java,
             config.sandbox,
             Path(config.state_directory),
-            slots_of(config),
+            count_slots(config),
             config.limits_max,
             lambda slots: self._feed(CapacityChanged(slots)),
             self._feed,
@@ -346,7 +351,7 @@ class Node:
             config.limits,
             self._start_report.step,
             self._on_offer,
-            dialogues_of(config),
+            limit_dialogue_settings(config),
         )
         self._opened.append(("runner", runner.stop))
         return runner
@@ -387,12 +392,12 @@ class Node:
             self._reactor,
             config.cluster,
             self._me,
-            endpoints_of(self._reactor, peers, self._addresses.get if config.dynamic_addresses else None),
+            build_endpoints(self._reactor, peers, self._addresses.get if config.dynamic_addresses else None),
             frozenset(NodeId(member.id) for member in config.members),
-            contexts(config.tls),
+            load_tls_options(config.tls),
             SystemRandom(),
             self._feed,
-            joined_of(config),
+            count_joined_channels(config),
         )
 
     def _bind(self) -> None:
@@ -400,7 +405,7 @@ class Node:
         config = self._config
         member = config.me
         host = config.listen or member.host
-        if not is_literal(host):
+        if not is_ip_address(host):
             raise EnvironmentFault(
                 f"this node can't listen on the name `{host}`: set $.listen to its IP address in node.yml"
             )
@@ -446,7 +451,7 @@ class Node:
             self._drain_calls = endpoints.site.drain
             self._extensions = endpoints.site.extensions
             self._callbacks = gateway.callbacks
-        bounds = within_descriptors(config)
+        bounds = limit_gateway_settings(config)
         responded = self._metrics.responded
         self._site = site = make_site(
             *(resource, bounds, self._reactor, responded),
@@ -529,7 +534,7 @@ class Node:
         snapshot = self._core.snapshot(now(self._reactor))
         config = self._config
         step = self._start_report.text
-        unreached = self._channels.trouble
+        unreached = self._channels.dial_error
         return view_of(snapshot, config.cluster, config.members, step, unreached)
 
     def _readings(self) -> Iterator[Reading]:
@@ -539,7 +544,7 @@ class Node:
             {
                 "sent": self._datagrams.sent,
                 "received": self._datagrams.received,
-                "dropped": self._datagrams.all_dropped(),
+                "dropped": self._datagrams.count_drops(),
                 "failed": self._datagrams.failed,
                 "frames": self._channels.frames,
                 "frames_dropped": self._channels.dropped,
@@ -552,7 +557,7 @@ class Node:
             by_tenant = self._config.gateway.tenant_metrics
             yield from access_readings(len(self._access), self._access.counters, by_tenant=by_tenant)
         if self._https is not None:
-            yield from https_readings(self._https.ends, self._https.reload_ok)
+            yield from https_readings(self._https.expires_at, self._https.reload_ok)
         if self._callbacks is not None:
             yield from callback_readings(self._callbacks.results)
         if self._jobs is not None:

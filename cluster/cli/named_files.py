@@ -17,7 +17,7 @@ from cluster.ids import NodeId, Role
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.atomic_write import read_secret
 from cluster.net.tls.https_certificate import HttpsCertificate
-from cluster.net.tls.identity import Identity, contexts, load_keyring, require_identity
+from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, require_identity
 
 
 def unusable_files(config: NodeConfig) -> Iterator[str]:
@@ -40,7 +40,7 @@ def _readers(config: NodeConfig) -> Iterator[tuple[str, Callable[[], object]]]:
     clock = Clock()  # nothing is connected or sent, so no reactor is needed
 
     def channels() -> None:
-        contexts(config.tls)
+        load_tls_options(config.tls)
         require_identity(config.tls, Identity(config.cluster, config.me.role, NodeId(config.node)))
 
     yield "$.key_file", lambda: load_keyring(Path(config.key_file))

@@ -34,7 +34,7 @@ from cluster.limits import MIB
 from cluster.local.memory import measure_host_memory
 from cluster.local.processes import Port, arguments_of, raise_open_files
 from cluster.net.disk.write_check import check_writable
-from cluster.net.fd_limits import within_descriptors
+from cluster.net.fd_limits import limit_gateway_settings
 from cluster.wire.runtimes import feature_release
 
 GIB = 1024 * MIB
@@ -170,7 +170,7 @@ def check_limits(nodes: Sequence[NodeConfig]) -> Iterator[Finding]:
     problems = []
     try:
         for node in nodes:
-            within_descriptors(node)
+            limit_gateway_settings(node)
     except EnvironmentFault as fault:
         problems.append(Finding("limits", Status.FAILED, str(fault)))
     memory = measure_host_memory()

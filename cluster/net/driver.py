@@ -46,10 +46,10 @@ from cluster.net.clock import now
 from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Datagram, Feed, Frame
 
-LAG_S = 0.05
+LAG_THRESHOLD_S = 0.05
 """A timer later than this is reported to the core: the node then suspects itself, not the others (G4)."""
 
-SPIN_S = 0.001
+TICK_GAP_MIN_S = 0.001
 """A deadline that is still past after a tick is tried again this much later, not at once."""
 
 ERROR_PAUSE_S = 0.1
@@ -72,7 +72,7 @@ class Core(Protocol):
         """Return when `tick` must be called next; None if there is no deadline."""
 
 
-class Datagrams(Protocol):
+class DatagramAdapter(Protocol):
     """Performs `SendDatagram` and `SendDatagramToAddress`."""
 
     def send(self, to: NodeId, message: Datagram) -> None:
@@ -82,7 +82,7 @@ class Datagrams(Protocol):
         """Send a message to this address, wherever the node is known to be."""
 
 
-class Channels(Protocol):
+class ChannelAdapter(Protocol):
     """Performs `SendFrame`, `Dial`, `StopDialling`, `CloseChannel` and `CheckLink`."""
 
     def send(self, channel: ChannelId, frame: Frame) -> None:
@@ -91,7 +91,7 @@ class Channels(Protocol):
     def dial(self, to: NodeId) -> None:
         """Keep a channel to this node open."""
 
-    def hang_up(self, reason: str) -> None:
+    def stop_dialling(self, reason: str) -> None:
         """Close the dialled channel, and keep it closed."""
 
     def close(self, channel: ChannelId, reason: str) -> None:
@@ -101,14 +101,14 @@ class Channels(Protocol):
         """Try one TLS handshake with a peer."""
 
 
-class Store(Protocol):
+class StoreAdapter(Protocol):
     """Performs `Persist`."""
 
     def write(self, record: Record) -> Deferred[None]:
         """Make a record durable, in the order of the calls."""
 
 
-class Runs(Protocol):
+class RunAdapter(Protocol):
     """Performs `StartRun`, `StopRun`, `ResendProgress`, `FeedRun` and `ResumeRun`."""
 
     def start(self, job: Job, remaining_s: float) -> None:
@@ -117,7 +117,7 @@ class Runs(Protocol):
     def stop(self, job: str) -> None:
         """Stop a job now."""
 
-    def repeat(self, job: str) -> None:
+    def resend_progress(self, job: str) -> None:
         """Send a job's live output again, from its beginning."""
 
     def feed(self, feed: Feed) -> None:
@@ -128,18 +128,18 @@ class Runs(Protocol):
 
 
 @attrs.frozen
-class Ports:
+class Adapters:
     """Everything that a node's effects act on."""
 
-    datagrams: Datagrams
-    channels: Channels
-    store: Store
-    runs: Runs
-    answer: Callable[[Respond], None]
+    datagrams: DatagramAdapter
+    channels: ChannelAdapter
+    store: StoreAdapter
+    runs: RunAdapter
+    respond: Callable[[Respond], None]
     log: Callable[[Log], None]
-    stopped: Callable[[], None]
-    show: Callable[[StreamProgress], None] = lambda _progress: None
-    show_dialogue: Callable[[StreamDialogue], None] = lambda _events: None
+    on_stopped: Callable[[], None]
+    stream_progress: Callable[[StreamProgress], None] = lambda _progress: None
+    stream_dialogue: Callable[[StreamDialogue], None] = lambda _events: None
 
 
 class Driver:
@@ -152,76 +152,78 @@ class Driver:
 
     _log = Logger()
 
-    def __init__(self, core: Core, reactor: IReactorTime, ports: Ports, *, lag_s: float = LAG_S) -> None:
+    def __init__(
+        self, core: Core, reactor: IReactorTime, adapters: Adapters, *, lag_s: float = LAG_THRESHOLD_S
+    ) -> None:
         """Nothing happens before `start`; a timer later than `lag_s` is reported to the core."""
         self.lag_s = 0.0
         self.lag_max_s = 0.0
         self.counters: Counter[str] = Counter()
         self._core = core
         self._reactor = reactor
-        self._ports = ports
+        self._adapters = adapters
         self._lag_threshold_s = lag_s
         self._queue: deque[Event] = deque()
-        self._busy = False
-        self._running = False
+        self._is_busy = False
+        self._is_running = False
         self._timer: IDelayedCall | None = None
-        self._due: float | None = None
-        self._expected: float | None = None
+        self._deadline: float | None = None
+        self._timer_due_at: float | None = None
         self._pause_until = 0.0
 
     def start(self) -> None:
         """Start the core."""
-        self._running = True
-        self._turn(self._core.start)
+        self._is_running = True
+        self._run_turn(self._core.start)
 
     def stop(self) -> None:
         """Stop the driver: no more events, effects or timers."""
-        self._running = False
+        self._is_running = False
         self._queue.clear()
-        self._disarm()
+        self._cancel_timer()
 
     def feed(self, event: Event) -> None:
         """Pass an event to the core, now or as soon as the core has handled the events before it."""
-        if not self._running:
+        if not self._is_running:
             return
         self._queue.append(event)
-        if not self._busy:
-            self._note_lag()
-            self._turn()
+        if not self._is_busy:
+            self._measure_lag()
+            self._run_turn()
 
-    def _fire(self) -> None:
+    def _on_timer(self) -> None:
         self._timer = None
-        self._note_lag()
-        self._turn(self._tick, ticked=True)
+        self._measure_lag()
+        self._run_turn(self._tick, ticked=True)
 
-    def _turn(self, first: Callable[[float], Effects] | None = None, *, ticked: bool = False) -> None:
-        """Handle all queued events, then `first` if given, then the events it caused; arm the timer."""
-        self._busy = True
+    def _run_turn(self, action: Callable[[float], Effects] | None = None, *, ticked: bool = False) -> None:
+        """Handle all queued events, then `action` if given, then the events it caused; arm the timer."""
+        self._is_busy = True
         try:
-            self._drain()
-            if first is not None and self._running:
-                self._step(first)
-                self._drain()
+            self._process_queue()
+            if action is not None and self._is_running:
+                self._call_core(action)
+                self._process_queue()
         finally:
-            self._busy = False
-            self._arm(ticked=ticked)
+            self._is_busy = False
+            self._arm_timer(ticked=ticked)
 
-    def _tick(self, at: float) -> Effects:
+    def _tick(self, now_s: float) -> Effects:
         # The pause stays set if the core raises: the core's deadline may then remain in the past for ever.
-        self._pause_until = at + ERROR_PAUSE_S
-        effects = self._core.tick(at)
+        self._pause_until = now_s + ERROR_PAUSE_S
+        effects = self._core.tick(now_s)
         self._pause_until = 0.0
         return effects
 
-    def _drain(self) -> None:
+    def _process_queue(self) -> None:
         while self._queue:
             event = self._queue.popleft()
             self.counters["events"] += 1
-            self._step(lambda at, event=event: self._core.receive(event, at))  # type: ignore[misc]
+            self._call_core(lambda now_s, event=event: self._core.receive(event, now_s))  # type: ignore[misc]
 
-    def _step(self, ask: Callable[[float], Effects]) -> None:
+    def _call_core(self, call: Callable[[float], Effects]) -> None:
         try:
-            effects = ask(now(self._reactor))
+            effects = call(now(self._reactor))
         except Exception:  # one failed event must not end the node
             self.counters["core_errors"] += 1
             self._log.failure("internal error in the core: the node continues")
@@ -230,7 +232,7 @@ class Driver:
 
     def _perform_all(self, effects: tuple[Effect, ...]) -> None:
         for effect in effects:
-            if not self._running:
+            if not self._is_running:
                 return
             try:
                 self._perform(effect)
@@ -241,38 +243,40 @@ class Driver:
                 )
 
     def _perform(self, effect: Effect) -> None:
-        ports = self._ports
+        adapters = self._adapters
         match effect:
             case SendDatagram(to, message):
-                ports.datagrams.send(to, message)
+                adapters.datagrams.send(to, message)
             case Log():  # second, as these two are nearly all effects of an idle node
-                ports.log(effect)
+                adapters.log(effect)
             case SendDatagramToAddress(to, address, message):
-                ports.datagrams.send_to_address(to, address, message)
+                adapters.datagrams.send_to_address(to, address, message)
             case SendFrame() | Dial() | StopDialling() | CloseChannel() | CheckLink():
-                self._to_channels(effect)
+                self._perform_channel_effect(effect)
             case Persist():
                 self._persist(effect)
             case StartRun() | StopRun() | ResendProgress() | FeedRun() | ResumeRun():
-                self._to_runner(effect)
+                self._perform_run_effect(effect)
             case Respond():
-                ports.answer(effect)
+                adapters.respond(effect)
             case StreamProgress():
-                ports.show(effect)
+                adapters.stream_progress(effect)
             case StreamDialogue():
-                ports.show_dialogue(effect)
+                adapters.stream_dialogue(effect)
             case Stopped():
-                ports.stopped()
+                adapters.on_stopped()
 
-    def _to_channels(self, effect: SendFrame | Dial | StopDialling | CloseChannel | CheckLink) -> None:
-        channels = self._ports.channels
+    def _perform_channel_effect(
+        self, effect: SendFrame | Dial | StopDialling | CloseChannel | CheckLink
+    ) -> None:
+        channels = self._adapters.channels
         match effect:
             case SendFrame(channel, frame):
                 channels.send(channel, frame)
             case Dial(to):
                 channels.dial(to)
             case StopDialling(reason):
-                channels.hang_up(reason)
+                channels.stop_dialling(reason)
             case CloseChannel(channel, reason):
                 channels.close(channel, reason)
             case CheckLink(peer):
@@ -281,80 +285,80 @@ class Driver:
     def _persist(self, effect: Persist) -> None:
         """Hold `then` back until the record is durable (N4)."""
 
-        def durable(_result: None) -> None:
-            busy = self._busy
-            self._busy = True  # events caused by these effects wait for all of them
+        def on_durable(_result: None) -> None:
+            was_busy = self._is_busy
+            self._is_busy = True  # events caused by these effects wait for all of them
             try:
                 self._perform_all(effect.then)
             finally:
-                self._busy = busy
+                self._is_busy = was_busy
             self.feed(Persisted(effect.token))
 
-        def failed(failure: Failure) -> None:
+        def on_failure(failure: Failure) -> None:
             self.counters["persist_failures"] += 1
             self.feed(PersistFailed(effect.token, failure.getErrorMessage()))
 
-        writing = maybeDeferred(self._ports.store.write, effect.record)
-        writing.addCallbacks(durable, failed)
+        writing = maybeDeferred(self._adapters.store.write, effect.record)
+        writing.addCallbacks(on_durable, on_failure)
         writing.addErrback(lambda failure: self._log.failure("after a write", failure))
 
-    def _to_runner(self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun) -> None:
+    def _perform_run_effect(self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun) -> None:
         match effect:
             case StartRun(job, remaining_s):
                 self._start_run(job, remaining_s)
             case StopRun(job_id):
-                self._ports.runs.stop(job_id)
+                self._adapters.runs.stop(job_id)
             case ResendProgress(job_id):
-                self._ports.runs.repeat(job_id)
+                self._adapters.runs.resend_progress(job_id)
             case FeedRun(feed):
-                self._ports.runs.feed(feed)
+                self._adapters.runs.feed(feed)
             case ResumeRun(job_id):
-                self._ports.runs.resume(job_id)
+                self._adapters.runs.resume(job_id)
 
     def _start_run(self, job: Job, remaining_s: float) -> None:
         try:
-            self._ports.runs.start(job, remaining_s)
+            self._adapters.runs.start(job, remaining_s)
         except Exception:
             # `RunFinished` must always follow a `StartRun`, or its slot would be lost for good.
             self.feed(RunFinished(job.id, JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")))
             raise
 
-    def _note_lag(self) -> None:
+    def _measure_lag(self) -> None:
         """Notify the core first if its deadline passed a while ago: the queued events may be old (G4)."""
-        if self._expected is None:
+        if self._timer_due_at is None:
             return
-        late = max(0.0, now(self._reactor) - self._expected)
-        self._expected = None
-        self.lag_s = late
-        self.lag_max_s = max(self.lag_max_s, late)
-        if late > self._lag_threshold_s:
+        lag_s = max(0.0, now(self._reactor) - self._timer_due_at)
+        self._timer_due_at = None
+        self.lag_s = lag_s
+        self.lag_max_s = max(self.lag_max_s, lag_s)
+        if lag_s > self._lag_threshold_s:
             self.counters["lags"] += 1
-            self._queue.appendleft(LoopLagged(late))
+            self._queue.appendleft(LoopLagged(lag_s))
 
-    def _arm(self, *, ticked: bool) -> None:
+    def _arm_timer(self, *, ticked: bool) -> None:
         """Keep exactly one timer, set to the core's next deadline; most events change neither."""
-        if not self._running:
-            self._disarm()
+        if not self._is_running:
+            self._cancel_timer()
             return
-        at = now(self._reactor)
+        now_s = now(self._reactor)
         try:
-            due = self._core.next_deadline()
+            deadline = self._core.next_deadline()
         except Exception:  # one failed event must not end the node
             self.counters["core_errors"] += 1
             self._log.failure("internal error in the core's timers: the node continues")
-            due = at + ERROR_PAUSE_S
-        if due is None:
-            self._disarm()
+            deadline = now_s + ERROR_PAUSE_S
+        if deadline is None:
+            self._cancel_timer()
             return
-        delay = max(due - at, self._pause_until - at, SPIN_S if ticked else 0.0)
-        if self._timer is None or due != self._due or delay > due - at:
-            self._disarm()
-            self._timer = self._reactor.callLater(delay, self._fire)
-        self._due = due
-        self._expected = at + delay
+        delay = max(deadline - now_s, self._pause_until - now_s, TICK_GAP_MIN_S if ticked else 0.0)
+        if self._timer is None or deadline != self._deadline or delay > deadline - now_s:
+            self._cancel_timer()
+            self._timer = self._reactor.callLater(delay, self._on_timer)
+        self._deadline = deadline
+        self._timer_due_at = now_s + delay
 
-    def _disarm(self) -> None:
-        self._expected = None
+    def _cancel_timer(self) -> None:
+        self._timer_due_at = None
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
         self._timer = None

@@ -20,7 +20,7 @@ ACCEPTS_MAX = 32
 """Maximum number of connections that a port accepts in one turn of the event loop.
 
 A connection that is evicted for a new one keeps its descriptor until the next turn. So this many
-connections may exist beyond every limit, which is why the number is far below `fd_limits.OWN`. Twisted by
+connections may exist beyond every limit, so the number is far below `fd_limits.RESERVED`. Twisted by
 itself accepts ever more connections at once while more are waiting; a process that has no descriptor left
 accepts the next client only to reset it.
 """
@@ -33,25 +33,25 @@ def listen(
     host: str,
     port: int,
     factory: IProtocolFactory,
-    kept: int | None,
+    kept_fd: int | None,
 ) -> tuple[IListeningPort, bool]:
-    """Serve on `host` and `port`, on the socket `kept` if that already listens there; close `kept`.
+    """Serve on `host` and `port`, on the socket `kept_fd` if that already listens there; close `kept_fd`.
 
     Returns:
-        the port, and whether it uses the socket `kept`.
+        the port, and whether it uses the socket `kept_fd`.
 
     Raises:
         EnvironmentFault: the port can't be bound.
     """
-    if kept is not None:
+    if kept_fd is not None:
         try:
-            if (family := _family_of(kept, host, port)) is not None:
-                os.set_blocking(kept, False)
-                # The reactor duplicates the descriptor, so `kept` is closed below all the same.
-                return in_short_turns(reactor.adoptStreamPort(kept, family, factory)), True
-            _stop_listening(kept)
+            if (family := _find_family(kept_fd, host, port)) is not None:
+                os.set_blocking(kept_fd, False)
+                # The reactor duplicates the descriptor, so `kept_fd` is closed below all the same.
+                return limit_accepts(reactor.adoptStreamPort(kept_fd, family, factory)), True
+            _stop_listening(kept_fd)
         finally:
-            os.close(kept)
+            os.close(kept_fd)
     try:
         bound = _bind(host, port)
     except OSError as error:
@@ -60,20 +60,20 @@ def listen(
             f"stop the program that has it, or correct `host` or `listen` in node.yml"
         ) from error
     with bound:
-        return in_short_turns(reactor.adoptStreamPort(bound.fileno(), bound.family, factory)), False
+        return limit_accepts(reactor.adoptStreamPort(bound.fileno(), bound.family, factory)), False
 
 
-def in_short_turns(port: IListeningPort) -> IListeningPort:
+def limit_accepts(port: IListeningPort) -> IListeningPort:
     """Make a Twisted TCP port accept at most `ACCEPTS_MAX` connections at once; return the port."""
     if isinstance(port, tcp.Port):
-        own: Any = port
-        accept = own.doRead
+        tcp_port: Any = port
+        accept = tcp_port.doRead
 
-        def accept_some() -> None:
-            own.numberAccepts = min(own.numberAccepts, ACCEPTS_MAX)
+        def accept_batch() -> None:
+            tcp_port.numberAccepts = min(tcp_port.numberAccepts, ACCEPTS_MAX)
             accept()
 
-        own.doRead = accept_some
+        tcp_port.doRead = accept_batch
     return port
 
 
@@ -97,17 +97,20 @@ def _bind(host: str, port: int) -> socket.socket:
 
 def _stop_listening(descriptor: int) -> None:
     """Free the port of a socket of which systemd has a copy; it would block a bind to all addresses."""
-    with suppress(OSError), socket.fromfd(descriptor, socket.AF_INET, socket.SOCK_STREAM) as held:
-        held.shutdown(socket.SHUT_RDWR)
+    with suppress(OSError), socket.fromfd(descriptor, socket.AF_INET, socket.SOCK_STREAM) as kept_socket:
+        kept_socket.shutdown(socket.SHUT_RDWR)
 
 
-def _family_of(descriptor: int, host: str, port: int) -> socket.AddressFamily | None:
+def _find_family(descriptor: int, host: str, port: int) -> socket.AddressFamily | None:
     """Return the address family of a TCP socket bound to exactly this address; None for any other."""
     try:
-        held = socket.socket(fileno=os.dup(descriptor))
+        kept_socket = socket.socket(fileno=os.dup(descriptor))
     except OSError:
         return None
-    with held:
-        if held.type != socket.SOCK_STREAM or held.family not in {socket.AF_INET, socket.AF_INET6}:
+    with kept_socket:
+        if kept_socket.type != socket.SOCK_STREAM or kept_socket.family not in {
+            socket.AF_INET,
+            socket.AF_INET6,
+        }:
             return None
-        return held.family if held.getsockname()[:2] == (host, port) else None
+        return kept_socket.family if kept_socket.getsockname()[:2] == (host, port) else None

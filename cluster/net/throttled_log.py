@@ -9,7 +9,7 @@ import attrs
 from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
-EVERY_S = 10.0
+INTERVAL_S = 10.0
 """A warning of the same key is written at most this often; the next one says how many were left out."""
 
 KEYS_MAX = 1000
@@ -19,11 +19,11 @@ KEYS_MAX = 1000
 @attrs.define
 class _ThrottleWindow:
     until: float
-    left_out: int = 0
+    suppressed: int = 0
 
 
-class LimitedLog:
-    """A logger that writes warnings of the same key at most every `EVERY_S` seconds."""
+class ThrottledLog:
+    """A logger that writes warnings of the same key at most every `INTERVAL_S` seconds."""
 
     def __init__(self, reactor: IReactorTime, logger: Logger) -> None:
         """Write to `logger`, by the reactor's clock."""
@@ -32,16 +32,16 @@ class LimitedLog:
         self._windows: dict[str, _ThrottleWindow] = {}
 
     def warning(self, key: str, text: str, **fields: Any) -> None:
-        """Log a warning, unless one of the same key was logged within the last `EVERY_S` seconds."""
+        """Log a warning, unless one of the same key was logged within the last `INTERVAL_S` seconds."""
         now = self._reactor.seconds()
         window = self._windows.get(key)
         if window is not None and now < window.until:
-            window.left_out += 1
+            window.suppressed += 1
             return
         if window is None and len(self._windows) >= KEYS_MAX:
             self._windows.clear()
-        if window is not None and window.left_out:
+        if window is not None and window.suppressed:
             text += " ({left_out} more since the last such line)"
-            fields["left_out"] = window.left_out
-        self._windows[key] = _ThrottleWindow(now + EVERY_S)
+            fields["left_out"] = window.suppressed
+        self._windows[key] = _ThrottleWindow(now + INTERVAL_S)
         self._logger.warn(text, **fields)  # Twisted's logger has no `warning`

@@ -24,10 +24,10 @@ UNDECODABLE = "undecodable"
 T = TypeVar("T")
 
 _encoder = msgspec.msgpack.Encoder()
-_datagrams: msgspec.msgpack.Decoder[PlainDatagram | PackedGossip] = msgspec.msgpack.Decoder(
+_datagram_decoder: msgspec.msgpack.Decoder[PlainDatagram | PackedGossip] = msgspec.msgpack.Decoder(
     PlainDatagram | PackedGossip
 )
-_frames: msgspec.msgpack.Decoder[Frame] = msgspec.msgpack.Decoder(Frame)
+_frame_decoder: msgspec.msgpack.Decoder[Frame] = msgspec.msgpack.Decoder(Frame)
 
 
 def encode_datagram(message: Datagram) -> bytes:
@@ -45,7 +45,7 @@ def decode_datagram(payload: bytes) -> Datagram:
     Raises:
         RemoteProtocolError: the payload is too long, or no message.
     """
-    message = _decode(_datagrams, payload, DATAGRAM_PAYLOAD_MAX)
+    message = _decode(_datagram_decoder, payload, DATAGRAM_PAYLOAD_MAX)
     if not isinstance(message, PackedGossip):
         return message
     try:
@@ -71,24 +71,24 @@ def decode_frame(body: bytes) -> Frame:
     Raises:
         RemoteProtocolError: the body is too long, or no message.
     """
-    return _decode(_frames, body, FRAME_WITH_JARS_MAX)
+    return _decode(_frame_decoder, body, FRAME_WITH_JARS_MAX)
 
 
-def _encode(message: PlainDatagram | PackedGossip | Frame, most: int) -> bytes:
+def _encode(message: PlainDatagram | PackedGossip | Frame, bytes_max: int) -> bytes:
     try:
         encoded = _encoder.encode(message)
     except (TypeError, ValueError, OverflowError) as error:
         raise LocalProtocolError(f"a {type(message).__name__} can't be encoded: {error}") from error
-    if len(encoded) > most:
+    if len(encoded) > bytes_max:
         raise LocalProtocolError(
-            f"a {type(message).__name__} of {len(encoded)} bytes; at most {most} may be sent"
+            f"a {type(message).__name__} of {len(encoded)} bytes; at most {bytes_max} may be sent"
         )
     return encoded
 
 
-def _decode(decoder: msgspec.msgpack.Decoder[T], encoded: bytes, most: int) -> T:
-    if len(encoded) > most:
-        raise RemoteProtocolError("too_long", f"{len(encoded)} bytes, at most {most}")
+def _decode(decoder: msgspec.msgpack.Decoder[T], encoded: bytes, bytes_max: int) -> T:
+    if len(encoded) > bytes_max:
+        raise RemoteProtocolError("too_long", f"{len(encoded)} bytes, at most {bytes_max}")
     try:
         return decoder.decode(encoded)
     except (ValueError, RecursionError) as error:  # errors of msgspec and of bad UTF-8 are ValueErrors

@@ -150,7 +150,7 @@ def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
         TRACES: options.trace is not None,
     }
     needs += [feature for feature, is_used in used.items() if is_used]
-    asked = (options, *_options_of_helpers(program))
+    asked = (options, *_list_helper_options(program))
     if any(each.werror for each in asked):
         needs.append(WERROR)
     if any(each.properties for each in asked):
@@ -173,7 +173,7 @@ def _is_contest_judging(judging: Judging) -> bool:
     return judging.ignore_case or bool(judging.standard) or any(each.icpc or each.args for each in helpers)
 
 
-def _options_of_helpers(program: Program) -> tuple[Options, ...]:
+def _list_helper_options(program: Program) -> tuple[Options, ...]:
     """Return the options of checker and interactor, which run on the same worker as the program."""
     judging = program.judging
     helpers = (judging.checker, judging.interactor) if judging is not None else ()

@@ -44,7 +44,7 @@ class FrameDecoder:
         self._bound = first_max
         self._frame_max = frame_max
         self._buffer = bytearray()
-        self._broken = False
+        self._is_broken = False
 
     @property
     def buffered(self) -> int:
@@ -58,7 +58,7 @@ class FrameDecoder:
             RemoteProtocolError: a length prefix exceeds its bound. Frames completed by the same bytes are
                 lost too, as the whole channel is.
         """
-        if self._broken:
+        if self._is_broken:
             raise RemoteProtocolError("frame_too_long", "after an earlier one")
         self._buffer += data
         frames: list[bytes] = []
@@ -67,7 +67,7 @@ class FrameDecoder:
             while len(view) - start >= _LENGTH.size:
                 (length,) = _LENGTH.unpack_from(view, start)
                 if length > self._bound:
-                    self._broken = True
+                    self._is_broken = True
                     break
                 end = start + _LENGTH.size + length
                 if end > len(view):
@@ -75,7 +75,7 @@ class FrameDecoder:
                 frames.append(bytes(view[start + _LENGTH.size : end]))
                 self._bound = self._frame_max
                 start = end
-        if self._broken:
+        if self._is_broken:
             self._buffer.clear()
             raise RemoteProtocolError("frame_too_long", f"{length} bytes, at most {self._bound}")
         del self._buffer[:start]

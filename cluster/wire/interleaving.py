@@ -18,31 +18,31 @@ class Interleaving:
 
     def __init__(self) -> None:
         self.sizes = [0]
-        self._full = False
+        self._is_full = False
 
     def add(self, stream: Stream, size: int) -> None:
         """Record that `size` bytes were written to a stream."""
-        if size <= 0 or self._full:
+        if size <= 0 or self._is_full:
             return
         if (stream is Stream.STDOUT) == bool(len(self.sizes) % 2):
             self.sizes[-1] += size
         elif len(self.sizes) < SEGMENTS_MAX:
             self.sizes.append(size)
         else:
-            self._full = True
+            self._is_full = True
 
     def freeze(self) -> tuple[int, ...]:
         """Return the value of `Run.interleaving`: empty if all of stdout precedes stderr, the default."""
         return tuple(self.sizes) if len(self.sizes) > len(Stream) else ()
 
 
-def truncate_interleaving(sizes: Iterable[int], most: int) -> tuple[int, ...]:
-    """Return the interleaving of the first `most` bytes of each stream."""
+def truncate_interleaving(sizes: Iterable[int], bytes_max: int) -> tuple[int, ...]:
+    """Return the interleaving of the first `bytes_max` bytes of each stream."""
     kept = Interleaving()
-    room = dict.fromkeys(Stream, most)
+    remaining = dict.fromkeys(Stream, bytes_max)
     for stream, size in zip(cycle(Stream), sizes):
-        kept.add(stream, min(size, room[stream]))
-        room[stream] -= size
+        kept.add(stream, min(size, remaining[stream]))
+        remaining[stream] -= size
     return kept.freeze()
 
 

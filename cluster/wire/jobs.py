@@ -770,23 +770,23 @@ def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobRes
     return JobResult(Verdict.INTERNAL_ERROR, message, worker=worker, host_fault=fault.value)
 
 
-def describe_verdict(outcome: JobResult) -> str:
+def describe_verdict(result: JobResult) -> str:
     """Return the verdict for logs.
 
     A request for uploads travels as `internal_error`, because earlier releases can't decode a new verdict.
     """
-    return "missing_uploads" if outcome.missing else outcome.verdict.value
+    return "missing_uploads" if result.missing else result.verdict.value
 
 
-def has_deterministic_verdict(outcome: JobResult) -> bool:
+def has_deterministic_verdict(result: JobResult) -> bool:
     """Return whether the program alone decided the outcome, and no limit or fault (C2); see also `varies`."""
-    crashed = outcome.compilation is not None and outcome.compilation.crashed
-    return outcome.verdict in DETERMINISTIC_VERDICTS and not crashed
+    crashed = result.compilation is not None and result.compilation.crashed
+    return result.verdict in DETERMINISTIC_VERDICTS and not crashed
 
 
-def compilation_varies(outcome: JobResult) -> bool:
+def compilation_varies(result: JobResult) -> bool:
     """Return whether chance or time may have decided what the program did."""
-    return outcome.compilation is not None and outcome.compilation.varies
+    return result.compilation is not None and result.compilation.varies
 
 
 class RefusalReason(enum.StrEnum):

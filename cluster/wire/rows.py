@@ -17,27 +17,27 @@ from cluster.ids import MAX_BOOT
 from cluster.moved_modules import forward_renamed_names
 from cluster.wire.messages import Gossip, GossipEntry, Message
 
-NUMBERS = 4
+NUMBERS_PER_ROW = 4
 """Numbers in a row: node with suspicion, boot, heartbeat, version."""
 
-LARGEST = 2**62
+NUMBER_BOUND = 2**62
 """Bound of a node's number and of a heartbeat: every difference of two fits a MessagePack integer."""
 
 INTERVAL_MAX_MS = 2**31
 
-INTEGER_MAX = 9
+INTEGER_BYTES_MAX = 9
 """Bytes of the longest integer in MessagePack."""
 
-ROW_MAX = NUMBERS * INTEGER_MAX
+ROW_BYTES_MAX = NUMBERS_PER_ROW * INTEGER_BYTES_MAX
 """Bytes of the longest row."""
 
-Numbers = tuple[int, int, int, int]
+PackedRow = tuple[int, int, int, int]
 
 _encode = msgspec.msgpack.Encoder().encode
 
 
 class PackedGossip(Message, tag="G", frozen=True):
-    """A `Gossip` on the wire: the sender's interval in milliseconds, then `NUMBERS` integers for each row."""
+    """A `Gossip` on the wire: `rows` has the sender's interval in milliseconds, then each `PackedRow`."""
 
     rows: tuple[int, ...]
     ask: bool = False
@@ -47,26 +47,26 @@ class PackedGossip(Message, tag="G", frozen=True):
 def pack(message: Gossip) -> PackedGossip:
     """Convert gossip to the form in which it is sent."""
     rows = [message.interval_ms]
-    for numbers in _differences(message.entries, message.interval_ms):
+    for numbers in _compute_deltas(message.entries, message.interval_ms):
         rows += numbers
     return PackedGossip(tuple(rows), message.ask, message.reply)
 
 
-def _differences(entries: Iterable[GossipEntry], interval_ms: int) -> Iterator[Numbers]:
+def _compute_deltas(entries: Iterable[GossipEntry], interval_ms: int) -> Iterator[PackedRow]:
     """Yield each row's difference from its expected values."""
-    before = first_boot = first_heartbeat = 0
+    previous_node = first_boot = first_heartbeat = 0
     first = True
     for entry in entries:
-        later = entry.boot - first_boot
-        rounds = entry.heartbeat - first_heartbeat
+        boot_delta = entry.boot - first_boot
+        heartbeat_delta = entry.heartbeat - first_heartbeat
         if first:
             first = False
             first_boot = entry.boot
             first_heartbeat = entry.heartbeat
-        elif later:
-            rounds -= -later * 1000 // interval_ms
-        yield (entry.node - before) * 2 + entry.suspected, later, rounds, entry.version
-        before = entry.node
+        elif boot_delta:
+            heartbeat_delta -= -boot_delta * 1000 // interval_ms
+        yield (entry.node - previous_node) * 2 + entry.suspected, boot_delta, heartbeat_delta, entry.version
+        previous_node = entry.node
 
 
 def unpack(packed: PackedGossip) -> Gossip:
@@ -76,44 +76,55 @@ def unpack(packed: PackedGossip) -> Gossip:
         ValueError: the rows are malformed, or have values that no node sends.
     """
     rows = packed.rows
-    if len(rows) % NUMBERS != 1 or not 0 < rows[0] <= INTERVAL_MAX_MS:
-        raise ValueError(f"rows of gossip are an interval and {NUMBERS} numbers each, not {len(rows)}")
+    if len(rows) % NUMBERS_PER_ROW != 1 or not 0 < rows[0] <= INTERVAL_MAX_MS:
+        raise ValueError(
+            f"rows of gossip are an interval and {NUMBERS_PER_ROW} numbers each, not {len(rows)}"
+        )
     numbers = iter(rows)
     interval_ms = next(numbers)
     entries: list[GossipEntry] = []
     node = first_boot = first_heartbeat = 0
-    for step, later, rounds, version in zip(numbers, numbers, numbers, numbers, strict=True):
-        node += step >> 1
-        boot = first_boot + later
-        heartbeat = first_heartbeat + rounds
+    for node_field, boot_delta, heartbeat_delta, version in zip(
+        numbers, numbers, numbers, numbers, strict=True
+    ):
+        node += node_field >> 1
+        boot = first_boot + boot_delta
+        heartbeat = first_heartbeat + heartbeat_delta
         if not entries:
             first_boot = boot
             first_heartbeat = heartbeat
-        elif later:
-            heartbeat += -later * 1000 // interval_ms
-        if not (0 <= node < LARGEST and 0 <= boot <= MAX_BOOT and 0 <= heartbeat < LARGEST and version >= 0):
+        elif boot_delta:
+            heartbeat += -boot_delta * 1000 // interval_ms
+        if not (
+            0 <= node < NUMBER_BOUND
+            and 0 <= boot <= MAX_BOOT
+            and 0 <= heartbeat < NUMBER_BOUND
+            and version >= 0
+        ):
             raise ValueError(f"a row of gossip is out of range: {node}, {boot}, {heartbeat}, {version}")
-        entries.append(GossipEntry(node, boot, heartbeat, version, bool(step & 1)))
+        entries.append(GossipEntry(node, boot, heartbeat, version, bool(node_field & 1)))
     return Gossip(tuple(entries), packed.ask, packed.reply, interval_ms)
 
 
 def split_rows(
-    own: GossipEntry, rows: Sequence[GossipEntry], interval_ms: int, room: int
+    own: GossipEntry, rows: Sequence[GossipEntry], interval_ms: int, bytes_max: int
 ) -> Iterator[tuple[GossipEntry, ...]]:
-    """Split `rows`, ascending by node, into parts of at most `room` packed bytes; each begins with `own`."""
-    if (len(rows) + 1) * ROW_MAX + INTEGER_MAX <= room:
+    """Split `rows`, sorted by node, into parts that pack into `bytes_max`; each begins with `own`."""
+    if (len(rows) + 1) * ROW_BYTES_MAX + INTEGER_BYTES_MAX <= bytes_max:
         yield (own, *rows)  # few enough to fit, whatever their values
         return
-    sizes = [len(_encode(numbers)) - 1 for numbers in _differences((own, *rows), interval_ms)]
-    room -= sizes[0] + INTEGER_MAX  # the first node of a part is relative to `own`, not to the row before it
+    sizes = [len(_encode(numbers)) - 1 for numbers in _compute_deltas((own, *rows), interval_ms)]
+    bytes_max -= (
+        sizes[0] + INTEGER_BYTES_MAX
+    )  # the first node of a part is relative to `own`, not to the row before it
     start = 0
-    left = room
-    for at, size in enumerate(sizes[1:]):
-        if size > left:
-            yield (own, *rows[start:at])
-            start = at
-            left = room
-        left -= size
+    bytes_left = bytes_max
+    for index, size in enumerate(sizes[1:]):
+        if size > bytes_left:
+            yield (own, *rows[start:index])
+            start = index
+            bytes_left = bytes_max
+        bytes_left -= size
     yield (own, *rows[start:])
 
 

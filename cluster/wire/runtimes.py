@@ -90,10 +90,10 @@ def collect_capabilities(features: Iterable[str], java: str, offer: Offer) -> fr
     return frozenset((*features, *jdks, *libraries))
 
 
-Numbers = tuple[int, ...]
+VersionNumbers = tuple[int, ...]
 
 
-def parse_version(version: str) -> Numbers:
+def parse_version(version: str) -> VersionNumbers:
     """Return a version such as `17.0.15` as numbers, up to the first part that is no number."""
     found = re.match(r"[0-9]{1,9}(\.[0-9]{1,9})*", version)
     return tuple(int(part) for part in found[0].split(".")) if found else ()

@@ -47,7 +47,7 @@ def cluster_hash(cluster: str) -> bytes:
     return hashlib.sha256(b"javacluster cluster " + cluster.encode()).digest()[:8]
 
 
-def derive(keyring: Keyring, key_id: int, cluster: str, sender: int, boot: int) -> ChaCha20Poly1305:
+def derive_cipher(keyring: Keyring, key_id: int, cluster: str, sender: int, boot: int) -> ChaCha20Poly1305:
     """Derive the cipher of one sender and one of its boots from one cluster key (X1)."""
     name = cluster.encode()
     info = b"javacluster datagram" + struct.pack(">BIQ", key_id, sender, boot) + name
@@ -64,14 +64,14 @@ class Sealer:
         self._me = me
         self._boot = boot
         self._sequence = 0
-        self._last: Datagram | None = None
-        self._payload = b""
+        self._last_message: Datagram | None = None
+        self._last_payload = b""
         self.rekey(keyring)
 
     def rekey(self, keyring: Keyring) -> None:
         """Send with this keyring's newest key from now on; the send counter goes on."""
         self._key_id = keyring.newest
-        self._cipher = derive(keyring, self._key_id, self._cluster, self._me, self._boot)
+        self._cipher = derive_cipher(keyring, self._key_id, self._cluster, self._me, self._boot)
 
     def seal(self, to: NodeId, message: Datagram) -> bytes:
         """Make the datagram that only `to` accepts, and only once.
@@ -79,9 +79,11 @@ class Sealer:
         Raises:
             LocalProtocolError: the message is too large.
         """
-        if message is not self._last:  # the same message often goes to several nodes; it never changes
-            self._payload = encode_datagram(message)
-            self._last = message
+        if (
+            message is not self._last_message
+        ):  # the same message often goes to several nodes; it never changes
+            self._last_payload = encode_datagram(message)
+            self._last_message = message
         self._sequence += 1
         header = HEADER.pack(
             MAGIC,
@@ -94,10 +96,10 @@ class Sealer:
             to,
             classify_datagram(message),
         )
-        return header + self._cipher.encrypt(_NONCE.pack(self._sequence), self._payload, header)
+        return header + self._cipher.encrypt(_NONCE.pack(self._sequence), self._last_payload, header)
 
 
-class Opened(msgspec.Struct, frozen=True):
+class OpenedDatagram(msgspec.Struct, frozen=True):
     """An authentic datagram that was not seen before."""
 
     sender: NodeId
@@ -115,7 +117,7 @@ class ClaimedId(RemoteProtocolError):
 
 
 @attrs.define
-class _Incarnation:
+class _SenderState:
     """State of one sender: its newest boot, and which sequences of that boot were seen."""
 
     boot: int
@@ -139,45 +141,45 @@ class _Incarnation:
         self.highest = sequence
 
 
-class Incarnations:
+class ReplayFilter:
     """The newest boot of each sender, and which of its sequences were seen (N6)."""
 
     def __init__(self) -> None:
         """Begin without any sender."""
-        self._newest: dict[int, _Incarnation] = {}
+        self._newest: dict[int, _SenderState] = {}
 
-    def refusal(self, sender: int, boot: int, sequence: int) -> str:
+    def find_drop_reason(self, sender: int, boot: int, sequence: int) -> str:
         """Say why a datagram is not new: `older_boot` or `replayed`.
 
         Empty when it is new, provided that it is authentic.
         """
-        incarnation = self._newest.get(sender)
-        if incarnation is None or boot > incarnation.boot:
+        state = self._newest.get(sender)
+        if state is None or boot > state.boot:
             return ""
-        if boot < incarnation.boot:
+        if boot < state.boot:
             return "older_boot"
-        return "" if incarnation.is_fresh(sequence) else "replayed"
+        return "" if state.is_fresh(sequence) else "replayed"
 
-    def of(self, sender: int, boot: int) -> _Incarnation:
+    def get_state(self, sender: int, boot: int) -> _SenderState:
         """Return the state of this boot of a sender; for a new boot an empty one, which is not stored yet."""
-        incarnation = self._newest.get(sender)
-        return incarnation if incarnation is not None and incarnation.boot == boot else _Incarnation(boot, {})
+        state = self._newest.get(sender)
+        return state if state is not None and state.boot == boot else _SenderState(boot, {})
 
-    def heard(self, sender: int, incarnation: _Incarnation, sequence: int) -> None:
+    def accept(self, sender: int, state: _SenderState, sequence: int) -> None:
         """Store the state of this boot, and mark the sequence, after an authentic datagram."""
-        self._newest[sender] = incarnation
-        incarnation.mark(sequence)
+        self._newest[sender] = state
+        state.mark(sequence)
 
     def forget_ciphers(self) -> None:
         """Drop all derived ciphers, as the keys have changed; sequences that were seen stay marked."""
-        for incarnation in self._newest.values():
-            incarnation.ciphers.clear()
+        for state in self._newest.values():
+            state.ciphers.clear()
 
 
 class Opener:
     """Opens received datagrams; drops all but new, authentic ones that a known sender sent to this node.
 
-    The table of senders is bounded: by the members, and by `strangers_max` others, which may gossip and no
+    The table of senders is bounded: by the members, and by `non_members_max` others, which may gossip and no
     more: workers that join a running cluster. A sender's derived keys are kept for its newest boot.
     """
 
@@ -187,7 +189,7 @@ class Opener:
         cluster: str,
         me: NodeId,
         members: Collection[NodeId],
-        strangers_max: int = 0,
+        non_members_max: int = 0,
     ) -> None:
         """`members` are the nodes that may send this one any kind of datagram; `me` is left out of them."""
         self._keyring = keyring
@@ -195,16 +197,16 @@ class Opener:
         self._hash = cluster_hash(cluster)
         self._me = me
         self._members = frozenset(members) - {me}
-        self._incarnations = Incarnations()
-        self._strangers_max = strangers_max
-        self._strangers: set[int] = set()
+        self._replay_filter = ReplayFilter()
+        self._non_members_max = non_members_max
+        self._non_members: set[int] = set()
 
     def rekey(self, keyring: Keyring) -> None:
         """Accept exactly this keyring's keys from now on; sequences that were seen stay marked."""
         self._keyring = keyring
-        self._incarnations.forget_ciphers()
+        self._replay_filter.forget_ciphers()
 
-    def open(self, datagram: bytes, is_claim: Callable[[NodeId, Boot], bool] | None = None) -> Opened:
+    def open(self, datagram: bytes, is_claim: Callable[[NodeId, Boot], bool] | None = None) -> OpenedDatagram:
         """Check and decode one datagram.
 
         Raises:
@@ -218,42 +220,46 @@ class Opener:
         if len(datagram) < HEADER.size + TAG_BYTES:
             raise RemoteProtocolError("truncated")
         magic, version, key_id, cluster, sender, boot, sequence, to, kind = HEADER.unpack_from(datagram)
-        self._refuse_foreign(magic, version, cluster, to)
-        self._refuse_stranger(sender, kind)
+        self._check_header(magic, version, cluster, to)
+        self._check_sender(sender, kind)
         if boot > MAX_BOOT:  # if accepted, it would make every real boot of this sender an older one
             raise RemoteProtocolError("boot")
         if key_id not in self._keyring.keys:
             raise RemoteProtocolError("key_id")
-        claims = is_claim is not None and is_claim(NodeId(sender), Boot(boot))
-        if not claims and (why := self._incarnations.refusal(sender, boot, sequence)):
-            raise RemoteProtocolError(why)
-        incarnation = self._incarnations.of(sender, boot)
-        cipher = incarnation.ciphers.get(key_id) or derive(self._keyring, key_id, self._cluster, sender, boot)
+        is_duplicate_id = is_claim is not None and is_claim(NodeId(sender), Boot(boot))
+        if not is_duplicate_id and (
+            drop_reason := self._replay_filter.find_drop_reason(sender, boot, sequence)
+        ):
+            raise RemoteProtocolError(drop_reason)
+        state = self._replay_filter.get_state(sender, boot)
+        cipher = state.ciphers.get(key_id) or derive_cipher(
+            self._keyring, key_id, self._cluster, sender, boot
+        )
         try:
             payload = cipher.decrypt(_NONCE.pack(sequence), datagram[HEADER.size :], datagram[: HEADER.size])
         except InvalidTag:
             raise RemoteProtocolError("authenticity") from None
-        if claims:
+        if is_duplicate_id:
             raise ClaimedId(NodeId(sender))
         # Only now is the datagram known to be authentic, so only now may it change any state.
-        self._incarnations.heard(sender, incarnation, sequence)
+        self._replay_filter.accept(sender, state, sequence)
         if sender not in self._members:
-            self._strangers.add(sender)
-        incarnation.ciphers[key_id] = cipher
+            self._non_members.add(sender)
+        state.ciphers[key_id] = cipher
         message = decode_datagram(payload)
         if classify_datagram(message) != kind:
             raise RemoteProtocolError(UNDECODABLE, "its kind is not its header's")
-        return Opened(NodeId(sender), Boot(boot), sequence, message)
+        return OpenedDatagram(NodeId(sender), Boot(boot), sequence, message)
 
-    def _refuse_stranger(self, sender: int, kind: int) -> None:
+    def _check_sender(self, sender: int, kind: int) -> None:
         """Reject a sender that is no member, unless it gossips and the table has capacity for it."""
         if sender in self._members:
             return
-        room = sender in self._strangers or len(self._strangers) < self._strangers_max
-        if sender == self._me or kind != GOSSIP_KIND or not room:
+        has_capacity = sender in self._non_members or len(self._non_members) < self._non_members_max
+        if sender == self._me or kind != GOSSIP_KIND or not has_capacity:
             raise RemoteProtocolError("sender")
 
-    def _refuse_foreign(self, magic: bytes, version: int, cluster: bytes, to: int) -> None:
+    def _check_header(self, magic: bytes, version: int, cluster: bytes, to: int) -> None:
         if magic != MAGIC:
             raise RemoteProtocolError("magic")
         if version != PROTOCOL_VERSION:

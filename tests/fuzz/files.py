@@ -24,7 +24,7 @@ from cluster.grading.reports.gradebooks import Gradebook, fill_plain_list
 from cluster.grading.students.class_list import read_class_list
 from cluster.grading.students.enrolments import adopt_id_column, plan_enrolments
 from cluster.grading.students.matching import add_statuses
-from cluster.net.disk.state_file import RecordStore, Stored
+from cluster.net.disk.state_file import RecordStore, StoredRecord
 from cluster.wire.keyring import KEYS_MAX, Keyring
 from tests.fuzz.target import Target, require
 
@@ -201,7 +201,9 @@ def record(data: bytes) -> None:
 
 def _file(found: Record) -> bytes:
     encoded = msgspec.json.encode(found)
-    return msgspec.json.encode(Stored(msgspec.Raw(encoded), hashlib.sha256(encoded).hexdigest())) + b"\n"
+    return (
+        msgspec.json.encode(StoredRecord(msgspec.Raw(encoded), hashlib.sha256(encoded).hexdigest())) + b"\n"
+    )
 
 
 def resealed(data: bytes) -> None:

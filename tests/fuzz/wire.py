@@ -13,7 +13,7 @@ from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, e
 from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import ELECTION_KIND, GOSSIP_KIND
-from cluster.wire.sealing import DATAGRAM_MAX, HEADER, MAGIC, Opener, Sealer, cluster_hash, derive
+from cluster.wire.sealing import DATAGRAM_MAX, HEADER, MAGIC, Opener, Sealer, cluster_hash, derive_cipher
 from tests.fuzz.target import Target, require
 from tests.support.messages import DATAGRAMS, FRAMES
 
@@ -25,7 +25,7 @@ FIRST_MAX, FRAME_MAX = 1000, 2000
 
 
 def _opener() -> Opener:
-    return Opener(KEYS, CLUSTER, ME, {ME, PEER}, strangers_max=1)
+    return Opener(KEYS, CLUSTER, ME, {ME, PEER}, non_members_max=1)
 
 
 def outer(data: bytes) -> None:
@@ -70,7 +70,7 @@ def sealed(data: bytes) -> None:
     header = HEADER.pack(
         MAGIC, PROTOCOL_VERSION, key_id, cluster_hash(CLUSTER), sender, boot, sequence, ME, kind
     )
-    cipher = derive(KEYS, key_id, CLUSTER, sender, boot)
+    cipher = derive_cipher(KEYS, key_id, CLUSTER, sender, boot)
     datagram = header + cipher.encrypt(struct.pack(">4xQ", sequence), payload, header)
     receiver = _opener()
     try:

@@ -17,7 +17,7 @@ from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import Role, Status, voters_hash
-from cluster.net.driver import Driver, Ports
+from cluster.net.driver import Adapters, Driver
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
@@ -60,15 +60,15 @@ class Process:
             dict.fromkeys(HOSTS, PORT),
             Addresses(clock, HOSTS, succeed),
             Sealer(KEYS, "c", node, boot),
-            Opener(KEYS, "c", node, HOSTS, strangers_max=5),
+            Opener(KEYS, "c", node, HOSTS, non_members_max=5),
             FloodGuard(clock, "c", node),
             lambda event: self.driver.feed(event),
             is_claim=lambda *datagram: self.core.is_claim(*datagram, clock.seconds()),
         )
         self.port.transport = self
         store = Mock(write=lambda _record: succeed(None))
-        ports = Ports(self.port, Mock(), store, Mock(), Mock(), self._log, self.kill)
-        self.driver = Driver(self.core, clock, ports)
+        adapters = Adapters(self.port, Mock(), store, Mock(), Mock(), self._log, self.kill)
+        self.driver = Driver(self.core, clock, adapters)
         network.processes[host] = self
         self.driver.start()
 

@@ -425,10 +425,10 @@ class Cluster:
         if incarnation is None or self.network.is_dropped(path.pair):
             return
         sender = path.pair[0]
-        if why := incarnation.senders.refusal(sender, boot, sequence):
+        if why := incarnation.senders.find_drop_reason(sender, boot, sequence):
             self.probes[DROPPED[why]] += 1
             return
-        incarnation.senders.heard(sender, incarnation.senders.of(sender, boot), sequence)
+        incarnation.senders.accept(sender, incarnation.senders.get_state(sender, boot), sequence)
         self.checks.heard(to, incarnation, sender, boot)
         message = without_findings(packet.open()) if to.id in self.schedule.old else packet.open()
         event = ev.DatagramArrived(NodeId(sender), boot, sequence, message)
@@ -436,7 +436,7 @@ class Cluster:
 
     def _persist(self, host: Host, incarnation: Incarnation, effect: fx.Persist) -> None:
         self.checks.asked(host, effect.record)
-        if due := incarnation.writes.ask(effect):
+        if due := incarnation.writes.add(effect):
             self._begin_write(host, incarnation, due)
 
     def _begin_write(self, host: Host, incarnation: Incarnation, effect: fx.Persist) -> None:
@@ -473,7 +473,7 @@ class Cluster:
         if self.now < incarnation.still_until:
             self.at(incarnation.still_until, self._after_write, host, incarnation, good)
             return
-        answered, due = incarnation.writes.done()
+        answered, due = incarnation.writes.complete()
         if due:
             self._begin_write(host, incarnation, due)
         if len(answered) > 1:

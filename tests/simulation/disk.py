@@ -165,7 +165,7 @@ class SimulatedDisk:
         self.store = RecordStore(_HOME, disk=self.files)
         found = self.store._decode(self.files.seen[RECORD].seen)
         self.store._latest = found
-        return partial(self.store.begin_life, found)
+        return partial(self.store.begin_boot, found)
 
     def _is_done(self, write: Callable[[], object]) -> bool:
         """Run a write, and return whether it succeeded; only a disk in trouble may fail it."""

@@ -18,7 +18,7 @@ from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, Role
 from cluster.net.disk.state_file import GroupCommit
-from cluster.wire.sealing import Incarnations
+from cluster.wire.sealing import ReplayFilter
 from tests.simulation.ballot import BallotWatch
 from tests.simulation.chance import Stream
 from tests.simulation.clock import MS, Clock
@@ -74,7 +74,7 @@ class Incarnation:
     core: NodeCore
     boot: Boot
     sequence: int = 0
-    senders: Incarnations = attrs.Factory(Incarnations)
+    senders: ReplayFilter = attrs.Factory(ReplayFilter)
     boots: dict[int, int] = attrs.Factory(dict)
     expected: float | None = None
     deadline: float | None = None

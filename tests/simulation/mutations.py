@@ -44,19 +44,19 @@ from cluster.wire.messages import (
     Result,
 )
 from cluster.wire.runtimes import Offer
-from cluster.wire.sealing import Incarnations
+from cluster.wire.sealing import ReplayFilter
 from tests.simulation import mutations_disk, mutations_links
 
 # --- the durable record --------------------------------------------------------------
 
 
-def _boots_ignored(self: Incarnations, sender: int, boot: int, sequence: int) -> str:
-    return "" if self.of(sender, boot).is_fresh(sequence) else "replayed"
+def _boots_ignored(self: ReplayFilter, sender: int, boot: int, sequence: int) -> str:
+    return "" if self.get_state(sender, boot).is_fresh(sequence) else "replayed"
 
 
 def _oldest_written(self: GroupCommit[Any]) -> object:
-    self.under_way, self._waiting = self._waiting, []
-    return self.under_way[0]
+    self.in_flight, self._waiting = self._waiting, []
+    return self.in_flight[0]
 
 
 def _promise_before_durable(
@@ -556,7 +556,7 @@ GOSSIP = frozenset({"first sight is alive", "tombstone forgotten", "hearsay keep
 MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     **mutations_disk.MUTATIONS,
     **mutations_links.MUTATIONS,
-    "boots ignored": ("N6", ((Incarnations, "refusal", _boots_ignored),)),
+    "boots ignored": ("N6", ((ReplayFilter, "find_drop_reason", _boots_ignored),)),
     "promise not durable": ("N4, L1", ((Follower, "proposed", _promise_before_durable),)),
     "proposal not durable": ("N4, L1", ((Leadership, "_propose_myself", _proposal_before_durable),)),
     "refusal not durable": ("N4, L1", ((Follower, "refuse", _refusal_before_durable),)),

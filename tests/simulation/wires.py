@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from cluster.core import effects as fx
 from cluster.core import events as ev
 from cluster.ids import NodeId
-from cluster.net.tls.connection import IDLE_S, INTERVAL_S
+from cluster.net.tls.connection import KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S
 from cluster.wire.codec import decode_frame, encode_frame
 from tests.simulation.channels import FRAMES_MAX, End, Link, Links
 from tests.simulation.clock import MS, SECOND
@@ -219,7 +219,7 @@ class Wires:
         """Leave one side half open: its kernel probes the other end when it has heard nothing for a while."""
         if end.open:
             self._cluster.probes["channel left half open"] += 1
-            asks = self._cluster.now + IDLE_S * SECOND
+            asks = self._cluster.now + KEEPALIVE_IDLE_S * SECOND
             self._cluster.at(asks, self._ask, link, end, asks)
 
     def _ask(self, link: Link, end: End, since: int) -> None:
@@ -233,7 +233,7 @@ class Wires:
         elif self._is_stuck(since):
             self._ended(link, end, "timed out", tell=True)
         else:
-            self._cluster.at(self._cluster.now + INTERVAL_S * SECOND, self._ask, link, end, since)
+            self._cluster.at(self._cluster.now + KEEPALIVE_INTERVAL_S * SECOND, self._ask, link, end, since)
 
     def _ended(self, link: Link, end: End, reason: str, *, tell: bool) -> None:
         self.connections.drop(end)

@@ -25,7 +25,7 @@ from cluster.ids import NodeId, Role
 from cluster.net.clock import utc
 from cluster.net.tls.ca import AUTHORITY, NODE, NODE_KEY, create_authority, issue
 from cluster.net.tls.connections import Channels
-from cluster.net.tls.identity import contexts
+from cluster.net.tls.identity import load_tls_options
 
 MEMBERS = frozenset({NodeId(1), NodeId(2), NodeId(3), NodeId(100)})
 
@@ -60,7 +60,7 @@ class Certificates:
             create_authority(place, cluster)
             own = self._directory / f"{cluster}{authority}-{role.value}-{node}-{age.days}"
             issue(place, cluster, NodeId(node), role, own, at=utc() - age)
-            self._made[key] = contexts(files_of(own))
+            self._made[key] = load_tls_options(files_of(own))
         return self._made[key]
 
 

@@ -12,10 +12,12 @@ DIRECTORY_MODE = 0o700
 SECRET_MODE = 0o600
 PUBLIC_MODE = 0o644
 
-SECRET_REFUSED = 0o037
+SECRET_FORBIDDEN_BITS = 0o037
 """Mode bits that a secret file must not have: only its owner and, to read, the service's group may use it."""
 
-INIT = "run `javacluster init` with the cluster's --authority, or `site.yml` if Ansible installed this host"
+INIT_ADVICE = (
+    "run `javacluster init` with the cluster's --authority, or `site.yml` if Ansible installed this host"
+)
 """How a node gets the files that it lacks."""
 
 
@@ -90,7 +92,7 @@ def make_directory(path: Path) -> None:
         raise EnvironmentFault(f"{path}: this directory can't be made: {error.strerror}") from error
 
 
-def read_file(path: Path, what: str, advice: str = INIT) -> bytes:
+def read_file(path: Path, description: str, advice: str = INIT_ADVICE) -> bytes:
     """Read a file that the node can't do without.
 
     Raises:
@@ -99,24 +101,24 @@ def read_file(path: Path, what: str, advice: str = INIT) -> bytes:
     try:
         return path.read_bytes()
     except FileNotFoundError as error:
-        raise EnvironmentFault(f"{path}: the {what} is missing; {advice}") from error
+        raise EnvironmentFault(f"{path}: the {description} is missing; {advice}") from error
     except OSError as error:
         raise EnvironmentFault(
-            f"{path}: the {what} can't be read ({error.strerror}); "
+            f"{path}: the {description} can't be read ({error.strerror}); "
             f"make it readable for the user that runs javacluster"
         ) from error
 
 
-def read_secret(path: Path, what: str, advice: str = INIT) -> bytes:
+def read_secret(path: Path, description: str, advice: str = INIT_ADVICE) -> bytes:
     """Read a file whose content must stay secret.
 
     Raises:
         EnvironmentFault: it can't be read, or other users could read or change it.
     """
-    data = read_file(path, what, advice)
+    data = read_file(path, description, advice)
     mode = stat.S_IMODE(path.stat().st_mode)
-    if mode & SECRET_REFUSED:
+    if mode & SECRET_FORBIDDEN_BITS:
         raise EnvironmentFault(
-            f"{path}: the {what} is open to others (mode {mode:04o}); run `chmod 600 {path}`"
+            f"{path}: the {description} is open to others (mode {mode:04o}); run `chmod 600 {path}`"
         )
     return data

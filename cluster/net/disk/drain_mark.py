@@ -60,7 +60,7 @@ class DrainMark:
         return done
 
     def _change(self, drained: bool) -> Deferred[None]:
-        return self._in_thread(partial(self._store, drained)).addBoth(self._follow_file)
+        return self._in_thread(partial(self._store, drained)).addBoth(self._sync_with_file)
 
     def _store(self, drained: bool) -> None:
         disk = Disk()
@@ -73,7 +73,7 @@ class DrainMark:
         except OSError as error:
             raise StorageError(f"{self._path}: can't be written: {error.strerror or error}") from error
 
-    def _follow_file(self, result: T) -> T:
+    def _sync_with_file(self, result: T) -> T:
         """Adopt the file's state, also after a failure: the node does what it would do after a restart."""
         is_set = os.path.lexists(self._path)
         if is_set != self.is_set:

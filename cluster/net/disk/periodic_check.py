@@ -71,8 +71,8 @@ class PeriodicCheck:
         self._on_change = on_change
         self._run_in_thread = run_in_thread or _DaemonWorker().submit
         self._timer: IDelayedCall | None = None
-        self._current: list[Deferred[str]] | None = None
-        self._next: list[Deferred[str]] = []
+        self._current_waiters: list[Deferred[str]] | None = None
+        self._next_waiters: list[Deferred[str]] = []
         self.is_hung = False
         self._is_stopped = False
         self.error = ""
@@ -81,11 +81,11 @@ class PeriodicCheck:
         """Fire with the result of a check that begins after this call; the periodic ones follow it."""
         if self.is_hung or self._is_stopped:
             return succeed(self.error)
-        result: Deferred[str] = Deferred()
-        self._next.append(result)
-        if self._current is None:
+        waiter: Deferred[str] = Deferred()
+        self._next_waiters.append(waiter)
+        if self._current_waiters is None:
             self._begin()
-        return result
+        return waiter
 
     def stop(self) -> None:
         """Check no more; those who wait get the last result."""
@@ -94,8 +94,8 @@ class PeriodicCheck:
         self._notify_all()
 
     def _begin(self) -> None:
-        self._current = self._next
-        self._next = []
+        self._current_waiters = self._next_waiters
+        self._next_waiters = []
         self._cancel_timer()
         self._timer = self._reactor.callLater(HUNG_S, self._report_hang)
         try:
@@ -117,15 +117,15 @@ class PeriodicCheck:
             return
         self.is_hung = False
         self._set_error(error)
-        waiting = self._current or []
-        self._current = None
-        if self._next:
+        waiters = self._current_waiters or []
+        self._current_waiters = None
+        if self._next_waiters:
             self._begin()
         else:
             self._cancel_timer()
             self._timer = self._reactor.callLater(RETRY_S if error else INTERVAL_S, self._begin)
-        for result in waiting:
-            result.callback(error)
+        for waiter in waiters:
+            waiter.callback(error)
 
     def _report_hang(self) -> None:
         self.is_hung = True
@@ -133,9 +133,9 @@ class PeriodicCheck:
         self._notify_all()
 
     def _notify_all(self) -> None:
-        for waiting in (self._current, self._next):
-            while waiting:
-                waiting.pop(0).callback(self.error)
+        for waiters in (self._current_waiters, self._next_waiters):
+            while waiters:
+                waiters.pop(0).callback(self.error)
 
     def _set_error(self, error: str) -> None:
         if error != self.error:

@@ -34,42 +34,42 @@ class GroupCommit(Generic[T]):
     """
 
     def __init__(self) -> None:
-        self.under_way: list[T] = []
+        self.in_flight: list[T] = []
         self._waiting: list[T] = []
 
     @property
     def newest(self) -> T | None:
         """The newest request that is not yet completed."""
-        for asked in (self._waiting, self.under_way):
-            if asked:
-                return asked[-1]
+        for batch in (self._waiting, self.in_flight):
+            if batch:
+                return batch[-1]
         return None
 
-    def ask(self, one: T) -> T | None:
+    def add(self, request: T) -> T | None:
         """Add a request; return the one to write now, or None while a write is under way."""
-        self._waiting.append(one)
-        return None if self.under_way else self._begin()
+        self._waiting.append(request)
+        return None if self.in_flight else self._begin()
 
-    def done(self) -> tuple[list[T], T | None]:
+    def complete(self) -> tuple[list[T], T | None]:
         """End a write, whether it failed or not; return its requests, in order, and the next one to write."""
-        answered = self.under_way
-        self.under_way = []
-        return answered, self._begin() if self._waiting else None
+        completed = self.in_flight
+        self.in_flight = []
+        return completed, self._begin() if self._waiting else None
 
     def _begin(self) -> T:
-        self.under_way = self._waiting
+        self.in_flight = self._waiting
         self._waiting = []
-        return self.under_way[-1]
+        return self.in_flight[-1]
 
 
 RECORD = "record.json"
 LOCK = "lock"
-AGAIN = "run `javacluster init --record-only`, or `site.yml` if Ansible installed this host"
+INIT_ADVICE = "run `javacluster init --record-only`, or `site.yml` if Ansible installed this host"
 """How a node gets a new state file."""
-ADVICE = f"move it away, then {AGAIN}: the node votes again after it has followed a leader (N5)"
+RESET_ADVICE = f"move it away, then {INIT_ADVICE}: the node votes again after it has followed a leader (N5)"
 
 
-class Stored(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class StoredRecord(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The file's content: a record as it was encoded, and the SHA-256 of exactly these bytes."""
 
     record: msgspec.Raw
@@ -81,7 +81,7 @@ class _DaemonThread(Thread):
         super().__init__(**options, daemon=True)
 
 
-class _OneThread(ThreadPool):
+class _SingleThreadPool(ThreadPool):
     """A pool of one daemon thread, which does not keep a process alive that failed before closing the store.
 
     The thread may die in the middle of a write without harm, because files are replaced atomically.
@@ -100,7 +100,7 @@ class _OneThread(ThreadPool):
         super().stop()
 
 
-class _Asked:
+class _WriteRequest:
     """A record to be made durable, and the Deferred that fires when it is."""
 
     def __init__(self, record: Record) -> None:
@@ -108,7 +108,7 @@ class _Asked:
         self.done: Deferred[None] = Deferred()
 
 
-def _forward(before: Record | None, record: Record) -> None:
+def _require_monotonic(before: Record | None, record: Record) -> None:
     if before is not None and (
         record.boot < before.boot
         or record.accepted < before.accepted
@@ -141,12 +141,12 @@ class RecordStore:
         self._path = directory / RECORD
         self._reactor = reactor
         self._disk = disk or Disk()
-        self._pool = pool or _OneThread()
-        self._pool_runs = False
+        self._pool = pool or _SingleThreadPool()
+        self._is_pool_started = False
         self._lock: int | None = None
         self._latest: Record | None = None
-        self._queue: GroupCommit[_Asked] = GroupCommit()
-        self._closing = False
+        self._queue: GroupCommit[_WriteRequest] = GroupCommit()
+        self._is_closing = False
 
     def create(self, cluster: str, node: int, voters: str) -> Record:
         """Make the record of a node that may not vote yet (N5); keep an existing record of this node.
@@ -184,16 +184,16 @@ class RecordStore:
         if utc_seconds is None:
             utc_seconds = int(utc().timestamp())
         self._take_lock()
-        return self.begin_life(self._read(cluster, node, voters), utc_seconds)
+        return self.begin_boot(self._read(cluster, node, voters), utc_seconds)
 
-    def begin_life(self, found: Record, utc_seconds: int) -> Record:
+    def begin_boot(self, stored: Record, utc_seconds: int) -> Record:
         """Raise the record's `boot`, durably (N3): the last step of `load`.
 
         Raises:
             EnvironmentFault: the clock is centuries ahead.
             StorageError: the record can't be written, or its `boot` can't be raised any more.
         """
-        record = msgspec.structs.replace(found, boot=self._next_boot(found.boot, utc_seconds))
+        record = msgspec.structs.replace(stored, boot=self._next_boot(stored.boot, utc_seconds))
         self._replace(record)
         return record
 
@@ -201,7 +201,7 @@ class RecordStore:
         """Return the next `boot`, which never goes back; other nodes refuse one above `MAX_BOOT` (N3)."""
         if stored >= MAX_BOOT:
             raise StorageError(
-                f"{self._path}: other nodes refuse its boot number {stored}, above {MAX_BOOT}; {ADVICE}"
+                f"{self._path}: other nodes refuse its boot number {stored}, above {MAX_BOOT}; {RESET_ADVICE}"
             )
         if utc_seconds > MAX_BOOT:
             # Nothing is written, so that the node can start normally once its clock is set right.
@@ -219,42 +219,42 @@ class RecordStore:
         """
         if self._reactor is None:
             raise LocalProtocolError("a store made without a reactor does not write in the background")
-        if self._closing:
+        if self._is_closing:
             return fail(StorageError(f"{self._path}: the store is closed"))
         newest = self._queue.newest
         try:
-            _forward(newest.record if newest is not None else self._latest, record)
+            _require_monotonic(newest.record if newest is not None else self._latest, record)
         except LocalProtocolError as error:
             return fail(error)
-        asked = _Asked(record)
-        if due := self._queue.ask(asked):
-            self._begin(due)
-        return asked.done
+        request = _WriteRequest(record)
+        if to_write := self._queue.add(request):
+            self._begin(to_write)
+        return request.done
 
-    def _begin(self, due: _Asked) -> None:
+    def _begin(self, to_write: _WriteRequest) -> None:
         try:
-            written = self._in_thread(due.record)
+            written = self._write_in_thread(to_write.record)
         except Exception:  # a busy host may refuse the thread: treat it as a failed write
             written = fail()
-        written.addBoth(self._written)
+        written.addBoth(self._on_written)
 
-    def _in_thread(self, record: Record) -> Deferred[None]:
-        if not self._pool_runs:
+    def _write_in_thread(self, record: Record) -> Deferred[None]:
+        if not self._is_pool_started:
             self._pool.start()
-            self._pool_runs = True
+            self._is_pool_started = True
         reactor: Any = self._reactor
         return deferToThreadPool(reactor, self._pool, self._replace, record)
 
-    def _written(self, result: Failure | None) -> None:
-        answered, due = self._queue.done()
-        if due and not self._closing:
-            self._begin(due)
-        self._answer(answered, result)
+    def _on_written(self, result: Failure | None) -> None:
+        completed, to_write = self._queue.complete()
+        if to_write and not self._is_closing:
+            self._begin(to_write)
+        self._fire_deferreds(completed, result)
 
     @staticmethod
-    def _answer(answered: list[_Asked], result: Failure | None) -> None:
-        for asked in answered:
-            asked.done.callback(result)  # a `Failure` makes the Deferred fail
+    def _fire_deferreds(completed: list[_WriteRequest], result: Failure | None) -> None:
+        for request in completed:
+            request.done.callback(result)  # a `Failure` makes the Deferred fail
 
     def close(self) -> None:
         """Finish the requested writes, fire their Deferreds, unlock the directory. Blocks on the disk.
@@ -262,37 +262,37 @@ class RecordStore:
         If waiting for the thread fails, the error is raised and the directory stays locked: a write may still
         be under way.
         """
-        self._closing = True
-        if self._pool_runs:
+        self._is_closing = True
+        if self._is_pool_started:
             self._pool.stop()
-            self._pool_runs = False
+            self._is_pool_started = False
         try:
             if newest := self._queue.newest:
-                self._finish(newest.record)
+                self._flush(newest.record)
         finally:
             if self._lock is not None:
                 os.close(self._lock)
                 self._lock = None
 
-    def _finish(self, newest: Record) -> None:
+    def _flush(self, newest: Record) -> None:
         """Write the newest record in the caller's thread, and complete all open requests."""
         failure: Failure | None = None
         try:
             self._replace(newest)
         except Exception:  # any error is passed on to the open requests
             failure = Failure()
-        while self._queue.under_way:
-            answered, _due = self._queue.done()
+        while self._queue.in_flight:
+            completed, _to_write = self._queue.complete()
             # The thread may have written these already: the reactor, busy in `close`, can't have reported it.
-            is_durable = failure is None or answered[-1].record is self._latest
-            self._answer(answered, None if is_durable else failure)
+            is_durable = failure is None or completed[-1].record is self._latest
+            self._fire_deferreds(completed, None if is_durable else failure)
 
     def _take_lock(self) -> None:
         if self._lock is not None:
             return
         path = self._directory / LOCK
         if not self._directory.is_dir():
-            raise EnvironmentFault(f"{self._directory}: no such directory; {AGAIN}")
+            raise EnvironmentFault(f"{self._directory}: no such directory; {INIT_ADVICE}")
         try:
             lock = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, SECRET_MODE)
         except OSError as error:
@@ -313,7 +313,7 @@ class RecordStore:
         try:
             raw = self._path.read_bytes()
         except FileNotFoundError:
-            raise EnvironmentFault(f"{self._path}: this node has no state file; {AGAIN}") from None
+            raise EnvironmentFault(f"{self._path}: this node has no state file; {INIT_ADVICE}") from None
         except OSError as error:
             raise StorageError(f"{self._path}: can't be read: {error.strerror}") from error
         record = self._decode(raw)
@@ -332,11 +332,11 @@ class RecordStore:
 
     def _decode(self, raw: bytes) -> Record:
         try:
-            stored = msgspec.json.decode(raw, type=Stored)
+            stored = msgspec.json.decode(raw, type=StoredRecord)
         except (ValueError, RecursionError) as error:
-            raise StorageError(f"{self._path}: damaged ({error}); {ADVICE}") from error
+            raise StorageError(f"{self._path}: damaged ({error}); {RESET_ADVICE}") from error
         if hashlib.sha256(bytes(stored.record)).hexdigest() != stored.checksum:
-            raise StorageError(f"{self._path}: damaged (its checksum is wrong); {ADVICE}")
+            raise StorageError(f"{self._path}: damaged (its checksum is wrong); {RESET_ADVICE}")
         try:
             return msgspec.json.decode(stored.record, type=Record)
         except (ValueError, RecursionError) as error:
@@ -345,10 +345,10 @@ class RecordStore:
             ) from error
 
     def _replace(self, record: Record) -> None:
-        _forward(self._latest, record)
+        _require_monotonic(self._latest, record)
         encoded = msgspec.json.encode(record)
         checksum = hashlib.sha256(encoded).hexdigest()
-        content = msgspec.json.encode(Stored(msgspec.Raw(encoded), checksum))
+        content = msgspec.json.encode(StoredRecord(msgspec.Raw(encoded), checksum))
         try:
             replace_file(self._path, content + b"\n", SECRET_MODE, self._disk)
         except OSError as error:

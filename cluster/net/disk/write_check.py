@@ -10,7 +10,7 @@ from pathlib import Path
 BLOCK_BYTES = 4096
 """Size of the test file. The record needs one free block, too."""
 
-_OF_THE_PROCESS = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOMEM})
+_PROCESS_ERRORS = frozenset({errno.EMFILE, errno.ENFILE, errno.ENOMEM})
 """Errors that say nothing about the disk."""
 
 
@@ -22,6 +22,6 @@ def check_writable(directory: Path) -> str:
             file.flush()
             os.fsync(file.fileno())
     except OSError as error:
-        if error.errno not in _OF_THE_PROCESS:
+        if error.errno not in _PROCESS_ERRORS:
             return f"can't write to {directory}: {error.strerror or error}"
     return ""

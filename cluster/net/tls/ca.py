@@ -22,7 +22,7 @@ from cluster.net.disk.atomic_write import (
     read_secret,
     replace_file,
 )
-from cluster.net.tls.identity import Identity, identity_of, load_keyring
+from cluster.net.tls.identity import Identity, load_keyring, read_identity
 from cluster.wire.keyring import KEY_BYTES, Keyring
 
 AUTHORITY_KEY = "authority.key"
@@ -30,8 +30,8 @@ AUTHORITY = "authority.pem"
 NODE_KEY = "node.key"
 NODE = "node.pem"
 
-AUTHORITY_LIFE = timedelta(days=3653)
-NODE_LIFE = timedelta(days=731)
+AUTHORITY_LIFETIME = timedelta(days=3653)
+NODE_LIFETIME = timedelta(days=731)
 BACKDATED = timedelta(days=1)
 """Certificates are valid from this long before now, so that a node whose clock is behind can use them."""
 RENEW_BEFORE = timedelta(days=60)
@@ -50,16 +50,16 @@ def create_authority(directory: Path, cluster: str, *, at: datetime | None = Non
         _load_authority(directory, cluster)
         return
     key = ec.generate_private_key(ec.SECP256R1())
-    name = _authority_name(cluster)
+    name = _build_authority_name(cluster)
     certificate = (
-        _builder(name, name, key.public_key(), at, AUTHORITY_LIFE)
+        _start_certificate(name, name, key.public_key(), at, AUTHORITY_LIFETIME)
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
-        .add_extension(_key_usage(signs_certificates=True), critical=True)
+        .add_extension(_build_key_usage(signs_certificates=True), critical=True)
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
         .sign(key, hashes.SHA256())
     )
-    _write(directory / AUTHORITY_KEY, _pem_of_key(key), SECRET_MODE)
-    _write(directory / AUTHORITY, _pem(certificate), PUBLIC_MODE)
+    _write(directory / AUTHORITY_KEY, _encode_key(key), SECRET_MODE)
+    _write(directory / AUTHORITY, _encode_certificate(certificate), PUBLIC_MODE)
 
 
 def issue(
@@ -82,14 +82,14 @@ def issue(
     key, authority = _load_authority(authority_directory, cluster)
     make_directory(directory)
     identity = Identity(cluster, role, node)
-    if not _is_good(directory, identity, authority, at):
-        own = ec.generate_private_key(ec.SECP256R1())
+    if not _has_valid_pair(directory, identity, authority, at):
+        node_key = ec.generate_private_key(ec.SECP256R1())
         name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"{role.value} {node}")])
         purposes = [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]
         certificate = (
-            _builder(name, authority.subject, own.public_key(), at, NODE_LIFE)
+            _start_certificate(name, authority.subject, node_key.public_key(), at, NODE_LIFETIME)
             .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
-            .add_extension(_key_usage(signs_certificates=False), critical=True)
+            .add_extension(_build_key_usage(signs_certificates=False), critical=True)
             .add_extension(x509.ExtendedKeyUsage(purposes), critical=False)
             .add_extension(
                 x509.SubjectAlternativeName([x509.UniformResourceIdentifier(identity.to_uri())]),
@@ -101,11 +101,11 @@ def issue(
             .sign(key, hashes.SHA256())
         )
         # The key comes first: a crash between the two leaves a pair that does not fit and is made again.
-        _write(directory / NODE_KEY, _pem_of_key(own), SECRET_MODE)
-        _write(directory / NODE, _pem(certificate), PUBLIC_MODE)
+        _write(directory / NODE_KEY, _encode_key(node_key), SECRET_MODE)
+        _write(directory / NODE, _encode_certificate(certificate), PUBLIC_MODE)
     copy = directory / AUTHORITY
-    if not copy.exists() or copy.read_bytes() != _pem(authority):
-        _write(copy, _pem(authority), PUBLIC_MODE)
+    if not copy.exists() or copy.read_bytes() != _encode_certificate(authority):
+        _write(copy, _encode_certificate(authority), PUBLIC_MODE)
 
 
 def is_foreign(directory: Path, authority_directory: Path) -> bool:
@@ -113,8 +113,8 @@ def is_foreign(directory: Path, authority_directory: Path) -> bool:
     trusted = directory / AUTHORITY
     if not (authority_directory / AUTHORITY_KEY).exists():
         return trusted.exists() or (directory / NODE).exists()
-    at_hand = authority_directory / AUTHORITY
-    return trusted.exists() and at_hand.exists() and trusted.read_bytes() != at_hand.read_bytes()
+    given = authority_directory / AUTHORITY
+    return trusted.exists() and given.exists() and trusted.read_bytes() != given.read_bytes()
 
 
 def is_valid(directory: Path, identity: Identity) -> bool:
@@ -123,7 +123,7 @@ def is_valid(directory: Path, identity: Identity) -> bool:
         authority = x509.load_pem_x509_certificate((directory / AUTHORITY).read_bytes())
     except (OSError, ValueError):
         return False
-    return _is_good(directory, identity, authority, utc(), timedelta())
+    return _has_valid_pair(directory, identity, authority, utc(), timedelta())
 
 
 def create_key_file(path: Path) -> None:
@@ -151,7 +151,7 @@ def _load_authority(directory: Path, cluster: str) -> tuple[ec.EllipticCurvePriv
             f"{directory}: the authority's files are damaged; restore them, or remove both and issue every "
             f"node's certificate again"
         ) from error
-    if authority.subject != _authority_name(cluster):
+    if authority.subject != _build_authority_name(cluster):
         raise EnvironmentFault(
             f"{path}: another cluster's authority, not that of {cluster}; use another directory"
         )
@@ -162,32 +162,32 @@ def _load_authority(directory: Path, cluster: str) -> tuple[ec.EllipticCurvePriv
     return key, authority
 
 
-def _is_good(
+def _has_valid_pair(
     directory: Path,
     identity: Identity,
     authority: x509.Certificate,
     at: datetime,
-    left: timedelta = RENEW_BEFORE,
+    remaining_min: timedelta = RENEW_BEFORE,
 ) -> bool:
-    """Whether the node's key and certificate belong together, and stay valid for longer than `left`."""
+    """Whether the node's key and certificate match, and stay valid for longer than `remaining_min`."""
     try:
         certificate = x509.load_pem_x509_certificate((directory / NODE).read_bytes())
         key = serialization.load_pem_private_key((directory / NODE_KEY).read_bytes(), None)
         certificate.verify_directly_issued_by(authority)
-        named = identity_of(certificate)
+        found_identity = read_identity(certificate)
     except (OSError, RemoteProtocolError):
         return False
     except Exception:  # whatever is wrong with the existing files, they are replaced
         return False
     return (
-        named == identity
+        found_identity == identity
         and key.public_key() == certificate.public_key()
         and certificate.not_valid_before_utc <= at
-        and at + left < certificate.not_valid_after_utc
+        and at + remaining_min < certificate.not_valid_after_utc
     )
 
 
-def _authority_name(cluster: str) -> x509.Name:
+def _build_authority_name(cluster: str) -> x509.Name:
     return x509.Name(
         [
             x509.NameAttribute(NameOID.ORGANIZATION_NAME, "javacluster"),
@@ -196,12 +196,12 @@ def _authority_name(cluster: str) -> x509.Name:
     )
 
 
-def _builder(
+def _start_certificate(
     subject: x509.Name,
     issuer: x509.Name,
     public_key: ec.EllipticCurvePublicKey,
     at: datetime,
-    life: timedelta,
+    lifetime: timedelta,
 ) -> x509.CertificateBuilder:
     return (
         x509.CertificateBuilder()
@@ -210,11 +210,11 @@ def _builder(
         .public_key(public_key)
         .serial_number(x509.random_serial_number())
         .not_valid_before(at - BACKDATED)
-        .not_valid_after(at + life)
+        .not_valid_after(at + lifetime)
     )
 
 
-def _key_usage(*, signs_certificates: bool) -> x509.KeyUsage:
+def _build_key_usage(*, signs_certificates: bool) -> x509.KeyUsage:
     return x509.KeyUsage(
         digital_signature=not signs_certificates,
         content_commitment=False,
@@ -228,11 +228,11 @@ def _key_usage(*, signs_certificates: bool) -> x509.KeyUsage:
     )
 
 
-def _pem(certificate: x509.Certificate) -> bytes:
+def _encode_certificate(certificate: x509.Certificate) -> bytes:
     return certificate.public_bytes(serialization.Encoding.PEM)
 
 
-def _pem_of_key(key: ec.EllipticCurvePrivateKey) -> bytes:
+def _encode_key(key: ec.EllipticCurvePrivateKey) -> bytes:
     return key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )

@@ -18,33 +18,33 @@ from cluster.core.events import ChannelId
 from cluster.errors import RemoteProtocolError
 from cluster.ids import NodeId
 from cluster.limits import MIB
-from cluster.net.tls.identity import Identity, identity_of
+from cluster.net.tls.identity import Identity, read_identity
 from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.framing import FrameDecoder, encode_length_prefix
 from cluster.wire.messages import Frame, Progress, Progressed
 
-IDLE_S = 2
+KEEPALIVE_IDLE_S = 2
 """Silence after which the kernel sends a keepalive probe; if the other end is gone, a reset comes back."""
 
-INTERVAL_S = 1
+KEEPALIVE_INTERVAL_S = 1
 """Time between two keepalive probes."""
 
-PATIENCE_S = 8
+KEEPALIVE_TIMEOUT_S = 8
 """How long probes, or sent bytes, may stay unacknowledged before the connection ends."""
 
-OPTIONS = (
+KEEPALIVE_OPTIONS = (
     (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, IDLE_S),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, INTERVAL_S),
-    (socket.IPPROTO_TCP, socket.TCP_KEEPCNT, PATIENCE_S // INTERVAL_S),
-    (socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, PATIENCE_S * 1000),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, KEEPALIVE_IDLE_S),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S),
+    (socket.IPPROTO_TCP, socket.TCP_KEEPCNT, KEEPALIVE_TIMEOUT_S // KEEPALIVE_INTERVAL_S),
+    (socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, KEEPALIVE_TIMEOUT_S * 1000),
 )
 
 
-def keep_alive(transport: object) -> None:
+def enable_keepalive(transport: object) -> None:
     """Turn on the kernel's keepalive for a Twisted TCP connection; do nothing for one in memory."""
     if isinstance(transport, Connection):
-        for level, option, value in OPTIONS:
+        for level, option, value in KEEPALIVE_OPTIONS:
             transport.getHandle().setsockopt(level, option, value)
 
 
@@ -60,38 +60,38 @@ CLOSE_S = 2.0
 STALL_S = 5.0
 """A channel is closed when its peer has read none of the waiting bytes for this long."""
 
-WAITING_MAX = 512 * MIB
+QUEUED_MAX = 512 * MIB
 """Maximum bytes that may wait on one channel, however fast its peer reads."""
 
-MOVED_S = 0.5
+PROGRESS_INTERVAL_S = 0.5
 """How often the owner is notified that bytes arrive or leave while no whole frame arrives."""
 
 DROPPABLE = (Progress, Progressed)
 """Frames that may be dropped, because nothing depends on them (W13)."""
 
-DROPPED_PAST = MIB
+DROP_THRESHOLD = MIB
 """Bytes waiting on a channel past which a droppable frame is dropped instead of queued."""
 
-PIECE = 65536
+CHUNK_BYTES = 65536
 """Bytes handed to TLS at once, so that a large frame does not keep heartbeats waiting."""
 
 
 class ChannelOwner(Seam):
     """A channel's owner: notified once of its opening, then of each frame, then once of its end."""
 
-    def channel_opened(self, channel: Channel, identity: Identity) -> None:
+    def on_channel_opened(self, channel: Channel, identity: Identity) -> None:
         """The handshake is done and the certificate names a node; the owner may still refuse that node."""
 
-    def channel_frame(self, channel: Channel, frame: Frame) -> None:
+    def on_frame(self, channel: Channel, frame: Frame) -> None:
         """A frame arrived."""
 
-    def channel_moved(self, channel: Channel) -> None:
+    def on_progress(self, channel: Channel) -> None:
         """The peer sent, or received, part of a frame that is under way."""
 
-    def channel_dropped(self, frame: Frame) -> None:
+    def on_frame_dropped(self, frame: Frame) -> None:
         """A frame was not sent, because too many bytes wait already and nothing depends on it."""
 
-    def channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
+    def on_channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
         """The channel broke, or was never opened; `fault` names the peer's error, empty if there is none."""
 
 
@@ -124,41 +124,41 @@ class Channel(Protocol):
         self.dialled = dialled
         self.address = address
         self.peer: NodeId | None = None
-        self.heard = False
-        self.answered = False
-        self.queued = 0
+        self.has_received = False
+        self.has_sent = False
+        self.queued_bytes = 0
         self._owner: ChannelOwner | None = owner
         self._reactor = reactor
         self._decoder = FrameDecoder()
         self._queue: deque[bytes] = deque()
-        self._paused = False
-        self._closing = False
-        self._timer: IDelayedCall | None = None
-        self._stall: IDelayedCall | None = None
-        self._told_moving = 0.0
+        self._is_paused = False
+        self._is_closing = False
+        self._abort_timer: IDelayedCall | None = None
+        self._stall_timer: IDelayedCall | None = None
+        self._progress_reported_at = 0.0
 
     # --- connection and handshake ------------------------------------------------------------------
 
     def connectionMade(self) -> None:
         """Wait for the TLS handshake, for a limited time."""
         self.transport.setTcpNoDelay(True)
-        keep_alive(self.transport.transport)
-        self._set_timer(HANDSHAKE_S, "no TLS handshake in time", "handshake_timeout")
+        enable_keepalive(self.transport.transport)
+        self._abort_after(HANDSHAKE_S, "no TLS handshake in time", "handshake_timeout")
 
     def handshakeCompleted(self) -> None:
         """Read the peer's identity from its certificate; no frame reaches the owner before (X2)."""
         try:
-            identity = identity_of(self.transport.getPeerCertificate().to_cryptography())
+            identity = read_identity(self.transport.getPeerCertificate().to_cryptography())
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)
             return
-        self._clear_timer()
+        self._clear_abort_timer()
         if self.dialled is None:
-            self._set_timer(FIRST_FRAME_S, "no HELLO in time", "hello_timeout")
+            self._abort_after(FIRST_FRAME_S, "no HELLO in time", "hello_timeout")
         self.peer = identity.node
         self.transport.registerProducer(self, True)
         if self._owner is not None:
-            self._owner.channel_opened(self, identity)
+            self._owner.on_channel_opened(self, identity)
 
     # --- receiving ---------------------------------------------------------------------------------
 
@@ -166,17 +166,17 @@ class Channel(Protocol):
         """Decode the frames and pass them to the owner; bytes that are no frame end the channel (X3)."""
         try:
             bodies = self._decoder.feed(data)
-            if not bodies and self.heard:
-                self._moved()
+            if not bodies and self.has_received:
+                self._report_progress()
             for body in bodies:
                 owner = self._owner
                 if owner is None:  # closed, perhaps by what the last frame caused
                     return
                 frame = decode_frame(body)
-                if not self.heard:
-                    self.heard = True
-                    self._clear_timer()
-                owner.channel_frame(self, frame)
+                if not self.has_received:
+                    self.has_received = True
+                    self._clear_abort_timer()
+                owner.on_frame(self, frame)
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)
 
@@ -184,8 +184,8 @@ class Channel(Protocol):
         """Clean up after the connection's end, whichever side ended it."""
         self._clear_timers()
         self._queue.clear()
-        self.queued = 0
-        self._report(reason.getErrorMessage(), "" if self.peer is not None else "handshake")
+        self.queued_bytes = 0
+        self._report_broken(reason.getErrorMessage(), "" if self.peer is not None else "handshake")
 
     # --- sending -----------------------------------------------------------------------------------
 
@@ -195,108 +195,114 @@ class Channel(Protocol):
         Raises:
             LocalProtocolError: the frame is larger than a frame may be.
         """
-        if self.queued > DROPPED_PAST and isinstance(frame, DROPPABLE):
+        if self.queued_bytes > DROP_THRESHOLD and isinstance(frame, DROPPABLE):
             if self._owner is not None:
-                self._owner.channel_dropped(frame)
+                self._owner.on_frame_dropped(frame)
             return
         body = encode_frame(frame)
         if self._owner is None:
             return
-        self.answered = True
-        self.queued += len(body) + 4
-        if self.queued > WAITING_MAX:
+        self.has_sent = True
+        self.queued_bytes += len(body) + 4
+        if self.queued_bytes > QUEUED_MAX:
             self.abort("too many bytes wait for it", "unread")
             return
-        self._queue.append(encode_length_prefix(body) + body[:PIECE])
-        self._queue.extend(body[at : at + PIECE] for at in range(PIECE, len(body), PIECE))
-        self._pump()
+        self._queue.append(encode_length_prefix(body) + body[:CHUNK_BYTES])
+        self._queue.extend(
+            body[start : start + CHUNK_BYTES] for start in range(CHUNK_BYTES, len(body), CHUNK_BYTES)
+        )
+        self._flush()
 
     def pauseProducing(self) -> None:
         """Pause sending: the transport's buffer is full, until the peer has read some of it."""
-        self._paused = True
-        if self._stall is None:
-            self._stall = self._reactor.callLater(STALL_S, self._stalled)
+        self._is_paused = True
+        if self._stall_timer is None:
+            self._stall_timer = self._reactor.callLater(STALL_S, self._on_stall)
 
     def resumeProducing(self) -> None:
         """Resume sending: the transport's buffer has drained."""
-        if cast(Connection, self.transport.transport).disconnecting and not self._closing:
+        if cast(Connection, self.transport.transport).disconnecting and not self._is_closing:
             # The peer has ended TLS. Twisted resumes a paused producer instead of closing, and then drops
             # its writes, so that the connection would stay for ever.
             self.abort("it closed the connection", "")
             return
-        self._paused = False
-        self._clear_stall()
-        self._moved()
-        self._pump()
+        self._is_paused = False
+        self._clear_stall_timer()
+        self._report_progress()
+        self._flush()
 
     def stopProducing(self) -> None:
         """Stop sending for good: the transport takes no more bytes."""
-        self._paused = True
-        self._clear_stall()
+        self._is_paused = True
+        self._clear_stall_timer()
 
-    def _stalled(self) -> None:
-        self._stall = None
+    def _on_stall(self) -> None:
+        self._stall_timer = None
         self.abort(f"it has read nothing for {STALL_S:g} s", "unread")
 
-    def _moved(self) -> None:
+    def _report_progress(self) -> None:
         """Notify the owner that bytes move: even an unfinished long frame shows that the peer is alive."""
         now = self._reactor.seconds()
-        if self._owner is not None and self.peer is not None and now - self._told_moving >= MOVED_S:
-            self._told_moving = now
-            self._owner.channel_moved(self)
+        if (
+            self._owner is not None
+            and self.peer is not None
+            and now - self._progress_reported_at >= PROGRESS_INTERVAL_S
+        ):
+            self._progress_reported_at = now
+            self._owner.on_progress(self)
 
-    def _pump(self) -> None:
+    def _flush(self) -> None:
         """Pass queued bytes to the transport until its buffer is full."""
-        while self._queue and not self._paused:
-            piece = self._queue.popleft()
-            self.queued -= len(piece)
-            self.transport.write(piece)
-        if self._closing and not self._queue:
-            self._finish()
+        while self._queue and not self._is_paused:
+            chunk = self._queue.popleft()
+            self.queued_bytes -= len(chunk)
+            self.transport.write(chunk)
+        if self._is_closing and not self._queue:
+            self._disconnect()
 
     # --- ending ------------------------------------------------------------------------------------
 
     def close(self) -> None:
         """Send what is queued, then close; the owner hears no more of this channel."""
-        if self._closing:
+        if self._is_closing:
             return
         self._owner = None
-        self._closing = True
-        self._set_timer(CLOSE_S, "", "")
-        self._pump()
+        self._is_closing = True
+        self._abort_after(CLOSE_S, "", "")
+        self._flush()
 
     def abort(self, reason: str, fault: str) -> None:
         """Close now; the owner is notified, once."""
         self._clear_timers()
         self._queue.clear()
         self.transport.abortConnection()
-        self._report(reason, fault)
+        self._report_broken(reason, fault)
 
-    def _finish(self) -> None:
+    def _disconnect(self) -> None:
         if self.peer is not None:
             self.transport.unregisterProducer()
         self.transport.loseConnection()
 
-    def _report(self, reason: str, fault: str) -> None:
+    def _report_broken(self, reason: str, fault: str) -> None:
         owner = self._owner
         self._owner = None
         if owner is not None:
-            owner.channel_broken(self, reason, fault)
+            owner.on_channel_broken(self, reason, fault)
 
-    def _set_timer(self, seconds: float, reason: str, fault: str) -> None:
-        self._clear_timer()
-        self._timer = self._reactor.callLater(seconds, self.abort, reason, fault)
+    def _abort_after(self, seconds: float, reason: str, fault: str) -> None:
+        self._clear_abort_timer()
+        self._abort_timer = self._reactor.callLater(seconds, self.abort, reason, fault)
 
     def _clear_timers(self) -> None:
-        self._clear_timer()
-        self._clear_stall()
+        self._clear_abort_timer()
+        self._clear_stall_timer()
 
-    def _clear_stall(self) -> None:
-        if self._stall is not None and self._stall.active():
-            self._stall.cancel()
-        self._stall = None
+    def _clear_stall_timer(self) -> None:
+        if self._stall_timer is not None and self._stall_timer.active():
+            self._stall_timer.cancel()
+        self._stall_timer = None
 
-    def _clear_timer(self) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None
+    def _clear_abort_timer(self) -> None:
+        if self._abort_timer is not None and self._abort_timer.active():
+            self._abort_timer.cancel()
+        self._abort_timer = None

@@ -42,12 +42,12 @@ from cluster.core.events import (
 from cluster.errors import EnvironmentFault
 from cluster.ids import NodeId, Role
 from cluster.limits import JOINED_MAX
-from cluster.net.tcp_listen import in_short_turns
-from cluster.net.throttled_log import LimitedLog
+from cluster.net.tcp_listen import limit_accepts
+from cluster.net.throttled_log import ThrottledLog
 from cluster.net.tls.connection import Channel
 from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
-from cluster.net.tls.refusal import explain
+from cluster.net.tls.refusal import explain_dial_error
 from cluster.wire.messages import Frame
 
 HALF_OPEN_MAX = 64
@@ -74,37 +74,37 @@ CONNECT_S = 2.0
 """How long a TCP connection may take to be made."""
 
 
-AddressOf = Callable[[NodeId], str | None]
+FindAddress = Callable[[NodeId], str | None]
 
 
 @implementer(IStreamClientEndpoint)
 class _MemberEndpoint:
-    def __init__(self, reactor: IReactorTime, member: Member, address_of: AddressOf | None) -> None:
+    def __init__(self, reactor: IReactorTime, member: Member, find_address: FindAddress | None) -> None:
         self._reactor = reactor
         self._member = member
-        self._address_of = address_of
+        self._find_address = find_address
 
     def connect(self, factory: IProtocolFactory) -> Deferred[IProtocol]:
         member = self._member
-        address = self._address_of(NodeId(member.id)) if self._address_of else None
+        address = self._find_address(NodeId(member.id)) if self._find_address else None
         endpoint = HostnameEndpoint(self._reactor, address or member.host, member.tcp, timeout=CONNECT_S)
         return endpoint.connect(factory)
 
 
-def endpoints_of(
-    reactor: IReactorTime, members: Iterable[Member], address_of: AddressOf | None = None
+def build_endpoints(
+    reactor: IReactorTime, members: Iterable[Member], find_address: FindAddress | None = None
 ) -> dict[NodeId, IStreamClientEndpoint]:
     """Return an endpoint for each member that accepts channels.
 
-    Each attempt connects to the address that `address_of` returns; without one, it resolves the name.
+    Each attempt connects to the address that `find_address` returns; without one, it resolves the name.
     """
     return {
-        NodeId(member.id): _MemberEndpoint(reactor, member, address_of) for member in members if member.tcp
+        NodeId(member.id): _MemberEndpoint(reactor, member, find_address) for member in members if member.tcp
     }
 
 
-class Dialling:
-    """State of dialling from `Dial` until `StopDialling`: one attempt, channel or wait at a time."""
+class DialState:
+    """State of dialling from `Dial` until `StopDialling`: one attempt, channel or backoff at a time."""
 
     def __init__(self, to: NodeId) -> None:
         """Start without an attempt, channel or wait."""
@@ -112,13 +112,13 @@ class Dialling:
         self.failures = 0
         self.attempt: Deferred[IProtocol] | None = None
         self.channel: Channel | None = None
-        self.wait: IDelayedCall | None = None
-        self.trouble = ""
+        self.backoff_timer: IDelayedCall | None = None
+        self.last_error = ""
 
     def cancel(self) -> None:
         """Cancel the attempt and the wait, if there are any."""
-        if self.wait is not None and self.wait.active():
-            self.wait.cancel()
+        if self.backoff_timer is not None and self.backoff_timer.active():
+            self.backoff_timer.cancel()
         attempt = self.attempt
         self.attempt = None
         if attempt is not None:
@@ -175,21 +175,21 @@ class Channels:
         self._rng = rng
         self._feed = feed
         self._joined_max = joined_max
-        self._log = LimitedLog(reactor, Logger(namespace="cluster.net.tls.connections"))
+        self._log = ThrottledLog(reactor, Logger(namespace="cluster.net.tls.connections"))
         self._last_number = 0
         self._half_open: dict[ChannelId, Channel] = {}
         self._open: dict[ChannelId, Channel] = {}
-        self._dialling: Dialling | None = None
+        self._dialling: DialState | None = None
         self._checks: dict[NodeId, LinkCheck] = {}
         self._port: IListeningPort | None = None
 
     @property
-    def trouble(self) -> str:
+    def dial_error(self) -> str:
         """Why the dialled node could not be reached, and what helps; empty once a frame came from it."""
         dialling = self._dialling
-        if dialling is None or (dialling.channel is not None and dialling.channel.heard):
+        if dialling is None or (dialling.channel is not None and dialling.channel.has_received):
             return ""
-        return explain(dialling.to, dialling.trouble) if dialling.trouble else ""
+        return explain_dial_error(dialling.to, dialling.last_error) if dialling.last_error else ""
 
     # --- what the driver asks for ------------------------------------------------------------------
 
@@ -209,18 +209,18 @@ class Channels:
             return
         found.close()
         self._feed(ChannelClosed(channel, reason))
-        self._after_dialled(found)
+        self._redial_if_dialled(found)
 
     def dial(self, to: NodeId) -> None:
         """Keep one channel to this node open; close the channel to a node that was dialled before."""
         if self._dialling is not None:
             if self._dialling.to == to:
                 return
-            self.hang_up(f"dialling node {to} instead")
-        self._dialling = Dialling(to)
-        self._try(self._dialling)
+            self.stop_dialling(f"dialling node {to} instead")
+        self._dialling = DialState(to)
+        self._connect(self._dialling)
 
-    def hang_up(self, reason: str) -> None:
+    def stop_dialling(self, reason: str) -> None:
         """Stop dialling, and close the dialled channel."""
         dialling = self._dialling
         self._dialling = None
@@ -256,10 +256,10 @@ class Channels:
         """
         factory = cast(
             Any,  # a server factory, in all but its annotation
-            TLSMemoryBIOFactory(self._tls, False, _ChannelFactory(self._accepted), self._reactor),
+            TLSMemoryBIOFactory(self._tls, False, _ChannelFactory(self._on_accepted), self._reactor),
         )
         try:
-            self._port = in_short_turns(
+            self._port = limit_accepts(
                 IReactorTCP(self._reactor).listenTCP(port, factory, BACKLOG, interface)
             )
         except CannotListenError as error:
@@ -270,7 +270,7 @@ class Channels:
 
     def stop(self) -> Deferred[None]:
         """Close everything; the Deferred fires when the listening port is closed."""
-        self.hang_up("stopping")
+        self.stop_dialling("stopping")
         for check in self._checks.values():
             check.cancel()
         for channel in (*self._half_open.values(), *self._open.values()):
@@ -281,16 +281,16 @@ class Channels:
         self._port = None
         return succeed(None) if port is None else port.stopListening() or succeed(None)
 
-    def _accepted(self, address: str) -> Channel:
+    def _on_accepted(self, address: str) -> Channel:
         """Accept a connection; at the limit, an address that floods us yields to the others (X2)."""
         if len(self._half_open) >= HALF_OPEN_MAX:
-            came = [channel for channel in self._half_open.values() if channel.dialled is None]
-            for crowd, _count in Counter(channel.address for channel in came).most_common(1):
-                oldest = next(channel for channel in came if channel.address == crowd)
+            incoming = [channel for channel in self._half_open.values() if channel.dialled is None]
+            for busiest, _count in Counter(channel.address for channel in incoming).most_common(1):
+                oldest = next(channel for channel in incoming if channel.address == busiest)
                 oldest.abort("too many connections at once", "half_open")
-        return self._new_channel(None, address)
+        return self._create_channel(None, address)
 
-    def _new_channel(self, dialled: NodeId | None, address: str = "") -> Channel:
+    def _create_channel(self, dialled: NodeId | None, address: str = "") -> Channel:
         self._last_number += 1
         channel = Channel(self._last_number, self, self._reactor, dialled, address)
         self._half_open[channel.number] = channel
@@ -298,70 +298,70 @@ class Channels:
 
     # --- dialling ----------------------------------------------------------------------------------
 
-    def _try(self, dialling: Dialling) -> None:
+    def _connect(self, dialling: DialState) -> None:
         endpoint = self._endpoints.get(dialling.to)
         if endpoint is None:
-            self._dial_failed(dialling, f"node {dialling.to} has no `tcp` port in `members`")
+            self._on_dial_failed(dialling, f"node {dialling.to} has no `tcp` port in `members`")
             return
 
         def build(_address: str) -> Channel:
-            dialling.channel = self._new_channel(dialling.to)
+            dialling.channel = self._create_channel(dialling.to)
             return dialling.channel
 
         factory = TLSMemoryBIOFactory(self._tls, True, _ChannelFactory(build), self._reactor)
         dialling.attempt = endpoint.connect(factory)
         dialling.attempt.addCallbacks(
-            lambda _protocol: self._connected(dialling),
-            lambda failure: self._not_connected(dialling, failure),
+            lambda _protocol: self._on_connected(dialling),
+            lambda failure: self._on_connect_failed(dialling, failure),
         )
 
-    def _connected(self, dialling: Dialling) -> None:
+    def _on_connected(self, dialling: DialState) -> None:
         dialling.attempt = None
         if dialling is not self._dialling and dialling.channel is not None:
             self._half_open.pop(dialling.channel.number, None)
             dialling.channel.abort("not wanted any more", "")
 
-    def _not_connected(self, dialling: Dialling, failure: Failure) -> None:
+    def _on_connect_failed(self, dialling: DialState, failure: Failure) -> None:
         dialling.attempt = None
         if dialling is not self._dialling or failure.check(CancelledError):
             return
-        self._dial_failed(dialling, failure.getErrorMessage())
+        self._on_dial_failed(dialling, failure.getErrorMessage())
 
-    def _dial_failed(self, dialling: Dialling, reason: str) -> None:
-        dialling.trouble = reason
+    def _on_dial_failed(self, dialling: DialState, reason: str) -> None:
+        dialling.last_error = reason
         self._feed(DialFailed(dialling.to, reason))
-        self._try_later(dialling)
+        self._schedule_redial(dialling)
 
-    def _try_later(self, dialling: Dialling) -> None:
+    def _schedule_redial(self, dialling: DialState) -> None:
         dialling.channel = None
-        wait = compute_backoff(dialling.failures, first_s=REDIAL_MIN_S, max_s=REDIAL_MAX_S)
+        delay_s = compute_backoff(dialling.failures, first_s=REDIAL_MIN_S, max_s=REDIAL_MAX_S)
         dialling.failures += 1
-        wait *= 1 + self._rng.uniform(-JITTER, JITTER)
-        dialling.wait = self._reactor.callLater(wait, self._try, dialling)
+        delay_s *= 1 + self._rng.uniform(-JITTER, JITTER)
+        dialling.backoff_timer = self._reactor.callLater(delay_s, self._connect, dialling)
 
-    def _after_dialled(self, channel: Channel) -> None:
+    def _redial_if_dialled(self, channel: Channel) -> None:
         """Dial again after a dialled channel was closed; soon, if a frame had arrived on it."""
         dialling = self._dialling
         if dialling is None or dialling.channel is not channel:
             return
-        if channel.heard:
+        if channel.has_received:
             dialling.failures = 0
-        self._try_later(dialling)
+        self._schedule_redial(dialling)
 
     # --- channel callbacks -------------------------------------------------------------------------
 
-    def channel_opened(self, channel: Channel, identity: Identity) -> None:
+    def on_channel_opened(self, channel: Channel, identity: Identity) -> None:
         """Check the peer's identity and number of channels, then notify the core (X2)."""
         self._half_open.pop(channel.number, None)
-        if (problem := self._problem(channel, identity)) is not None:
-            channel.abort(problem, "identity")
+        if (error := self._find_identity_error(channel, identity)) is not None:
+            channel.abort(error, "identity")
             return
         if channel.dialled is None:
             same = [c for c in self._open.values() if c.dialled is None and c.peer == identity.node]
             if len(same) >= CHANNELS_PER_PEER:
-                oldest = min(same, key=lambda other: other.answered)
+                oldest = min(same, key=lambda other: other.has_sent)
                 self.close(oldest.number, "the node opened too many channels")
-            elif identity.node not in self._members and not self._room_for_joined():
+            elif identity.node not in self._members and not self._make_room_for_joined():
                 text = f"workers that joined have {self._joined_max} channels open already"
                 if self._joined_max < JOINED_MAX * CHANNELS_PER_PEER:
                     text += ": raise `ulimit -n`, or LimitNOFILE of the service"
@@ -370,7 +370,7 @@ class Channels:
         self._open[channel.number] = channel
         self._feed(ChannelOpened(channel.number, identity.node, identity.role, channel.dialled is not None))
 
-    def _room_for_joined(self) -> bool:
+    def _make_room_for_joined(self) -> bool:
         """Whether a worker that is not a member may open one more channel.
 
         File descriptors are reserved for these channels. If all are taken, the oldest channel of the worker
@@ -379,39 +379,41 @@ class Channels:
         joined = [c for c in self._open.values() if c.dialled is None and c.peer not in self._members]
         if len(joined) < self._joined_max:
             return True
-        for crowd, count in Counter(channel.peer for channel in joined).most_common(1):
+        for busiest, count in Counter(channel.peer for channel in joined).most_common(1):
             if count > 1:
-                oldest = next(channel for channel in joined if channel.peer == crowd)
+                oldest = next(channel for channel in joined if channel.peer == busiest)
                 self.close(oldest.number, "other workers need its place")
                 return True
         return False
 
-    def _problem(self, channel: Channel, identity: Identity) -> str | None:
+    def _find_identity_error(self, channel: Channel, identity: Identity) -> str | None:
         if identity.cluster != self._cluster:
             return f"its certificate is that of cluster {identity.cluster}"
         # A worker needs no entry in a member list: its certificate admits it, but only if it dials us.
-        joins = identity.role is Role.WORKER and channel.dialled is None and identity.node != self._me
-        if identity.node not in self._members and not joins:
+        is_joining_worker = (
+            identity.role is Role.WORKER and channel.dialled is None and identity.node != self._me
+        )
+        if identity.node not in self._members and not is_joining_worker:
             return f"its certificate names node {identity.node}, which is not another member"
         if channel.dialled is not None and channel.dialled != identity.node:
             return f"its certificate names node {identity.node}, not node {channel.dialled}"
         return None
 
-    def channel_frame(self, channel: Channel, frame: Frame) -> None:
+    def on_frame(self, channel: Channel, frame: Frame) -> None:
         """Pass the frame to the core."""
         self.frames[type(frame).__name__] += 1
         self._feed(FrameArrived(channel.number, frame))
 
-    def channel_moved(self, channel: Channel) -> None:
+    def on_progress(self, channel: Channel) -> None:
         """Notify the core that part of a frame was sent or received."""
         if channel.number in self._open:
             self._feed(ChannelProgressed(channel.number))
 
-    def channel_dropped(self, frame: Frame) -> None:
+    def on_frame_dropped(self, frame: Frame) -> None:
         """Count the dropped frame."""
         self.dropped[type(frame).__name__] += 1
 
-    def channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
+    def on_channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
         """Notify the core, count the peer's error, and dial again if we had dialled the channel."""
         if fault:
             self.faults[fault] += 1
@@ -422,11 +424,11 @@ class Channels:
         dialling = self._dialling
         if self._open.pop(channel.number, None) is not None:
             if dialling is not None and dialling.channel is channel:
-                dialling.trouble = (
+                dialling.last_error = (
                     reason  # with TLS 1.3, a refusal of our certificate comes after the handshake
                 )
             self._feed(ChannelClosed(channel.number, reason))
-            self._after_dialled(channel)
+            self._redial_if_dialled(channel)
             return
         if dialling is not None and dialling.channel is channel:
-            self._dial_failed(dialling, reason)
+            self._on_dial_failed(dialling, reason)

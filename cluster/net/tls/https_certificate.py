@@ -41,7 +41,7 @@ class HttpsCertificate:
         self.reload_ok = True
 
     @property
-    def ends(self) -> float:
+    def expires_at(self) -> float:
         """The Unix time at which the certificate expires."""
         return self._leaf.not_valid_after_utc.timestamp()
 
@@ -63,12 +63,12 @@ class HttpsCertificate:
         self.reload_ok = True
 
     def _require_current(self, leaf: x509.Certificate) -> None:
-        first = leaf.not_valid_before_utc
-        last = leaf.not_valid_after_utc
-        if not first.timestamp() <= self._utc() <= last.timestamp():
+        not_before = leaf.not_valid_before_utc
+        not_after = leaf.not_valid_after_utc
+        if not not_before.timestamp() <= self._utc() <= not_after.timestamp():
             raise EnvironmentFault(
-                f"{self._files[0]}: valid only from {first:%Y-%m-%d %H:%M} to {last:%Y-%m-%d %H:%M} UTC; "
-                "renew the certificate, or correct this host's clock"
+                f"{self._files[0]}: valid only from {not_before:%Y-%m-%d %H:%M} "
+                f"to {not_after:%Y-%m-%d %H:%M} UTC; renew the certificate, or correct this host's clock"
             )
 
 

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 from cluster.config import TlsFiles
 from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError
 from cluster.ids import NodeId, Role
-from cluster.net.disk.atomic_write import INIT, read_file, read_secret
+from cluster.net.disk.atomic_write import INIT_ADVICE, read_file, read_secret
 from cluster.wire.keyring import Keyring
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ class Identity:
         return f"{SCHEME}://{self.cluster}/{self.role.value}/{self.node}"
 
 
-def identity_of(certificate: x509.Certificate) -> Identity:
+def read_identity(certificate: x509.Certificate) -> Identity:
     """Read which node a certificate names; the TLS handshake checks whether the certificate is valid.
 
     Raises:
@@ -63,23 +63,24 @@ def identity_of(certificate: x509.Certificate) -> Identity:
     return identity
 
 
-def require_identity(files: TlsFiles, own: Identity) -> None:
+def require_identity(files: TlsFiles, expected: Identity) -> None:
     """Refuse to start with another node's certificate: every peer would refuse it, in far less clear words.
 
     Raises:
         EnvironmentFault: the certificate can't be read, or names another node.
     """
     try:
-        found = identity_of(_certificate(Path(files.certificate), "node's certificate"))
+        found = read_identity(_load_certificate(Path(files.certificate), "node's certificate"))
     except RemoteProtocolError as error:
-        raise EnvironmentFault(f"{files.certificate}: names no node; {_AGAIN}") from error
-    if found != own:
+        raise EnvironmentFault(f"{files.certificate}: names no node; {_REISSUE_ADVICE}") from error
+    if found != expected:
         raise EnvironmentFault(
-            f"{files.certificate}: is that of {found.to_uri()}, and this node is {own.to_uri()}; {_AGAIN}"
+            f"{files.certificate}: is that of {found.to_uri()}, and this node is {expected.to_uri()}; "
+            f"{_REISSUE_ADVICE}"
         )
 
 
-def contexts(files: TlsFiles) -> CertificateOptions:
+def load_tls_options(files: TlsFiles) -> CertificateOptions:
     """Return the TLS options of channels: version 1.3, our certificate, and our authority to check peers.
 
     The same options serve for dialling and for listening.
@@ -87,19 +88,21 @@ def contexts(files: TlsFiles) -> CertificateOptions:
     Raises:
         EnvironmentFault: a file can't be read, is open to others, or does not fit the others.
     """
-    authority = _certificate(Path(files.authority), "authority's certificate")
-    certificate = _certificate(Path(files.certificate), "node's certificate")
+    authority = _load_certificate(Path(files.authority), "authority's certificate")
+    certificate = _load_certificate(Path(files.certificate), "node's certificate")
     key_path = Path(files.key)
     try:
         key = load_pem_private_key(read_secret(key_path, "node's private key"), None)
     except (ValueError, TypeError) as error:
-        raise EnvironmentFault(f"{key_path}: no private key in PEM form; {_AGAIN}") from error
+        raise EnvironmentFault(f"{key_path}: no private key in PEM form; {_REISSUE_ADVICE}") from error
     if not isinstance(key, EllipticCurvePrivateKey) or key.public_key() != certificate.public_key():
-        raise EnvironmentFault(f"{key_path}: does not belong to {files.certificate}; {_AGAIN}")
+        raise EnvironmentFault(f"{key_path}: does not belong to {files.certificate}; {_REISSUE_ADVICE}")
     try:
         certificate.verify_directly_issued_by(authority)
     except Exception as error:
-        raise EnvironmentFault(f"{files.certificate}: not issued by {files.authority}; {_AGAIN}") from error
+        raise EnvironmentFault(
+            f"{files.certificate}: not issued by {files.authority}; {_REISSUE_ADVICE}"
+        ) from error
     # Making certificates, which is all that some commands do, needs neither.
     from OpenSSL import crypto
 
@@ -114,13 +117,13 @@ def contexts(files: TlsFiles) -> CertificateOptions:
     )
 
 
-def certificate_ends(files: TlsFiles) -> float:
+def read_certificate_expiry(files: TlsFiles) -> float:
     """When the node's certificate ends, in seconds of Unix time.
 
     Raises:
         EnvironmentFault: it can't be read.
     """
-    return _certificate(Path(files.certificate), "node's certificate").not_valid_after_utc.timestamp()
+    return _load_certificate(Path(files.certificate), "node's certificate").not_valid_after_utc.timestamp()
 
 
 def load_authority_key(files: TlsFiles) -> EllipticCurvePublicKey | None:
@@ -129,7 +132,7 @@ def load_authority_key(files: TlsFiles) -> EllipticCurvePublicKey | None:
     Raises:
         EnvironmentFault: its certificate can't be read.
     """
-    key = _certificate(Path(files.authority), "authority's certificate").public_key()
+    key = _load_certificate(Path(files.authority), "authority's certificate").public_key()
     return key if isinstance(key, EllipticCurvePublicKey) else None
 
 
@@ -147,12 +150,12 @@ def load_keyring(path: Path) -> Keyring:
         raise ConfigError(*(f"{path}: {problem}" for problem in error.problems)) from error
 
 
-_AGAIN = f"to issue it again, {INIT}"
+_REISSUE_ADVICE = f"to issue it again, {INIT_ADVICE}"
 
 
-def _certificate(path: Path, what: str) -> x509.Certificate:
-    raw = read_file(path, what)
+def _load_certificate(path: Path, description: str) -> x509.Certificate:
+    raw = read_file(path, description)
     try:
         return x509.load_pem_x509_certificate(raw)
     except ValueError as error:
-        raise EnvironmentFault(f"{path}: no certificate in PEM form; {_AGAIN}") from error
+        raise EnvironmentFault(f"{path}: no certificate in PEM form; {_REISSUE_ADVICE}") from error

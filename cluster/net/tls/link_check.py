@@ -20,10 +20,10 @@ class LinkCheck:
         attempt: fires when TCP has connected or failed.
     """
 
-    def __init__(self, reactor: IReactorTime, peer: NodeId, reached: Callable[[], None]) -> None:
+    def __init__(self, reactor: IReactorTime, peer: NodeId, on_reached: Callable[[], None]) -> None:
         self._reactor = reactor
         self._peer = peer
-        self._reached = reached
+        self._on_reached = on_reached
         self._handshaking: Channel | None = None
         self.attempt: Deferred[IProtocol | None] | None = None
 
@@ -44,23 +44,23 @@ class LinkCheck:
         if self._handshaking is not None:
             self._handshaking.abort("the check is over", "")
 
-    def channel_opened(self, channel: Channel, identity: Identity) -> None:
+    def on_channel_opened(self, channel: Channel, identity: Identity) -> None:
         """Close the connection, and report success if the expected peer has answered."""
         self._handshaking = None
         channel.close()
         if identity.node == self._peer:
-            self._reached()
+            self._on_reached()
 
-    def channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
+    def on_channel_broken(self, channel: Channel, reason: str, fault: str) -> None:
         """Note that the handshake failed."""
         del channel, reason, fault
         self._handshaking = None
 
-    def channel_frame(self, channel: Channel, frame: Frame) -> None:
+    def on_frame(self, channel: Channel, frame: Frame) -> None:
         """A check carries no frames."""
 
-    def channel_moved(self, channel: Channel) -> None:
+    def on_progress(self, channel: Channel) -> None:
         """A check carries no frames."""
 
-    def channel_dropped(self, frame: Frame) -> None:
+    def on_frame_dropped(self, frame: Frame) -> None:
         """A check carries no frames."""

@@ -16,17 +16,17 @@ REMEDY = (
 )
 
 
-def explain(to: NodeId, reason: str) -> str:
+def explain_dial_error(to: NodeId, reason: str) -> str:
     """Return one line about a failed attempt to reach node `to`; Twisted or OpenSSL gave the reason."""
     if VERIFICATION in reason:
         return f"this node refuses the certificate of node {to}; {REMEDY}"
     if ALERT in reason:
-        return f"node {to} refuses this node's certificate ({_last(reason)}); {REMEDY}"
+        return f"node {to} refuses this node's certificate ({_extract_last_error(reason)}); {REMEDY}"
     if "certificate" in reason:
         return f"this node refuses node {to}: {reason}; {REMEDY}"
     return f"node {to}: {reason}"
 
 
-def _last(reason: str) -> str:
+def _extract_last_error(reason: str) -> str:
     """Return the last text of OpenSSL's list, such as `[('SSL routines', '', 'tlsv1 alert unknown ca')]`."""
     return reason.strip("[]()'\" ").rpartition("'")[2]

@@ -51,7 +51,7 @@ _DROP: Instruction = (_RETURN, 0, 0, 0)
 _KEEP: Instruction = (_RETURN, 0, 0, 0xFFFFFFFF)
 
 
-def program(
+def build_program(
     family: int, cluster: str, me: NodeId, sources: Iterable[tuple[str, int]]
 ) -> tuple[Instruction, ...]:
     """Return a program that keeps only datagrams with this cluster's header and this node's id.
@@ -61,30 +61,32 @@ def program(
     `family` is `AF_INET` or `AF_INET6`; a source is a literal address and a port. Sources of another family,
     and those beyond `SOURCES_MAX`, are sampled like unknown ones.
     """
-    least = HEADER.size + TAG_BYTES + _UDP_HEADER_BYTES
-    most = DATAGRAM_MAX + _UDP_HEADER_BYTES
-    made = [
+    length_min = HEADER.size + TAG_BYTES + _UDP_HEADER_BYTES
+    length_max = DATAGRAM_MAX + _UDP_HEADER_BYTES
+    program = [
         (_LOAD_LENGTH, 0, 0, 0),
-        *((_IF_AT_LEAST, 1, 0, least), _DROP),
-        *((_IF_GREATER, 0, 1, most), _DROP),
+        *((_IF_AT_LEAST, 1, 0, length_min), _DROP),
+        *((_IF_GREATER, 0, 1, length_max), _DROP),
     ]
     start = struct.pack(">2sB", MAGIC, PROTOCOL_VERSION)
-    made += _require(_LOAD_HALF, 0, int.from_bytes(start[:2], "big"))
-    made += _require(_LOAD_BYTE, 2, start[2])
+    program += _require(_LOAD_HALF, 0, int.from_bytes(start[:2], "big"))
+    program += _require(_LOAD_BYTE, 2, start[2])
     first, second = struct.unpack(">II", cluster_hash(cluster))
-    made += _require(_LOAD_WORD, 4, first) + _require(_LOAD_WORD, 8, second)
-    made += _require(_LOAD_WORD, HEADER.size - 5, me)
+    program += _require(_LOAD_WORD, 4, first) + _require(_LOAD_WORD, 8, second)
+    program += _require(_LOAD_WORD, HEADER.size - 5, me)
     _, words = _SOURCE_AT[socket.AddressFamily(family)]
-    own = [(host, port) for host, port in sources if len(ipaddress.ip_address(host).packed) == 4 * words]
-    for source in own[:SOURCES_MAX]:
-        made += _keep_from(family, source)
-    made += [(_LOAD_WORD, 0, 0, _RANDOM), (_AND, 0, 0, SAMPLE - 1), (_IF_EQUAL, 0, 1, 0), _KEEP, _DROP]
-    return tuple(made)
+    same_family = [
+        (host, port) for host, port in sources if len(ipaddress.ip_address(host).packed) == 4 * words
+    ]
+    for source in same_family[:SOURCES_MAX]:
+        program += _keep_from(family, source)
+    program += [(_LOAD_WORD, 0, 0, _RANDOM), (_AND, 0, 0, SAMPLE - 1), (_IF_EQUAL, 0, 1, 0), _KEEP, _DROP]
+    return tuple(program)
 
 
-def _require(load: int, at: int, value: int) -> list[Instruction]:
+def _require(load: int, offset: int, value: int) -> list[Instruction]:
     """Drop datagrams that do not have this value at this offset of the payload."""
-    return [(load, 0, 0, _UDP_HEADER_BYTES + at), (_IF_EQUAL, 1, 0, value), _DROP]
+    return [(load, 0, 0, _UDP_HEADER_BYTES + offset), (_IF_EQUAL, 1, 0, value), _DROP]
 
 
 def _keep_from(family: int, source: tuple[str, int]) -> list[Instruction]:
@@ -93,18 +95,18 @@ def _keep_from(family: int, source: tuple[str, int]) -> list[Instruction]:
     Every word of the address, then the port, takes a load and a comparison.
     """
     host, port = source
-    at, words = _SOURCE_AT[socket.AddressFamily(family)]
+    offset, words = _SOURCE_AT[socket.AddressFamily(family)]
     address = ipaddress.ip_address(host).packed
-    wanted = [
-        (_LOAD_WORD, _NETWORK_HEADER + at + 4 * i, int.from_bytes(address[4 * i : 4 * i + 4], "big"))
+    comparisons = [
+        (_LOAD_WORD, _NETWORK_HEADER + offset + 4 * i, int.from_bytes(address[4 * i : 4 * i + 4], "big"))
         for i in range(words)
     ]
-    wanted.append((_LOAD_HALF, 0, port))
-    made: list[Instruction] = []
-    for position, (load, where, value) in enumerate(wanted):
-        to_the_end = 2 * (len(wanted) - position - 1) + 1
-        made += [(load, 0, 0, where), (_IF_EQUAL, 0, to_the_end, value)]
-    return [*made, _KEEP]
+    comparisons.append((_LOAD_HALF, 0, port))
+    program: list[Instruction] = []
+    for position, (load, operand, value) in enumerate(comparisons):
+        jump_past_keep = 2 * (len(comparisons) - position - 1) + 1
+        program += [(load, 0, 0, operand), (_IF_EQUAL, 0, jump_past_keep, value)]
+    return [*program, _KEEP]
 
 
 class _Filter(ctypes.Structure):
@@ -130,7 +132,7 @@ def attach(sock: socket.socket, instructions: tuple[Instruction, ...]) -> None:
     Raises:
         OSError: the kernel refuses the program.
     """
-    array = (_Filter * len(instructions))(*(_Filter(*each) for each in instructions))
+    array = (_Filter * len(instructions))(*(_Filter(*instruction) for instruction in instructions))
     fields = _Program(len(instructions), array)
     raw = ctypes.string_at(ctypes.addressof(fields), ctypes.sizeof(fields))
     sock.setsockopt(socket.SOL_SOCKET, _SO_ATTACH_FILTER, raw)
@@ -144,7 +146,7 @@ def detach(sock: socket.socket) -> None:
         return
 
 
-def dropped_by_kernel(sock: socket.socket) -> int:
+def count_kernel_drops(sock: socket.socket) -> int:
     """Return how many datagrams the kernel dropped, by filter or for a full buffer, counted modulo 2^32."""
     raw = sock.getsockopt(socket.SOL_SOCKET, _SO_MEMINFO, _MEMINFO.size)
     return int(_MEMINFO.unpack(raw)[_MEMINFO_DROPS])

@@ -15,7 +15,7 @@ from twisted.logger import Logger
 from cluster.core.events import Address, DatagramArrived, IdClaimed
 from cluster.errors import EnvironmentFault, LocalProtocolError, RemoteProtocolError
 from cluster.ids import Boot, NodeId
-from cluster.net.throttled_log import LimitedLog
+from cluster.net.throttled_log import ThrottledLog
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.wire.keyring import Keyring
@@ -67,7 +67,7 @@ class DatagramPort(DatagramProtocol):
         self._reactor = reactor
         self._me = me
         self._ports = dict(ports)
-        self._strangers: dict[NodeId, tuple[str, int]] = {}
+        self._joined_addresses: dict[NodeId, tuple[str, int]] = {}
         self._addresses = addresses
         self._sealer = sealer
         self._opener = opener
@@ -76,8 +76,8 @@ class DatagramPort(DatagramProtocol):
         self._on_traffic = on_traffic
         self._is_claim = is_claim
         self._logger = Logger(namespace="cluster.net.udp.socket")
-        self._log = LimitedLog(reactor, self._logger)
-        self._where: tuple[str, int] | None = None
+        self._log = ThrottledLog(reactor, self._logger)
+        self._bind_address: tuple[str, int] | None = None
         self._port: IListeningPort | None = None
         self._rebinding: IDelayedCall | None = None
 
@@ -87,11 +87,11 @@ class DatagramPort(DatagramProtocol):
         Raises:
             EnvironmentFault: the port is taken, or the address is not this machine's.
         """
-        self._where = (interface, port)
+        self._bind_address = (interface, port)
         try:
             self._bind()
         except CannotListenError as error:
-            self._where = None
+            self._bind_address = None
             raise EnvironmentFault(
                 f"UDP port {port} of {interface} can't be used ({error.socketError}); "
                 f"stop the program that has it, or correct `host` or `listen` in node.yml"
@@ -99,7 +99,7 @@ class DatagramPort(DatagramProtocol):
 
     def stop(self) -> Deferred[None]:
         """Close the socket."""
-        self._where = None
+        self._bind_address = None
         self._addresses.stop()
         if self._rebinding is not None and self._rebinding.active():
             self._rebinding.cancel()
@@ -112,7 +112,7 @@ class DatagramPort(DatagramProtocol):
         self._sealer.rekey(keyring)
         self._opener.rekey(keyring)
 
-    def all_dropped(self) -> Counter[str]:
+    def count_drops(self) -> Counter[str]:
         """Count refused datagrams by reason; `kernel`: dropped by the kernel, in a flood or a full buffer."""
         return self.dropped + Counter(kernel=self._guard.dropped)
 
@@ -120,11 +120,11 @@ class DatagramPort(DatagramProtocol):
         """Encrypt and send a message; one to this node itself is ignored, and failures are never raised."""
         if to == self._me:
             return
-        where = self._where_is(to)
-        if where is None:
+        address = self._find_address(to)
+        if address is None:
             self._count_failure("unresolved", to)
             return
-        self.send_to_address(to, where, message)
+        self.send_to_address(to, address, message)
 
     def send_to_address(self, to: NodeId, address: Address, message: Datagram) -> None:
         """Encrypt a message for node `to`, and send it to this address; failures are never raised."""
@@ -147,24 +147,24 @@ class DatagramPort(DatagramProtocol):
             self._count_failure(type(error).__name__, to)
         else:
             self.sent[type(message).__name__] += 1
-            self._tell("sent", to, message)
+            self._report_traffic("sent", to, message)
 
     def datagramReceived(self, datagram: bytes, addr: tuple[str, int]) -> None:
         """Decrypt and count a datagram, and pass its message to the core."""
 
         def is_claim(sender: NodeId, boot: Boot) -> bool:
-            return addr != self._where_is(sender) and self._is_claim(sender, boot, addr)
+            return addr != self._find_address(sender) and self._is_claim(sender, boot, addr)
 
         try:
             opened = self._opener.open(datagram, is_claim)
         except ClaimedId as claim:
             self.dropped[claim.reason] += 1
-            self._guard.refused()
+            self._guard.on_refused_datagram()
             self._feed(IdClaimed(claim.sender, addr))
             return
         except RemoteProtocolError as error:
             self.dropped[error.reason] += 1
-            self._guard.refused()
+            self._guard.on_refused_datagram()
             self._log.warning(
                 f"dropped {error.reason}",
                 "dropped a datagram from {host}:{port}: {reason}",
@@ -173,25 +173,25 @@ class DatagramPort(DatagramProtocol):
                 reason=str(error),
             )
             return
-        self._guard.heard(opened.sender, addr)
-        self._addresses.heard(opened.sender, addr[0])
+        self._guard.on_authentic_datagram(opened.sender, addr)
+        self._addresses.on_authentic_datagram(opened.sender, addr[0])
         if opened.sender not in self._ports:  # a worker that joined: keep its latest address
-            self._strangers[opened.sender] = addr
+            self._joined_addresses[opened.sender] = addr
         self.received[type(opened.message).__name__] += 1
-        self._tell("received", opened.sender, opened.message)
+        self._report_traffic("received", opened.sender, opened.message)
         self._feed(DatagramArrived(opened.sender, opened.boot, opened.sequence, opened.message, addr))
 
-    def _where_is(self, node: NodeId) -> tuple[str, int] | None:
+    def _find_address(self, node: NodeId) -> tuple[str, int] | None:
         """Return a member's configured address, or the one that another node last sent from."""
         if node not in self._ports:
-            return self._strangers.get(node)
+            return self._joined_addresses.get(node)
         address = self._addresses.get(node)
         return None if address is None else (address, self._ports[node])
 
     def stopProtocol(self) -> None:
         """Bind the socket again if the reactor closed it because a read failed."""
-        self._guard.guard(None)
-        if self._where is None:
+        self._guard.set_socket(None)
+        if self._bind_address is None:
             return
         self._port = None
         self.failed["port_lost"] += 1
@@ -206,12 +206,12 @@ class DatagramPort(DatagramProtocol):
             self._rebinding = self._reactor.callLater(REBIND_S, self._rebind)
 
     def _bind(self) -> None:
-        if self._where is None:
+        if self._bind_address is None:
             return
-        interface, port = self._where
+        interface, port = self._bind_address
         udp = IReactorUDP(self._reactor)
         self._port = udp.listenUDP(port, self, interface=interface, maxPacketSize=PACKET_MAX)
-        self._guard.guard(getattr(self._port, "socket", None))  # Twisted's own port has one
+        self._guard.set_socket(getattr(self._port, "socket", None))  # Twisted's own port has one
 
     def _count_failure(self, name: str, to: NodeId) -> None:
         self.failed[name] += 1
@@ -219,10 +219,10 @@ class DatagramPort(DatagramProtocol):
             f"failed {name} {to}", "a datagram to node {to} was not sent: {name}", to=to, name=name
         )
 
-    def _tell(self, direction: str, other: NodeId, message: Datagram) -> None:
+    def _report_traffic(self, direction: str, peer: NodeId, message: Datagram) -> None:
         if self._on_traffic is None:
             return
         try:
-            self._on_traffic(direction, other, message)
+            self._on_traffic(direction, peer, message)
         except Exception:  # a log must not stop the traffic
             self._logger.failure("the observer of traffic failed")

@@ -28,8 +28,8 @@ from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSettings
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId, Role, voters_hash
 from cluster.net.disk.state_file import RecordStore
-from cluster.net.tls.connections import Channels, endpoints_of
-from cluster.net.tls.identity import contexts, load_keyring
+from cluster.net.tls.connections import Channels, build_endpoints
+from cluster.net.tls.identity import load_keyring, load_tls_options
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
@@ -140,9 +140,9 @@ class SimulatedWorker:
             reactor,
             config.cluster,
             self.me,
-            endpoints_of(reactor, [member for member in config.members if member.role is Role.PEER]),
+            build_endpoints(reactor, [member for member in config.members if member.role is Role.PEER]),
             frozenset(NodeId(member.id) for member in config.members),
-            contexts(config.tls),
+            load_tls_options(config.tls),
             SystemRandom(),
             self._feed,
         )

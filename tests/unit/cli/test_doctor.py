@@ -86,7 +86,7 @@ def test_a_forbidden_sandbox_fails_with_the_error_and_a_remedy(tmp_path, free_po
 
 def test_a_gateway_is_checked_for_all_its_problems_at_once(tmp_path, dead_port, monkeypatch):
     monkeypatch.setattr(sqlite3, "sqlite_version_info", (3, 31, 1))
-    monkeypatch.setattr("cluster.net.fd_limits._files_max", lambda: 64)
+    monkeypatch.setattr("cluster.net.fd_limits._read_files_max", lambda: 64)
     (tmp_path / "file").touch()
     layout = Layout(base_port=dead_port, http_port=dead_port)
     result = invoke("doctor", "--config", write_config(tmp_path, layout, 0, state_directory="file/state"))

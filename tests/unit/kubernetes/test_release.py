@@ -15,8 +15,8 @@ from cluster.kubernetes.pod import prepare_pod
 from cluster.kubernetes.release import Release, parse_release
 from cluster.kubernetes.secrets import plan_secrets
 from cluster.net.clock import utc
-from cluster.net.tls.ca import NODE_LIFE
-from cluster.net.tls.identity import Identity, contexts, load_keyring, require_identity
+from cluster.net.tls.ca import NODE_LIFETIME
+from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, require_identity
 
 RELEASE = Release("jc", "jc-nodes.ns.svc.cluster.local.", 3, 1, {role: {} for role in Role})
 RELEASE.settings[Role.GATEWAY]["gateway"] = {"tokens_file": "tokens.yml"}
@@ -61,7 +61,7 @@ def test_an_upgrade_keeps_everything_and_adds_new_gateways():
 
 def test_an_upgrade_renews_certificates_that_expire_soon():
     first = plan_secrets(RELEASE, {})
-    later = plan_secrets(RELEASE, first, at=utc() + NODE_LIFE - timedelta(days=30))
+    later = plan_secrets(RELEASE, first, at=utc() + NODE_LIFETIME - timedelta(days=30))
     assert later["authority"] == first["authority"]
     assert private_keys(later["worker"]).isdisjoint(private_keys(first["worker"]))
 
@@ -118,7 +118,7 @@ def test_a_pod_gets_its_own_identity_and_can_restart_at_another_address(role, or
     assert config.me.host == (address if role == "worker" else f"jc-{role}-{ordinal}.{RELEASE.domain}")
     assert (config.voters, config.sandbox.require) == ((1, 2, 3), ("namespaces", "seccomp"))
     require_identity(config.tls, Identity("jc", Role(role), node))
-    contexts(config.tls)
+    load_tls_options(config.tls)
     load_keyring(directory / "cluster.key")
     assert (directory / "state/record.json").exists()
     assert len(private_keys({file: file.read_bytes() for file in directory.glob("*.*")})) == 1

@@ -15,7 +15,7 @@ from cluster.core import events as ev
 from cluster.core.record import Record
 from cluster.errors import StorageError
 from cluster.ids import NodeId
-from cluster.net.driver import Driver, Ports
+from cluster.net.driver import Adapters, Driver
 from cluster.wire.jobs import Job, Program, Verdict
 from cluster.wire.messages import DispatchKey, Ping, Progressed, Resign
 from tests.conftest import LoggedFailures
@@ -61,7 +61,7 @@ class ScriptedCore:
 
 
 class World:
-    """All ports of a driver; each call becomes a line in `done`."""
+    """All adapters of a driver; each call becomes a line in `done`."""
 
     def __init__(self) -> None:
         self.clock = Clock()
@@ -71,17 +71,17 @@ class World:
         self.store_write: Callable[[], Deferred[None]] = self._write_later
         self.on_start_run: Callable[[], None] = lambda: None
         self.on_send: Callable[[], None] = lambda: None
-        ports = Ports(
+        adapters = Adapters(
             datagrams=self._Part(self, "datagram"),
             channels=self._Part(self, "channel"),
             store=self._Part(self, "store"),
             runs=self._Part(self, "run"),
-            answer=self.done.append,
+            respond=self.done.append,
             log=self.done.append,
-            show=self.done.append,
-            stopped=lambda: self.done.append("stopped"),
+            stream_progress=self.done.append,
+            on_stopped=lambda: self.done.append("stopped"),
         )
-        self.driver = Driver(self.core, self.clock, ports)
+        self.driver = Driver(self.core, self.clock, adapters)
 
     def _write_later(self) -> Deferred[None]:
         self.writing.append(Deferred())
@@ -132,7 +132,7 @@ def test_effects_are_performed_in_order(world: World) -> None:
         ("datagram.send", NodeId(2), Resign(1)),
         ("channel.send", 7, Ping(1)),
         ("channel.dial", NodeId(2)),
-        ("channel.hang_up", "why"),
+        ("channel.stop_dialling", "why"),
         ("channel.close", 7, "why"),
         ("run.start", JOB, 9.0),
         ("run.stop", "a"),

@@ -5,35 +5,35 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import EnvironmentFault
-from cluster.net.fd_limits import LEAST, connections_within, joined_within, slots_within
+from cluster.net.fd_limits import CLIENTS_MIN, fit_connections, fit_joined_channels, fit_slots
 
 
 def test_what_is_configured_is_allowed_where_there_is_room() -> None:
-    assert connections_within(20_000, 4000, members=5, joined=2500, slots=2) == 4000
+    assert fit_connections(20_000, 4000, members=5, joined=2500, slots=2) == 4000
 
 
 @pytest.mark.parametrize(("members", "slots"), [(4, 0), (4, 2), (100, 0)])
 def test_what_others_need_is_never_theirs(members: int, slots: int) -> None:
-    allowed = connections_within(1024, 4000, members=members, joined=128, slots=slots)
-    assert LEAST <= allowed <= 1024 - 4 * members - 128 - 16 * slots
+    allowed = fit_connections(1024, 4000, members=members, joined=128, slots=slots)
+    assert CLIENTS_MIN <= allowed <= 1024 - 4 * members - 128 - 16 * slots
 
 
 def test_a_node_that_could_serve_nobody_says_what_to_change() -> None:
     with pytest.raises(
         EnvironmentFault, match=r"may have 200 files open and needs .* raise `ulimit -n`"
     ) as told:
-        connections_within(200, 4000, members=4, joined=25, slots=2)
+        fit_connections(200, 4000, members=4, joined=25, slots=2)
     assert "48 for `work.slots: 2`, 16 for members and 25 for workers that join" in str(told.value)
     assert "lower `work.slots`" in str(told.value)
     with pytest.raises(EnvironmentFault) as told:
-        connections_within(100, 4000, members=4, joined=0, slots=0)
+        fit_connections(100, 4000, members=4, joined=0, slots=0)
     assert "lower" not in str(told.value)
 
 
 def test_workers_that_join_have_a_share() -> None:
     """Up to a thousand workers may join that are no members: their channels are counted and bounded, too."""
-    assert joined_within(1024) == 128
-    assert joined_within(65_536) == 4000
+    assert fit_joined_channels(1024) == 128
+    assert fit_joined_channels(65_536) == 4000
 
 
 @pytest.mark.parametrize(
@@ -42,10 +42,10 @@ def test_workers_that_join_have_a_share() -> None:
 def test_a_processor_is_a_slot_where_there_are_descriptors_for_it(
     files_max: int, processors: int, slots: int
 ) -> None:
-    joined = joined_within(files_max)
-    assert slots_within(files_max, processors, members=4, joined=joined) == slots
-    assert connections_within(files_max, 4000, members=4, joined=joined, slots=slots) >= LEAST
+    joined = fit_joined_channels(files_max)
+    assert fit_slots(files_max, processors, members=4, joined=joined) == slots
+    assert fit_connections(files_max, 4000, members=4, joined=joined, slots=slots) >= CLIENTS_MIN
 
 
 def test_one_slot_at_least_is_asked_for() -> None:
-    assert slots_within(100, 8, members=4, joined=12) == 1
+    assert fit_slots(100, 8, members=4, joined=12) == 1

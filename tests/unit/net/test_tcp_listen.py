@@ -16,7 +16,7 @@ from twisted.internet.protocol import Factory, Protocol
 from twisted.internet.selectreactor import SelectReactor
 
 from cluster.errors import EnvironmentFault
-from cluster.net.fd_limits import OWN
+from cluster.net.fd_limits import RESERVED
 from cluster.net.tcp_listen import ACCEPTS_MAX, listen
 
 
@@ -109,7 +109,7 @@ def test_a_crowd_is_let_in_a_few_at_a_time() -> None:
             listening.doRead()
             assert len(made) == turn * ACCEPTS_MAX
     reactor.disconnectAll()
-    assert ACCEPTS_MAX < OWN // 2
+    assert ACCEPTS_MAX < RESERVED // 2
 
 
 def test_a_taken_port_is_told_in_one_line(inherited: socket.socket) -> None:

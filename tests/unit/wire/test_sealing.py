@@ -14,7 +14,7 @@ from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.wire import messages as m
 from cluster.wire.codec import encode_datagram
 from cluster.wire.keyring import Keyring
-from cluster.wire.sealing import DATAGRAM_MAX, HEADER, WINDOW, Opened, Opener, Sealer
+from cluster.wire.sealing import DATAGRAM_MAX, HEADER, WINDOW, OpenedDatagram, Opener, Sealer
 
 KEYS = Keyring({1: bytes(range(32))})
 NEW = bytes(range(32, 64))
@@ -38,7 +38,7 @@ def dropped(receiver: Opener, datagram: bytes) -> str:
 
 def test_what_was_sealed_opens_once_with_its_sender_incarnation_and_sequence() -> None:
     sender, receiver = sealer(), opener()
-    assert receiver.open(sender.seal(ME, m.Resign(7))) == Opened(PEER, BOOT, 1, m.Resign(7))
+    assert receiver.open(sender.seal(ME, m.Resign(7))) == OpenedDatagram(PEER, BOOT, 1, m.Resign(7))
     second = sender.seal(ME, m.Resign(8))
     assert receiver.open(second).sequence == 2
     assert dropped(receiver, second) == "replayed"
@@ -207,7 +207,7 @@ def strange(node: int) -> Sealer:
 
 
 def test_x1_who_is_no_member_may_gossip_and_nothing_else() -> None:
-    receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, strangers_max=10)
+    receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, non_members_max=10)
     joining = strange(99)
     assert dropped(receiver, joining.seal(ME, m.Resign(7))) == "sender"
     assert receiver.open(joining.seal(ME, m.Gossip(()))).sender == NodeId(99)
@@ -216,7 +216,7 @@ def test_x1_who_is_no_member_may_gossip_and_nothing_else() -> None:
 
 
 def test_x1_strangers_are_bounded_and_only_the_authentic_count() -> None:
-    receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, strangers_max=2)
+    receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, non_members_max=2)
     for node in range(50, 60):
         forged = sealer(keys=Keyring({1: NEW}), me=NodeId(node))
         assert dropped(receiver, forged.seal(ME, m.Gossip(()))) == "authenticity"

@@ -231,7 +231,7 @@ def test_n3_a_crash_at_any_step_leaves_a_record_that_start_up_accepts(
         success_result_of(store.write(wanted))
     except Crash:
         crashed = True
-        store._queue.done()  # a crashed process does not write again, but `close` would
+        store._queue.complete()  # a crashed process does not write again, but `close` would
     store.close()
     after = load(directory)
     assert after.boot > loaded.boot > before.boot
@@ -546,9 +546,9 @@ def test_a_node_that_fails_at_start_up_does_not_hang_on_its_store(directory: Pat
 def test_n4_a_slow_disk_is_two_writes_behind_and_never_a_dozen() -> None:
     """When each of a dozen promises took a write of one second, the cluster had no leader for as long."""
     commit: GroupCommit[int] = GroupCommit()
-    assert [commit.ask(epoch) for epoch in range(1, 13)] == [1] + 11 * [None]
-    assert commit.done() == ([1], 12)
-    assert commit.ask(13) is None
-    assert commit.done() == (list(range(2, 13)), 13)
-    assert commit.done() == ([13], None)
-    assert commit.ask(14) == 14
+    assert [commit.add(epoch) for epoch in range(1, 13)] == [1] + 11 * [None]
+    assert commit.complete() == ([1], 12)
+    assert commit.add(13) is None
+    assert commit.complete() == (list(range(2, 13)), 13)
+    assert commit.complete() == ([13], None)
+    assert commit.add(14) == 14

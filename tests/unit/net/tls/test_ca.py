@@ -12,7 +12,7 @@ from cryptography import x509
 from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError
 from cluster.ids import NodeId, Role
 from cluster.net.tls.ca import create_authority, create_key_file, issue
-from cluster.net.tls.identity import Identity, contexts, identity_of, load_keyring, require_identity
+from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, read_identity, require_identity
 from tests.support.channels import files_of
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -40,7 +40,7 @@ def certificate(directory: Path) -> x509.Certificate:
 
 
 def test_x2_a_certificate_names_node_role_and_cluster(node: Path) -> None:
-    assert identity_of(certificate(node)) == Identity("c", Role.WORKER, NodeId(2))
+    assert read_identity(certificate(node)) == Identity("c", Role.WORKER, NodeId(2))
     assert Identity("c", Role.WORKER, NodeId(2)).to_uri() == "javacluster://c/worker/2"
 
 
@@ -73,7 +73,7 @@ def test_a_certificate_that_ends_soon_or_names_another_is_replaced(node: Path, a
     renewed = content(node)
     assert all(renewed[name] != old[name] for name in ("node.key", "node.pem"))
     issue(authority, "c", NodeId(2), Role.PEER, node, at=NOW + timedelta(days=700))
-    assert identity_of(certificate(node)).role is Role.PEER
+    assert read_identity(certificate(node)).role is Role.PEER
 
 
 @pytest.mark.parametrize("missing", FILES)
@@ -81,7 +81,7 @@ def test_a_crash_in_the_middle_is_repaired_by_the_next_run(node: Path, authority
     (node / missing).unlink()
     issue(authority, "c", NodeId(2), Role.WORKER, node, at=NOW)
     assert set(content(node)) == set(FILES)
-    contexts(files_of(node))
+    load_tls_options(files_of(node))
 
 
 def test_a_half_made_authority_is_not_taken_for_a_whole_one(tmp_path: Path, authority: Path) -> None:
@@ -99,12 +99,12 @@ def test_another_clusters_authority_is_refused(authority: Path) -> None:
 def test_a_secret_that_is_open_to_others_is_refused_with_the_cure(node: Path, mode: int) -> None:
     (node / "node.key").chmod(mode)
     with pytest.raises(EnvironmentFault, match=r"chmod 600 .*node\.key"):
-        contexts(files_of(node))
+        load_tls_options(files_of(node))
 
 
 def test_the_services_group_may_read_a_secret(node: Path) -> None:
     (node / "node.key").chmod(0o640)
-    contexts(files_of(node))
+    load_tls_options(files_of(node))
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -112,10 +112,10 @@ def test_missing_or_damaged_files_are_named(node: Path, name: str) -> None:
     path = node / name
     path.write_bytes(b"not PEM")
     with pytest.raises(EnvironmentFault, match=name):
-        contexts(files_of(node))
+        load_tls_options(files_of(node))
     path.unlink()
     with pytest.raises(EnvironmentFault, match=rf"{name}: the .* is missing; run `javacluster init`"):
-        contexts(files_of(node))
+        load_tls_options(files_of(node))
 
 
 def test_files_that_do_not_fit_each_other_are_refused(node: Path, authority: Path, tmp_path: Path) -> None:
@@ -123,12 +123,12 @@ def test_files_that_do_not_fit_each_other_are_refused(node: Path, authority: Pat
     key = (node / "node.key").read_bytes()
     (node / "node.key").write_bytes((tmp_path / "three" / "node.key").read_bytes())
     with pytest.raises(EnvironmentFault, match="does not belong to"):
-        contexts(files_of(node))
+        load_tls_options(files_of(node))
     (node / "node.key").write_bytes(key)
     create_authority(tmp_path / "other", "c", at=NOW)
     (node / "authority.pem").write_bytes((tmp_path / "other" / "authority.pem").read_bytes())
     with pytest.raises(EnvironmentFault, match="not issued by"):
-        contexts(files_of(node))
+        load_tls_options(files_of(node))
 
 
 def test_a_node_refuses_to_start_with_anothers_certificate(node: Path) -> None:
@@ -149,4 +149,4 @@ def test_the_key_file_is_a_keyring(tmp_path: Path) -> None:
 
 def test_x2_an_authority_names_no_node(authority: Path) -> None:
     with pytest.raises(RemoteProtocolError, match="names no node"):
-        identity_of(x509.load_pem_x509_certificate((authority / "authority.pem").read_bytes()))
+        read_identity(x509.load_pem_x509_certificate((authority / "authority.pem").read_bytes()))

@@ -12,7 +12,7 @@ from twisted.internet.protocol import Protocol
 from twisted.internet.selectreactor import SelectReactor
 from twisted.internet.tcp import Connection
 
-from cluster.net.tls.connection import OPTIONS, keep_alive
+from cluster.net.tls.connection import KEEPALIVE_OPTIONS, enable_keepalive
 
 TCP_REPAIR = 19
 """Not in Python's `socket`: closing a socket with this option sends nothing, as if the reset were lost."""
@@ -31,7 +31,7 @@ def pair() -> Iterator[tuple[socket.socket, socket.socket]]:
 
 def test_w2_an_idle_end_learns_that_the_other_is_gone(pair: tuple[socket.socket, socket.socket]) -> None:
     one, other = pair
-    keep_alive(Connection(one, Protocol(), SelectReactor()))
+    enable_keepalive(Connection(one, Protocol(), SelectReactor()))
     try:
         other.setsockopt(socket.IPPROTO_TCP, TCP_REPAIR, 1)
     except PermissionError:
@@ -45,6 +45,8 @@ def test_w2_an_idle_end_learns_that_the_other_is_gone(pair: tuple[socket.socket,
 def test_w2_nothing_is_waited_for_longer_than_seconds(pair: tuple[socket.socket, socket.socket]) -> None:
     """Sent bytes that stay unacknowledged end the connection, too: TCP's default is a quarter of an hour."""
     one, _other = pair
-    keep_alive(Connection(one, Protocol(), SelectReactor()))
-    assert [one.getsockopt(level, option) for level, option, _ in OPTIONS] == [value for *_, value in OPTIONS]
+    enable_keepalive(Connection(one, Protocol(), SelectReactor()))
+    assert [one.getsockopt(level, option) for level, option, _ in KEEPALIVE_OPTIONS] == [
+        value for *_, value in KEEPALIVE_OPTIONS
+    ]
     assert one.getsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT) <= 10_000

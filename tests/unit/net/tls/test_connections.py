@@ -21,8 +21,7 @@ from cluster.core.events import (
 from cluster.errors import LocalProtocolError
 from cluster.ids import NodeId, Role
 from cluster.limits import FRAME_MAX, MIB
-from cluster.net.tls import connection as one
-from cluster.net.tls import connections as many
+from cluster.net.tls import connection, connections
 from cluster.wire.codec import encode_frame
 from cluster.wire.framing import encode_length_prefix
 from cluster.wire.jobs import Input, Job, Piece, Program, Source, Stream
@@ -90,7 +89,7 @@ def test_x2_a_node_of_another_cluster_reaches_nobody(net: Net) -> None:
     assert leader.events == []
     assert leader.channels.faults["handshake"] == 1
     assert [type(event) for event in stranger.events] == [DialFailed]
-    stranger.channels.hang_up("enough")
+    stranger.channels.stop_dialling("enough")
 
 
 @pytest.mark.parametrize("shows", ["nothing", "a certificate of another cluster"])
@@ -132,7 +131,7 @@ def test_x2_whoever_answers_must_be_the_node_that_was_dialled(net: Net) -> None:
     (failed,) = worker.events
     assert isinstance(failed, DialFailed)
     assert "names node 3, not node 1" in failed.reason
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
     assert impostor.of(FrameArrived) == []
 
 
@@ -204,7 +203,7 @@ def test_x3_bytes_that_are_not_even_tls_are_counted(net: Net) -> None:
 def test_a_handshake_that_does_not_come_is_given_up(net: Net) -> None:
     leader = net.node(1)
     raw = net.join(Raw(), leader)
-    net.advance(one.HANDSHAKE_S)
+    net.advance(connection.HANDSHAKE_S)
     assert raw.lost
     assert leader.channels.faults["handshake_timeout"] == 1
     assert net.reactor.getDelayedCalls() == []
@@ -217,16 +216,16 @@ def test_w2_a_peer_that_says_nothing_after_the_handshake_is_closed(net: Net) -> 
     body = encode_frame(Ping(1))
     talking.transport.write(encode_length_prefix(body) + body)
     net.settle()
-    net.advance(one.FIRST_FRAME_S)
+    net.advance(connection.FIRST_FRAME_S)
     assert (silent.lost, talking.lost) == (True, False)
     assert leader.channels.faults["hello_timeout"] == 1
 
 
 def test_half_open_connections_are_bounded_and_the_oldest_goes(net: Net) -> None:
     leader = net.node(1)
-    raws = [net.join(Raw(), leader) for _ in range(many.HALF_OPEN_MAX + 1)]
+    raws = [net.join(Raw(), leader) for _ in range(connections.HALF_OPEN_MAX + 1)]
     net.settle()
-    assert [raw.lost for raw in raws] == [True] + [False] * many.HALF_OPEN_MAX
+    assert [raw.lost for raw in raws] == [True] + [False] * connections.HALF_OPEN_MAX
     worker = net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -236,25 +235,25 @@ def test_half_open_connections_are_bounded_and_the_oldest_goes(net: Net) -> None
 def test_x2_a_flood_from_one_address_makes_room_for_others(net: Net) -> None:
     leader = net.node(1)
     other = net.join(Raw(), leader, address="10.0.0.2")
-    flood = [net.join(Raw(), leader, address="10.0.0.3") for _ in range(3 * many.HALF_OPEN_MAX)]
+    flood = [net.join(Raw(), leader, address="10.0.0.3") for _ in range(3 * connections.HALF_OPEN_MAX)]
     net.settle()
     assert not other.lost
-    assert sum(not raw.lost for raw in flood) == many.HALF_OPEN_MAX - 1
-    assert leader.channels.faults["half_open"] == 2 * many.HALF_OPEN_MAX + 1
+    assert sum(not raw.lost for raw in flood) == connections.HALF_OPEN_MAX - 1
+    assert leader.channels.faults["half_open"] == 2 * connections.HALF_OPEN_MAX + 1
 
 
 def test_channels_of_one_peer_are_bounded_and_the_oldest_goes(net: Net) -> None:
     leader = net.node(1)
-    raws = [open_raw(net) for _ in range(many.CHANNELS_PER_PEER + 1)]
+    raws = [open_raw(net) for _ in range(connections.CHANNELS_PER_PEER + 1)]
     net.settle()
-    assert [raw.lost for raw in raws] == [True] + [False] * many.CHANNELS_PER_PEER
-    assert len(leader.channels._open) == many.CHANNELS_PER_PEER
+    assert [raw.lost for raw in raws] == [True] + [False] * connections.CHANNELS_PER_PEER
+    assert len(leader.channels._open) == connections.CHANNELS_PER_PEER
 
 
 def test_where_we_dialled_all_that_is_half_open_a_connection_is_taken(net: Net) -> None:
     leader = net.node(1)
-    for _ in range(many.HALF_OPEN_MAX):
-        leader.channels._new_channel(NodeId(2))
+    for _ in range(connections.HALF_OPEN_MAX):
+        leader.channels._create_channel(NodeId(2))
     came = net.join(Raw(), leader)
     assert not came.lost
 
@@ -287,7 +286,7 @@ def test_close_still_sends_what_is_queued_and_reports_once(net: Net) -> None:
     assert leader.events[1:] == [ChannelClosed(1, "fenced")]
     assert worker.of(FrameArrived) == [FrameArrived(1, Fenced(9))]
     assert len(worker.of(ChannelClosed)) == 1
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
 
 
 def test_a_closed_channel_that_the_peer_does_not_drain_is_cut_off(net: Net) -> None:
@@ -298,9 +297,9 @@ def test_a_closed_channel_that_the_peer_does_not_drain_is_cut_off(net: Net) -> N
     stuck.pauseProducing()
     leader.channels.send(1, Fenced(9))
     leader.channels.close(1, "fenced")
-    net.advance(one.CLOSE_S)
+    net.advance(connection.CLOSE_S)
     assert len(worker.of(ChannelClosed)) == 1
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
 
 
 def speaking(net: Net) -> tuple[Node, Node]:
@@ -341,13 +340,13 @@ def test_a_peer_that_does_not_read_is_closed_in_time(net: Net, frames: int) -> N
     leader.channels._open[1].pauseProducing()
     for nonce in range(frames):
         leader.channels.send(1, Ping(nonce))
-    net.reactor.advance(one.STALL_S - 0.1)
+    net.reactor.advance(connection.STALL_S - 0.1)
     assert leader.of(ChannelClosed) == []
     net.reactor.advance(0.1)
     (closed,) = leader.of(ChannelClosed)
     assert "has read nothing" in closed.reason
     assert leader.channels.faults["unread"] == 1
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
 
 
 def test_a_channel_that_its_peer_closes_while_sending_is_paused_is_reported_as_closed(net: Net) -> None:
@@ -357,7 +356,7 @@ def test_a_channel_that_its_peer_closes_while_sending_is_paused_is_reported_as_c
     channel.transport.transport.loseConnection()  # as the TLS layer does on `close_notify`
     channel.resumeProducing()
     assert [closed.reason for closed in leader.of(ChannelClosed)] == ["it closed the connection"]
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
 
 
 def test_a_peer_that_reads_slowly_is_kept(net: Net) -> None:
@@ -366,7 +365,7 @@ def test_a_peer_that_reads_slowly_is_kept(net: Net) -> None:
     for nonce in range(5):
         channel.pauseProducing()
         leader.channels.send(1, Ping(nonce))
-        net.reactor.advance(one.STALL_S - 0.1)
+        net.reactor.advance(connection.STALL_S - 0.1)
         channel.resumeProducing()
     net.settle()
     assert len(worker.of(FrameArrived)) == 5
@@ -374,14 +373,14 @@ def test_a_peer_that_reads_slowly_is_kept(net: Net) -> None:
     leader.channels.stop()
     worker.channels.stop()
     net.settle()
-    net.advance(one.CLOSE_S)
+    net.advance(connection.CLOSE_S)
     assert net.reactor.getDelayedCalls() == [], "no timer is left"
 
 
 def test_a_peer_that_reads_far_less_than_comes_for_it_is_closed_at_a_bound(
     net: Net, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(one, "WAITING_MAX", 1000)
+    monkeypatch.setattr(connection, "QUEUED_MAX", 1000)
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -390,7 +389,7 @@ def test_a_peer_that_reads_far_less_than_comes_for_it_is_closed_at_a_bound(
         leader.channels.send(1, Ping(nonce))
     assert [type(event) for event in leader.events] == [ChannelOpened, ChannelClosed]
     assert leader.channels.faults["unread"] == 1
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
 
 
 def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> None:
@@ -404,7 +403,7 @@ def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> N
         net.advance(0.1)
     assert [type(event) for event in leader.of(FrameArrived)] == [FrameArrived] * 2
     seconds = len(body) / 1000 * 0.1
-    assert seconds - 1 <= len(leader.of(ChannelProgressed)) * one.MOVED_S <= seconds + 1
+    assert seconds - 1 <= len(leader.of(ChannelProgressed)) * connection.PROGRESS_INTERVAL_S <= seconds + 1
     leader.events.clear()
     leader.channels._open[1].pauseProducing()
     leader.channels.send(1, Ping(1))
@@ -422,11 +421,11 @@ def test_what_waits_while_the_network_is_full_follows_later(net: Net) -> None:
     leader.channels.send(1, Ping(1))
     net.settle()
     assert worker.of(FrameArrived) == []
-    assert channel.queued > 0
+    assert channel.queued_bytes > 0
     channel.resumeProducing()
     net.settle()
     assert worker.of(FrameArrived) == [FrameArrived(1, Ping(1))]
-    assert channel.queued == 0
+    assert channel.queued_bytes == 0
 
 
 def test_w13_a_crowded_channel_drops_progress_and_nothing_else(net: Net) -> None:
@@ -439,7 +438,7 @@ def test_w13_a_crowded_channel_drops_progress_and_nothing_else(net: Net) -> None
     for _ in range(40):
         worker.channels.send(1, progress)
     worker.channels.send(1, Ping(1))
-    assert channel.queued < 2 * one.DROPPED_PAST
+    assert channel.queued_bytes < 2 * connection.DROP_THRESHOLD
     channel.resumeProducing()
     net.settle()
     assert leader.channels.frames["Progress"] + worker.channels.dropped["Progress"] == 40
@@ -465,10 +464,10 @@ def test_w2_a_broken_channel_is_dialled_again_until_hang_up(net: Net) -> None:
     net.settle()
     leader.channels.close(1, "restart")
     net.settle()
-    net.advance(many.REDIAL_MAX_S)
+    net.advance(connections.REDIAL_MAX_S)
     assert [type(event) for event in worker.events] == [ChannelOpened, ChannelClosed, ChannelOpened]
     assert worker.of(ChannelOpened)[1].channel == 2
-    worker.channels.hang_up("new leader")
+    worker.channels.stop_dialling("new leader")
     net.settle()
     net.advance(10)
     assert worker.events[-1] == ChannelClosed(2, "new leader")
@@ -485,10 +484,10 @@ def test_w2_failing_dials_back_off_up_to_a_second_and_each_is_told(net: Net) -> 
         waits.append(call.getTime() - net.reactor.seconds())
         net.reactor.advance(waits[-1])
     assert waits[0] == pytest.approx(0.02, rel=0.31)
-    assert all(wait <= many.REDIAL_MAX_S * (1 + many.JITTER) for wait in waits)
-    assert waits[-1] >= many.REDIAL_MAX_S * (1 - many.JITTER)
+    assert all(wait <= connections.REDIAL_MAX_S * (1 + connections.JITTER) for wait in waits)
+    assert waits[-1] >= connections.REDIAL_MAX_S * (1 - connections.JITTER)
     assert len(worker.of(DialFailed)) == net.attempts == 13
-    worker.channels.hang_up("enough")
+    worker.channels.stop_dialling("enough")
     assert net.reactor.getDelayedCalls() == []
 
 
@@ -496,14 +495,14 @@ def test_a_refused_certificate_is_told_with_the_remedy_until_the_leader_is_heard
     leader, stranger = net.node(1), net.node(2, authority="other")
     stranger.channels.dial(NodeId(1))
     net.settle()
-    assert "this node refuses the certificate of node 1; " in stranger.channels.trouble
-    assert "`javacluster init --authority DIRECTORY`" in stranger.channels.trouble
+    assert "this node refuses the certificate of node 1; " in stranger.channels.dial_error
+    assert "`javacluster init --authority DIRECTORY`" in stranger.channels.dial_error
     worker = net.node(3)
     worker.channels.dial(NodeId(1))
     net.settle()
     leader.channels.send(leader.of(ChannelOpened)[0].channel, Ping(1))
     net.settle()
-    assert worker.channels.trouble == ""
+    assert worker.channels.dial_error == ""
 
 
 def test_a_leader_that_refuses_our_certificate_is_told_with_the_remedy(net: Net) -> None:
@@ -512,8 +511,8 @@ def test_a_leader_that_refuses_our_certificate_is_told_with_the_remedy(net: Net)
     late = net.node(2, age=timedelta(days=1000))
     late.channels.dial(NodeId(1))
     net.settle()
-    assert "node 1 refuses this node's certificate (" in late.channels.trouble
-    assert "expired" in late.channels.trouble
+    assert "node 1 refuses this node's certificate (" in late.channels.dial_error
+    assert "expired" in late.channels.dial_error
 
 
 def test_w2_there_is_one_dialled_channel_at_most(net: Net) -> None:
@@ -533,7 +532,7 @@ def test_stopping_closes_everything_and_leaves_no_timer(net: Net) -> None:
     worker.channels.stop()
     leader.channels.stop()
     net.settle()
-    net.advance(one.CLOSE_S)
+    net.advance(connection.CLOSE_S)
     assert net.reactor.getDelayedCalls() == []
 
 
@@ -545,7 +544,7 @@ def test_l9_link_check_reports_the_peer_and_leaves_no_channel_or_fault(net):
     assert gateway.events == [PeerReached(NodeId(1))]
     assert [type(event) for event in peer.events] == [ChannelOpened, ChannelClosed]
     assert not peer.channels.faults
-    net.advance(one.CLOSE_S)
+    net.advance(connection.CLOSE_S)
     assert not net.reactor.getDelayedCalls()
 
 
@@ -575,7 +574,7 @@ def test_g9_surplus_connections_of_a_node_do_not_close_the_channel_in_use(net):
     worker.channels.dial(NodeId(1))
     net.settle()
     leader.channels.send(1, Ping(0))
-    for _ in range(many.CHANNELS_PER_PEER):
+    for _ in range(connections.CHANNELS_PER_PEER):
         net.raw_tls(leader, net.certificates.of(2, Role.PEER))
         net.settle()
     assert [event.channel for event in leader.of(ChannelClosed)] == [2]

@@ -11,7 +11,7 @@ from twisted.internet.task import Clock
 
 from cluster.ids import Boot, NodeId
 from cluster.net.udp import bpf as packet_filter
-from cluster.net.udp.flood_guard import CALM_S, FLOOD, WINDOW_S, FloodGuard
+from cluster.net.udp.flood_guard import FILTER_S, FLOOD_THRESHOLD, WINDOW_S, FloodGuard
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Resign
 from cluster.wire.sealing import DATAGRAM_MAX, HEADER, TAG_BYTES, Sealer
@@ -37,7 +37,7 @@ class Loopback:
         self.source: tuple[str, int] = self.member.getsockname()[:2]
 
     def attach(self, cluster: str = "c", me: NodeId = ME) -> None:
-        made = packet_filter.program(self.ours.family, cluster, me, [self.source])
+        made = packet_filter.build_program(self.ours.family, cluster, me, [self.source])
         packet_filter.attach(self.ours, made)
 
     def passes(self, sock: socket.socket, *datagrams: bytes) -> int:
@@ -76,9 +76,9 @@ def test_what_has_not_our_header_is_dropped_wherever_it_comes_from(loopback: Loo
         Sealer(Keyring({1: bytes(32)}), "another", NodeId(2), Boot(7)).seal(ME, Resign(1)),
         sealer.seal(NodeId(3), Resign(1)),
     ]
-    before = packet_filter.dropped_by_kernel(loopback.ours)
+    before = packet_filter.count_kernel_drops(loopback.ours)
     assert loopback.passes(loopback.member, *junk) == 0
-    assert packet_filter.dropped_by_kernel(loopback.ours) - before == len(junk)
+    assert packet_filter.count_kernel_drops(loopback.ours) - before == len(junk)
     assert loopback.passes(loopback.member, good) == 1
 
 
@@ -90,14 +90,14 @@ def test_members_pass_whole_and_strangers_as_a_sample(loopback: Loopback) -> Non
 
 def test_a_source_of_the_other_family_is_no_source(loopback: Loopback) -> None:
     other = ("127.0.0.1", 1) if loopback.ours.family == socket.AF_INET6 else ("::1", 1)
-    with_it = packet_filter.program(loopback.ours.family, "c", ME, [other, loopback.source])
-    assert with_it == packet_filter.program(loopback.ours.family, "c", ME, [loopback.source])
+    with_it = packet_filter.build_program(loopback.ours.family, "c", ME, [other, loopback.source])
+    assert with_it == packet_filter.build_program(loopback.ours.family, "c", ME, [loopback.source])
 
 
 def test_the_largest_program_is_one_that_the_kernel_takes(loopback: Loopback) -> None:
     host = loopback.source[0]
     sources = [(host, port) for port in range(1, packet_filter.SOURCES_MAX + 100)]
-    packet_filter.attach(loopback.ours, packet_filter.program(loopback.ours.family, "c", ME, sources))
+    packet_filter.attach(loopback.ours, packet_filter.build_program(loopback.ours.family, "c", ME, sources))
 
 
 def test_without_a_filter_everything_passes_again(loopback: Loopback) -> None:
@@ -115,43 +115,43 @@ class TestGuard:
         self.loopback = loopback
         self.clock = Clock()
         self.guard = FloodGuard(self.clock, "c", ME, lambda: [loopback.source])
-        self.guard.guard(loopback.ours)
+        self.guard.set_socket(loopback.ours)
 
     def refuse(self, times: int) -> None:
         for _ in range(times):
-            self.guard.refused()
+            self.guard.on_refused_datagram()
 
     def test_some_junk_is_no_flood(self) -> None:
         for _ in range(5):
-            self.refuse(FLOOD - 1)
+            self.refuse(FLOOD_THRESHOLD - 1)
             self.clock.advance(WINDOW_S)
         assert not self.guard.filtering
         assert self.loopback.passes(self.loopback.stranger, b"x") == 1
 
     def test_a_flood_is_dropped_and_members_are_heard(self) -> None:
-        self.refuse(FLOOD)
+        self.refuse(FLOOD_THRESHOLD)
         assert self.guard.filtering
         assert self.loopback.passes(self.loopback.stranger, b"x") == 0
         assert self.loopback.passes(self.loopback.member, sealer.seal(ME, Resign(1))) == 1
 
     def test_who_has_spoken_authentically_from_elsewhere_passes_too(self) -> None:
-        self.refuse(FLOOD)
-        self.guard.heard(NodeId(50), self.loopback.stranger.getsockname()[:2])
+        self.refuse(FLOOD_THRESHOLD)
+        self.guard.on_authentic_datagram(NodeId(50), self.loopback.stranger.getsockname()[:2])
         assert self.loopback.passes(self.loopback.stranger, *[sealer.seal(ME, Resign(1))] * 50) == 50
 
     def test_it_ends_when_calm_returns_and_not_before(self) -> None:
-        self.refuse(FLOOD)
-        junk = [b"x"] * int(FLOOD * CALM_S)
+        self.refuse(FLOOD_THRESHOLD)
+        junk = [b"x"] * int(FLOOD_THRESHOLD * FILTER_S)
         assert self.loopback.passes(self.loopback.stranger, *junk) == 0
-        self.clock.advance(CALM_S)
+        self.clock.advance(FILTER_S)
         assert self.loopback.passes(self.loopback.stranger, b"x") == 0
-        self.clock.advance(CALM_S)
+        self.clock.advance(FILTER_S)
         assert self.loopback.passes(self.loopback.stranger, b"x") == 1
 
     def test_a_socket_that_is_gone_ends_it(self) -> None:
-        self.refuse(FLOOD)
-        self.guard.guard(None)
+        self.refuse(FLOOD_THRESHOLD)
+        self.guard.set_socket(None)
         assert not self.guard.filtering
         assert self.guard.dropped == 0
-        self.clock.advance(2 * CALM_S)
+        self.clock.advance(2 * FILTER_S)
         assert self.clock.getDelayedCalls() == []

@@ -88,7 +88,7 @@ class World:
             MEMBERS,
             self.addresses,
             Sealer(KEYS, "c", NodeId(1), Boot(5)),
-            Opener(KEYS, "c", NodeId(1), MEMBERS, strangers_max=5),
+            Opener(KEYS, "c", NodeId(1), MEMBERS, non_members_max=5),
             FloodGuard(self.reactor, "c", NodeId(1)),
             self.events.append,
             lambda *told: self.traffic.append(told),
@@ -265,7 +265,7 @@ def test_names_are_resolved_again_and_keep_their_last_address() -> None:
         world.names.pop("two.test", None)
         if address:
             world.names["two.test"] = address
-        world.reactor.advance(where.RESOLVE_EVERY_S)
+        world.reactor.advance(where.RESOLVE_INTERVAL_S)
         seen.append(world.addresses.get(NodeId(2)))
     assert seen == ["10.0.0.1", "10.0.0.2", "10.0.0.2"]
     world.addresses.stop()
@@ -281,7 +281,7 @@ def test_a_dynamic_address_follows_authentic_datagrams_despite_stale_dns(dynamic
         datagram = world.peer.seal(NodeId(1), Resign(7))
         world.port.datagramReceived(datagram, ("10.0.0.7", 9002))
         world.port.datagramReceived(datagram, ("10.0.0.8", 9002))  # replayed
-        world.reactor.advance(where.RESOLVE_AGAIN_S)
+        world.reactor.advance(where.RESOLVE_RETRY_S)
         assert world.addresses.get(NodeId(2)) == expected
 
 
@@ -290,7 +290,7 @@ def test_a_silent_member_with_a_dynamic_address_is_resolved_again_soon() -> None
     success_result_of(world.addresses.start())
     world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), ("10.0.0.7", 9002))
     world.names["two.test"] = "10.0.0.9"
-    world.reactor.pump([where.RESOLVE_AGAIN_S] * 2)
+    world.reactor.pump([where.RESOLVE_RETRY_S] * 2)
     assert world.addresses.get(NodeId(2)) == "10.0.0.9"
 
 
@@ -299,9 +299,9 @@ def test_a_short_silence_does_not_bring_back_the_address_in_a_stale_dns_cache() 
     world.names["two.test"] = "10.0.0.1"
     success_result_of(world.addresses.start())
     world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), ("10.0.0.7", 9002))
-    world.reactor.pump([where.RESOLVE_AGAIN_S] * 15)
+    world.reactor.pump([where.RESOLVE_RETRY_S] * 15)
     assert world.addresses.get(NodeId(2)) == "10.0.0.7"
-    world.reactor.advance(where.RESOLVE_EVERY_S)
+    world.reactor.advance(where.RESOLVE_INTERVAL_S)
     assert world.addresses.get(NodeId(2)) == "10.0.0.1"
 
 
