@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from cluster.wire.runtimes import Numbers, feature_release, parse_version
+from cluster.wire.runtimes import VersionNumbers, feature_release, parse_version
 
 _SELECTOR = re.compile(
     r"(\^|~|>=|<=|>|<|=|v)?\s*([0-9]{1,9}(?:\.(?:[0-9]{1,9}|[xX*])){0,9}|[*xX])(?:[-+].*)?"
@@ -44,14 +44,14 @@ def newest_matching(versions: Sequence[str], selector: str, default: str = "") -
     return same[-1] if same else default if default in newer else newer[-1] if newer else None
 
 
-def _parts(found: re.Match[str]) -> tuple[str, Numbers, bool]:
+def _parts(found: re.Match[str]) -> tuple[str, VersionNumbers, bool]:
     """Return a selector's sign, its numbers, and whether it has an `x` instead of one."""
     parts = found[2].split(".")
     fixed = tuple(int(part) for part in parts if part.isdigit())
     return found[1] or "", fixed, len(fixed) < len(parts)
 
 
-def _is_in(numbers: Numbers, selector: str) -> bool:
+def _is_in(numbers: VersionNumbers, selector: str) -> bool:
     """Whether a version is in one of the ranges that a selector joins with `||`."""
     if len(selector) > SELECTOR_MAX:
         return False
@@ -77,7 +77,7 @@ def release_to_ask(version: str, versions: Iterable[str]) -> int:
     return feature_release(version) if len(others) > 1 else 0
 
 
-def _meets(numbers: Numbers, sign: str, fixed: Numbers) -> bool:
+def _meets(numbers: VersionNumbers, sign: str, fixed: VersionNumbers) -> bool:
     if sign in {">=", ">", "<=", "<"}:
         same = numbers[: len(fixed)] == fixed
         return {
