@@ -51,6 +51,7 @@ MOVED_MODULES: Mapping[str, tuple[str, ...]] = {
         "api", "assessment.gradebook", "change_warnings course_labels grade_tables grades student_identity"
     ),
     "cluster.assessment.formatting": ("cluster.formatting",),
+    "cluster.assessment.parts.style.driver": ("cluster.api.style.driver",),
     "cluster.client.answers": ("cluster.client.encoding", "cluster.client.errors"),
     "cluster.client.blocking": ("cluster.client.cli_requests",),
     "cluster.client.grading": (

@@ -13,6 +13,7 @@ NAMES = {
     "cluster.api.grades": "compute_grade is_late",
     "cluster.api.student_identity": "Entry fold_id reconcile",
     "cluster.assessment.formatting": "abbreviate pluralize",
+    "cluster.assessment.parts.style.driver": "ARCHIVE DRIVER SERVER read_source",
     "cluster.grading.classroom.case_files": "Pair pairs_of",
     "cluster.client.answers": "ClusterView NodeView Refused Rejected",
     "cluster.client.blocking": "GLANCE_S Reply follow_program log_lines look run run_program",

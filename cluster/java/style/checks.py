@@ -10,7 +10,7 @@ import msgspec
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.assessment.parts.style.driver import DRIVER, SERVER, read_source
+from cluster.api.style.driver import DRIVER, SERVER, read_source
 from cluster.java.execution import input_runs
 from cluster.java.execution.compiled_program import compile_program
 from cluster.java.execution.job_run import JobRun

@@ -9,9 +9,9 @@ from collections.abc import Mapping
 import attrs
 import msgspec
 
+from cluster.api.style.driver import ARCHIVE, DRIVER, read_source
 from cluster.archives.member import ArchiveError
 from cluster.archives.zip_file import list_zip
-from cluster.assessment.parts.style.driver import ARCHIVE, DRIVER, read_source
 from cluster.java.vm.protocol import jar_files
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Program, Sharing, Source
@@ -39,7 +39,11 @@ class StyleRequest:
 
 
 def is_style_check(program: Program) -> bool:
-    """Return whether a program is this release's driver, and asks for nothing but one plain run."""
+    """Return whether a program is this release's driver, and asks for nothing but one plain run.
+
+    The whole text must be equal, because a warm JVM has already loaded the driver and ignores the job's
+    source. Any other program, such as the driver of another release, runs in a JVM of its own.
+    """
     if program.sources != (Source(DRIVER, read_source(DRIVER)),):
         return False
     plain = Program(

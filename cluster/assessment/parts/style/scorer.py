@@ -11,11 +11,11 @@ import msgspec
 
 from cluster.api.requests import Uploads, add_upload, encode_base64
 from cluster.api.schemas import DataAsked, JavaAsked, LimitsAsked, RunRequest
+from cluster.api.style.driver import ARCHIVE, DRIVER, read_source
 from cluster.assessment.model.assignment import Assignment, Environment
 from cluster.assessment.model.part import FINDINGS_MAX, Finding, Part
 from cluster.assessment.model.style import Style, StyleRun
 from cluster.assessment.model.submission import Contents, Submission
-from cluster.assessment.parts.style.driver import ARCHIVE, DRIVER, read_source
 from cluster.assessment.parts.style.sources import OwnSource, SourcePlacer
 from cluster.assessment.scoring.responses import RunResult
 from cluster.assessment.scoring.rubric import Rubric

@@ -1,4 +1,4 @@
-"""The Java sources that call Checkstyle. A worker recognizes a style job by the text of its driver."""
+"""The Java sources that call Checkstyle. A style job is an ordinary job with the driver as its source."""
 
 from __future__ import annotations
 
