@@ -185,7 +185,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
         progress: the client wants live output while the program runs (W13).
         queue_s, run_s: how long the job may wait for a leader and a worker, and compile and run, where no
             client waits for it; 0: as long as a client waits.
-        lease: see `wire.messages.Submit`.
+        lease, is_client_retry: see `wire.messages.Submit`.
         interactive: the client sends standard input while the program runs (D1).
         worker: see `wire.jobs.Job`.
         owner: the tenant whose caches the job uses (C5), if it is queued as another; None: `tenant`.
@@ -207,6 +207,7 @@ class RequestArrived(msgspec.Struct, frozen=True):
     worker: int = -1
     owner: str | None = None
     scan: ProgramScan | None = None
+    is_client_retry: bool = False
 
 
 class InputArrived(msgspec.Struct, frozen=True):

@@ -95,6 +95,7 @@ class SubmitOptions:
     lease: int = 0
     worker: int = -1
     owner: str | None = None
+    is_client_retry: bool = False
 
 
 def _describe_retry(retry: JobRetry) -> str:
@@ -163,6 +164,7 @@ class CoreBridge:
             lease=options.lease,
             worker=options.worker,
             owner=options.owner,
+            is_client_retry=options.is_client_retry,
             interactive=options.dialogue is not None,
         )
 

@@ -352,6 +352,7 @@ class Submit(Message, tag="submit", frozen=True):
         lease: where gateways share a database of jobs, the number of the lease under which this one has the
             job; a later one has a higher number (W1). 0: no other gateway can have it.
         retries: those that earlier leaders have reported (W16).
+        is_client_retry: its client sends it again after a failure, so the leader's retries are throttled.
     """
 
     job: Job
@@ -364,6 +365,7 @@ class Submit(Message, tag="submit", frozen=True):
     placed: WorkerBoot | None = None
     lease: Annotated[int, msgspec.Meta(ge=0, le=LEASE_MAX)] = 0
     retries: Retries = ()
+    is_client_retry: bool = False
 
 
 class Withdraw(Message, tag="withdraw", frozen=True):

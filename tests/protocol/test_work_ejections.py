@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from cluster.core.jobs.leader.ejections import BACKOFF_MAX_S, BACKOFF_MIN_S, PROBE_GRACE_S
 from cluster.core.jobs.leader.probes import PROBE_S
-from cluster.wire.jobs import Verdict
+from cluster.wire.jobs import HostFault, JobResult, Verdict, build_host_fault
 from cluster.wire.messages import Slots
 from cluster.wire.runtimes import Offer
 from tests.support.degraded_workers import DegradedWorkers
@@ -60,12 +60,48 @@ def test_w17_a_damaged_worker_is_ejected_after_one_job():
     assert [ejection.cause for ejection in world.scheduler.ejections] == ["damaged"]
 
 
-def test_w17_a_worker_that_passes_probes_is_ejected_if_its_jobs_succeed_elsewhere():
+def test_w17_a_worker_that_passes_probes_is_ejected_for_a_far_higher_failure_rate():
     world = DegradedWorkers()
     world.hosts[1].fails_jobs = True
     world.load("short", 3, 2)
+    assert world.ejected == []
+    world.load("short", 5, 2)
     assert [ejection.cause for ejection in world.scheduler.ejections] == ["error"]
     assert {result.verdict for result in world.results.values()} == {Verdict.OK}
+
+
+@pytest.mark.parametrize(
+    "failure", [build_host_fault(HostFault.STARVED, "starved"), JobResult(Verdict.INTERNAL_ERROR, "error")]
+)
+@pytest.mark.parametrize("share", [0.01, 0.05])
+def test_w17_failures_that_strike_all_workers_by_chance_eject_nobody(failure, share):
+    world = DegradedWorkers()
+    rng = random.Random(1)
+    for host in world.hosts.values():
+        host.fails_by_chance = lambda: failure if rng.random() < share else None
+    names = world.load("short", 40, 25)
+    world.advance(1)
+    assert world.count("retried") > 3
+    assert world.count("ejected") == 0
+    assert world.count_failures(names) == 0
+
+
+def test_w17_starved_jobs_do_not_eject_a_worker_that_passes_probes():
+    world = DegradedWorkers()
+    world.hosts[1].fails_by_chance = lambda: build_host_fault(HostFault.STARVED, "starved")
+    world.load("short", 20, 5)
+    assert world.probes
+    assert world.count("ejected") == 0
+
+
+def test_w17_a_worker_that_waits_for_its_next_probe_takes_a_job_that_would_wait():
+    world = DegradedWorkers(followers=2)
+    world.hosts[1].cpu_share = 0.05
+    while not any(node == 2 for _, node in world.probes):
+        world.load("short", 0.1, 10)
+    assert [worker.running for worker in world.scheduler.snapshot().workers if worker.node == 1] == [0]
+    world.submit("short")
+    assert [worker.running for worker in world.scheduler.snapshot().workers if worker.node == 1] == [1]
 
 
 def test_w17_the_time_between_failed_probes_doubles_up_to_a_limit():

@@ -211,6 +211,12 @@ def test_w16_a_failure_whose_release_was_lost_counts_once(workers):
     assert dict(scheduler.snapshot().counters)["retried"] == 1
 
 
+def test_w16_the_gateway_tells_the_leader_of_a_clients_own_retry():
+    requests = connect_gateway()
+    (frame,) = frames(requests.request(replace(request(2, "b"), is_client_retry=True), 0.0), Submit)
+    assert frame.is_client_retry
+
+
 def test_w16_the_gateway_keeps_the_retries_for_the_next_leader():
     (report,) = frames(finish(start(2), 1, 1, STARVED), LossCounted)
     requests = connect_gateway()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import heapq
 import itertools
+from collections.abc import Callable
 
 import attrs
 from msgspec.structs import replace
@@ -23,11 +24,15 @@ WALL_LIMIT_S = 10.0
 
 @attrs.define
 class Host:
-    """A worker's host. With `fails_jobs`, it fails the jobs of clients, and passes probes."""
+    """A worker's host. With `fails_jobs`, it fails the jobs of clients, and passes probes.
+
+    With `fails_by_chance`, it ends a job with that function's result, unless this is None.
+    """
 
     cpu_share: float = 1.0
     is_damaged: bool = False
     fails_jobs: bool = False
+    fails_by_chance: Callable[[], JobResult | None] = lambda: None
 
 
 class DegradedWorkers:
@@ -58,18 +63,26 @@ class DegradedWorkers:
     def ejected(self):
         return [ejection.node for ejection in self.scheduler.ejections]
 
-    def load(self, kind, seconds, per_second):
+    def count(self, event):
+        return dict(self.scheduler.snapshot().counters)[event]
+
+    def count_failures(self, names):
+        return sum(getattr(self.results[name], "verdict", None) is not Verdict.OK for name in names)
+
+    def load(self, kind, seconds, per_second, tenant=""):
         """Submit jobs at a constant rate, and return their names."""
         names = []
         for _ in range(round(seconds * per_second)):
-            names.append(self.submit(kind))
+            names.append(self.submit(kind, tenant))
             self.advance(1 / per_second)
         return names
 
-    def submit(self, kind):
+    def submit(self, kind, tenant="", **fields):
         name = f"{kind} {next(self._numbers)}"
         self._submitted[name] = self.now
-        self.perform(self.scheduler.receive(GATEWAY_CHANNEL, submit(name), self.now))
+        frame = submit(name)
+        frame = replace(frame, job=replace(frame.job, tenant=tenant), tenant=tenant, **fields)
+        self.perform(self.scheduler.receive(GATEWAY_CHANNEL, frame, self.now))
         return name
 
     def advance(self, seconds):
@@ -124,6 +137,8 @@ def _perform(kind, host):
         return 0.01, build_host_fault(HostFault.DAMAGED, "the JDK is damaged")
     if kind == "poison" or (host.fails_jobs and kind != "probe"):
         return 0.01, JobResult(Verdict.INTERNAL_ERROR, "internal error of the worker")
+    if kind != "probe" and (failure := host.fails_by_chance()) is not None:
+        return 0.01, failure
     cpu_s = {"short": 0.03, "long": 1.0, "sleep": 0.01, "probe": SPIN_S * host.cpu_share}[kind]
     wall_s = cpu_s / host.cpu_share + (2.0 if kind == "sleep" else 0.0)
     if wall_s > WALL_LIMIT_S:

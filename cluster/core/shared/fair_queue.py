@@ -111,11 +111,15 @@ class FairQueue:
 
     def take(self, job: str) -> None:
         """Remove a job that was the head, and count it against its tenant's turn."""
-        queue, tenant = self._remove(job)
+        self.count_turn(job)
+        self.discard(job)
+
+    def count_turn(self, job: str) -> None:
+        """Count a job against its tenant's turn, but leave it in the queue."""
+        tenant, _kind = self._place_of[job]
+        queue = self._queues[tenant]
         queue.credit -= 1
-        if not queue.kinds:
-            del self._queues[tenant]
-        elif queue.credit <= 0:
+        if queue.credit <= 0:
             queue.credit = queue.share
             self._queues.move_to_end(tenant)
 
@@ -123,18 +127,14 @@ class FairQueue:
         """Remove a job, if it is here, without counting it against its tenant's turn."""
         if job not in self._place_of:
             return
-        queue, tenant = self._remove(job)
-        if not queue.kinds:
-            del self._queues[tenant]
-
-    def _remove(self, job: str) -> tuple[_TenantQueue, str]:
         tenant, kind = self._place_of.pop(job)
         self._kinds[kind] -= 1
         if not self._kinds[kind]:
             del self._kinds[kind]
         queue = self._queues[tenant]
         queue.discard(job, kind)
-        return queue, tenant
+        if not queue.kinds:
+            del self._queues[tenant]
 
     def of(self, tenant: str, fits: Callable[[Kind], bool] = _anyone) -> int:
         """How many jobs of this tenant wait, of the kinds that fit."""

@@ -35,7 +35,8 @@ TRIES_MAX = 3
 
 HOST_TRIES_MAX = 6
 """Gradings of an attempt that the workers' hosts fail, with exponential backoff. They are bounded, because
-the retries themselves may be what overloads the hosts."""
+the retries themselves may be what overloads the hosts. In an overload the leader adds its own retries only to
+the first grading."""
 
 RETRY_S = 10.0
 PER_SLOT = 2
@@ -136,7 +137,9 @@ class AttemptQueue:
             raise Unavailable(str(error), RETRY_S) from error
         correlation = Correlation(attempt=f"{attempt.exercise}/{attempt.student}/{attempt.number}")
         files = attempts.decode_files(attempt.files)
-        return await self._runner.grade(attempt.tenant, loaded, files, correlation)
+        return await self._runner.grade(
+            attempt.tenant, loaded, files, correlation, is_retry=attempt.tries > 0
+        )
 
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
         now = self._jobs.now()

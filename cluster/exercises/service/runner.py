@@ -71,15 +71,28 @@ class Runner:
         self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
 
     async def grade(
-        self, tenant: str, loaded: LoadedVersion, submitted: SubmittedFiles, correlation: Correlation
+        self,
+        tenant: str,
+        loaded: LoadedVersion,
+        submitted: SubmittedFiles,
+        correlation: Correlation,
+        *,
+        is_retry: bool = False,
     ) -> Graded:
-        """Return the result of a submission.
+        """Return the result of a submission; `is_retry` if an earlier grading of it has failed.
 
         Raises:
             Unavailable: the cluster does not take programs now.
         """
+        options = SubmitOptions(
+            read_cache=False,
+            write_cache=False,
+            tenant=tenant,
+            correlation=correlation,
+            is_client_retry=is_retry,
+        )
         try:
-            return await self._take_steps(tenant, loaded, submitted, correlation)
+            return await self._take_steps(loaded, submitted, options)
         except (Unavailable, CancelledError):
             raise
         except _HostFailed:
@@ -90,8 +103,9 @@ class Runner:
             return Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
 
     async def _take_steps(
-        self, tenant: str, loaded: LoadedVersion, submitted: SubmittedFiles, correlation: Correlation
+        self, loaded: LoadedVersion, submitted: SubmittedFiles, options: SubmitOptions
     ) -> Graded:
+        tenant = options.tenant
         files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
         weight = loaded.weight + sum(map(len, files.values()))
         loop: StepLoop[Any, None] = StepLoop(loaded.grader.grade(files))
@@ -106,7 +120,7 @@ class Runner:
         step = await self._offload(weight, tenant, advance)
         while isinstance(step, Run):
             turns = DeferredSemaphore(PROGRAMS_MAX)
-            runs = [turns.run(self._run, tenant, correlation, weight, *each) for each in step.programs]
+            runs = [turns.run(self._run, options, weight, *each) for each in step.programs]
             try:
                 results = await gatherResults(runs, consumeErrors=True)
             except FirstError as error:
@@ -143,26 +157,19 @@ class Runner:
 
     async def _run(
         self,
-        tenant: str,
-        correlation: Correlation,
+        options: SubmitOptions,
         weight: int,
         request: schemas.RunRequest,
         uploads: Mapping[str, bytes],
     ) -> tuple[RunResult | Problem, int]:
         """Return the result of one program, and its size."""
+        tenant = options.tenant
         try:
             program = await self.prepare(tenant, weight, request, uploads)
         except HttpProblem as problem:
             return Problem(problem.detail, problem.status), 0
         known = self._context
-        options = SubmitOptions(
-            read_cache=False,
-            write_cache=False,
-            tenant=tenant,
-            share=known.access.charge(tenant),
-            correlation=correlation,
-        )
-        response = await known.run(program, options)
+        response = await known.run(program, attrs.evolve(options, share=known.access.charge(tenant)))
         outcome = response.result
         if isinstance(outcome, Refusal):
             if outcome.reason is RefusalReason.UNSUPPORTED:

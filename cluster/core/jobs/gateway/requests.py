@@ -96,7 +96,7 @@ class PendingJob:
         location: the worker that had it last, unless that one is counted in `losses`.
         watchers: the requests that want live output (W13).
         shown: epoch and attempt of the run whose output they saw last.
-        lease, retries: see `Submit`.
+        lease, retries, is_client_retry: see `Submit`.
     """
 
     job: Job
@@ -116,6 +116,7 @@ class PendingJob:
     shown: tuple[int, int] = (0, 0)
     lease: int = 0
     retries: Retries = ()
+    is_client_retry: bool = False
 
     def may_be_joined(self, until: float, progress: bool) -> bool:
         """Whether another client may share this job (C4).
@@ -172,6 +173,7 @@ def submission_of(pending: PendingJob, now: float, collect_s: float) -> Submit:
         pending.location,
         pending.lease,
         pending.retries,
+        pending.is_client_retry,
     )
 
 
@@ -587,6 +589,7 @@ class Requests:
             job, event.program, incomplete, key, {}, deadline, wait_until, size, tenant, share
         )
         pending.lease = event.lease
+        pending.is_client_retry = event.is_client_retry
         self._jobs[job.id] = pending
         self._cancellations.wanted(job.id)
         self._bytes.take(tenant, size)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import enum
+
 import attrs
 
 from cluster.config import WorkSettings
@@ -10,7 +12,7 @@ from cluster.core.jobs.leader.ejections import Ejections
 from cluster.core.jobs.leader.job_table import JobRequest, JobState, JobTable
 from cluster.core.jobs.leader.pools import UNKNOWN_S, estimate_wait
 from cluster.core.jobs.leader.result_delivery import Counters, ResultDelivery
-from cluster.core.jobs.leader.retry_policy import RetryPolicy
+from cluster.core.jobs.leader.retry_policy import RETRY_MIN_S, RetryPolicy
 from cluster.core.jobs.leader.timer_keys import TimerKey, TimerKind
 from cluster.core.jobs.leader.workers import Connection, Dispatch, Worker, Workers
 from cluster.core.shared.retries import add_retries, classify_failure, describe_cause
@@ -18,8 +20,17 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
 from cluster.limits import ATTEMPTS_BELIEVED, measure_remaining
 from cluster.wire.dialogues import SlotUse
-from cluster.wire.features import RUNTIMES
-from cluster.wire.jobs import Features, JobResult, JobRetry, Refusal, RefusalReason, Verdict, describe_verdict
+from cluster.wire.features import LARGE_INPUTS, RUNTIMES
+from cluster.wire.jobs import (
+    Features,
+    Job,
+    JobResult,
+    JobRetry,
+    Refusal,
+    RefusalReason,
+    Verdict,
+    describe_verdict,
+)
 from cluster.wire.messages import (
     Assign,
     CancelRun,
@@ -45,6 +56,14 @@ LOCATIONS_S = 0.1
 
 _UNFINISHED = frozenset({Verdict.INTERNAL_ERROR, Verdict.EXPIRED, Verdict.CANCELLED})
 """Verdicts that show neither how fast a worker is, nor that it can run the job."""
+
+
+class _Admission(enum.Enum):
+    """Whether a new job may wait in the queue."""
+
+    ACCEPT = enum.auto()
+    WAIT_TOO_LONG = enum.auto()
+    QUEUE_FULL = enum.auto()
 
 
 @attrs.frozen
@@ -81,7 +100,7 @@ class Assignments:
         self.counters = Counters()
         self.delivery = ResultDelivery(epoch, workers, job_table, out, self.counters)
         self.ejections = Ejections(settings, me, epoch, workers, timers, out, self.counters)
-        self.retry_policy = RetryPolicy(settings, workers)
+        self.retry_policy = RetryPolicy(settings, workers, self.counters)
 
     def submit(self, connection: Connection, frame: Submit, now: float) -> None:
         """Accept or refuse a gateway's job, new or sent again (W4, W7)."""
@@ -93,10 +112,16 @@ class Assignments:
             )
             self.delivery.refuse(connection.node, job, owned)
             return
-        if state is None and self._too_much(frame):
-            self.delivery.refuse(connection.node, job, self._overloaded(frame.job.needs))
-            return
+        admission = _Admission.ACCEPT if state is not None else self._decide_admission(frame)
         worker = None
+        refusal = None
+        if admission is not _Admission.ACCEPT:
+            refusal = self._overloaded(frame.job.needs)
+            if admission is _Admission.WAIT_TOO_LONG:
+                worker = self._find_reserve(frame.job, frozenset(), frame.remaining_s)
+            if worker is None:
+                self.delivery.refuse(connection.node, job, refusal)
+                return
         if state is None and frame.job.program.query is not None:
             jobs_wait = self._job_table.waiting() > 0
             if (worker := self._workers.find_for_query(job, frame.job.needs, jobs_wait=jobs_wait)) is None:
@@ -108,6 +133,7 @@ class Assignments:
         request = JobRequest(
             frame.job, connection.node, patience, deadline, frame.tenant, frame.share, lease=frame.lease
         )
+        request.is_client_retry = frame.is_client_retry
         known = state is not None
         if state is None:
             state = self._job_table.jobs[job] = JobState()
@@ -121,7 +147,7 @@ class Assignments:
         self._timers.clear(("forget", job, 0))
         self._timers.set(("deadline", job, 0), request.deadline)
         if worker is not None:
-            self._send_to(worker, job, now)
+            self._send_to(worker, job, now, deferred_refusal=refusal)
             return
         if state.outcome is not None:
             self.delivery.tell(job, connection.channel)
@@ -144,8 +170,8 @@ class Assignments:
             return True
         return 0 < owner.lease <= frame.lease and self._workers.channel_of(owner.gateway) is None
 
-    def _too_much(self, frame: Submit) -> bool:
-        """Whether there is no capacity for this job, or it would time out in the queue anyway (W4, W11).
+    def _decide_admission(self, frame: Submit) -> _Admission:
+        """Return whether there is capacity for this job, and it would not time out in the queue (W4, W11).
 
         Waiting jobs are no reason to turn away a job that an earlier leader had accepted, nor one that a
         worker can take at once: if others wait although a worker is ready, they wait for other workers.
@@ -154,16 +180,25 @@ class Assignments:
         tenant = frame.tenant
         table = self._job_table
         if table.full(self._workers.slots() + self._workers.parked):
-            return True
+            return _Admission.QUEUE_FULL
         if frame.again or self._workers.any_ready(needs):
-            return False
+            return _Admission.ACCEPT
         # Looked at only when needed, because it counts the jobs of every tenant.
         soonest = estimate_wait(
             self._workers.pools(needs), lambda fits: table.queue.ahead(tenant, frame.share, fits)
         )
         if not table.admits(tenant, soonest.suits if soonest.pools else None):
-            return True
-        return soonest.sure and soonest.wait_s > frame.queue_s
+            return _Admission.QUEUE_FULL
+        if soonest.sure and soonest.wait_s > frame.queue_s:
+            return _Admission.WAIT_TOO_LONG
+        return _Admission.ACCEPT
+
+    def _find_reserve(self, job: Job, avoided: frozenset[NodeId], remaining_s: float) -> Worker | None:
+        """Return an idle reserve worker for a job that would otherwise be refused for its wait (W18)."""
+        is_tied_to_worker = job.worker >= 0 and LARGE_INPUTS in job.needs
+        if is_tied_to_worker or job.program.query is not None or remaining_s < RETRY_MIN_S:
+            return None
+        return self._workers.find_idle_reserve(job.id, job.needs, avoided)
 
     def reported(self, worker: Worker, key: DispatchKey, now: float, *, finished: bool) -> None:
         """Note that a worker runs this attempt, or has finished it and will send the result."""
@@ -253,7 +288,8 @@ class Assignments:
         if state.outcome is None and cause and self._retry(worker, frame.key, cause, now):
             return
         if state.outcome is None:
-            if state.retries and frame.outcome.verdict not in _UNFINISHED:
+            if frame.outcome.verdict not in _UNFINISHED and not (attempt and attempt.is_query):
+                self.retry_policy.on_run_completed(state, worker)
                 self.ejections.blame(state.retries, worker, now)
             self.counters.finished += 1
             state.holders[worker.node] = None
@@ -275,7 +311,13 @@ class Assignments:
         is_latest = (key.epoch, key.attempt) == (self._epoch, state.attempt) and not state.failed
         if is_latest or retry not in state.retries:
             if state.request is None or state.request.job.program.query is None:
+                self.retry_policy.on_run_failed(state, worker, now)
                 self.ejections.note_failure(worker, now)
+            if state.deferred_refusal is not None and state.request is not None and not state.workers:
+                self._out.send(worker.channel, Release((job,)))
+                self.delivery.refuse(state.request.gateway, job, state.deferred_refusal)
+                self._forget(job)
+                return True
             if not (state.workers or self.retry_policy.allows(state, retry, now)):
                 return False
             self.retry_policy.note_failure(job, state, retry)
@@ -347,44 +389,57 @@ class Assignments:
 
     def assign(self, now: float) -> None:
         """Give waiting jobs to ready workers, in circular order; fair queuing (W3, W4)."""
-        queue = self._job_table.queue
-        # Jobs that must wait for their preferred worker, or for the end of an earlier run of them.
-        stopping: set[str] = set()
-        if self._job_table.avoiding:
-            self._assign_retries(now)
-            stopping.update(self._job_table.avoiding)
-        while (
-            not self._workers.all_busy()
-            and (job := queue.head(self._workers.any_ready, stopping)) is not None
-        ):
-            state = self._job_table.jobs[job]
-            assert state.request is not None
-            worker = self._workers.next_ready(job, state.request.job.needs, NodeId(state.request.job.worker))
-            if worker is None:
-                stopping.add(job)
+        table = self._job_table
+        for job in tuple(table.kept_turns.values()):
+            self._assign_if_possible(job, now)
+        # Jobs that must wait for a certain worker, or for the end of an earlier run of them.
+        skipped = set(table.kept_turns.values())
+        while not self._workers.all_busy():
+            head = table.queue.head(self._workers.any_ready, skipped)
+            if head is None:
+                break
+            request = table.jobs[head].request
+            assert request is not None
+            if (worker := self._choose_worker(head, now)) is not None:
+                table.queue.count_turn(head)
+                self._dequeue_to(worker, head, now)
                 continue
-            queue.take(job)
-            self._timers.clear(("queue", job, 0))
-            self._send_to(worker, job, now)
+            skipped.add(head)
+            if head in table.avoiding and request.tenant not in table.kept_turns:
+                # Otherwise the retry's turns might never coincide with a free slot on its worker.
+                table.queue.count_turn(head)
+                table.kept_turns[request.tenant] = head
+        # The slots that are still free, such as the leader's, are of no use to any other job.
+        for job in [job for job in table.avoiding if job not in skipped]:
+            self._assign_if_possible(job, now)
 
-    def _assign_retries(self, now: float) -> None:
-        """Assign the jobs that avoid some workers: the tiers of pools don't apply to them (W16)."""
-        for job in tuple(self._job_table.avoiding):
-            state = self._job_table.jobs[job]
-            assert state.request is not None
-            worker = self._workers.find_for_retry(job, state.request.job.needs, state.avoided, now)
-            if worker is not None:
-                self._job_table.queue.take(job)
-                del self._job_table.avoiding[job]
-                self._timers.clear(("queue", job, 0))
-                self._send_to(worker, job, now)
+    def _choose_worker(self, job: str, now: float) -> Worker | None:
+        """Return a free worker for a queued job. The tiers of pools don't apply to a retry (W16)."""
+        state = self._job_table.jobs[job]
+        assert state.request is not None
+        needs = state.request.job.needs
+        if job in self._job_table.avoiding:
+            return self._workers.find_for_retry(job, needs, state.avoided, now)
+        return self._workers.next_ready(job, needs, NodeId(state.request.job.worker))
 
-    def _send_to(self, worker: Worker, job: str, now: float) -> None:
+    def _assign_if_possible(self, job: str, now: float) -> None:
+        if (worker := self._choose_worker(job, now)) is not None:
+            self._dequeue_to(worker, job, now)
+
+    def _dequeue_to(self, worker: Worker, job: str, now: float) -> None:
+        self._job_table.unqueue(job)
+        self._timers.clear(("queue", job, 0))
+        self._send_to(worker, job, now)
+
+    def _send_to(self, worker: Worker, job: str, now: float, deferred_refusal: Refusal | None = None) -> None:
         state = self._job_table.jobs[job]
         assert state.request is not None
         is_query = state.request.job.program.query is not None
         state.attempt += 1
         state.failed = False
+        state.deferred_refusal = deferred_refusal
+        if deferred_refusal is not None:
+            self.counters.overflowed += 1
         state.workers[worker.node] = None
         state.given_to.add(worker.node)
         key = DispatchKey(job, self._epoch, state.attempt)
@@ -434,8 +489,8 @@ class Assignments:
         text = f"{state.losses} workers failed while they ran this program: `javacluster logs ID` shows why"
         self._finish(job, JobResult(Verdict.WORKER_LOST, text), now)
 
-    def give_up_waiting(self, job: str) -> None:
-        """Refuse a job that has waited long enough for a slot (W4, W11)."""
+    def give_up_waiting(self, job: str, now: float) -> None:
+        """Refuse a job that has waited long enough for a slot, unless a reserve worker is idle (W11, W18)."""
         state = self._job_table.jobs[job]
         assert state.request is not None
         needs = state.request.job.needs
@@ -447,8 +502,14 @@ class Assignments:
             text = f"all {slots} slots stayed busy: try again later"
         elif self._workers.slots():
             text = self._missing(needs)
-        self.delivery.refuse(state.request.gateway, job, Refusal(reason, text, self._retry_after(needs)))
-        self._forget(job)
+        refusal = Refusal(reason, text, self._retry_after(needs))
+        reserve = self._find_reserve(state.request.job, state.avoided, state.request.deadline - now)
+        if reserve is None:
+            self.delivery.refuse(state.request.gateway, job, refusal)
+            self._forget(job)
+        else:
+            self._job_table.unqueue(job)
+            self._send_to(reserve, job, now, deferred_refusal=refusal)
 
     def _explain_dropped(self, needs: Features) -> Refusal:
         """Return the refusal of a query, which never waits in the queue (Q2)."""

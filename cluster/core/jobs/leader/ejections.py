@@ -1,7 +1,7 @@
 """Outlier detection: ejects the workers that starve or fail jobs, and readmits them after a probe (W17).
 
-A worker is ejected only if another worker did better with the same job, which is a client's or a probe. So
-neither general overload nor a program that fails everywhere ejects any.
+A worker is ejected only on evidence against it: probes that run much better on another worker, or a failure
+rate far above another's. Starvation is judged by probes alone, because under load it strikes every worker.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import attrs
 from cluster.backoff import increase_backoff
 from cluster.config import WorkSettings
 from cluster.core.effects import Level, Outbox
+from cluster.core.jobs.leader.failure_rates import FailureRates, is_outlier
 from cluster.core.jobs.leader.latencies import Latencies
 from cluster.core.jobs.leader.pools import Tier
 from cluster.core.jobs.leader.probes import PROBE_S, Reading, build_probe, read_probe
@@ -26,10 +27,6 @@ from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId
 from cluster.wire.jobs import HostFault, JobResult, Retries
 from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned
-
-FAILURE_S = 60.0
-"""A worker is ejected if two jobs that it failed succeed elsewhere within this time. For as long after a
-failure, retries prefer other workers."""
 
 HEALTHY_SHARE = 0.5
 """The share of a CPU with which a probe passes without a control."""
@@ -45,7 +42,10 @@ PROBE_GRACE_S = 2.0
 """Seconds after a probe's deadline until a worker that has not responded has failed it."""
 
 PAUSE_S = 2.0
-"""Seconds for which a worker gets no jobs after a failed probe, so that the next one finds a free slot."""
+"""Seconds for which a worker gets no jobs after a failed probe, so that the next one finds a free slot.
+
+The pause ends as soon as a job would wait because of it.
+"""
 
 BACKOFF_MIN_S = 5.0
 BACKOFF_MAX_S = 60.0
@@ -87,6 +87,7 @@ class _Check:
     Attributes:
         reading, control: the last results of the worker and of `control_node`.
         probe: the job that runs now, and its worker; None while the check waits for a slot.
+        has_paused_worker: the worker's pause is this check's.
     """
 
     node: NodeId
@@ -95,6 +96,7 @@ class _Check:
     control: Reading = attrs.Factory(Reading)
     control_node: NodeId | None = None
     probe: tuple[str, Worker] | None = None
+    has_paused_worker: bool = False
 
 
 @attrs.define
@@ -102,11 +104,9 @@ class _History:
     """The record of a worker that was suspected.
 
     Attributes:
-        blamed_at: when a job that it had failed last succeeded elsewhere.
         probe_from: when it may be probed again.
     """
 
-    blamed_at: float = -inf
     probe_from: float = -inf
     readmitted_at: float = -inf
     backoff_s: float = 0.0
@@ -137,6 +137,7 @@ class Ejections:
         self._out = out
         self._counters = counters
         self._latencies = Latencies()
+        self._failure_rates = FailureRates()
         self._ejections: dict[NodeId, Ejection] = {}
         self._histories: dict[NodeId, _History] = {}
         self._checks: dict[NodeId, _Check] = {}
@@ -151,12 +152,14 @@ class Ejections:
 
     def note_result(self, worker: Worker, held_s: float, outcome: JobResult, now: float) -> None:
         """Note how long a job took that its worker has not failed."""
-        if not worker.ejected and self._latencies.add(worker.node, held_s, outcome):
+        if worker.ejected:
+            return
+        self._failure_rates.add(worker.node, failed=False)
+        if self._latencies.add(worker.node, held_s, outcome):
             self._suspect(worker, now)
 
     def note_failure(self, worker: Worker, now: float) -> None:
-        """Note that a worker has failed a job, which may still be the job's fault."""
-        worker.failing_until = now + FAILURE_S
+        """Probe a worker that has failed a job, which may still be the job's fault."""
         self._suspect(worker, now)
 
     def blame(self, retries: Retries, successor: Worker, now: float) -> None:
@@ -164,13 +167,16 @@ class Ejections:
         causes = {NodeId(retry.worker): retry.cause for retry in select_failures(retries)}
         for node, cause in causes.items():
             worker = self._workers.worker(node)
-            if worker is None or worker is successor or worker.ejected:
+            if cause == HostFault.STARVED or worker is None or worker is successor or worker.ejected:
                 continue
-            history = self._histories.setdefault(node, _History())
-            is_repeated = now - history.blamed_at <= FAILURE_S
-            history.blamed_at = now
-            if is_repeated:
-                detail = f"it {describe_cause(cause)} for jobs that then succeeded elsewhere"
+            self._failure_rates.add(node, failed=True)
+            rate = self._failure_rates.measure(node)
+            control = self._failure_rates.measure(successor.node)
+            if is_outlier(rate, control):
+                detail = (
+                    f"it {describe_cause(cause)} for {rate.failures} of its last {rate.jobs} jobs, "
+                    f"and node {successor.node} failed {control.failures} of {control.jobs}"
+                )
                 self._eject(worker, cause, detail, now)
 
     def _suspect(self, worker: Worker, now: float) -> None:
@@ -191,6 +197,7 @@ class Ejections:
     def remove_worker(self, worker: Worker, now: float) -> None:
         """End the check of a lost worker, and let the checks whose control it ran find another."""
         self._latencies.forget(worker.node)
+        self._failure_rates.forget(worker.node)
         for check in self._checks.values():
             if check.probe is not None and check.probe[1] is worker:
                 self._end_probe(check)
@@ -226,6 +233,14 @@ class Ejections:
                 self._send_probe(check, worker, now)
             else:
                 self._pass(worker, now)
+
+    def end_pauses(self) -> bool:
+        """Let the workers that wait for their next probe take jobs again; return whether there were any."""
+        paused = [check for check in self._checks.values() if check.has_paused_worker]
+        for check in paused:
+            check.has_paused_worker = False
+            self._workers.pause(self._get_worker(check), paused=False)
+        return bool(paused)
 
     def _send_control(self, check: _Check, suspect: Worker, now: float) -> None:
         controls = self._list_controls(suspect)
@@ -307,11 +322,12 @@ class Ejections:
         else:
             check.reading = reading
         ratio = READMISSION_RATIO if worker.ejected else EJECTION_RATIO
-        is_outlier = check.control.cpu_share >= ratio * check.reading.cpu_share
-        if check.reading.cpu_share >= HEALTHY_SHARE or not (check.step is _Step.FIRST or is_outlier):
+        is_control_better = check.control.cpu_share >= ratio * check.reading.cpu_share
+        if check.reading.cpu_share >= HEALTHY_SHARE or not (check.step is _Step.FIRST or is_control_better):
             self._pass(worker, now)
         elif check.step is _Step.FIRST:
             check.step = _Step.CONTROL
+            check.has_paused_worker = True
             self._workers.pause(worker, paused=True)
             self._timers.set(("pause", "", worker.node), now + PAUSE_S)
         elif worker.ejected:
@@ -337,8 +353,7 @@ class Ejections:
         self._out.log(f"worker {worker.node} is readmitted: a probe ran as well there as elsewhere")
 
     def _eject(self, worker: Worker, cause: str, detail: str, now: float) -> None:
-        history = self._histories[worker.node]
-        history.blamed_at = -inf
+        history = self._histories.setdefault(worker.node, _History())
         capable = self._workers.list_capable(())
         ejected = sum(other.ejected for other in capable)
         if 100 * (ejected + 1) > self._settings.ejected_percent_max * len(capable):
@@ -350,6 +365,7 @@ class Ejections:
             return
         self._drop_check(worker.node)
         self._latencies.forget(worker.node)
+        self._failure_rates.forget(worker.node)
         self._ejections[worker.node] = Ejection(worker.node, cause, detail)
         self._workers.set_ejected(worker, ejected=True)
         if now - history.readmitted_at > BACKOFF_RESET_S:

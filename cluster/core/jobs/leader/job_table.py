@@ -13,7 +13,7 @@ from cluster.core.shared.fair_queue import FairQueue, Kind
 from cluster.core.shared.quota import PLACES_FACTOR, admits
 from cluster.core.shared.sizes import outcome_bytes, program_bytes
 from cluster.ids import NodeId
-from cluster.wire.jobs import Job, JobResult, Retries
+from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 
 SETTLED_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
@@ -35,7 +35,7 @@ class JobRequest:
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
         told_on: the channel on which the outcome was sent.
-        lease: see `Submit`.
+        lease, is_client_retry: see `Submit`.
         size: bytes of the job.
     """
 
@@ -47,6 +47,7 @@ class JobRequest:
     share: int = 1
     told_on: ChannelId | None = None
     lease: int = 0
+    is_client_retry: bool = False
     size: int = attrs.field(init=False)
 
     def __attrs_post_init__(self) -> None:
@@ -69,6 +70,7 @@ class JobState:
         failed: the failure of the last attempt is among them.
         avoided: workers that get it only if no other can run it.
         returned_by: workers that have handed it back.
+        deferred_refusal: its response if it fails on the reserve worker that spared it this refusal (W18).
     """
 
     request: JobRequest | None = None
@@ -83,6 +85,7 @@ class JobState:
     failed: bool = False
     avoided: frozenset[NodeId] = frozenset()
     returned_by: frozenset[NodeId] = frozenset()
+    deferred_refusal: Refusal | None = None
 
 
 class JobTable:
@@ -93,6 +96,7 @@ class JobTable:
 
     Attributes:
         avoiding: the jobs in the queue that avoid some workers, the oldest first.
+        kept_turns: by tenant, one of them that has had its turn and waits for its worker, the oldest first.
     """
 
     def __init__(self, settings: WorkSettings, *, collecting: bool) -> None:
@@ -101,6 +105,7 @@ class JobTable:
         self.jobs: dict[str, JobState] = {}
         self.queue = FairQueue()
         self.avoiding: dict[str, None] = {}
+        self.kept_turns: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
         self._done: OrderedDict[str, None] = OrderedDict()
         self._settled: OrderedDict[str, None] = OrderedDict()
@@ -150,7 +155,9 @@ class JobTable:
     def unqueue(self, job: str) -> None:
         """Remove a job from the queue and from those held back."""
         self.queue.discard(job)
-        self.avoiding.pop(job, None)
+        if job in self.avoiding:
+            del self.avoiding[job]
+            self.kept_turns = {tenant: other for tenant, other in self.kept_turns.items() if other != job}
         self.held.pop(job, None)
 
     def finish(self, job: str, outcome: JobResult) -> list[str]:
@@ -223,7 +230,7 @@ class JobTable:
         self.queue.validate()
         queued = set(self.queue)
         assert not queued & self.held.keys()
-        assert self.avoiding.keys() <= queued
+        assert set(self.kept_turns.values()) <= self.avoiding.keys() <= queued
         assert queued | self.held.keys() <= self.jobs.keys()
         assert len(self._settled) <= SETTLED_MAX
         assert self._done.keys() == {job for job, state in self.jobs.items() if state.outcome is not None}

@@ -34,6 +34,8 @@ class Counters:
     probes: int = 0
     ejected: int = 0
     readmitted: int = 0
+    throttled: int = 0
+    overflowed: int = 0
 
 
 class ResultDelivery:

@@ -5,14 +5,19 @@ from __future__ import annotations
 from collections import OrderedDict
 
 from cluster.config import WorkSettings
-from cluster.core.jobs.leader.job_table import JobState
-from cluster.core.jobs.leader.workers import Workers
+from cluster.core.jobs.leader.job_table import JobRequest, JobState
+from cluster.core.jobs.leader.result_delivery import Counters
+from cluster.core.jobs.leader.retry_throttle import RetryThrottle
+from cluster.core.jobs.leader.workers import Worker, Workers
 from cluster.core.shared.retries import LOST, select_failures
 from cluster.ids import NodeId
 from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
 
 RETRY_MIN_S = 2.0
 """Seconds that a retry needs before the job's deadline. With less, the client gets the failure."""
+
+FAILING_S = 60.0
+"""Seconds after a worker's failure in which retries prefer other workers."""
 
 LOSSES_LISTED_MAX = RETRIES_LISTED_MAX // 2
 """Length of a job's list from which lost workers are omitted, so that all failures fit."""
@@ -24,28 +29,60 @@ UNCLAIMED_MAX = 1000
 class RetryPolicy:
     """Keeps `retries`, `avoided` and `returned_by` in the state of each job."""
 
-    def __init__(self, settings: WorkSettings, workers: Workers) -> None:
+    def __init__(self, settings: WorkSettings, workers: Workers, counters: Counters) -> None:
         self._settings = settings
         self._workers = workers
+        self._counters = counters
+        self._throttle = RetryThrottle()
         self._unclaimed: OrderedDict[str, JobRetry] = OrderedDict()
+
+    def on_run_completed(self, state: JobState, worker: Worker) -> None:
+        """Count a run that ended with a verdict of its program."""
+        worker.success_streak += 1
+        if state.request is not None and select_failures(state.retries):
+            self._throttle.on_retry_succeeded(state.request.job.tenant)
+
+    def on_run_failed(self, state: JobState, worker: Worker, now: float) -> None:
+        """Count a run that its worker has failed."""
+        worker.success_streak = 0
+        worker.failing_until = now + FAILING_S
+        if state.request is not None:
+            is_retry = bool(select_failures(state.retries))
+            self._throttle.on_run_failed(state.request.job.tenant, now, is_retry=is_retry)
 
     def allows(self, state: JobState, retry: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
         """
-        if state.request is None:
+        request = state.request
+        if request is None:
             return True  # decided when a gateway sends the job again
-        job = state.request.job
-        failures = len(select_failures(state.retries))
-        if job.program.query is not None or failures >= self._settings.retries_max:
+        failures = select_failures(state.retries)
+        if request.job.program.query is not None:
             return False
-        if state.request.deadline - now < RETRY_MIN_S:
+        if len(failures) >= self._settings.retries_max or request.deadline - now < RETRY_MIN_S:
             return False
-        if self._workers.awaits_reports or (retry.cause == HostFault.STARVED and not failures):
+        if self._workers.awaits_reports:
             return True
-        failed = {retry.worker, *(earlier.worker for earlier in select_failures(state.retries))}
-        return any(worker.node not in failed for worker in self._workers.list_capable(job.needs))
+        failed_nodes = {retry.worker} | {failure.worker for failure in failures}
+        capable = self._workers.list_capable(request.job.needs)
+        candidates = [worker for worker in capable if worker.node not in failed_nodes]
+        may_use_same_worker = retry.cause == HostFault.STARVED and not failures
+        if not candidates and not may_use_same_worker:
+            return False
+        return self._passes_throttle(request, candidates, now)
+
+    def _passes_throttle(self, request: JobRequest, candidates: list[Worker], now: float) -> bool:
+        """Ask the throttle, unless a worker has not failed of late: then the fault is not everywhere."""
+        trusted = [worker for worker in candidates if not worker.ejected]
+        if any(now >= worker.failing_until for worker in trusted):
+            return True
+        success_streak = max((worker.success_streak for worker in trusted), default=0)
+        if not request.is_client_retry and self._throttle.admit(request.job.tenant, success_streak):
+            return True
+        self._counters.throttled += 1
+        return False
 
     def note_failure(self, job: str, state: JobState, retry: JobRetry) -> None:
         """Count a failure, after which the job runs again."""

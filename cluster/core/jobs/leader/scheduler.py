@@ -392,7 +392,7 @@ class Scheduler:
             case "collect":
                 self._end_collecting()
             case "queue":
-                self._assignments.give_up_waiting(job)
+                self._assignments.give_up_waiting(job, now)
             case "deadline":
                 self._assignments.past_deadline(job, now)
             case "forget":
@@ -426,5 +426,7 @@ class Scheduler:
         """Assign the jobs that can be assigned, and return all effects of one event."""
         self._ejections.send_probes(now)
         self._assignments.assign(now)
+        if self._job_table.queue and self._ejections.end_pauses():
+            self._assignments.assign(now)
         self._offers.look(now)
         return self._out.take()

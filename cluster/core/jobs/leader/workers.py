@@ -71,6 +71,7 @@ class Worker:
         pool: the workers that can run the same jobs; spare: that of the leader's `work.leader_slots`.
         ejected: it gets only the jobs that no other worker can run (W17).
         failing_until: until when retries prefer other workers, because it has failed a job (W16).
+        success_streak: jobs that it has completed since it last failed one.
     """
 
     node: NodeId
@@ -90,6 +91,7 @@ class Worker:
     finished_at: float = -inf
     ejected: bool = False
     failing_until: float = -inf
+    success_streak: int = 0
 
     @property
     def usable_slots(self) -> int:
@@ -439,6 +441,25 @@ class Workers:
         best = min(map(rank, capable), default=None)
         free = (one for one in capable if self._is_ready(one) and job not in one.attempts)
         return min((one for one in free if rank(one) == best), key=lambda one: one.running, default=None)
+
+    def find_idle_reserve(self, job: str, needs: Features, avoided: frozenset[NodeId]) -> Worker | None:
+        """Return the leader, or else an ejected worker, if it can run this job at once (W18).
+
+        A worker with a JDK or library that the followers lack stays free for the jobs that need it.
+        """
+        if self.awaits_reports:
+            return None
+        followers = [pool for pool in self._pools.values() if pool.tier is Tier.FOLLOWER and pool.slots]
+        reserves = [pool for pool in self._pools.values() if pool.tier is not Tier.FOLLOWER]
+        for pool in sorted(reserves, key=lambda pool: pool.tier):
+            is_indispensable = bool(followers) and not any(pool.has <= other.has for other in followers)
+            if is_indispensable or not pool.has.issuperset(needs):
+                continue
+            for node in pool.ready:
+                worker = self._workers[node]
+                if node not in avoided and job not in worker.attempts:
+                    return worker
+        return None
 
     def list_capable(self, needs: Features) -> list[Worker]:
         """Return the workers of all tiers that have usable slots and meet these needs."""

@@ -122,6 +122,15 @@ def test_a_starved_attempt_is_graded_once_a_host_has_time():
     assert world.list_statuses(world.first) == ["graded"]
 
 
+def test_a_later_grading_tells_the_leader_that_it_is_a_retry():
+    world = ExerciseWorld()
+    world.submit(world.first)
+    assert {request.is_client_retry for request in world.list_waiting()} == {False}
+    world.respond(build_host_fault(HostFault.STARVED, "overloaded"))
+    wait(world, RETRY_S)
+    assert {request.is_client_retry for request in world.list_waiting()} == {True}
+
+
 def test_attempts_that_starve_in_all_retries_never_count():
     world = ExerciseWorld(attempts=1)
     for _each in range(FREE_FAILURES + 1):
