@@ -80,6 +80,7 @@ sim: $(VENV)/.development ## deterministic simulation of clusters with fault inj
 	@$(BIN)/python -m tests.simulation sweep --compiled build/simulation --seeds $(or $(SEEDS),2000)
 	@$(BIN)/python -m tests.simulation gossip --compiled build/simulation
 	@$(BIN)/python -m tests.simulation links --compiled build/simulation
+	@$(BIN)/python -m tests.simulation overload --compiled build/simulation
 
 .PHONY: namespaces
 namespaces: system $(VENV)/.development ## partition, pause and kill real nodes in network namespaces (root)

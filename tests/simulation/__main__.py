@@ -1,4 +1,4 @@
-"""`python -m tests.simulation`: sweep, gossip, links, replay, canaries, determinism, compile."""
+"""`python -m tests.simulation`: sweep, gossip, links, overload, replay, canaries, determinism, compile."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from contextlib import nullcontext
 from pathlib import Path
 
-from tests.simulation import canaries, compiled, gossip_sweep, link_sweep
+from tests.simulation import canaries, compiled, gossip_sweep, link_sweep, overload_sweep
 from tests.simulation.generate import generate
 from tests.simulation.narrate import narrate
 from tests.simulation.probes import NEVER_REACHED
@@ -36,6 +36,7 @@ SHRINK_RUNS = 120
 SPECIAL_SWEEPS: dict[str, tuple[str, Callable[[int], str]]] = {
     "gossip": ("gossip alone", gossip_sweep.run_seed),
     "links": ("broken links", link_sweep.run_seed),
+    "overload": ("overloads", overload_sweep.run_seed),
 }
 
 
@@ -54,6 +55,8 @@ def main() -> int:
     _seeds(seven, 400)
     links = parts.add_parser("links", help="the same for single broken links: service returns, leaders stay")
     _seeds(links, 360)
+    overload = parts.add_parser("overload", help="the same for overloads: retries and ejection do no harm")
+    _seeds(overload, 30)
     two = parts.add_parser("replay", help="run one seed, or a schedule from a file, and tell what happens")
     two.add_argument("what", help="a seed, or the path of a schedule")
     two.add_argument("--shrink", type=Path, help="make it smaller, and write the schedule here")
@@ -72,7 +75,7 @@ def main() -> int:
     four.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
     six = parts.add_parser("compile", help="a copy of cores and simulator as machine code: faster sweeps")
     six.add_argument("directory", type=Path, help="for `sweep --compiled` and `gossip --compiled`")
-    for part in (one, seven, links):
+    for part in (one, seven, links, overload):
         part.add_argument("--compiled", type=Path, help="as machine code, which is kept here")
     five = parts.add_parser("traces", help="print the trace of each seed (what `determinism` compares)")
     five.add_argument("--seeds", type=number, default=50, help="how many, from 0 (50)")
@@ -121,7 +124,7 @@ def _do(given: argparse.Namespace) -> int:
     match given.part:
         case "sweep":
             return _sweep(given)
-        case "gossip" | "links":
+        case "gossip" | "links" | "overload":
             return _special_sweep(given.part, range(given.first, given.first + given.seeds))
         case "replay":
             return _replay(given)
@@ -189,7 +192,9 @@ def _special_sweep(part: str, seeds: range) -> int:
     subject, search = SPECIAL_SWEEPS[part]
     failed = 0
     with ProcessPoolExecutor() as pool:
-        for seed, violation in zip(seeds, pool.map(search, seeds, chunksize=8), strict=True):
+        for seed, violation in zip(
+            seeds, pool.map(search, seeds, chunksize=1 if part == "overload" else 8), strict=True
+        ):
             if violation:
                 failed += 1
                 say(f"{part} seed {seed}: {violation}\n  again: {COMMAND} {part} --first {seed} --seeds 1")

@@ -58,9 +58,15 @@ class Clients:
         self._probes = cluster.network.probes
         self._fastest = 1 + max((0, *cluster.schedule.knobs.drift_ppm)) / MILLION
         self.requests: dict[int, Request] = {}
+        self._requests_of: dict[str, list[Request]] = {}
         self._attempts: dict[str, list[Attempt]] = {}
         self._poison: dict[str, tuple[int, int]] = {}
         self._by_chance: dict[str, str] = {}
+
+    def add(self, number: int, request: Request) -> None:
+        """Record a client's request."""
+        self.requests[number] = request
+        self._requests_of.setdefault(request.job, []).append(request)
 
     def ended(self, host: Host, incarnation: Incarnation) -> None:
         """An incarnation ended; if it was a gateway's, its clients are gone too."""
@@ -125,9 +131,7 @@ class Clients:
 
         Return False if its JDK or library has just gone from the host, which then can't run it (W15).
         """
-        for request in self.requests.values():
-            if request.job != job.id:
-                continue
+        for request in self._requests_of.get(job.id, ()):
             if request.new:
                 self._probes["what only new nodes know was run"] += 1
             same = job.program.options.assertions == request.new
@@ -174,8 +178,8 @@ class Clients:
     def _opener(self, effect: fx.Respond) -> Request:
         """Return the request that the job was made for: another client's when its run was shared (C4)."""
         asked = self.requests[effect.request]
-        for request in self.requests.values():
-            if request.job == effect.job and (request.node, request.text) == (asked.node, asked.text):
+        for request in self._requests_of.get(effect.job, ()):
+            if (request.node, request.text) == (asked.node, asked.text):
                 return request
         raise Violation(f"I10 request {effect.request} is answered by a job of something else")
 
@@ -214,7 +218,7 @@ class Clients:
         # An abandoned job may still take up a place: its leader may not know yet that the client left.
         ahead = bool(self._cluster.schedule.talks) or any(
             other.job != opener.job and (other.result is None or other.abandoned)
-            for other in self.requests.values()
+            for other in reversed(self.requests.values())
         )
         demand(ahead, f"W4 {name} is refused: {reason}, and nobody else waits")
 

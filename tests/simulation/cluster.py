@@ -84,6 +84,8 @@ class Cluster:
             window_bytes=WINDOW_BYTES,
             deadline_s=schedule.knobs.deadline_s,
             leader_slots=schedule.knobs.leader_slots,
+            retries_max=schedule.knobs.retries_max,
+            ejected_percent_max=schedule.knobs.ejected_percent_max,
         )
         self.patience = Patience(self.work, self.probes)
         self.regained = Regained(self)

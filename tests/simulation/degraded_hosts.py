@@ -19,7 +19,8 @@ from cluster.wire.jobs import Run as ProgramRun
 from tests.simulation.chance import Chance
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.host import Host, Incarnation, Run
-from tests.simulation.schedule import LEADER, DamagedJdk, Schedule, Starve
+from tests.simulation.request import STARVING
+from tests.simulation.schedule import LEADER, DamagedJdk, RandomStarvation, Schedule, Starve
 from tests.simulation.violation import demand
 
 if TYPE_CHECKING:
@@ -30,8 +31,17 @@ SHARE = 0.2
 WALL_LIMIT_MS = 2000
 """A program that a starved host stretches beyond this ends with a host fault."""
 
-RETRIES = 3
-"""W16: how often a job runs again."""
+STARVED_SHARE = 0.05
+"""The share of a CPU that a probe gets if it is starved at random."""
+
+DECK_RARE_CARDS = 10
+"""Random starvation is drawn without replacement, from decks with this many cards of the rarer kind. Two runs
+of a scenario then differ by their defences, and hardly by their luck."""
+
+SHARE_MIN = 0.01
+
+FAILING_NS = 61 * SECOND
+"""W16: retries may be throttled only if each worker, the leader too, has failed a job within a minute."""
 
 LATE_S = 3.0
 """W16: this close to its deadline a job need not run again."""
@@ -71,6 +81,9 @@ class DegradedHosts:
         self._faults: dict[int, Starve | DamagedJdk] = {}
         self._ever_degraded: set[int] = set()
         self._failures: defaultdict[str, Counter[int]] = defaultdict(Counter)
+        self._failing_until: dict[int, int] = {}
+        self._starvation_decks: list[tuple[RandomStarvation, list[bool]]] = []
+        self._starvation_draws = cluster.chance.stream("random starvation")
         self.probe_jobs: set[str] = set()
 
     def degrade(self, host: Host, fault: Starve | DamagedJdk) -> None:
@@ -83,9 +96,29 @@ class DegradedHosts:
         if self._faults.get(host.id) is fault:
             del self._faults[host.id]
 
+    def starve_at_random(self, fault: RandomStarvation) -> None:
+        """Begin to starve runs on all hosts."""
+        self._starvation_decks.append((fault, []))
+
+    def _draw_starvation(self) -> bool:
+        now_ms = self._cluster.now // MS
+        draws = [
+            self._draw_card(fault, deck)
+            for fault, deck in self._starvation_decks
+            if now_ms < fault.at_ms + fault.for_ms
+        ]
+        return any(draws)
+
+    def _draw_card(self, fault: RandomStarvation, deck: list[bool]) -> bool:
+        if not deck:
+            size = round(DECK_RARE_CARDS / max(min(fault.share, 1 - fault.share), SHARE_MIN))
+            deck.extend(card < fault.share * size for card in range(size))
+        return deck.pop(self._starvation_draws.between(0, len(deck) - 1))
+
     def heal(self) -> None:
         """End all faults."""
         self._faults.clear()
+        self._starvation_decks.clear()
 
     # --- programs ---------------------------------------------------------------------------------------
 
@@ -97,6 +130,9 @@ class DegradedHosts:
         self._cluster.probes["worker probed"] += 1
         fault = self._faults.get(host.id)
         share = 1 / fault.factor if isinstance(fault, Starve) else 1.0
+        if self._draw_starvation():
+            share = STARVED_SHARE
+            self._ever_degraded.add(host.id)
         outcome = JobResult(Verdict.OK, runs=(ProgramRun(Verdict.OK, wall_s=SPIN_S, cpu_s=SPIN_S * share),))
         outcome = DAMAGED if isinstance(fault, DamagedJdk) else outcome
         incarnation.running[job.id] = run = Run("probe")
@@ -112,6 +148,7 @@ class DegradedHosts:
     def watch_run(self, host: Host, incarnation: Incarnation, job: Job) -> None:
         """Fail a run that has just started if its host is degraded, unless it ends before the time limit."""
         fault = self._faults.get(host.id)
+        words = job.program.sources[0].text.split()
         if isinstance(fault, Starve):
             delay_ms, outcome = WALL_LIMIT_MS, STARVED
         elif isinstance(fault, DamagedJdk):
@@ -119,6 +156,9 @@ class DegradedHosts:
         elif host.disk.trouble == "full" and zlib.crc32(job.id.encode()) % 2:
             delay_ms, outcome = 1, DISK_FULL
             self._ever_degraded.add(host.id)
+        elif not job.interactive and (words[0] == STARVING or self._draw_starvation()):
+            delay_ms = int(words[1]) - 1
+            outcome = STARVED
         else:
             return
         moment = self._cluster.now + delay_ms * MS
@@ -130,6 +170,7 @@ class DegradedHosts:
         del incarnation.running[job]
         if job not in self.probe_jobs:
             self._failures[job][host.id] += 1
+            self._failing_until[host.id] = self._cluster.now + FAILING_NS
             self._cluster.probes["a degraded host failed a job"] += 1
         self._cluster.deliver(host, incarnation, ev.RunFinished(job, outcome))
 
@@ -150,9 +191,10 @@ class DegradedHosts:
         assert request is not None
         is_late = request.deadline - leader.now(self._cluster.now) < LATE_S
         can_run = executor._has.issuperset(request.job.needs) and not executor.snapshot().draining
-        is_exhausted = failures.total() > RETRIES or leader.id in failures
+        is_exhausted = failures.total() > self._cluster.work.retries_max or leader.id in failures
+        has_failed_of_late = self._cluster.now < self._failing_until.get(leader.id, 0)
         demand(
-            is_late or is_exhausted or not can_run,
+            is_late or is_exhausted or has_failed_of_late or not can_run,
             f"I17 node {leader.id} delivers the failure of job {job} after {dict(failures)}",
         )
 

@@ -10,7 +10,7 @@ from cluster.wire.jobs import Input, Options, Program, Source
 from tests.simulation.clock import MS
 from tests.simulation.cluster import Cluster
 from tests.simulation.host import Host
-from tests.simulation.request import Request
+from tests.simulation.request import STARVING, Request
 from tests.simulation.runtimes import LIBRARY
 from tests.simulation.schedule import (
     LEADER,
@@ -22,6 +22,7 @@ from tests.simulation.schedule import (
     Fault,
     Freeze,
     Pair,
+    RandomStarvation,
     Reset,
     Slow,
     Starve,
@@ -104,6 +105,8 @@ class Faults:
                 host = self._host(fault.node)
                 host.disk.trouble, self._bad[host.id] = fault.kind, fault
                 cluster.at(cluster.now + fault.for_ms * MS, self._mend, host, fault)
+            case RandomStarvation():
+                self._cluster.degraded.starve_at_random(fault)
             case Starve() | DamagedJdk():
                 cluster.degraded.degrade(self._host(fault.node), fault)
             case WallStep():
@@ -186,7 +189,7 @@ class Faults:
             return 0
         self._asked += 1
         number = self._asked
-        text = f"sleep {ask.run_ms} {-ask.like if ask.like else number}"
+        text = f"{STARVING if ask.starves else 'sleep'} {ask.run_ms} {-ask.like if ask.like else number}"
         job = f"{cluster.chance.stream('job', number).bits():032x}"
         if ask.takes:
             former = cluster.checks.requests[ask.takes]
@@ -196,13 +199,20 @@ class Faults:
         request = Request(
             host.id, incarnation.boot, text, job, cluster.now, new=ask.new, java=ask.java, library=ask.library
         )
-        cluster.checks.requests[number] = request
+        cluster.checks.clients.add(number, request)
         options = Options(assertions=ask.new, java=ask.java, libraries=(LIBRARY.name,) * ask.library)
         program = Program((Source("Main.java", text),), inputs=(Input(),), options=options)
         shared = bool(ask.like)
         watched = cluster.chance.stream("watched", number).is_lucky(0.25)
         event = ev.RequestArrived(
-            number, job, program, use_cache=shared, keep=shared, progress=watched, lease=ask.lease
+            number,
+            job,
+            program,
+            use_cache=shared,
+            keep=shared,
+            tenant=ask.tenant,
+            progress=watched,
+            lease=ask.lease,
         )
         cluster.deliver(host, incarnation, event)
         if ask.leave_ms:

@@ -12,6 +12,9 @@ from cluster.ids import Boot
 STREAM_MAX = 1000
 """Bytes that a simulated program writes at most."""
 
+STARVING = "starve"
+"""The first word of a program that is starved on every host."""
+
 
 @attrs.define
 class Request:

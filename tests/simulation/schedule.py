@@ -40,7 +40,7 @@ class Knobs(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         event_us: time that an event takes a node, in order of node id; other events wait meanwhile.
         stuck_s: how long a channel without an answer stays open.
         deadline_s: how long a client waits at most (W4).
-        leader_slots: the setting `work.leader_slots`.
+        leader_slots, retries_max, ejected_percent_max: these settings of `work`.
     """
 
     loss: float = 0.0
@@ -56,6 +56,8 @@ class Knobs(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     stuck_s: int = 8
     deadline_s: int = 60
     leader_slots: int = 0
+    retries_max: int = 3
+    ejected_percent_max: int = 50
 
 
 class Crash(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="crash"):
@@ -138,6 +140,14 @@ class Starve(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="starv
     factor: int
 
 
+class RandomStarvation(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="random_starvation"):
+    """On all hosts alike, this share of the runs and probes is starved."""
+
+    at_ms: int
+    for_ms: int
+    share: float
+
+
 class DamagedJdk(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="jdk"):
     """Every program fails on this host, whose node still reports its slots."""
 
@@ -154,7 +164,9 @@ class WallStep(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag="wal
     by_s: int
 
 
-Fault = Crash | Stop | Freeze | Cut | Slow | Reset | BadDisk | Starve | DamagedJdk | WallStep
+Fault = (
+    Crash | Stop | Freeze | Cut | Slow | Reset | BadDisk | Starve | RandomStarvation | DamagedJdk | WallStep
+)
 
 
 class Ask(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -167,6 +179,7 @@ class Ask(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         java: the JDK that it asks for; 0: the default one; library: it needs the library.
         lease: the gateway has the job under the lease of this number; 0: it shares no database of jobs.
         takes: it has the job of this request, counted from 1, whose gateway has died; 0: a new one.
+        starves: the program is starved on every host, as one with a very short timeout on busy hosts.
     """
 
     at_ms: int
@@ -179,6 +192,8 @@ class Ask(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     library: bool = False
     lease: int = 0
     takes: int = 0
+    tenant: str = ""
+    starves: bool = False
 
 
 class Talk(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -129,7 +129,7 @@ def _traces_of(answer: fx.Respond, moment: int) -> tuple[int, int]:
     """Return the trace after that answer, and the one after a write of the first record at that moment."""
     answering, writing = Cluster(generate(0)), Cluster(generate(0))
     text = answer.result.runs[0].value or b"" if isinstance(answer.result, JobResult) else b""
-    answering.checks.requests[1] = Request(101, Boot(1), text.decode(), answer.job, 0)
+    answering.checks.clients.add(1, Request(101, Boot(1), text.decode(), answer.job, 0))
     answering.checks.answered(answering.hosts[101], answer)
     host = writing.hosts[1]
     writing.start(host)
