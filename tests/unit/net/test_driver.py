@@ -136,7 +136,7 @@ def test_effects_are_performed_in_order(world: World) -> None:
         ("channel.close", 7, "why"),
         ("run.start", JOB, 9.0),
         ("run.stop", "a"),
-        ("run.repeat", "a"),
+        ("run.resend_progress", "a"),
         progress,
         answer,
         log,
