@@ -30,7 +30,7 @@ class Compiles(Protocol):
     """Interface of the compiler behind the cache; see `Compiler.compile`."""
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float, tenant: str
     ) -> Deferred[Compiled]:
         """Compile; the Deferred fires with a response, or with the reason why there is none."""
 
@@ -43,6 +43,7 @@ class _Waiter:
     options: Options
     limit_s: float
     deadline: float
+    scope: str
     result: Deferred[Compiled]
     timer: IDelayedCall | None = None
 
@@ -84,6 +85,7 @@ class CompilationCache:
         """Compile like `Compiler.compile`; cancelling the Deferred ends the work if no other caller waits.
 
         Only callers with the same `scope` share a compilation: its time shows whether it was cached (C5).
+        The scope is also the tenant in whose turn the compilation waits.
         """
         key = key_of(sources, options) + scope.encode()
         if found := self._cache.get(key):
@@ -95,7 +97,8 @@ class CompilationCache:
         def leave(_: object) -> None:
             self._leave(key, waiter)
 
-        waiter = _Waiter(sources, options, limit_s, self._clock.seconds() + remaining_s, Deferred(leave))
+        deadline = self._clock.seconds() + remaining_s
+        waiter = _Waiter(sources, options, limit_s, deadline, scope, Deferred(leave))
         self._join_or_start(key, waiter)
         return waiter.result
 
@@ -113,7 +116,9 @@ class CompilationCache:
             return
         compilation = self._pending[key] = _Compilation(waiter, [waiter])
         left = waiter.deadline - self._clock.seconds()
-        compilation.work = self._compiler.compile(waiter.sources, waiter.options, waiter.limit_s, left)
+        compilation.work = self._compiler.compile(
+            waiter.sources, waiter.options, waiter.limit_s, left, waiter.scope
+        )
         compilation.work.addCallbacks(
             self._answered, self._failed, callbackArgs=(key, compilation), errbackArgs=(key, compilation)
         )

@@ -3,11 +3,13 @@
 Losing the compiler process never loses a job: the program that it was compiling is given once more to the
 next process, unless it filled the heap, and queued programs wait for that process. While programs come, a
 spare process is kept warm, so that a replacement takes a moment and not the seconds of a start.
+
+javac can't be interrupted, so a slow compilation keeps its process, and the spare takes over the queue. If
+one tenant occupies both while another waits, the later compilation is preempted.
 """
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Protocol
@@ -19,8 +21,10 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 
 from cluster.backoff import compute_backoff, increase_backoff
+from cluster.core.jobs.leader.probes import PROBE_TENANT
 from cluster.errors import HostExhausted
 from cluster.java.compile.compiler_process import Compiled, CompilerProcess, Ticket
+from cluster.java.compile.ticket_queue import TicketQueue
 from cluster.java.host.errors import fault_of, is_transient
 from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Ending, Jvm
@@ -37,9 +41,17 @@ TRIES = 2
 """How many compiler processes one source may crash before the source is blamed."""
 FIRST_TRIES = 1
 """Retries on a host where no compiler has ever started; transient host errors do not count."""
+SHORT_WARMUP_ROUNDS = 4
+"""Warm-up rounds of a compiler for which a program already waits."""
+PROBE_WAIT_S = 2.5
+"""How long a probe waits for a compiler. It needs the rest of its time to compile and run."""
+STALLED_CPU_SHARE = 0.05
+"""Compilers that get less of a CPU are starved or hang, which is what a probe looks for."""
 
 UNAVAILABLE = "unavailable"
 """Result instead of a response: there is no compiler now, and none could be started."""
+BUSY = "busy"
+"""Result of a probe that waited for compilers that work. Its expiry would blame the host wrongly."""
 
 _RETRY_S = 0.5
 _RETRY_MAX_S = 10.0
@@ -59,6 +71,7 @@ class CompilerSnapshot:
 
     Attributes:
         spare: whether a spare process is warm.
+        timeouts: processes that were killed at a limit, or preempted.
         abandoned: processes that were killed because no caller waited any more for what they compiled.
         lost: processes that ended without being asked to, whatever they were doing.
     """
@@ -83,6 +96,7 @@ class Compiler:
         confined: whether the processes run inside bubblewrap.
         recycle_after: compilations after which a process is replaced by the spare.
         warmup_rounds: how often a process compiles the representative programs before it is ready.
+        node_limit_s: see `CompilerProcess`.
 
     Attributes:
         in_use: whether the sources are those of programs, for which a spare is kept, and not of a self-test.
@@ -98,14 +112,22 @@ class Compiler:
     _log = Logger()
 
     def __init__(
-        self, clock: IReactorTime, spawn: Spawn, *, confined: bool, recycle_after: int, warmup_rounds: int
+        self,
+        clock: IReactorTime,
+        spawn: Spawn,
+        *,
+        confined: bool,
+        recycle_after: int,
+        warmup_rounds: int,
+        node_limit_s: float,
     ) -> None:
         self._clock = clock
         self._spawn = spawn
         self._confined = confined
         self._recycle_after = recycle_after
         self._warmup_rounds = warmup_rounds
-        self._queue: deque[Ticket] = deque()
+        self._node_limit_s = node_limit_s
+        self._queue = TicketQueue()
         self._active: CompilerProcess | None = None
         self._spare: CompilerProcess | None = None
         self._replaced: CompilerProcess | None = None
@@ -138,7 +160,12 @@ class Compiler:
             self._spare.shorten_warmup(rounds)
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self,
+        sources: Sequence[Source],
+        options: Options,
+        limit_s: float,
+        remaining_s: float,
+        tenant: str = "",
     ) -> Deferred[Compiled]:
         """Compile; the Deferred fires with a response, or with the reason why there is none.
 
@@ -146,7 +173,7 @@ class Compiler:
 
         The reason is `compile` (the limit for compiling was reached), `expired` (the deadline passed), or
         `UNAVAILABLE`, which is also given if the compilers that worked on the request were killed externally.
-        A starved compilation has its `Timing` as the reason.
+        A starved compilation has its `Timing` as the reason, and a probe may have `BUSY`.
 
         Cancelling the Deferred removes the request from the queue. A compilation that has begun may go on for
         `ABANDONED_S` at most, so that the next request does not wait for a result that is no longer wanted.
@@ -156,12 +183,18 @@ class Compiler:
         def forget(_: object) -> None:
             self._forget(ticket)
 
-        ticket = Ticket(sources, options, limit_s, self._clock.seconds() + remaining_s, Deferred(forget))
-        expiry = self._clock.callLater(max(remaining_s, 0), self._expire, ticket)
+        deadline = self._clock.seconds() + remaining_s
+        ticket = Ticket(sources, options, limit_s, deadline, Deferred(forget), tenant)
+        timers = [self._clock.callLater(max(remaining_s, 0), self._expire, ticket)]
+        if tenant == PROBE_TENANT:
+            timers.append(
+                self._clock.callLater(PROBE_WAIT_S, self._return_probe, ticket, self._read_cpu_times())
+            )
 
         def settle(result: object) -> object:
-            if expiry.active():
-                expiry.cancel()
+            for timer in timers:
+                if timer.active():
+                    timer.cancel()
             return result
 
         ticket.result.addBoth(settle)
@@ -181,9 +214,26 @@ class Compiler:
             self._queue.remove(ticket)
             ticket.result.callback("expired")
 
+    def _read_cpu_times(self) -> dict[CompilerProcess, float]:
+        return {instance: instance.jvm.cpu_s() for instance in self._all}
+
+    def _return_probe(self, ticket: Ticket, before: dict[CompilerProcess, float]) -> None:
+        """End a probe's wait, unless the compilers have been stalled since it had these CPU times."""
+        if ticket not in self._queue:
+            return
+        after = self._read_cpu_times()
+        used_s = sum(after.values()) - sum(before.values())
+        is_stalled = after.keys() == before.keys() and used_s < STALLED_CPU_SHARE * PROBE_WAIT_S
+        if not is_stalled:
+            self._queue.remove(ticket)
+            ticket.result.callback(BUSY)
+
     def _next(self) -> None:
+        self._preempt()
         self._replace_slow()
         active = self._active
+        if self._queue and self._ever_ready and (active is None or active.slow):
+            self.shorten_warmup(SHORT_WARMUP_ROUNDS)
         if active is None or not active.ready or active.ticket is not None:
             return
         if active.worn or active.compilations >= self._recycle_after:
@@ -193,12 +243,46 @@ class Compiler:
                 self._recycles += 1
                 active.kill()
                 return
-        if self._queue:
+        excluded = {each.ticket.tenant for each in self._all if each.ticket and each.excludes_tenant}
+        if ticket := self._queue.pop(excluded):
             self._needs_spare |= self.in_use
-            active.compile(self._queue.popleft())
+            active.compile(ticket)
+
+    def _preempt(self) -> None:
+        """Free a process for a waiting client if both have an expensive compilation.
+
+        The victim is a compilation that nobody waits for, or else the later of one tenant's two, if another
+        tenant waits. That one starts again after the earlier, as it would only be preempted again before.
+        """
+        earlier = self._replaced
+        later = self._active
+        if earlier is None or earlier.ticket is None or not earlier.ready:
+            return
+        if later is None or later.ticket is None or not later.expensive:
+            return
+        waiting = {ticket.tenant for ticket in self._queue} - {PROBE_TENANT}
+        ticket = later.ticket
+        if waiting and earlier.ticket.result.called:
+            earlier.kill_overdue()
+        elif waiting and ticket.result.called:
+            self._kill_active()
+        elif ticket.tenant == earlier.ticket.tenant and waiting - {ticket.tenant}:
+            later.ticket = None
+            ticket.tries -= 1
+            self._queue.put_back(ticket)
+            earlier.excludes_tenant = True
+            self._kill_active()
+
+    def _kill_active(self) -> None:
+        """Kill the active process; the replaced one takes its place, so that the node keeps its slots."""
+        victim = self._active
+        self._active = self._replaced
+        self._replaced = victim
+        if victim is not None:
+            victim.kill_overdue()
 
     def _replace_slow(self) -> None:
-        """Give the queue to the spare if the active process is slow; that one ends after its compilation."""
+        """Give the queue to the spare if the active process is slow."""
         active = self._active
         spare = self._spare
         if active is not None and active.slow and self._lacks_spare():
@@ -227,7 +311,7 @@ class Compiler:
         if self._stopping or self._spare is not None:
             return
         jvm = Jvm(confined=self._confined)
-        instance = CompilerProcess(self._clock, jvm, self._warmup_rounds)
+        instance = CompilerProcess(self._clock, jvm, self._warmup_rounds, self._node_limit_s)
         try:
             self._spawn(jvm)
         except OSError as error:
@@ -240,7 +324,9 @@ class Compiler:
         instance.on_ready = self._promote
         if not self._ever_ready:
             instance.on_warming = self.on_warming
-        instance.on_slow = instance.on_worn = self._next
+        instance.on_slow = self._next
+        instance.on_worn = partial(self._on_worn, instance)
+        instance.on_expired = self._on_expired
         instance.on_answer = partial(self._answered, instance)
         jvm.ended.addCallback(self._ended, instance)
         instance.warm()
@@ -282,8 +368,8 @@ class Compiler:
 
     def _give_up_waiting(self) -> None:
         """Fail queued requests with `UNAVAILABLE`, so that another node can take their jobs."""
-        while self._queue:
-            self._queue.popleft().result.callback(UNAVAILABLE)
+        while ticket := self._queue.pop():
+            ticket.result.callback(UNAVAILABLE)
 
     def _promote(self) -> None:
         """Make a ready spare the active process if there is none."""
@@ -312,18 +398,43 @@ class Compiler:
             self._crashes += 1
             # The process survived, but is not trusted for long: it serves until a fresh one is warm.
             instance.worn = True
+        if instance is self._replaced:
+            self._reuse(instance)
         if not ticket.result.called:
             ticket.result.callback(answer)
-        if instance is self._replaced:
-            instance.kill()
         self._start_spare_later()
         self._restart_idle_timer()
+        self._next()
+
+    def _reuse(self, replaced: CompilerProcess) -> None:
+        """Keep a process whose slow compilation has ended: a new one would cost seconds of CPU time."""
+        if not replaced.worn and self._active is None:
+            self._active = replaced
+            self._replaced = None
+            self._report_ready()
+        elif not replaced.worn and self._spare is None:
+            self._spare = replaced
+            self._replaced = None
+        else:
+            replaced.kill()
+
+    def _on_worn(self, instance: CompilerProcess) -> None:
+        if instance is self._spare:
+            self._recycles += 1
+            instance.kill()
+        self._next()
+
+    def _on_expired(self, ticket: Ticket, reason: Compiled) -> None:
+        if not ticket.result.called:
+            ticket.result.callback(reason)
         self._next()
 
     def _ended(self, ending: Ending, instance: CompilerProcess) -> Ending:
         self._all.discard(instance)
         self._lost_processes += not instance.killed_by_node
         self._abandoned += instance.abandoned
+        if instance.overdue:
+            self._timeouts += 1
         if instance is self._spare:
             self._spare = None
             if instance.ever_ready and not self._stopping:
@@ -347,6 +458,7 @@ class Compiler:
             self._promote()
             if self._spare is None:
                 self._start_spare()
+                self._next()
         return ending
 
     def _lost(self, ticket: Ticket, instance: CompilerProcess, ending: Ending) -> None:
@@ -354,18 +466,14 @@ class Compiler:
 
         The source is blamed, unless the process was killed externally.
         """
-        if instance.overdue:
-            self._timeouts += 1
-            late = self._clock.seconds() >= ticket.deadline
-            ticket.result.callback(instance.starved or ("expired" if late else "compile"))
-        elif ending.exit_code == OUT_OF_MEMORY:  # no other compiler's heap is larger
+        if ending.exit_code == OUT_OF_MEMORY:  # no other compiler's heap is larger
             self._blame(ticket, "the compiler ran out of memory on this source")
         elif ticket.tries >= TRIES and ending.killed and not _full(instance.jvm):
             ticket.result.callback(UNAVAILABLE)
         elif ticket.tries >= TRIES:
             self._blame(ticket, "the compiler crashed on this source")
         else:
-            self._queue.appendleft(ticket)
+            self._queue.put_back(ticket)
 
     def _blame(self, ticket: Ticket, why: str) -> None:
         self._crashes += 1

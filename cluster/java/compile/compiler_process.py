@@ -21,9 +21,12 @@ from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 START_S = 120.0
 """Time limit from the process's start to its first warm-up response, and from each of these to the next."""
 SLOW_S = 2.0
-"""A compilation that takes longer counts as slow: a spare process may then serve the queue beside it."""
+"""A compilation that takes longer counts as slow: a spare process may then serve the queue beside it. With
+this much CPU time it is expensive, and may be preempted."""
+CPU_CHECK_MIN_S = 0.1
+"""The shortest time between two checks whether a compilation has become expensive."""
 ABANDONED_S = 0.5
-"""How long a compilation that nobody waits for may go on; most end by then and leave a warm compiler."""
+"""How long a cancelled compilation may go on; most end by then and leave a warm compiler."""
 GROWN = 2.75
 """A compiler is replaced when its memory is more than this many times that after the warm-up. Two thousand
 ordinary programs make it grow 2.4 times (88 to 212 MB), a few sources of a megabyte three times."""
@@ -40,34 +43,43 @@ _COMPLAINT_MAX = 2000
 
 @attrs.define(eq=False)
 class Ticket:
-    """One requested compilation."""
+    """One requested compilation; tickets with the same `tenant` share their turns."""
 
     sources: Sequence[Source]
     options: Options
     limit_s: float
     deadline: float
     result: Deferred[Compiled]
+    tenant: str = ""
     tries: int = 0
 
 
 class CompilerProcess:
     """One compiler process: first warming up, then ready or busy in turn, finally ended.
 
+    Args:
+        clock: a reactor's timers.
+        jvm: the process.
+        warmup_rounds: how often it compiles the representative programs before it is ready.
+        node_limit_s: the node's own limit for a compilation. No lower limit of a request ends the process.
+
     Attributes:
         ready: whether it is warm and was not killed.
         ever_ready: whether it has ever been ready.
         ticket: the request that it is compiling.
-        slow: whether the current compilation has already taken `SLOW_S`.
+        slow: whether the current compilation has already taken `SLOW_S`, or has expired.
+        expensive: whether the current compilation has used `SLOW_S` of CPU time.
+        excludes_tenant: whether that compilation's tenant gets no other process until it ends.
         overdue: whether it was killed for taking too long.
-        starved: the timing of that compilation, if the host was the cause.
         abandoned: whether it was killed because nobody waited any more for what it compiled.
         killed_by_node: whether this node killed it.
         worn: whether it is to be replaced as soon as another process is warm.
         complaint: the end of its standard error output, or why this node killed it.
     """
 
-    def __init__(self, clock: IReactorTime, jvm: Jvm, warmup_rounds: int) -> None:
+    def __init__(self, clock: IReactorTime, jvm: Jvm, warmup_rounds: int, node_limit_s: float) -> None:
         self._clock = clock
+        self._node_limit_s = node_limit_s
         self._warmups = warmup_rounds * len(PROGRAMS)
         self._buffer = AnswerBuffer()
         self._number = 0
@@ -82,14 +94,15 @@ class CompilerProcess:
         self.ready = self.ever_ready = False
         self.compilations = 0
         self.ticket: Ticket | None = None
-        self.slow = self.overdue = self.abandoned = False
+        self.slow = self.expensive = self.excludes_tenant = False
+        self.overdue = self.abandoned = False
         self.killed_by_node = self.worn = False
-        self.starved: Timing | None = None
         self.complaint = ""
         self.on_ready: Callable[[], None] = lambda: None
         self.on_warming: Callable[[int, int], None] = lambda _number, _of: None
         self.on_slow: Callable[[], None] = lambda: None
         self.on_worn: Callable[[], None] = lambda: None
+        self.on_expired: Callable[[Ticket, Compiled], None] = lambda _ticket, _reason: None
         self.on_answer: Callable[[Ticket, Answer], None] = lambda _ticket, _answer: None
         jvm.on_data = self._received
         jvm.ended.addCallback(self._ended)
@@ -112,7 +125,7 @@ class CompilerProcess:
         self._warmups = max(min(self._warmups, rounds * len(PROGRAMS)), self._warmups_done)
 
     def compile(self, ticket: Ticket) -> None:
-        """Begin a compilation; either `on_answer` is called or the process ends."""
+        """Begin a compilation; `on_answer` is called or the process ends, perhaps after `on_expired`."""
         self.ticket = ticket
         ticket.tries += 1
         began = self._clock.seconds()
@@ -120,9 +133,9 @@ class CompilerProcess:
         latest = began + min(ticket.limit_s + WaitBudget.of_job(remaining_s).spare_s, remaining_s)
         meter = WaitMeter(self._clock, self.jvm)
         limit_s = min(ticket.limit_s, remaining_s)
-        self._timer = self._clock.callLater(limit_s, self._expire, limit_s, meter, began, latest)
+        self._timer = self._clock.callLater(limit_s, self._expire, ticket, limit_s, meter, began, latest)
         self._meter_timer = self._clock.callLater(METER_AFTER_S, meter.start, began + METER_AFTER_S)
-        self._slow_timer = self._clock.callLater(SLOW_S, self._slow)
+        self._slow_timer = self._clock.callLater(SLOW_S, self._mark_slow, self.jvm.cpu_s())
         self._ask(ticket.sources, ticket.options)
 
     def abandon(self) -> None:
@@ -137,20 +150,39 @@ class CompilerProcess:
         self.complaint += f"it did not answer for {START_S:g} s while it warmed up"
         self.kill()
 
-    def _slow(self) -> None:
+    def _mark_slow(self, cpu_before_s: float) -> None:
+        """On an overloaded host every compilation is slow, so only CPU time makes one expensive."""
+        cpu_left_s = SLOW_S - (self.jvm.cpu_s() - cpu_before_s)
         self.slow = True
+        self.expensive = cpu_left_s <= 0
+        if not self.expensive:
+            delay_s = max(cpu_left_s, CPU_CHECK_MIN_S)
+            self._slow_timer = self._clock.callLater(delay_s, self._mark_slow, cpu_before_s)
         self.on_slow()
 
-    def _expire(self, limit_s: float, meter: WaitMeter, began: float, latest: float) -> None:
-        """Extend the limit by the CPU wait, up to the time `latest`, or end the compilation."""
+    def _expire(self, ticket: Ticket, limit_s: float, meter: WaitMeter, began: float, latest: float) -> None:
+        """Extend the limit by the CPU wait, up to the time `latest`, or report that it has expired."""
         now = self._clock.seconds()
         timing = Timing(now - began, meter.read())
         expiry = decide_expiry(limit_s, timing, latest - now)
         if expiry is Expiry.EXTENDED:
             extension_s = measure_extension(limit_s, timing, latest - now)
-            self._timer = self._clock.callLater(extension_s, self._expire, limit_s, meter, began, latest)
+            self._timer = self._clock.callLater(
+                extension_s, self._expire, ticket, limit_s, meter, began, latest
+            )
             return
-        self.starved = timing if expiry is Expiry.STARVED else None
+        self.slow = True
+        if max(limit_s, timing.elapsed_s) >= self._node_limit_s:
+            self.kill_overdue()
+        else:  # the compilation may still end, and leave a warm compiler to the other requests
+            self._timer = self._clock.callLater(self._node_limit_s - timing.elapsed_s, self.kill_overdue)
+        if expiry is Expiry.STARVED:
+            self.on_expired(ticket, timing)
+        else:
+            self.on_expired(ticket, "expired" if now >= ticket.deadline else "compile")
+
+    def kill_overdue(self) -> None:
+        """Kill the process because its compilation takes too long."""
         self.overdue = True
         self.kill()
 
@@ -162,12 +194,13 @@ class CompilerProcess:
         """Kill the process at once."""
         self.killed_by_node = True
         self.ready = False
+        self._cancel_timers()
         self.jvm.kill()
 
     def _received(self, descriptor: int, data: bytes) -> None:
         if descriptor == STDERR:
             self.complaint = (self.complaint + data.decode("utf-8", "replace"))[-_COMPLAINT_MAX:]
-        elif descriptor == STDOUT:
+        elif descriptor == STDOUT and not self.killed_by_node:
             try:
                 for payload in self._buffer.feed(data):
                     self._answered(decode_answer(payload))
@@ -205,7 +238,7 @@ class CompilerProcess:
         for timer in (self._timer, self._slow_timer, self._abandon_timer, self._meter_timer):
             if timer is not None and timer.active():
                 timer.cancel()
-        self.slow = False
+        self.slow = self.expensive = self.excludes_tenant = False
 
     def _ended(self, ending: Ending) -> Ending:
         self._cancel_timers()

@@ -40,14 +40,19 @@ class LazyCompiler:
         self._before = NOTHING
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self,
+        sources: Sequence[Source],
+        options: Options,
+        limit_s: float,
+        remaining_s: float,
+        tenant: str = "",
     ) -> Deferred[Compiled]:
         """Compile like `Compiler.compile`; a compiler that must be started first takes some seconds."""
         self._stop_timer()
         compiler = self._compiler or self._start()
         if self._compiler is None:
             return succeed(UNAVAILABLE)
-        work = compiler.compile(sources, options, limit_s, remaining_s)
+        work = compiler.compile(sources, options, limit_s, remaining_s, tenant)
         self._working.add(work)
         work.addBoth(self._settled, work)
         return work

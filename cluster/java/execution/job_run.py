@@ -16,7 +16,7 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler import UNAVAILABLE
+from cluster.java.compile.compiler import BUSY, UNAVAILABLE
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.source_hints import find_source_hint
 from cluster.java.dialogues.dialogue_run import DialogueRun
@@ -282,6 +282,8 @@ class JobRun:
         compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
         if answer == UNAVAILABLE:
             self._context.toolchains.doubt(self._toolchain, compiles=False)
+            raise WorkerUnavailable
+        if answer == BUSY:
             raise WorkerUnavailable
         if isinstance(answer, Timing):
             raise JobStarved(answer.describe("the compiler"))

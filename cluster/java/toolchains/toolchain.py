@@ -15,7 +15,7 @@ from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.java.assist.analyzer import Analyzer, build_flags
 from cluster.java.compile.cache import CompilationCache
-from cluster.java.compile.compiler import Compiler, CompilerSnapshot
+from cluster.java.compile.compiler import SHORT_WARMUP_ROUNDS, Compiler, CompilerSnapshot
 from cluster.java.compile.compiler_process import Compiled
 from cluster.java.compile.lazy_compiler import LazyCompiler
 from cluster.java.compile.library_hints import find_library_hint
@@ -43,8 +43,6 @@ from cluster.wire.runtimes import Library, feature_release
 
 T = TypeVar("T")
 
-LAZY_ROUNDS = 4
-"""Warm-up rounds of a compiler that is started when a program already waits for it."""
 CHECK_S = 300.0
 """Seconds allowed for the compilation of a check, with the start of a compiler."""
 
@@ -111,7 +109,7 @@ class Toolchain:
         self._copy: Artifact | None = None
         self._sandbox: Sandbox | None = None
         self._compiler: Compiler | None = None
-        self._lazy = LazyCompiler(context.reactor, partial(self._new_compiler, LAZY_ROUNDS))
+        self._lazy = LazyCompiler(context.reactor, partial(self._new_compiler, SHORT_WARMUP_ROUNDS))
         self.release = feature_release(kit.version)
         self.version = kit.version
         self.classes = CompilationCache(context.reactor, self)
@@ -183,7 +181,7 @@ class Toolchain:
             set_up: called with the new compiler before it is started.
         """
         rounds = self._context.java.compiler_warmup_rounds
-        compiler = self._new_compiler(rounds if stays else min(LAZY_ROUNDS, rounds))
+        compiler = self._new_compiler(rounds if stays else min(SHORT_WARMUP_ROUNDS, rounds))
         set_up(compiler)
         compiler.in_use = False
         self._compiler = compiler
@@ -225,7 +223,7 @@ class Toolchain:
     def _prepare(self) -> Generator[Deferred[Any], Any, None]:
         """Make or find the files that JVMs start from."""
         if self._serves_early and self._compiler is not None and self.sandbox.launch.is_first_start():
-            self._compiler.shorten_warmup(LAZY_ROUNDS)
+            self._compiler.shorten_warmup(SHORT_WARMUP_ROUNDS)
         step = "checking the files that programs start from"
         self.archived = yield self._do_step(
             step, partial(self.sandbox.prepare, defer_junit=self._serves_early)
@@ -239,6 +237,7 @@ class Toolchain:
             confined=self.sandbox.confined,
             recycle_after=self._context.java.compiler_recycle_after,
             warmup_rounds=rounds,
+            node_limit_s=self._context.default_limits.compile_s,
         )
 
     def _spawn_compiler(self, jvm: Jvm) -> None:
@@ -259,10 +258,15 @@ class Toolchain:
         return jvm
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self,
+        sources: Sequence[Source],
+        options: Options,
+        limit_s: float,
+        remaining_s: float,
+        tenant: str = "",
     ) -> Deferred[Compiled]:
         """Compile without looking into `classes`; see `Compiler.compile`."""
-        return (self._compiler or self._lazy).compile(sources, options, limit_s, remaining_s)
+        return (self._compiler or self._lazy).compile(sources, options, limit_s, remaining_s, tenant)
 
     def snapshot(self) -> CompilerSnapshot:
         """Figures of its compilers."""

@@ -22,11 +22,13 @@ class FakeCompiler:
 
     def __init__(self) -> None:
         self.asked: list[tuple[Sequence[Source], float, float]] = []
+        self.tenants: list[str] = []
         self.work: list[Deferred[Answer | str]] = []
 
     def compile(
-        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float
+        self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float, tenant: str
     ) -> Deferred[Answer | str]:
+        self.tenants.append(tenant)
         self.asked.append((sources, limit_s, remaining_s))
         self.work.append(Deferred())
         return self.work[-1]
@@ -57,6 +59,13 @@ class Scene:
 
 def answer(status: int = SUCCEEDED, size: int = 10) -> Answer:
     return Answer(1, status, "", (), "", {"A": bytes(size)})
+
+
+def test_a_compilation_waits_in_the_turn_of_its_scope() -> None:
+    scene = Scene()
+    scene.ask(scope="ann")
+    scene.ask(scope="bob")
+    assert scene.compiler.tenants == ["ann", "bob"]
 
 
 def test_simultaneous_equals_are_compiled_once() -> None:

@@ -4,99 +4,21 @@ from __future__ import annotations
 
 import errno
 import struct
-from collections.abc import Callable
-from typing import Any
 
 from twisted.internet.defer import CancelledError
-from twisted.internet.task import Clock
 from twisted.python.failure import Failure
 
-from cluster.java.compile.compiler import SPARE_AFTER_S, SPARE_IDLE_S, UNAVAILABLE, Compiler
+from cluster.java.compile.compiler import SPARE_AFTER_S, SPARE_IDLE_S, UNAVAILABLE
 from cluster.java.compile.compiler_process import ABANDONED_S, GROWN, LOOK_AFTER_S, SLOW_S
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.cgroups import CgroupUsage
-from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
+from cluster.java.sandbox.sandbox import STDERR, STDOUT
 from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Jvm, Usage
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB
-from cluster.wire.jobs import DEFAULT_OPTIONS, Source
-from tests.support.fake_jvm import FakeJvm
-
-SOURCE = (Source("", "class A {}"),)
-
-
-class FakeProcess:
-    """One compiler process as the compiler under test sees it."""
-
-    def __init__(self, real: Jvm) -> None:
-        self.fake = FakeJvm()
-        self.real = real
-        self.fake.on_data = lambda fd, data: real.on_data(fd, data)
-        self.fake.ended = real.ended
-        real.write = self.fake.write
-        real.kill = self.fake.kill
-        real.usage = self.fake.usage
-
-    def number(self) -> int:
-        """Return the number of the last request."""
-        data, last = self.fake.written[STDIN], 0
-        while data:
-            length, last = struct.unpack(">II", data[:8])
-            data = data[4 + length :]
-        return last
-
-    def answer(self, status: int = SUCCEEDED) -> None:
-        """Answer the last request."""
-        body = struct.pack(">IB", self.number(), status) + b"\0" * 28
-        self.fake.say(STDOUT, struct.pack(">I", len(body)) + body)
-
-    def warm(self) -> None:
-        """Answer all requests of the warm-up."""
-        for _ in range(WARMUP_ROUNDS * len(PROGRAMS)):
-            self.answer()
-
-
-WARMUP_ROUNDS = 2
-
-
-class Scene:
-    """A compiler with a clock, the processes that it started, and the results of the compilations."""
-
-    def __init__(
-        self, recycle_after: int = 100, on_warming: Callable[[int, int], None] = lambda _number, _of: None
-    ) -> None:
-        self.clock = Clock()
-        self.processes: list[FakeProcess] = []
-        self.capacity: list[bool] = []
-        self.results: list[Any] = []
-        self.compiler = Compiler(
-            self.clock,
-            self.spawn,
-            confined=True,
-            recycle_after=recycle_after,
-            warmup_rounds=WARMUP_ROUNDS,
-        )
-        self.compiler.on_ready = self.capacity.append
-        self.compiler.on_warming = on_warming
-        self.compiler.start()
-
-    def spawn(self, jvm: Jvm) -> None:
-        self.processes.append(FakeProcess(jvm))
-        jvm.write = self.processes[-1].fake.write
-
-    def compile(self, limit_s: float = 10.0, remaining_s: float = 60.0) -> Any:
-        return self.compiler.compile(SOURCE, DEFAULT_OPTIONS, limit_s, remaining_s).addBoth(
-            self.results.append
-        )
-
-    def start_spare(self) -> None:
-        """Compile a first program, after which the spare starts."""
-        self.compile()
-        self.processes[0].answer()
-        self.results.clear()
-        self.clock.advance(SPARE_AFTER_S)
+from tests.support.compiler_scene import NODE_LIMIT_S, WARMUP_ROUNDS, FakeProcess, Scene, spared
 
 
 def test_it_is_ready_after_its_warm_up_and_not_before() -> None:
@@ -190,26 +112,15 @@ def test_a_source_that_fills_its_compilers_control_groups_is_to_blame() -> None:
 def test_a_compilation_over_its_limit_is_ended_and_the_next_one_served() -> None:
     scene = Scene()
     scene.processes[0].warm()
-    scene.compile(limit_s=1.0)
+    scene.compile(limit_s=NODE_LIMIT_S)
     scene.compile()
-    scene.clock.advance(1.0)
+    scene.clock.advance(NODE_LIMIT_S)
     assert scene.processes[0].fake.kills
     scene.processes[0].fake.end()
     assert scene.results == ["compile"]
     scene.processes[1].warm()
     scene.processes[1].answer()
     assert len(scene.results) == 2
-
-
-def spared() -> Scene:
-    """Return a scene whose compiler has a warm spare."""
-    scene = Scene()
-    scene.processes[0].warm()
-    scene.start_spare()
-    assert not scene.compiler.snapshot().spare
-    scene.processes[1].warm()
-    assert scene.compiler.snapshot().spare
-    return scene
 
 
 def test_a_compiler_that_no_program_needs_has_no_spare() -> None:
@@ -303,8 +214,8 @@ def test_the_spare_starts_at_once_if_the_first_programs_are_slow() -> None:
 def test_a_compiler_that_its_first_program_ends_is_replaced_and_has_a_spare_later() -> None:
     scene = Scene()
     scene.processes[0].warm()
-    scene.compile(limit_s=1.0)
-    scene.clock.advance(1.0)
+    scene.compile(limit_s=NODE_LIMIT_S)
+    scene.clock.advance(NODE_LIMIT_S)
     scene.processes[0].fake.end()
     scene.processes[1].warm()
     scene.clock.advance(SPARE_AFTER_S)
@@ -315,9 +226,9 @@ def test_a_compiler_that_its_first_program_ends_is_replaced_and_has_a_spare_late
 def test_after_a_time_out_or_crash_the_spare_serves_at_once() -> None:
     """No job waits for a compiler to start, and the node keeps its slots."""
     scene = spared()
-    scene.compile(limit_s=1.0)
+    scene.compile(limit_s=NODE_LIMIT_S)
     scene.compile()
-    scene.clock.advance(1.0)
+    scene.clock.advance(NODE_LIMIT_S)
     scene.processes[0].fake.end()
     scene.processes[1].answer()
     assert (scene.results[0], scene.results[1].status) == ("compile", SUCCEEDED)
@@ -357,11 +268,9 @@ def test_a_source_that_waits_behind_a_slow_compilation_gets_the_spare() -> None:
     assert len(scene.results) == 1, "a second slow one is waited for"
     scene.processes[0].answer()
     assert len(scene.results) == 2
-    assert scene.processes[0].fake.kills == 1
-    scene.processes[0].fake.end()
-    scene.processes[2].warm()
-    scene.processes[2].answer()
+    scene.processes[0].answer()
     scene.processes[1].answer()
+    assert [process.fake.kills for process in scene.processes] == [0, 0]
     assert [answer.status for answer in scene.results] == [SUCCEEDED] * 4
     assert scene.capacity == [True]
 
@@ -723,14 +632,17 @@ def test_a_source_whose_compiler_was_lost_goes_before_those_that_came_after_it()
     assert order == ["first"]
 
 
-def test_a_jobs_deadline_ends_its_compilation_though_its_limit_is_longer() -> None:
-    """No client waits for it any more, while others may wait; it ends as `expired`, not `compile` (W4)."""
+def test_a_jobs_deadline_ends_its_request_and_the_nodes_limit_ends_the_compiler() -> None:
+    """The request ends as `expired`, not `compile` (W4)."""
     scene = Scene()
     scene.processes[0].warm()
     scene.compile(limit_s=10.0, remaining_s=5.0)
     scene.clock.advance(4.9)
-    assert scene.processes[0].fake.kills == 0
+    assert scene.results == []
     scene.clock.advance(0.1)
+    assert scene.results == ["expired"]
+    assert scene.processes[0].fake.kills == 0
+    scene.clock.advance(NODE_LIMIT_S - 5.0)
     assert scene.processes[0].fake.kills
     scene.processes[0].fake.end()
     assert scene.results == ["expired"]
