@@ -434,6 +434,7 @@ class Node:
         if config.me.role is Role.GATEWAY:
             # A third of all imports, which the other nodes do without.
             from cluster.extensions import select_extensions
+            from cluster.gateway.capacity import SlotCount, count_cores
             from cluster.gateway.components import create_gateway_context
             from cluster.gateway.site import gateway_resource
 
@@ -444,6 +445,7 @@ class Node:
             self._jobs = gateway.jobs
             self._store_status = gateway.store_status
             self._jobs.use_scanner(self._core.scan)
+            self._jobs.requests.cores = SlotCount(lambda: count_cores(self.view()), self._reactor)
             self._jobs.requests.has_mixed_releases = lambda: self.view().has_mixed_releases
             extensions = select_extensions(config.gateway, self._reactor)
             resource = endpoints = gateway_resource(context, gateway, extensions)

@@ -331,6 +331,8 @@ class Program(msgspec.Struct, frozen=True):
         contents: bytes of uploads that are sent along, in any order.
         support: files that only count where the program uses them.
         query: the sources are analyzed for an editor, and nothing is run (Q1).
+        return_above_s: if the remaining tests would take longer, the worker may return the runs of only the
+            first ones, as with `Sharing.WHILE_FAST`. Unset fields are not encoded.
     """
 
     sources: tuple[Source, ...]
@@ -347,6 +349,7 @@ class Program(msgspec.Struct, frozen=True):
     return_files: ReturnFiles | None = None
     query: Query | None = None
     sharing: Sharing = Sharing.AUTO
+    return_above_s: float | msgspec.UnsetType = msgspec.UNSET
 
 
 def allows_sharing(program: Program) -> bool:

@@ -87,6 +87,18 @@ def test_the_peak_memory_of_each_test_is_near_that_in_a_jvm_of_its_own(java: Jav
     assert [run.peak_memory_bytes for run in runs] == expected
 
 
+@pytest.mark.parametrize("sharing", [Sharing.ON, Sharing.OFF])
+@pytest.mark.parametrize(("return_above_s", "is_complete"), [(0.5, False), (600.0, True)])
+def test_a_worker_returns_only_tests_that_take_longer_than_the_gateway_allows(
+    java: JavaDriver, sharing: Sharing, return_above_s: float, is_complete: bool
+) -> None:
+    slow = replace(_program(main_class("Thread.sleep(400);"), sharing), return_above_s=return_above_s)
+    outcome = java.outcome(slow)
+    assert outcome.verdict is Verdict.OK
+    assert outcome.runs
+    assert (len(outcome.runs) == len(INPUTS)) is is_complete
+
+
 def test_a_short_time_limit_is_decided_in_separate_jvms(java: JavaDriver) -> None:
     assert _describe_sharing(java.outcome(_program(ECHO, cpu_s=0.9)).runs) == "----"
 

@@ -108,8 +108,9 @@ def split_rest(program: Program, tests: range, shards: int) -> tuple[range, ...]
 
 
 def has_rest(shard: Program, outcome: JobResult) -> bool:
-    """Whether the worker has left the shard's last tests to others (`Sharing.WHILE_FAST`)."""
-    if shard.sharing is not Sharing.WHILE_FAST or len(outcome.runs) >= len(shard.inputs):
+    """Whether the worker has left the shard's last tests to others."""
+    may_return = shard.sharing is Sharing.WHILE_FAST or shard.return_above_s is not msgspec.UNSET
+    if not may_return or len(outcome.runs) >= len(shard.inputs):
         return False
     if outcome.verdict is Verdict.OK:
         return True

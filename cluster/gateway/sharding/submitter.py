@@ -4,8 +4,9 @@ Each shard is a separate job to the core, the leader and the workers. To the cli
 response, one deadline, one request towards the rate limit. Cancelling it cancels all shards. Each shard takes
 capacity in the core; one that is refused waits for another shard to finish.
 
-A program is sharded only while the cluster is lightly loaded. Otherwise its shards would wait for each
-other's slots, and each worker would compile it for nothing.
+A program is sharded only while a CPU core is free. Otherwise its shards would take each other's cores, and
+each would cost a compilation and a JVM for nothing. Very long tests are the exception: on one core they could
+miss their deadline, and these costs hardly count. So their worker returns them, unless jobs pile up.
 
 Tests that share a JVM are cheapest in one shard, and slow tests end soonest in many. Only a worker can tell
 them apart. So a program whose tests may share a JVM starts with as few shards as possible, and each worker
@@ -63,9 +64,12 @@ from cluster.wire.jobs import (
 BUSY_FACTOR = 2
 """Programs in flight per slot above which none is sharded."""
 
+VERY_LONG_S = 10.0
+VERY_LONG_SHARE = 0.25
+"""Remaining tests that would take these seconds, or this share of `work.deadline_s`, need no free core."""
 
-SHARD_COUNTS_MAX = 4096
-"""Programs whose shard count is remembered."""
+PLANS_MAX = 4096
+"""Programs whose plan is remembered."""
 
 CONTENTS_BYTES = 128 * MIB
 """Bytes of uploads that shards carry at once; further ones wait."""
@@ -112,8 +116,10 @@ class ShardingSubmitter:
         self.uploads_in_use = Counter[str]()
         """The hashes that unfinished programs name: a worker may still ask for their bytes."""
         self.slots = SlotCount(slots, clock)
-        self._shard_counts: OrderedDict[int, int] = OrderedDict()
-        """How many shards programs had, by their hash.
+        self.cores: Callable[[], int] = self.slots
+        self.very_long_s = min(VERY_LONG_S, VERY_LONG_SHARE * deadline_s)
+        self._plans: OrderedDict[int, _Plan] = OrderedDict()
+        """How programs were sharded, by their hash.
 
         An equal program is sharded in the same way, so that its shards are found in the cache or under way
         (C4).
@@ -158,35 +164,62 @@ class ShardingSubmitter:
         self.uploads_in_use -= hashes
         return result
 
-    def _split(self, program: Program, options: SubmitOptions) -> Deferred[list[_Shard]]:
-        shares = options.read_cache or options.write_cache
-        name = _sharding_key(program, options) if shares else 0
-        shards = self._shard_counts.get(name, 0) if options.read_cache else 0
-        if not shards:
-            slots = options.shards_max or self.slots()
-            shards = slots if self.core.pending < BUSY_FACTOR * slots else 1
-        if self._share_jvm and allows_sharing(program) and not self.has_mixed_releases():
-            work = partial(_make_sharing_shards, program, shards)
-        else:
-            work = partial(_make_shards, program, shards)
-        made = self.offloader.run(weigh_program(program), options.tenant, work)
-        return made.addCallback(self._remember_count, name) if shares else made
+    def is_busy(self) -> bool:
+        """Return whether this gateway's jobs leave no second core to a program that is not among them.
 
-    def _remember_count(self, shards: list[_Shard], name: int) -> list[_Shard]:
-        self._shard_counts[name] = len(shards) * shards[0].rest_shards
-        self._shard_counts.move_to_end(name)
-        if len(self._shard_counts) > SHARD_COUNTS_MAX:
-            self._shard_counts.popitem(last=False)
-        return shards
+        A gateway that knows no workers yet counts one slot, and can't tell.
+        """
+        return self.slots() > 1 and self.core.pending + 1 >= self.cores()
+
+    def _split(self, program: Program, options: SubmitOptions) -> Deferred[list[_Shard]]:
+        plan = self._choose_plan(program, options)
+        can_return = not self.has_mixed_releases()
+        if can_return and self._share_jvm and allows_sharing(program):
+            shared = msgspec.structs.replace(program, sharing=Sharing.ON)
+            work = partial(_make_fewest_shards, shared, plan, self.very_long_s)
+        elif can_return and plan.is_busy:
+            work = partial(_make_fewest_shards, program, plan, self.very_long_s)
+        else:
+            work = partial(_make_shards, program, plan.shards)
+        return self.offloader.run(weigh_program(program), options.tenant, work)
+
+    def _choose_plan(self, program: Program, options: SubmitOptions) -> _Plan:
+        slots = options.shards_max or self.slots()
+        plan = _Plan(slots if self.core.pending < BUSY_FACTOR * slots else 1, self.is_busy())
+        if not (options.read_cache or options.write_cache):
+            return plan
+        key = _sharding_key(program, options)
+        if options.read_cache:
+            plan = self._plans.get(key, plan)
+        self._plans[key] = plan
+        self._plans.move_to_end(key)
+        if len(self._plans) > PLANS_MAX:
+            self._plans.popitem(last=False)
+        return plan
 
     def _ended(self, program: Program, options: SubmitOptions, response: JobResponse) -> JobResponse:
-        """Add the total points, and forget the shard count if the outcome is not cached (C2)."""
+        """Add the total points, and forget the plan if the outcome is not cached (C2)."""
         result = response.result
         if isinstance(result, Refusal) or not has_deterministic_verdict(result) or compilation_varies(result):
-            self._shard_counts.pop(_sharding_key(program, options), None)
+            self._plans.pop(_sharding_key(program, options), None)
         if isinstance(result, Refusal):
             return response
         return attrs.evolve(response, result=with_points(program, result))
+
+
+@attrs.define
+class _Plan:
+    """The decisions about a program's shards that depend on the cluster's load.
+
+    Attributes:
+        shards: how many there are in the end, if the tests are worth it.
+        is_busy: whether no core was free when the program arrived.
+        is_busy_at_return: the same when a worker first returned tests that are not fast; None before.
+    """
+
+    shards: int
+    is_busy: bool
+    is_busy_at_return: bool | None = None
 
 
 @attrs.define(eq=False)
@@ -197,6 +230,7 @@ class _Shard:
         tests: the numbers of its tests.
         siblings, stage: the number of shards that were made with it, and their stage; see `shard_id`.
         rest_shards: into how many shards the tests are split that its worker leaves to others.
+        plan: that of its program, if the worker may leave tests to others.
         resends: how often it was sent with other contents.
         jdk_waits: how often it was sent again because its JDK was not prepared yet.
         abandon: ends its run; None while the core does not have it.
@@ -211,6 +245,7 @@ class _Shard:
     siblings: int = 1
     stage: int = 0
     rest_shards: int = 1
+    plan: _Plan | None = None
     resends: int = 0
     jdk_waits: int = 0
     abandon: Callable[[], None] | None = None
@@ -227,23 +262,23 @@ def _make_shards(program: Program, count: int) -> list[_Shard]:
     return [_Shard(one, part, len(tests)) for one, part in zip(tests, parts, strict=True)]
 
 
-def _make_sharing_shards(program: Program, count: int) -> list[_Shard]:
-    """Return the fewest shards, which become about `count` if their tests are not fast."""
+def _make_fewest_shards(program: Program, plan: _Plan, very_long_s: float) -> list[_Shard]:
+    """Return the fewest shards, which become about as many as planned if their workers return tests."""
     shards = _make_shards(program, 1)
-    rest_shards = -(-count // len(shards))
+    rest_shards = -(-plan.shards // len(shards))
+    if rest_shards == 1:
+        return shards
     for shard in shards:
-        may_leave_rest = rest_shards > 1 and allows_sharing(shard.program)
-        sharing = Sharing.WHILE_FAST if may_leave_rest else Sharing.ON
-        shard.program = msgspec.structs.replace(shard.program, sharing=sharing)
-        shard.stage = int(may_leave_rest)
+        if plan.is_busy:
+            shard.program = msgspec.structs.replace(shard.program, return_above_s=very_long_s)
+        elif allows_sharing(shard.program):
+            shard.program = msgspec.structs.replace(shard.program, sharing=Sharing.WHILE_FAST)
+        else:
+            continue
+        shard.stage = 1
         shard.rest_shards = rest_shards
+        shard.plan = plan
     return shards
-
-
-def _make_rest(program: Program, tests: range, count: int) -> list[_Shard]:
-    program = msgspec.structs.replace(program, sharing=Sharing.ON)
-    parts = split_rest(program, tests, count)
-    return [_Shard(one, shard_program(program, one), len(parts), 2 + tests.start) for one in parts]
 
 
 class _Submission:
@@ -342,13 +377,31 @@ class _Submission:
         """Keep a shard's first tests, which are done, and replace the others by new shards."""
         if self._progress is not None:
             self._progress.forget(shard.tests)
-        rest = _make_rest(self._program, shard.tests[done:], shard.rest_shards)
+        rest = self._make_rest(shard, shard.tests[done:])
         shard.tests = shard.tests[:done]
         shard.response = response
         at = self._shards.index(shard)
         self._shards = [*self._shards[: at + bool(done)], *rest, *self._shards[at + 1 :]]
         for one in rest:
             self._owner.offloader.budget.do(partial(self._send_if_needed, one))
+
+    def _make_rest(self, shard: _Shard, tests: range) -> list[_Shard]:
+        """Return the shards for the tests that a worker has returned: one, if the cores are taken by now."""
+        owner = self._owner
+        is_very_long = shard.program.sharing is not Sharing.WHILE_FAST
+        sharing = shard.program.sharing if is_very_long else Sharing.ON
+        program = msgspec.structs.replace(self._program, sharing=sharing)
+        stage = 2 + tests.start
+        if not is_very_long and shard.plan is not None:
+            if shard.plan.is_busy_at_return is None:
+                shard.plan.is_busy_at_return = owner.is_busy()
+            if shard.plan.is_busy_at_return:
+                program = msgspec.structs.replace(program, return_above_s=owner.very_long_s)
+                return [
+                    _Shard(tests, shard_program(program, tests), stage=stage, rest_shards=shard.rest_shards)
+                ]
+        parts = split_rest(program, tests, shard.rest_shards)
+        return [_Shard(part, shard_program(program, part), len(parts), stage) for part in parts]
 
     def _refused(self, shard: _Shard, refusal: Refusal) -> None:
         """Retry a shard later if others were accepted; otherwise the whole program is refused."""

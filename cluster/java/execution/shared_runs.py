@@ -6,6 +6,7 @@ from collections.abc import Generator
 from typing import Any
 
 import attrs
+from msgspec import UNSET
 
 from twisted.internet.defer import Deferred, inlineCallbacks, succeed
 
@@ -61,15 +62,21 @@ class SharedRuns:
 
     def should_return(self, number: int) -> bool:
         """Return whether the gateway should spread the tests from this one on over the cluster."""
-        left = len(self._work.program.inputs) - number
-        if self._work.program.sharing is not Sharing.WHILE_FAST or left == 1:
+        program = self._work.program
+        left = len(program.inputs) - number
+        if left == 1:
             return False
-        if self._shareable is None:
-            return True
+        if program.sharing is Sharing.WHILE_FAST:
+            return self._shareable is None or self._is_rest_long(number, left, LONG_S)
+        return program.return_above_s is not UNSET and self._is_rest_long(
+            number, left, program.return_above_s
+        )
+
+    def _is_rest_long(self, done: int, left: int, long_s: float) -> bool:
         if self._first_ended is None:  # the first test includes the start of the JVM
             return False
         spent_s = self._work.clock.seconds() - self._first_ended
-        return spent_s > LONG_S / 2 and spent_s / max(number - 1, 1) * left > LONG_S
+        return spent_s > long_s / 2 and spent_s / max(done - 1, 1) * left > long_s
 
     @inlineCallbacks
     def run(self, number: int, given: Input, case: TestCase) -> Generator[Deferred[Any], Any, Run | None]:

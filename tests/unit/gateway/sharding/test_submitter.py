@@ -17,7 +17,7 @@ from cluster.errors import StorageError
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, SubmitOptions
 from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.sharding.shards import SHARD_BYTES_MAX, shard_id, shard_program, split_tests
-from cluster.gateway.sharding.submitter import BUSY_FACTOR, PREPARATION_S, ShardingSubmitter
+from cluster.gateway.sharding.submitter import BUSY_FACTOR, PREPARATION_S, VERY_LONG_S, ShardingSubmitter
 from cluster.gateway.sharding.transfers import BATCH_BYTES
 from cluster.wire.jobs import (
     Compilation,
@@ -559,3 +559,85 @@ def test_no_jvm_is_shared_while_nodes_run_different_releases() -> None:
     scene.submissions.has_mixed_releases = lambda: True
     scene.submit(program())
     assert [shard.program.sharing for shard in scene.shards] == [Sharing.AUTO] * 3
+
+
+def _occupy(scene: Scene, jobs: int) -> None:
+    """Submit other programs, which do not appear in `scene.shards`."""
+    events = len(scene.events)
+    for number in range(jobs):
+        scene.submit(Program((Source("", f"class A{number} {{}}"),)), f"{number:032x}")
+    del scene.events[events:]
+
+
+def _make_local_scene(*, share_jvm: bool = True) -> Scene:
+    """Return eight slots on four cores."""
+    scene = Scene(8, share_jvm=share_jvm)
+    scene.submissions.cores = lambda: 4
+    return scene
+
+
+@pytest.mark.parametrize(("others", "shards"), [(0, 8), (2, 8), (3, 1), (7, 1)])
+def test_tests_are_split_only_while_a_second_core_is_free_whatever_slots_are(
+    others: int, shards: int
+) -> None:
+    scene = _make_local_scene(share_jvm=False)
+    _occupy(scene, others)
+    answer = scene.submit(program(50))
+    assert len(scene.shards) == shards
+    for shard in scene.shards:
+        scene.end(shard)
+    assert len(outcome_of(answer).runs) == 50
+
+
+@pytest.mark.parametrize(("share_jvm", "sharing"), [(True, Sharing.ON), (False, Sharing.AUTO)])
+def test_very_long_tests_are_split_without_a_free_core(share_jvm: bool, sharing: Sharing) -> None:
+    scene = _make_local_scene(share_jvm=share_jvm)
+    _occupy(scene, 3)
+    answer = scene.submit(program(50))
+    (first,) = scene.shards
+    assert first.program.sharing is sharing
+    assert first.program.return_above_s == VERY_LONG_S
+    _end_early(scene, first, 5)
+    rest = scene.shards[1:]
+    assert [shard.program.sharing for shard in rest] == [sharing] * 8
+    assert {shard.program.return_above_s for shard in rest} == {msgspec.UNSET}
+    for shard in rest:
+        scene.end(shard)
+    assert [run.stdout for run in outcome_of(answer).runs] == [b"%d" % number for number in range(50)]
+
+
+@pytest.mark.parametrize("stop", [False, True])
+@pytest.mark.parametrize("done", [0, 3])
+def test_returned_tests_stay_together_if_the_cores_were_taken_meanwhile(done: int, stop: bool) -> None:
+    scene = _make_local_scene()
+    answer = scene.submit(program(50, stop=stop))
+    _occupy(scene, 3)
+    _end_early(scene, scene.shards[0], done)
+    _first, rest = scene.shards
+    assert rest.program.sharing is Sharing.ON
+    assert len(rest.program.inputs) == 50 - done
+    _end_early(scene, rest, 5)
+    assert len({shard.job_id for shard in scene.shards}) == 2 + 8
+    for shard in scene.shards[2:]:
+        scene.end(shard)
+    assert [run.stdout for run in outcome_of(answer).runs] == [b"%d" % number for number in range(50)]
+
+
+def test_an_equal_program_gets_the_same_shards_after_the_cores_were_taken() -> None:
+    scene = _make_local_scene()
+    programs = []
+    for job in (JOB, "f" * 32):
+        scene.events.clear()
+        scene.submit(program(50), job)
+        _end_early(scene, scene.shards[0], 3)
+        programs.append([shard.program for shard in scene.shards])
+    assert scene.submissions.is_busy()
+    assert programs[0] == programs[1]
+
+
+def test_tests_are_split_at_once_while_an_old_worker_could_not_return_them() -> None:
+    scene = _make_local_scene()
+    scene.submissions.has_mixed_releases = lambda: True
+    _occupy(scene, 3)
+    scene.submit(program(50))
+    assert len(scene.shards) == 8
