@@ -1,11 +1,12 @@
-"""The composition root: the one module that knows all the parts of a node.
+"""The composition root: connects the parts of a node, and starts and stops them in order.
 
-The order matters, both at the start and at the stop. Start: the record and the secrets are read, every port
-is bound, the core starts, and only then the compiler and the JVMs warm up, so that a node votes and follows
-long before it can run a program. If any step fails, everything is closed again and the error is reported in
-one line. Stop (W10): a gateway closes its port first, while connected clients may still send requests; then
-the core hands over and drains. When it reports `Stopped` (or the drain timeout has passed), responses are
-flushed, and programs, channels and sockets are closed.
+Start: the record and the secrets are read, every port is bound, the core starts, and only then the compiler
+and the JVMs warm up, so that a node votes and follows long before it can run a program. If any step fails,
+everything is closed again and the error is reported in one line.
+
+Stop (W10): a gateway closes its port first, while connected clients may still send requests; then the core
+hands over and drains. When it reports `Stopped`, or the drain timeout has passed, responses are flushed, and
+programs, channels and sockets are closed.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import os
 import secrets
 import signal
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
 from functools import partial
 from pathlib import Path
 from random import SystemRandom
@@ -24,7 +25,6 @@ from typing import TYPE_CHECKING, Any
 import attrs
 
 from twisted.internet.defer import Deferred, inlineCallbacks, maybeDeferred, succeed
-from twisted.internet.interfaces import IListeningPort
 from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
 
@@ -33,16 +33,10 @@ from cluster.config import NodeConfig
 from cluster.config import tokens as tokens_file
 from cluster.core.effects import Level, Respond
 from cluster.core.events import (
-    CapacityChanged,
     DrainChanged,
-    HostFaultChanged,
-    RunFinished,
-    RunnerOfferChanged,
-    RunnerPreparing,
-    RunNotStarted,
+    Event,
     StopRequested,
 )
-from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings, initial_metadata
@@ -54,24 +48,17 @@ from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.offloader import run_in_thread
-from cluster.gateway.server.site import BoundedSite, make_site
 from cluster.ids import Boot, NodeId, Role, voters_hash
 from cluster.limits import JOINED_MAX
 from cluster.net.clock import now, unix_seconds
-from cluster.net.disk.atomic_write import read_secret
 from cluster.net.disk.drain_mark import DrainMark
 from cluster.net.disk.state_file import RecordStore
-from cluster.net.driver import Adapters, Driver
+from cluster.net.driver import Adapters, Driver, RunAdapter
 from cluster.net.fd_limits import (
     count_joined_channels,
-    count_slots,
-    limit_dialogue_settings,
-    limit_gateway_settings,
 )
 from cluster.net.signals import SKIP_DRAIN
-from cluster.net.tcp_listen import listen
 from cluster.net.tls.connections import Channels, build_endpoints
-from cluster.net.tls.https_certificate import HttpsCertificate
 from cluster.net.tls.identity import (
     Identity,
     load_authority_key,
@@ -83,122 +70,33 @@ from cluster.net.tls.identity import (
 from cluster.net.udp.addresses import Addresses, is_ip_address
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
+from cluster.node_parts.http_server import SOCKET_NAME, HttpServer
+from cluster.node_parts.run_adapters import JavaRunAdapter, NoRunAdapter
 from cluster.self_checks import SelfChecks
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
 from cluster.telemetry.metrics import Metrics, Reading
 from cluster.telemetry.notify import Notifier
 from cluster.telemetry.readings import (
-    access_readings,
-    callback_readings,
-    dialogue_readings,
-    http_readings,
-    https_readings,
-    java_readings,
-    job_readings,
     loop_readings,
     machine_readings,
     readings_of,
-    store_readings,
     traffic_readings,
 )
 from cluster.telemetry.refusal_report import RefusalReport
-from cluster.telemetry.start_report import StartReport
-from cluster.wire.jobs import Job, JobResult
-from cluster.wire.messages import Datagram, Feed
-from cluster.wire.runtimes import Offer
+from cluster.wire.messages import Datagram
 from cluster.wire.sealing import Opener, Sealer
 
 if TYPE_CHECKING:
-    from cluster.gateway.callbacks.delivery import Callbacks
-    from cluster.gateway.extension import Extension
-    from cluster.gateway.jobs.jobs import Jobs
-    from cluster.java.runner import JavaRunner
-    from cluster.java.sandbox.sandbox import SandboxReport
-
-
-@attrs.define
-class RunnerRuns:
-    """Performs the effects that concern runs, and reports to the core how a run ended."""
-
-    runner: JavaRunner
-    checks: SelfChecks
-    driver: Driver | None = None
-
-    def start(self, job: Job, remaining_s: float) -> None:
-        """Compile and run a job, and report its end to the core."""
-
-        def finished(outcome: JobResult | None) -> None:
-            if self.driver is not None:
-                self.driver.feed(RunNotStarted(job.id) if outcome is None else RunFinished(job.id, outcome))
-
-        self.checks.supervise(job, self.runner.run(job, remaining_s)).addCallback(finished)
-
-    def stop(self, job: str) -> None:
-        """Stop a job now."""
-        self.runner.cancel(job)
-
-    def resend_progress(self, job: str) -> None:
-        """Send a job's live output again from the beginning."""
-        self.runner.repeat(job)
-
-    def feed(self, feed: Feed) -> None:
-        """Pass input or an order to an interactive job."""
-        self.runner.feed(feed)
-
-    def resume(self, job: str) -> None:
-        """Continue an interactive job that has a slot again."""
-        self.runner.resume(job)
-
-
-class NoRuns:
-    """Stands in for `RunnerRuns` on a gateway, which is never asked to run anything."""
-
-    def start(self, job: Job, remaining_s: float) -> None:
-        """Fail: a gateway runs no jobs."""
-        raise AssertionError(f"a gateway was told to run job {job.id} ({remaining_s} s)")
-
-    def stop(self, job: str) -> None:
-        """Fail: a gateway has no job to stop."""
-        raise AssertionError(f"a gateway was told to stop job {job}")
-
-    def resend_progress(self, job: str) -> None:
-        """Fail: a gateway has no job with live output."""
-        raise AssertionError(f"a gateway was told to repeat the progress of job {job}")
-
-    def feed(self, feed: Feed) -> None:
-        """Fail: a gateway has no job that takes input."""
-        raise AssertionError(f"a gateway was told to feed job {feed.job}")
-
-    def resume(self, job: str) -> None:
-        """Fail: a gateway has no job to resume."""
-        raise AssertionError(f"a gateway was told to resume job {job}")
-
+    from cluster.node_parts.gateway_side import GatewaySide
+    from cluster.node_parts.java_side import JavaSide
 
 DRAIN_GRACE_S = 2.0
 """Extra time after the core's own drain timeout, before the node stops without waiting for the core."""
 
-HTTP = "http"
-"""The name under which the service manager keeps a gateway's port open while the gateway restarts."""
-
 JOB_ID_BYTES = 16
 
 
-def _should_align(config: NodeConfig) -> bool:
-    """Whether the nodes should send their periodic datagrams at the same instants.
-
-    A node wakes up with cold CPU caches, so one burst costs it less than the same datagrams one by one. Only
-    the nodes of one host have the same clock. In a cluster where gossip needs several hops, simultaneous
-    rounds would spread it more slowly.
-    """
-    hosts = {member.host for member in config.members}
-    return len(hosts) == 1 and len(config.members) <= config.gossip.fanout + 1
-
-
-def start(
-    config: NodeConfig,
-    reactor: Any,
-    sockets: Mapping[str, int],
-) -> Deferred[None]:
+def start(config: NodeConfig, reactor: Any, sockets: Mapping[str, int]) -> Deferred[None]:
     """Run one node; `sockets` are the sockets that a service manager held for it, by name (`kept_sockets`).
 
     Returns:
@@ -211,7 +109,7 @@ def start(
 class Node:
     """One node's parts, and the order in which they start and stop."""
 
-    _log = Logger()
+    _logger = Logger()
 
     def __init__(
         self,
@@ -222,325 +120,276 @@ class Node:
         """Nothing is opened before `start`."""
         self._config = config
         self._reactor = reactor
+        self._kept_sockets = sockets
         self._me = NodeId(config.node)
-        self._sockets = sockets
-        self._ended: Deferred[None] = Deferred()
-        self._http: list[IListeningPort] = []
-        self._stopping = False
-        self._drain = True
-        self._drain_calls: Callable[[float], Deferred[None]] = lambda _timeout_s: succeed(None)
+        self._state_directory = Path(config.state_directory)
+        # Each of these parts exists only in some roles.
+        self._java: JavaSide | None = None
+        self._gateway: GatewaySide | None = None
+        self._http: HttpServer | None = None
+        # The name of each open part, with the function that closes it.
+        self._cleanups: list[tuple[str, Any]] = []
+        self._is_stopping = False
+        self._should_drain = True
         self._core_stopped: Deferred[None] = Deferred()
-        self._opened: list[tuple[str, Any]] = []
-        self._weak_sandbox: bool | None = None
-        self._sandbox_level = ""
-        self._site: BoundedSite | None = None
-        self._https: HttpsCertificate | None = None
-        self._callbacks: Callbacks | None = None
-        self._jobs: Jobs | None = None
-        self._extensions: list[Extension] = []
-        self._store_status: Callable[[], JobStoreStatus | None] = lambda: None
-        self._refusals = RefusalReport(
-            reactor, lambda text: self._logs.write(Level.SUMMARY, f"{self._me}: {text}")
-        )
-        self._start_report = StartReport(
-            reactor,
-            lambda text: self._logs.write(Level.SUMMARY, f"{self._me}: {PREPARING}{text}"),
-            lambda text: self._feed(RunnerPreparing(text)),
-        )
+        self._ended: Deferred[None] = Deferred()
 
     # --- start --------------------------------------------------------------------------------------
 
     def start(self) -> Deferred[None]:
         """See the module's `start`."""
         try:
-            self._open()
+            self._create_parts()
+            self._bind_ports()
+            self._start_parts()
         except Exception:  # reported through the Deferred, whatever it is
-            self._take_down(Failure())
+            self._abort(Failure())
             return self._ended
         self._reactor.addSystemEventTrigger("before", "shutdown", self.stop)
-        if self._runner is not None:
-            self._runner.start().addCallbacks(self._runner_started, self._runner_failed)
+        if self._java is not None:
+            self._java.start(on_failure=self._on_java_failed)
         return self._ended
 
-    def _open(self) -> None:
-        """Read the record and the secrets, bind every port, start the core."""
+    def _create_parts(self) -> None:
+        """Read the record and the secrets, and connect the parts. Each reports to the core by `_feed`."""
         config = self._config
-        reactor = self._reactor
-        me = self._me
-        self._logs = NodeLogs(config.log, reactor, unix_seconds, sys.stdout)
-        self._opened.append(("logs", self._logs.close))
-        self._opened.append(("refusals", self._refusals.close))
-        observer = LogObserver(self._logs)
-        globalLogPublisher.addObserver(observer)
-        self._opened.append(("observer", lambda: globalLogPublisher.removeObserver(observer)))
-        store = RecordStore(Path(config.state_directory), reactor)
-        self._opened.append(("store", store.close))
-        record = store.load(config.cluster, me, voters_hash(config.cluster, config.voters))
-        self._runner = self._make_runner()
-        core = self._make_core(record)
-        self._core = core
-        self._certificate_ends = read_certificate_expiry(config.tls)
-        self._requests = CoreBridge(self._feed, lambda: secrets.token_hex(JOB_ID_BYTES))
-        self._metrics = Metrics(self._readings)
-        self._access = access_of(config.gateway, lambda: now(reactor))
-        self._datagrams = self._make_datagrams(Boot(record.boot))
-        self._channels = self._make_channels()
-        jdks = self._runner.integrity if self._runner is not None else None
+        self._open_logs()
+        store = RecordStore(self._state_directory, self._reactor)
+        self._cleanups.append(("store", store.close))
+        record = store.load(config.cluster, self._me, voters_hash(config.cluster, config.voters))
+        self._java = self._create_java_side()
+        self._core = self._create_core(record)
+        self._certificate_expiry = read_certificate_expiry(config.tls)
+        self._bridge = CoreBridge(self._feed, new_job_id=partial(secrets.token_hex, JOB_ID_BYTES))
+        self._metrics = Metrics(self._read_metrics)
+        self._access = access_of(config.gateway, self._read_clock)
+        self._datagrams = self._create_datagram_port(Boot(record.boot))
+        self._channels = self._create_channels()
         self._checks = SelfChecks(
-            reactor, Path(config.state_directory), self._feed, jdks, lambda: self._store_status()
+            self._reactor,
+            state_directory=self._state_directory,
+            feed=self._feed,
+            jdks=None if self._java is None else self._java.runner.integrity,
+            store_status=self._read_store_status,
         )
-        runs = RunnerRuns(self._runner, self._checks) if self._runner is not None else NoRuns()
-        self._driver = Driver(
-            core,
-            reactor,
-            Adapters(
-                datagrams=self._datagrams,
-                channels=self._channels,
-                store=store,
-                runs=runs,
-                respond=self._answer,
-                log=lambda effect: self._logs.write(effect.level, effect.text),
-                on_stopped=self._on_core_stopped,
-                stream_progress=self._requests.show,
-                stream_dialogue=self._requests.show_dialogue,
-            ),
-        )
-        if isinstance(runs, RunnerRuns):
-            runs.driver = self._driver
-        self._notifier = Notifier.from_environment(os.environ, reactor)
-        self._opened.append(("notifier", self._notifier.close))
+        self._driver = self._create_driver(store)
+        self._notifier = Notifier.from_environment(os.environ, self._reactor)
+        self._cleanups.append(("notifier", self._notifier.close))
         self._drain_mark = DrainMark(
-            Path(config.state_directory),
-            partial(run_in_thread, reactor),
-            lambda drained: self._feed(DrainChanged(drained)),
-        )
-        self._bind()
-        self._opened.append(("driver", self._driver.stop))
-        self._driver.start()
-        if self._drain_mark.is_set:  # before the reactor delivers the first message
-            self._feed(DrainChanged(drained=True))
-        self._opened.append(("checks", self._checks.stop))
-        self._checks.start()
-        if self._jobs is not None:
-            self._jobs.start()
-        signal.signal(signal.SIGHUP, lambda *_: reactor.callFromThread(self._reread_keys))
-        signal.signal(SKIP_DRAIN, self._skip_drain)
-        self._notifier.ready()
-
-    def _make_core(self, record: Record) -> NodeCore:
-        metadata = initial_metadata(self._config, record.boot)
-        settings = attrs.evolve(NodeSettings.of(self._config), aligned=_should_align(self._config))
-        return NodeCore(settings, record, metadata, SystemRandom(), now(self._reactor))
-
-    def _make_runner(self) -> JavaRunner | None:
-        config = self._config
-        if config.me.role is Role.GATEWAY:
-            return None
-        from cluster.java.runner import JavaRunner  # a tenth of all imports, which gateways do without
-
-        runner = JavaRunner(
-            self._reactor,
-            config.java,
-            config.sandbox,
-            Path(config.state_directory),
-            count_slots(config),
-            config.limits_max,
-            lambda slots: self._feed(CapacityChanged(slots)),
-            self._feed,
-            lambda trouble: self._feed(HostFaultChanged(trouble)),
-            config.limits,
-            self._start_report.step,
-            self._on_offer,
-            limit_dialogue_settings(config),
-        )
-        self._opened.append(("runner", runner.stop))
-        return runner
-
-    def _make_datagrams(self, boot: Boot) -> DatagramPort:
-        config = self._config
-        me = self._me
-        keyring = load_keyring(Path(config.key_file))
-        members = [NodeId(member.id) for member in config.members]
-        hosts = {NodeId(member.id): member.host for member in config.members}
-        addresses = Addresses(self._reactor, hosts, self._reactor.resolve, dynamic=config.dynamic_addresses)
-        self._addresses = addresses
-        self._opened.append(("addresses", addresses.stop))
-        addresses.start()
-        ports = {NodeId(member.id): member.udp for member in config.members}
-
-        def configured() -> Iterator[tuple[str, int]]:
-            return ((host, port) for node, port in ports.items() if (host := addresses.get(node)) is not None)
-
-        return DatagramPort(
-            self._reactor,
-            me,
-            ports,
-            addresses,
-            Sealer(keyring, config.cluster, me, boot),
-            Opener(keyring, config.cluster, me, members, JOINED_MAX),
-            FloodGuard(self._reactor, config.cluster, me, configured),
-            self._feed,
-            self._traffic,
-            lambda sender, boot, source: self._core.is_claim(sender, boot, source, now(self._reactor)),
+            self._state_directory,
+            in_thread=partial(run_in_thread, self._reactor),
+            on_change=lambda drained: self._feed(DrainChanged(drained)),
         )
 
-    def _make_channels(self) -> Channels:
-        config = self._config
-        require_identity(config.tls, Identity(config.cluster, config.me.role, self._me))
-        peers = [member for member in config.members if member.role is Role.PEER]
-        return Channels(
-            self._reactor,
-            config.cluster,
-            self._me,
-            build_endpoints(self._reactor, peers, self._addresses.get if config.dynamic_addresses else None),
-            frozenset(NodeId(member.id) for member in config.members),
-            load_tls_options(config.tls),
-            SystemRandom(),
-            self._feed,
-            count_joined_channels(config),
-        )
-
-    def _bind(self) -> None:
+    def _bind_ports(self) -> None:
         """Bind every port before anything is sent; if one is taken, the start fails and names it."""
-        config = self._config
-        member = config.me
-        host = config.listen or member.host
+        member = self._config.me
+        host = self._config.listen or member.host
         if not is_ip_address(host):
             raise EnvironmentFault(
                 f"this node can't listen on the name `{host}`: set $.listen to its IP address in node.yml"
             )
-        self._opened.append(("datagrams", self._datagrams.stop))
+        self._cleanups.append(("datagrams", self._datagrams.stop))
         self._datagrams.listen(host, member.udp)
-        self._opened.append(("channels", self._channels.stop))
+        self._cleanups.append(("channels", self._channels.stop))
         if member.tcp and member.role is Role.PEER:
             self._channels.listen(host, member.tcp)
         if member.http:
-            self._listen_http(host, member.http)
+            self._http = self._create_http_server()
+            kept_fd = self._kept_sockets.get(SOCKET_NAME)
+            self._http.listen(host, member.http, kept_fd=kept_fd, notifier=self._notifier)
+            self._cleanups.append(("http", self._http.stop_listening))
 
-    def _listen_http(self, host: str, port: int) -> None:
-        config = self._config
-        operators = OperatorAuth(load_authority_key(config.tls), lambda: now(self._reactor))
-        context = NodeContext(
-            self.view,
-            self._logs,
-            self._metrics.exposition,
-            self._metrics,
+    def _start_parts(self) -> None:
+        """Start the core and the parts that depend on it, and report readiness to the service manager."""
+        self._cleanups.append(("driver", self._driver.stop))
+        self._driver.start()
+        if self._drain_mark.is_set:  # before the reactor delivers the first message
+            self._feed(DrainChanged(drained=True))
+        self._cleanups.append(("checks", self._checks.stop))
+        self._checks.start()
+        if self._gateway is not None:
+            self._gateway.start_jobs()
+        signal.signal(signal.SIGHUP, lambda *_: self._reactor.callFromThread(self._reload_secrets))
+        signal.signal(SKIP_DRAIN, self._on_skip_drain_signal)
+        self._notifier.ready()
+
+    # --- the parts, in the order of their creation --------------------------------------------------
+
+    def _open_logs(self) -> None:
+        self._logs = NodeLogs(self._config.log, self._reactor, unix_seconds, sys.stdout)
+        self._cleanups.append(("logs", self._logs.close))
+        self._refusals = RefusalReport(self._reactor, log=self._log)
+        self._cleanups.append(("refusals", self._refusals.close))
+        observer = LogObserver(self._logs)
+        globalLogPublisher.addObserver(observer)
+        self._cleanups.append(("observer", partial(globalLogPublisher.removeObserver, observer)))
+
+    def _create_java_side(self) -> JavaSide | None:
+        if self._config.me.role is Role.GATEWAY:
+            return None
+        from cluster.node_parts.java_side import JavaSide  # a tenth of all imports, which gateways do without
+
+        java = JavaSide(
+            self._config,
             self._reactor,
-            operators.require,
-            self._drain_mark,
+            feed_core=self._feed,
+            log=self._log,
+            on_jdks_changed=self._on_jdks_changed,
         )
-        resource = node_resource(context)
-        origins = None
-        if config.me.role is Role.GATEWAY:
-            # A third of all imports, which the other nodes do without.
-            from cluster.extensions import select_extensions
-            from cluster.gateway.capacity import SlotCount, count_cores
-            from cluster.gateway.components import create_gateway_context
-            from cluster.gateway.site import gateway_resource
+        self._cleanups.append(("runner", java.runner.stop))
+        return java
 
-            gateway = create_gateway_context(
-                *(self._requests, self._access, config, self._reactor, self._opened),
-                *(lambda: self.view().slots, unix_seconds, read_secret),
-            )
-            self._jobs = gateway.jobs
-            self._store_status = gateway.store_status
-            self._jobs.use_scanner(self._core.scan)
-            self._jobs.requests.cores = SlotCount(lambda: count_cores(self.view()), self._reactor)
-            self._jobs.requests.has_mixed_releases = lambda: self.view().has_mixed_releases
-            extensions = select_extensions(config.gateway, self._reactor)
-            resource = endpoints = gateway_resource(context, gateway, extensions)
-            origins = endpoints.site.origins
-            self._drain_calls = endpoints.site.drain
-            self._extensions = endpoints.site.extensions
-            self._callbacks = gateway.callbacks
-        bounds = limit_gateway_settings(config)
-        responded = self._metrics.responded
-        self._site = site = make_site(
-            *(resource, bounds, self._reactor, responded),
-            *(resource.check_early, resource.refuse_body, origins),
+    def _create_core(self, record: Record) -> NodeCore:
+        metadata = initial_metadata(self._config, record.boot)
+        settings = attrs.evolve(NodeSettings.of(self._config), aligned=_should_align_timers(self._config))
+        return NodeCore(settings, record, metadata, SystemRandom(), self._read_clock())
+
+    def _create_datagram_port(self, boot: Boot) -> DatagramPort:
+        config = self._config
+        keyring = load_keyring(Path(config.key_file))
+        hosts = {NodeId(member.id): member.host for member in config.members}
+        ports = {NodeId(member.id): member.udp for member in config.members}
+        self._addresses = Addresses(
+            self._reactor, hosts, resolve=self._reactor.resolve, dynamic=config.dynamic_addresses
         )
-        if config.me.role is Role.GATEWAY and config.gateway.tls_certificate_file:
-            self._serve_https(site)
-        listening, inherited = listen(self._reactor, host, port, site, self._sockets.get(HTTP))
-        if not inherited and config.me.role is Role.GATEWAY:
-            self._notifier.forget(HTTP)
-            self._notifier.keep(HTTP, listening.fileno())  # type: ignore[attr-defined]  # (any TCP port has it)
-        self._http.append(listening)
-        self._opened.append(("http", self._close_http))
+        self._cleanups.append(("addresses", self._addresses.stop))
+        self._addresses.start()
 
-    def _serve_https(self, site: BoundedSite) -> None:
-        self._https = certificate = HttpsCertificate(self._config.gateway, unix_seconds)
-        site.tls_options = lambda: certificate.options
-        try:
-            certificate.require_current()
-        except EnvironmentFault as error:
-            self._logs.write(Level.SUMMARY, f"{self._me}: clients will refuse the HTTPS certificate: {error}")
+        def list_member_addresses() -> Iterator[tuple[str, int]]:
+            for node, port in ports.items():
+                if (host := self._addresses.get(node)) is not None:
+                    yield host, port
 
-    def _runner_started(self, report: SandboxReport) -> None:
-        self._logs.write(Level.SUMMARY, f"{self._me}: {report.text}")
-        self._weak_sandbox = not (report.namespaces and report.seccomp)
-        self._sandbox_level = report.level
-        self._describe_runner()
+        return DatagramPort(
+            self._reactor,
+            me=self._me,
+            ports=ports,
+            addresses=self._addresses,
+            sealer=Sealer(keyring, config.cluster, self._me, boot),
+            opener=Opener(keyring, config.cluster, self._me, members=hosts, non_members_max=JOINED_MAX),
+            guard=FloodGuard(self._reactor, config.cluster, self._me, list_configured=list_member_addresses),
+            feed=self._feed,
+            on_traffic=self._on_traffic,
+            is_claim=lambda sender, boot, source: self._core.is_claim(
+                sender, boot, source, self._read_clock()
+            ),
+        )
 
-    def _on_offer(self, offer: Offer) -> None:
-        self._logs.write(Level.SUMMARY, f"{self._me}: programs can use JDK {', '.join(offer.java)}")
-        self._describe_runner()
+    def _create_channels(self) -> Channels:
+        config = self._config
+        require_identity(config.tls, Identity(config.cluster, config.me.role, self._me))
+        peers = [member for member in config.members if member.role is Role.PEER]
+        find_address = self._addresses.get if config.dynamic_addresses else None
+        return Channels(
+            self._reactor,
+            cluster=config.cluster,
+            me=self._me,
+            endpoints=build_endpoints(self._reactor, peers, find_address),
+            members=frozenset(NodeId(member.id) for member in config.members),
+            tls=load_tls_options(config.tls),
+            rng=SystemRandom(),
+            feed=self._feed,
+            joined_max=count_joined_channels(config),
+        )
 
-    def _describe_runner(self) -> None:
-        """Report to the core what programs may ask of this worker now."""
-        if self._runner is not None:
-            self._feed(RunnerOfferChanged(self._runner.java_version, self._sandbox_level, self._runner.offer))
-            self._checks.check_jdks()
+    def _create_driver(self, store: RecordStore) -> Driver:
+        runs: RunAdapter = NoRunAdapter()
+        if self._java is not None:
+            runs = JavaRunAdapter(runner=self._java.runner, checks=self._checks, feed_core=self._feed)
+        adapters = Adapters(
+            datagrams=self._datagrams,
+            channels=self._channels,
+            store=store,
+            runs=runs,
+            respond=self._respond,
+            log=lambda effect: self._logs.write(effect.level, effect.text),
+            on_stopped=self._on_core_stopped,
+            stream_progress=self._bridge.show,
+            stream_dialogue=self._bridge.show_dialogue,
+        )
+        return Driver(self._core, self._reactor, adapters)
 
-    def _runner_failed(self, failure: Failure) -> None:
-        if not self._stopping:  # a runner that is stopped during its warm-up fails: that is expected
-            self._take_down(failure)
+    def _create_http_server(self) -> HttpServer:
+        """Create the server of the status pages; on a gateway, also the API that it serves beside them."""
+        operators = OperatorAuth(load_authority_key(self._config.tls), self._read_clock)
+        context = NodeContext(
+            view=self.view,
+            logs=self._logs,
+            exposition=self._metrics.exposition,
+            observer=self._metrics,
+            clock=self._reactor,
+            require_operator=operators.require,
+            drain_mark=self._drain_mark,
+        )
+        self._gateway = self._create_gateway_side(context)
+        return HttpServer(
+            self._config,
+            self._reactor,
+            resource=node_resource(context) if self._gateway is None else self._gateway.resource,
+            origins=None if self._gateway is None else self._gateway.resource.site.origins,
+            count_response=self._metrics.responded,
+            log=self._log,
+        )
 
-    # --- while it runs ------------------------------------------------------------------------------
+    def _create_gateway_side(self, context: NodeContext) -> GatewaySide | None:
+        if self._config.me.role is not Role.GATEWAY:
+            return None
+        # A third of all imports, which the other nodes do without.
+        from cluster.node_parts.gateway_side import GatewaySide
 
-    def _reread_keys(self) -> None:
-        """Read keys and tokens from their files again after SIGHUP (X1); a bad file changes nothing."""
-        self._reread("keys", lambda: self._datagrams.rekey(load_keyring(Path(self._config.key_file))))
-        if name := self._config.gateway.tokens_file:
-            self._reread("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
-            for warning in tokens_file.list_warnings(Path(name)):
-                self._logs.write(Level.SUMMARY, f"{self._me}: {warning}")
-        if self._https is not None:
-            self._reread("HTTPS certificate and key", self._https.reload)
+        return GatewaySide(
+            self._config,
+            self._reactor,
+            node=context,
+            bridge=self._bridge,
+            access=self._access,
+            scan_program=self._core.scan,
+            cleanups=self._cleanups,
+        )
 
-    def _reread(self, what: str, read: Callable[[], None]) -> None:
-        try:
-            read()
-        except ClusterError as error:
-            text = "; ".join(str(error).splitlines())
-            self._logs.write(
-                Level.SUMMARY, f"{self._me}: {what} not read again, the earlier ones stay valid: {text}"
-            )
-        else:
-            self._logs.write(Level.SUMMARY, f"{self._me}: {what} read again")
+    # --- callbacks of the parts ---------------------------------------------------------------------
 
-    def _feed(self, event: Any) -> None:
+    def _feed(self, event: Event) -> None:
         """Pass an event to the driver, which drops it once stopped; none comes before the driver exists."""
         self._driver.feed(event)
 
-    def _answer(self, effect: Respond) -> None:
+    def _log(self, text: str) -> None:
+        self._logs.write(Level.SUMMARY, f"{self._me}: {text}")
+
+    def _respond(self, effect: Respond) -> None:
         self._refusals.answered(effect)
         self._metrics.count_verdict(effect)
-        self._requests.answered(effect)
+        self._bridge.answered(effect)
 
-    def _traffic(self, direction: str, peer: NodeId, message: Datagram) -> None:
+    def _on_traffic(self, direction: str, peer: NodeId, message: Datagram) -> None:
         self._logs.traffic(SENT if direction == "sent" else RECEIVED, peer, message)
 
-    def view(self) -> ClusterView:
-        """The cluster as this node sees it now."""
-        snapshot = self._core.snapshot(now(self._reactor))
-        config = self._config
-        step = self._start_report.text
-        unreached = self._channels.dial_error
-        return view_of(snapshot, config.cluster, config.members, step, unreached)
+    def _on_jdks_changed(self) -> None:
+        self._checks.check_jdks()
 
-    def _readings(self) -> Iterator[Reading]:
-        yield from readings_of(self._core.snapshot(now(self._reactor)))
+    def _on_java_failed(self, failure: Failure) -> None:
+        if not self._is_stopping:  # a runner that is stopped during its warm-up fails: that is expected
+            self._abort(failure)
+
+    def _read_clock(self) -> float:
+        return now(self._reactor)
+
+    def _read_store_status(self) -> JobStoreStatus | None:
+        return None if self._gateway is None else self._gateway.read_store_status()
+
+    def view(self) -> ClusterView:
+        """Return the cluster as this node sees it now."""
+        return view_of(
+            self._core.snapshot(self._read_clock()),
+            cluster=self._config.cluster,
+            members=self._config.members,
+            step="" if self._java is None else self._java.start_step,
+            unreached=self._channels.dial_error,
+        )
+
+    def _read_metrics(self) -> Iterator[Reading]:
+        yield from readings_of(self._core.snapshot(self._read_clock()))
         yield from loop_readings(self._driver.lag_s, self._driver.lag_max_s, self._driver.counters)
         yield from traffic_readings(
             {
@@ -553,85 +402,92 @@ class Node:
                 "channel_faults": self._channels.faults,
             }
         )
-        if self._site is not None:
-            yield from http_readings(self._site.connections, self._site.table.evicted, self._site.body_bytes)
-        if self._config.me.role is Role.GATEWAY:
-            by_tenant = self._config.gateway.tenant_metrics
-            yield from access_readings(len(self._access), self._access.counters, by_tenant=by_tenant)
-        if self._https is not None:
-            yield from https_readings(self._https.expires_at, self._https.reload_ok)
-        if self._callbacks is not None:
-            yield from callback_readings(self._callbacks.results)
-        if self._jobs is not None:
-            yield from job_readings(*attrs.astuple(self._jobs.totals()))
-        for extension in self._extensions:
-            yield from extension.read_metrics()
-        if (store := self._store_status()) is not None:
-            yield from store_readings(store)
-        yield from machine_readings(self._certificate_ends, self._weak_sandbox)
-        if self._runner is not None:
-            yield from java_readings(attrs.asdict(self._runner.snapshot()))
-            yield from dialogue_readings(*attrs.astuple(self._runner.dialogues.snapshot()))
+        if self._http is not None:
+            yield from self._http.read_metrics()
+        if self._gateway is not None:
+            yield from self._gateway.read_metrics()
+        has_weak_sandbox = None if self._java is None else self._java.has_weak_sandbox
+        yield from machine_readings(self._certificate_expiry, has_weak_sandbox)
+        if self._java is not None:
+            yield from self._java.read_metrics()
+
+    # --- signals ------------------------------------------------------------------------------------
+
+    def _reload_secrets(self) -> None:
+        """Read keys, tokens and the HTTPS certificate again after SIGHUP; a bad file changes nothing."""
+        self._reload("keys", lambda: self._datagrams.rekey(load_keyring(Path(self._config.key_file))))
+        if name := self._config.gateway.tokens_file:
+            self._reload("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
+            for warning in tokens_file.list_warnings(Path(name)):
+                self._log(warning)
+        if self._http is not None and self._http.certificate is not None:
+            self._reload("HTTPS certificate and key", self._http.certificate.reload)
+
+    def _reload(self, description: str, read: Callable[[], None]) -> None:
+        try:
+            read()
+        except ClusterError as error:
+            text = "; ".join(str(error).splitlines())
+            self._log(f"{description} not read again, the earlier ones stay valid: {text}")
+        else:
+            self._log(f"{description} read again")
+
+    def _on_skip_drain_signal(self, *_signal: object) -> None:
+        self._should_drain = False
 
     # --- stop ---------------------------------------------------------------------------------------
 
-    def _skip_drain(self, *_signal: object) -> None:
-        self._drain = False
+    @inlineCallbacks
+    def stop(self) -> Generator[Deferred[Any], Any, None]:
+        """Drain and stop (W10); the reactor waits for this before it ends."""
+        if self._is_stopping:
+            return
+        self._is_stopping = True
+        self._notifier.stopping()
+        if self._gateway is not None and self._http is not None:
+            yield self._http.stop_listening()
+            yield self._http.site.table.leave()
+            self._gateway.stop_jobs()
+        yield self._drain()
+        if self._gateway is not None:
+            yield self._gateway.finish_responses()
+        if self._http is not None:
+            yield self._http.site.table.flush()
+        yield self._close_all()
+        self._end(None)
+
+    @inlineCallbacks
+    def _drain(self) -> Generator[Deferred[Any], Any, None]:
+        """Wait until the core has stopped and a gateway's MCP calls have ended, at most for the timeout."""
+        self._feed(StopRequested(self._should_drain))
+        timeout_s = self._config.work.drain_s + DRAIN_GRACE_S
+        timeout = self._reactor.callLater(timeout_s, self._on_core_stopped)
+        calls_ended = succeed(None) if self._gateway is None else self._gateway.drain_mcp_calls(timeout_s)
+        yield self._core_stopped
+        if timeout.active():
+            timeout.cancel()
+        yield calls_ended
 
     def _on_core_stopped(self) -> None:
         if not self._core_stopped.called:
             self._core_stopped.callback(None)
 
-    @inlineCallbacks
-    def stop(self) -> Any:
-        """Drain and stop (W10); the reactor waits for this before it ends."""
-        if self._stopping:
-            return
-        self._stopping = True
-        self._notifier.stopping()
-        if self._config.me.role is Role.GATEWAY:
-            yield self._close_http()
-            if self._site is not None:
-                yield self._site.table.leave()
-        if self._jobs is not None:
-            self._jobs.stop()
-        self._driver.feed(StopRequested(self._drain))
-        patience = self._config.work.drain_s + DRAIN_GRACE_S
-        late = self._reactor.callLater(patience, self._on_core_stopped)
-        calls = self._drain_calls(patience)
-        yield self._core_stopped
-        if late.active():
-            late.cancel()
-        yield calls
-        if self._jobs is not None:
-            self._jobs.long_polls.end()
-            yield self._jobs.offloader.wait_until_idle()  # it may be encoding a response
-        if self._site is not None:
-            yield self._site.table.flush()
-        yield self._close_all()
-        self._end(None)
-
-    def _take_down(self, failure: Failure) -> None:
+    def _abort(self, failure: Failure) -> None:
         """Close everything that is open, and end with the failure that keeps the node from running."""
-        self._stopping = True
-        if self._opened:  # so its logs are open
-            self._logs.write(Level.SUMMARY, f"{self._me}: stopped: {failure.getErrorMessage()}")
+        self._is_stopping = True
+        if self._cleanups:  # the logs are opened first, and closed last
+            self._log(f"stopped: {failure.getErrorMessage()}")
         self._close_all().addBoth(lambda _closed: self._end(failure))
 
     @inlineCallbacks
-    def _close_all(self) -> Any:
+    def _close_all(self) -> Generator[Deferred[Any], Any, None]:
         """Close everything that was opened, the newest first; a part that fails to close stops no other."""
-        while self._opened:
-            name, close = self._opened.pop()
+        while self._cleanups:
+            name, close = self._cleanups.pop()
             try:
                 yield maybeDeferred(close)
             except Exception:
-                self._log.failure("closing {name} failed", name=name)
-
-    def _close_http(self) -> Deferred[Any]:
-        ports = self._http
-        self._http = []
-        return maybeDeferred(ports[0].stopListening) if ports else maybeDeferred(lambda: None)
+                self._logger.failure("closing {name} failed", name=name)
 
     def _end(self, failure: Failure | None) -> None:
         if self._ended.called:
@@ -640,3 +496,14 @@ class Node:
             self._ended.callback(None)
         else:
             self._ended.errback(failure)
+
+
+def _should_align_timers(config: NodeConfig) -> bool:
+    """Whether the nodes should send their periodic datagrams at the same instants.
+
+    A node wakes up with cold CPU caches, so one burst costs it less than the same datagrams one by one. Only
+    the nodes of one host have the same clock. In a cluster where gossip needs several hops, simultaneous
+    rounds would spread it more slowly.
+    """
+    hosts = {member.host for member in config.members}
+    return len(hosts) == 1 and len(config.members) <= config.gossip.fanout + 1

@@ -14,8 +14,8 @@ RETRY_S = 0.2
 class SimulatedNode(Node):
     """A node that runs no programs; as a gateway it makes its own load."""
 
-    def _make_runner(self) -> None:
-        """Make no runner: a leader that has other workers runs nothing anyway (N1)."""
+    def _create_java_side(self) -> None:
+        """Create no runner: a leader that has other workers runs nothing anyway (N1)."""
 
     def load(self, window: int) -> None:
         """Keep this many no-op jobs in flight."""
@@ -23,7 +23,7 @@ class SimulatedNode(Node):
             self._reactor.callLater(0, self._ask)
 
     def _ask(self) -> None:
-        waiter = self._requests.submit(PROGRAM, SubmitOptions(read_cache=False, write_cache=False))
+        waiter = self._bridge.submit(PROGRAM, SubmitOptions(read_cache=False, write_cache=False))
         waiter.addCallback(self._answered)
 
     def _answered(self, answered: JobResponse) -> None:

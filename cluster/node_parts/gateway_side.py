@@ -1,0 +1,97 @@
+"""The parts that only a gateway has: the HTTP API, asynchronous jobs, callbacks and extensions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import attrs
+
+from twisted.internet.defer import Deferred
+
+from cluster.api.job_store import JobStoreStatus
+from cluster.config import NodeConfig
+from cluster.core.events import ProgramScan
+from cluster.extensions import select_extensions
+from cluster.gateway.auth.tokens_and_rate_limits import Access
+from cluster.gateway.capacity import SlotCount, count_cores
+from cluster.gateway.components import create_gateway_context
+from cluster.gateway.context import NodeContext
+from cluster.gateway.core_bridge import CoreBridge
+from cluster.gateway.site import gateway_resource
+from cluster.net.clock import unix_seconds
+from cluster.net.disk.atomic_write import read_secret
+from cluster.telemetry.metrics import Reading
+from cluster.telemetry.readings import access_readings, callback_readings, job_readings, store_readings
+from cluster.wire.jobs import Program
+
+
+class GatewaySide:
+    """Creates the gateway's components, and offers the steps by which they start and stop.
+
+    Attributes:
+        resource: the routes that the HTTP port serves.
+    """
+
+    def __init__(
+        self,
+        config: NodeConfig,
+        reactor: Any,
+        *,
+        node: NodeContext,
+        bridge: CoreBridge,
+        access: Access,
+        scan_program: Callable[[Program], ProgramScan | None],
+        cleanups: list[tuple[str, Any]],
+    ) -> None:
+        """Open the job store. Each component that must be closed later is added to `cleanups`."""
+        self._config = config
+        self._access = access
+        self._context = create_gateway_context(
+            requests=bridge,
+            access=access,
+            config=config,
+            reactor=reactor,
+            opened=cleanups,
+            slots=lambda: node.view().slots,
+            utc=unix_seconds,
+            read_secret=read_secret,
+        )
+        self._jobs = self._context.jobs
+        self._jobs.use_scanner(scan_program)
+        self._jobs.requests.cores = SlotCount(lambda: count_cores(node.view()), reactor)
+        self._jobs.requests.has_mixed_releases = lambda: node.view().has_mixed_releases
+        extensions = select_extensions(config.gateway, reactor)
+        self.resource = gateway_resource(node, self._context, extensions)
+
+    def start_jobs(self) -> None:
+        """Begin to submit asynchronous jobs to the core."""
+        self._jobs.start()
+
+    def stop_jobs(self) -> None:
+        """Submit no further asynchronous job to the core."""
+        self._jobs.stop()
+
+    def drain_mcp_calls(self, timeout_s: float) -> Deferred[None]:
+        """Wait until the MCP calls in flight have their responses, at most for `timeout_s`."""
+        return self.resource.site.drain(timeout_s)
+
+    def finish_responses(self) -> Deferred[None]:
+        """Respond to all long polls, and wait for the responses that a thread still encodes."""
+        self._jobs.long_polls.end()
+        return self._jobs.offloader.wait_until_idle()
+
+    def read_store_status(self) -> JobStoreStatus | None:
+        """Return the status of the job store."""
+        return self._context.store_status()
+
+    def read_metrics(self) -> Iterator[Reading]:
+        """Yield the metrics of tokens, callbacks, asynchronous jobs, extensions and the job store."""
+        by_tenant = self._config.gateway.tenant_metrics
+        yield from access_readings(len(self._access), self._access.counters, by_tenant=by_tenant)
+        yield from callback_readings(self._context.callbacks.results)
+        yield from job_readings(*attrs.astuple(self._jobs.totals()))
+        for extension in self.resource.site.extensions:
+            yield from extension.read_metrics()
+        if (status := self.read_store_status()) is not None:
+            yield from store_readings(status)
