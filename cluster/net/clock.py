@@ -19,20 +19,20 @@ CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
 
 def monotonic_seconds() -> float:
-    """Seconds of the node's clock; its zero is arbitrary."""
+    """Return the seconds of the node's clock; its zero is arbitrary."""
     return time.clock_gettime(CLOCK)
 
 
 def utc() -> datetime:
-    """The wall clock: for boots (N3), certificates and people; never for intervals."""
+    """Return the wall clock: for boots (N3), certificates and people; never for intervals."""
     return datetime.fromtimestamp(time.clock_gettime(time.CLOCK_REALTIME), UTC)
 
 
 def now(reactor: IReactorTime) -> float:
-    """The node's clock, read at the point of use (L3)."""
+    """Return the node's clock. Read it at each use: a lease may have expired since the last reading (L3)."""
     return float(reactor.seconds())
 
 
 def unix_seconds() -> float:
-    """The wall clock as Unix time."""
+    """Return the wall clock as Unix time."""
     return time.clock_gettime(time.CLOCK_REALTIME)

@@ -1,7 +1,7 @@
 """Runs one node's core: events in, effects performed in order, one timer.
 
 The driver is never re-entered: an effect that causes an event queues it. An exception, wherever it comes
-from, is logged and counted, the rest goes on, and the timer is always armed again.
+from, is logged and counted, the node continues, and the timer is always armed again.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ from cluster.wire.jobs import Job, JobResult, Verdict
 from cluster.wire.messages import Datagram, Feed, Frame
 
 LAG_THRESHOLD_S = 0.05
-"""A timer later than this is reported to the core: the node then suspects itself, not the others (G4)."""
+"""A timer later than this is reported to the core, which is then slower to suspect other nodes (G4)."""
 
 TICK_GAP_MIN_S = 0.001
 """A deadline that is still past after a tick is tried again this much later, not at once."""
@@ -66,7 +66,7 @@ class Core(Protocol):
         """Handle an event."""
 
     def tick(self, now: float) -> Effects:
-        """Handle a deadline that has come."""
+        """Handle an expired deadline."""
 
     def next_deadline(self) -> float | None:
         """Return when `tick` must be called next; None if there is no deadline."""
@@ -121,7 +121,7 @@ class RunAdapter(Protocol):
         """Send a job's live output again, from its beginning."""
 
     def feed(self, feed: Feed) -> None:
-        """Pass input or an order to an interactive job."""
+        """Pass input or a command to an interactive job."""
 
     def resume(self, job: str) -> None:
         """Continue an interactive job that has a slot again."""
@@ -129,7 +129,7 @@ class RunAdapter(Protocol):
 
 @attrs.frozen
 class Adapters:
-    """Everything that a node's effects act on."""
+    """The objects and functions that perform the core's effects."""
 
     datagrams: DatagramAdapter
     channels: ChannelAdapter
@@ -283,7 +283,7 @@ class Driver:
                 channels.check_link(peer)
 
     def _persist(self, effect: Persist) -> None:
-        """Hold `then` back until the record is durable (N4)."""
+        """Write the record, and perform the effects in `then` only once it is durable (N4)."""
 
         def on_durable(_result: None) -> None:
             was_busy = self._is_busy
@@ -351,7 +351,8 @@ class Driver:
             self._cancel_timer()
             return
         delay = max(deadline - now_s, self._pause_until - now_s, TICK_GAP_MIN_S if ticked else 0.0)
-        if self._timer is None or deadline != self._deadline or delay > deadline - now_s:
+        is_postponed = delay > deadline - now_s
+        if self._timer is None or deadline != self._deadline or is_postponed:
             self._cancel_timer()
             self._timer = self._reactor.callLater(delay, self._on_timer)
         self._deadline = deadline

@@ -27,7 +27,7 @@ PER_SLOT = 16
 PER_PARKED_RUN = 7
 """Descriptors for each program that waits for input without a slot."""
 CLIENTS_MIN = 32
-"""Client connections below which a node is of no use."""
+"""A node refuses to start with descriptors for fewer client connections."""
 JOINED_DIVISOR = 8
 """One in this many descriptors is reserved for channels of workers that are in no member list."""
 UNLIMITED = 65_536
@@ -47,8 +47,8 @@ def limit_gateway_settings(config: NodeConfig) -> GatewaySettings:
     slots = 0 if config.me.role is Role.GATEWAY else _choose_slots(config, files_max)
     members = len(config.members)
     joined = count_joined_channels(config)
-    waiting = PER_PARKED_RUN * _fit_parked_runs(config, files_max) if slots else 0
-    allowed = fit_connections(files_max - waiting, wanted, members=members, joined=joined, slots=slots)
+    parked_files = PER_PARKED_RUN * _fit_parked_runs(config, files_max) if slots else 0
+    allowed = fit_connections(files_max - parked_files, wanted, members=members, joined=joined, slots=slots)
     if allowed < wanted:
         _log.warn(
             "at most {allowed} clients can connect, as this process may have {files} files open: "
@@ -76,14 +76,14 @@ def count_slots(config: NodeConfig) -> int:
 
 def limit_dialogue_settings(config: NodeConfig) -> DialogueSettings:
     """Return the settings of interactive programs, with no more waiting ones than descriptors allow."""
-    return msgspec.structs.replace(
-        config.work.dialogues, waiting_max=max(1, _fit_parked_runs(config, _read_files_max()))
-    )
+    parked_max = _fit_parked_runs(config, _read_files_max())
+    return msgspec.structs.replace(config.work.dialogues, waiting_max=max(1, parked_max))
 
 
 def count_joined_channels(config: NodeConfig) -> int:
     """Return how many channels workers that are not members may have open with this node."""
-    return fit_joined_channels(_read_files_max()) if config.me.role is Role.PEER and config.me.tcp else 0
+    accepts_channels = config.me.role is Role.PEER and config.me.tcp
+    return fit_joined_channels(_read_files_max()) if accepts_channels else 0
 
 
 def fit_joined_channels(files_max: int) -> int:
@@ -93,7 +93,7 @@ def fit_joined_channels(files_max: int) -> int:
 
 def fit_slots(files_max: int, processors: int, *, members: int, joined: int) -> int:
     """Return one slot per CPU core, as far as descriptors remain for `CLIENTS_MIN` clients; at least one."""
-    spare = files_max - CLIENTS_MIN - _count_reserved(members, joined, 0)
+    spare = files_max - CLIENTS_MIN - _count_reserved(members, joined, slots=0)
     return max(1, min(processors, spare // PER_SLOT))
 
 

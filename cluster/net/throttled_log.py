@@ -10,7 +10,7 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
 INTERVAL_S = 10.0
-"""A warning of the same key is written at most this often; the next one says how many were left out."""
+"""A warning of the same key is written at most this often; the next one says how many were suppressed."""
 
 KEYS_MAX = 1000
 """Maximum number of keys remembered; past it all are forgotten, which costs at most one log line per key."""

@@ -21,13 +21,13 @@ class SlotUse(enum.IntEnum):
 
 
 class FeedAction(enum.IntEnum):
-    """A gateway's order to a run, beside its input. The worker responds to each with its `DialogueState`."""
+    """A gateway's command to a run, beside its input. The worker responds with its `DialogueState`."""
 
     REPORT = 0
     REPEAT = 1
     """Send all output again."""
     RESTART = 2
-    """Start the program anew, without input."""
+    """Start the program again, without input."""
 
 
 class DialogueState(msgspec.Struct, frozen=True, omit_defaults=True):

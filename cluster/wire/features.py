@@ -1,4 +1,4 @@
-"""Features: what a node can do that one of an earlier release can't, though both speak the same protocol.
+"""Feature negotiation between nodes of different releases, which all speak the same protocol version.
 
 A node lists its features in HELLO, a leader its own in WELCOME. A job that uses something added after release
 0.1.0 names the features that it needs. It is given only to a leader and to a worker that have them
@@ -8,7 +8,7 @@ A node lists its features in HELLO, a leader its own in WELCOME. A job that uses
 from __future__ import annotations
 
 from cluster.moved_modules import forward_renamed_names
-from cluster.wire.jobs import Judging, Options, Program
+from cluster.wire.jobs import Helper, Judging, Program
 from cluster.wire.runtimes import java_need, library_need
 
 ASSERTIONS = "assertions"
@@ -111,7 +111,7 @@ _JAVA_OPTIONS = ("release", "preview", "lint", "parameters", "stack_bytes")
 
 
 def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
-    """Name what a node needs to run the program as its client asked.
+    """Return the features, JDKs and libraries that a node needs to run the program as its client asked.
 
     `expected_class` needs no feature. Every request to a drop-in API has it, and these requests must be
     served during an update, when an old node chooses the class by the rules of its release.
@@ -123,20 +123,15 @@ def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
     """
     options = program.options
     tests = program.unit_tests
-    needs = [ASSERTIONS] if options.assertions else []
-    if any(getattr(options, name) for name in _JAVA_OPTIONS):
-        needs.append(JAVA_OPTIONS)
-    if tests is not None:
-        needs.append(UNIT_TESTS)
-    if program.judging is not None:
-        needs.append(JUDGING)
-    if program.uploads:
-        needs.append(UPLOADS)
-    if any(upload.jar for upload in program.uploads):
-        needs.append(JARS)
-    if program.support is not None:
-        needs.append(SUPPORT_FILES)
-    used = {
+    all_options = (options, *(helper.options for helper in _list_helpers(program.judging)))
+    is_used = {
+        ASSERTIONS: options.assertions,
+        JAVA_OPTIONS: any(getattr(options, name) for name in _JAVA_OPTIONS),
+        UNIT_TESTS: tests is not None,
+        JUDGING: program.judging is not None,
+        UPLOADS: program.uploads,
+        JARS: any(upload.jar for upload in program.uploads),
+        SUPPORT_FILES: program.support is not None,
         CONTEST_JUDGING: program.judging is not None and _is_contest_judging(program.judging),
         THREAD_STACK: options.thread_stack_bytes,
         LARGE_INPUTS: has_large_input(program),
@@ -148,17 +143,13 @@ def list_needs(program: Program, default_java: int = 0) -> tuple[str, ...]:
         FORBIDDEN_STUBS: tests is not None and tests.stubs_forbidden,
         STRICT_TESTS: tests is not None and tests.strict,
         TRACES: options.trace is not None,
+        WERROR: any(asked.werror for asked in all_options),
+        PROPERTIES: any(asked.properties for asked in all_options),
+        RUNTIMES: any(asked.libraries or asked.java not in {0, default_java} for asked in all_options),
     }
-    needs += [feature for feature, is_used in used.items() if is_used]
-    asked = (options, *_list_helper_options(program))
-    if any(each.werror for each in asked):
-        needs.append(WERROR)
-    if any(each.properties for each in asked):
-        needs.append(PROPERTIES)
-    if any(each.libraries or each.java not in {0, default_java} for each in asked):
-        needs.append(RUNTIMES)
-    needs += [java_need(each.java) for each in asked if each.java]
-    needs += [library_need(name) for each in asked for name in each.libraries]
+    needs = [feature for feature in is_used if is_used[feature]]
+    needs += [java_need(asked.java) for asked in all_options if asked.java]
+    needs += [library_need(name) for asked in all_options for name in asked.libraries]
     return tuple(dict.fromkeys(needs))
 
 
@@ -169,15 +160,15 @@ def has_large_input(program: Program) -> bool:
 
 
 def _is_contest_judging(judging: Judging) -> bool:
-    helpers = [helper for helper in (judging.checker, judging.interactor) if helper is not None]
-    return judging.ignore_case or bool(judging.standard) or any(each.icpc or each.args for each in helpers)
+    has_contest_helper = any(helper.icpc or helper.args for helper in _list_helpers(judging))
+    return judging.ignore_case or bool(judging.standard) or has_contest_helper
 
 
-def _list_helper_options(program: Program) -> tuple[Options, ...]:
-    """Return the options of checker and interactor, which run on the same worker as the program."""
-    judging = program.judging
-    helpers = (judging.checker, judging.interactor) if judging is not None else ()
-    return tuple(helper.options for helper in helpers if helper is not None)
+def _list_helpers(judging: Judging | None) -> list[Helper]:
+    """Return the checker and the interactor, which run on the same worker as the program."""
+    if judging is None:
+        return []
+    return [helper for helper in (judging.checker, judging.interactor) if helper is not None]
 
 
 forward_renamed_names(__name__)

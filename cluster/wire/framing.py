@@ -16,10 +16,11 @@ FIRST_FRAME_MAX = MIB
 """Bytes of a channel's first frame: a HELLO, which lists its sender's running jobs and stored results."""
 
 _LENGTH = struct.Struct(">I")
+LENGTH_PREFIX_BYTES = _LENGTH.size
 
 
 def encode_length_prefix(body: bytes) -> bytes:
-    """Give the length prefix of a frame's body.
+    """Return the length prefix of a frame's body.
 
     Raises:
         LocalProtocolError: the body is larger than a frame may be.

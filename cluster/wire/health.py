@@ -1,4 +1,4 @@
-"""The words of the model of health (G8), which nodes and clients share."""
+"""The causes of a node's faults and the conditions of a cluster, which nodes and clients share (G8)."""
 
 from __future__ import annotations
 

@@ -24,7 +24,8 @@ class Interleaving:
         """Record that `size` bytes were written to a stream."""
         if size <= 0 or self._is_full:
             return
-        if (stream is Stream.STDOUT) == bool(len(self.sizes) % 2):
+        last_stream = Stream.STDOUT if len(self.sizes) % 2 else Stream.STDERR  # the segments alternate
+        if stream is last_stream:
             self.sizes[-1] += size
         elif len(self.sizes) < SEGMENTS_MAX:
             self.sizes.append(size)

@@ -1,4 +1,4 @@
-"""Jobs and their outcomes: the values that travel from a client to a worker and back.
+"""Jobs and their results: the values that travel from a client to a worker and back.
 
 Sizes are bytes, times are seconds.
 """
@@ -131,9 +131,9 @@ class UnitTests(msgspec.Struct, frozen=True, omit_defaults=True):
         submitted: simple or qualified names of the top-level classes that the program is meant to provide.
             Only these may hide a class of the JDK or a jar. None: not known.
         junit: names of the program's jars that replace the worker's JUnit 5.
-        limits_per_invocation: the limits count anew for each invocation of a test.
+        limits_per_invocation: the limits apply separately to each invocation of a test.
         stubs_forbidden: with `protected`, the use of an API fails only the tests that reach it.
-        variants: for each, the sources that replace or add to `sources`. The outcome then has `variants` in
+        variants: for each, the sources that replace or add to `sources`. The result then has `variants` in
             place of `unit_tests`. A node of an earlier release drops the field, and the job is an ordinary
             one, so no feature is needed.
         variant_repeats: the runs of each variant.
@@ -177,7 +177,7 @@ class TestCase(msgspec.Struct, frozen=True, omit_defaults=True):
         points: what a right run earns; None: nothing is counted.
     """
 
-    __test__ = False  # its name is no wish to be collected by pytest
+    __test__ = False  # keeps pytest from collecting this class by its name
 
     expected: bytes | None = None
     name: str = ""
@@ -259,8 +259,8 @@ class Support(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         sources: compiled only where the program mentions their classes, as with `javac -sourcepath`; a class
             that the program has itself is the program's.
-        binaries: `.class` and `.jar` files, on the class path behind the program's own classes. They lie in
-            the working directory, too.
+        binaries: `.class` and `.jar` files, on the class path behind the program's own classes. They are
+            also in the working directory.
     """
 
     sources: tuple[Source, ...] = ()
@@ -414,7 +414,7 @@ class Verdict(enum.StrEnum):
 DETERMINISTIC_VERDICTS = frozenset(
     {Verdict.OK, Verdict.WRONG_ANSWER, Verdict.COMPILE_ERROR, Verdict.RUNTIME_ERROR}
 )
-"""The verdicts that a cache may keep (C2); see `deterministic`."""
+"""The verdicts that the program alone decides, so that a cache may keep them (C2)."""
 
 
 MOVED_PACKAGE_CODE = "javacluster.package"
@@ -443,7 +443,7 @@ class Compilation(msgspec.Struct, frozen=True):
         main_class: the class that the rules of `entry_point` chose; empty when there is none.
         entry: the method to start, `"run"` or `"main"`, or empty.
         crashed: the compiler failed without a result, for lack of memory or stack or by a bug of its own.
-        varies: chance or time may decide what the program does, so that another run may end otherwise.
+        varies: the program may be nondeterministic: its classes can use random numbers, time or threads.
         java: version of the JDK that compiled the program and runs it, such as `21.0.5`; empty from a worker
             of release 0.1.0.
         hints: those that only a worker can find, as about the entry point or something that a library lacks.
@@ -704,7 +704,7 @@ RETRIES_LISTED_MAX = 32
 
 
 class JobRetry(msgspec.Struct, frozen=True):
-    """A run that gave no result, so that its job was queued again (W6, W16).
+    """A dispatch that gave no result, so that its job was queued again (W6, W16).
 
     Attributes:
         worker: the node that had the job.
@@ -726,8 +726,8 @@ class JobResult(msgspec.Struct, frozen=True):
         message: one line for people.
         compilation: None when the job was not compiled.
         runs: one for each input that was run.
-        worker: the node that produced the outcome; -1 when none did.
-        queue_s: seconds in which the job neither compiled nor ran, but waited or was under way between nodes;
+        worker: the node that produced the result; -1 when none did.
+        queue_s: seconds in which the job neither compiled nor ran, but waited or travelled between nodes;
             set by its gateway.
         unit_tests: a result for each unit test.
         left_out: names of the program's files that did not count, because they are the tests' or a library's.
@@ -737,9 +737,9 @@ class JobResult(msgspec.Struct, frozen=True):
         unverified: of a program with unit tests. None: it was not analyzed, as by an old node.
         preparing: it is `expired` and ran nothing, because the worker still prepares the program's JDK.
         variants: a result for each of `UnitTests.variants`.
-        host_fault: not empty if the worker's host decided the outcome, and not the program, so that another
+        host_fault: not empty if the worker's host decided the result, and not the program, so that another
             worker may succeed (`build_host_fault`). It is a `HostFault`, or a value of a later release.
-        retries: the runs before that of `worker`, in order; set by the leader. Empty in a cached outcome.
+        retries: the earlier dispatches, in order; set by the leader. Empty in a cached result.
         request_fault: the request itself caused this `internal_error`, so each worker would give it.
         trace: the result of `Options.trace`: a `Trace` as JSON, which only the gateway needs to decode.
     """
@@ -765,7 +765,7 @@ class JobResult(msgspec.Struct, frozen=True):
 
 
 def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:
-    """Return the outcome of a job that its worker's host has failed.
+    """Return the result of a job that its worker's host has failed.
 
     It has no runs and no tests, and its verdict is `internal_error`, which every release decodes, and none
     caches or grades.
@@ -782,18 +782,18 @@ def describe_verdict(result: JobResult) -> str:
 
 
 def has_deterministic_verdict(result: JobResult) -> bool:
-    """Return whether the program alone decided the outcome, and no limit or fault (C2); see also `varies`."""
+    """Return whether the program alone decided the verdict, and no limit or fault (C2)."""
     crashed = result.compilation is not None and result.compilation.crashed
     return result.verdict in DETERMINISTIC_VERDICTS and not crashed
 
 
 def compilation_varies(result: JobResult) -> bool:
-    """Return whether chance or time may have decided what the program did."""
+    """Return whether the compiler found that the program may be nondeterministic."""
     return result.compilation is not None and result.compilation.varies
 
 
 class RefusalReason(enum.StrEnum):
-    """Why a job was refused or given up without an outcome (W4, W11): not the program's fault.
+    """Why a job was refused or given up without a result (W4, W11): not the program's fault.
 
     Another try may help, except for `unsupported`: no worker has the JDK or the libraries that the request
     asks for, or its options contradict each other. A gateway finds that out itself, and no frame carries it.

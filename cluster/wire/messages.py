@@ -2,6 +2,10 @@
 
 Messages are MessagePack maps with a short tag. A new field needs a default; unknown fields are skipped;
 types never change. Node ids, epochs and boots are plain integers here; the core gives them their own types.
+
+The names of fields travel on the wire, and the verbose log prints the names of the message classes. Some
+therefore keep an earlier term: `outcome` is a job's result, `attempt` the number of a dispatch, and `facts`
+are node metadata.
 """
 
 from __future__ import annotations
@@ -28,7 +32,7 @@ WaitSeconds = Annotated[float, msgspec.Meta(ge=0, le=WAIT_MAX_S)]
 """Seconds from now; the bounds exclude NaN, as a timer set to it would keep every later timer from firing."""
 
 DispatchCount = Annotated[int, msgspec.Meta(ge=0, le=ATTEMPTS_MAX)]
-"""How often a job was sent, or lost; bounded, so that the next number still fits a message."""
+"""Number of a job's dispatches or lost workers; bounded, so that the next number still fits a message."""
 
 ADDRESS_MAX = 80
 """Characters of an IP address with its zone and port."""
@@ -45,16 +49,16 @@ class Notification(Message, tag="n", frozen=True):
     """A voter's vote, and whether the voter may be voted for itself (E1).
 
     Attributes:
-        round: the ballot's number (N2).
+        round: the number of the election; it starts again with each boot (N2).
         vote: the candidate.
-        state: what the sender does now.
+        state: the sender's current state.
         accepted: the sender's durable accepted epoch.
         last_epoch: the epoch that the sender last followed or led (its fence): votes are ordered by it first.
             A sender with a lower priority sends that instead, which is negative (E7).
         hears_quorum: whether the sender hears a quorum of voters directly, itself included.
         eligible: false in cool-down, when stopping, with a storage error, or without the vote (E4).
-        leader, epoch: what the sender follows or leads; -1 and 0 when nothing.
-        resend_s: seconds until the sender repeats itself; the message counts for three times as long (E4).
+        leader, epoch: the sender's current leader, perhaps itself, and its epoch; -1 and 0 without one.
+        resend_s: seconds until the sender repeats itself; the message expires after three times as long (E4).
         voters: hash of the sender's voter list (N1).
     """
 
@@ -101,7 +105,7 @@ class Refuse(Message, tag="R", frozen=True):
 
 
 class Heartbeat(Message, tag="h", frozen=True):
-    """Sent by the leader of `epoch` to every node, each heartbeat period (L2); `lease_s` is L."""
+    """The leader of `epoch` sends it to every node periodically (L2); `lease_s` is the lease's duration."""
 
     epoch: int
     seq: int
@@ -178,7 +182,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         jdks, libraries: versions of all its JDKs and names of its libraries, for people; long lists are
             shortened.
         sandbox: level that the probe found, for people and `/cluster-info`.
-        leader, epoch: what the node follows or leads; -1 and 0 when nothing.
+        leader, epoch: the node's current leader, perhaps itself, and its epoch; -1 and 0 without one.
         draining: the node takes no new work.
         trouble: the node's own faults, as `core.health.faults` encodes them (G8); empty without any.
         leader_slots: the slots that it uses as the leader while other workers have slots too (W3).
@@ -220,7 +224,7 @@ class Gossip(Message, tag="g", frozen=True):
     Attributes:
         ask: the sender wants a response now (it suspects the receiver, or is new).
         reply: these rows are newer than those that the receiver sent; a reply gets no reply.
-        interval_ms: T of the sender: heartbeats increase by one each T (G1), so that they can be predicted.
+        interval_ms: the sender's gossip interval. Counters rise by one in each, so they can be predicted.
     """
 
     entries: tuple[GossipEntry, ...]
@@ -272,14 +276,15 @@ GOSSIP_KIND = 2
 
 def classify_datagram(message: Datagram) -> int:
     """Return the kind byte of a datagram's header (N6): election and leadership, or gossip."""
-    return GOSSIP_KIND if isinstance(message, Gossip | FactsWanted | FactsDelta) else ELECTION_KIND
+    is_gossip = isinstance(message, Gossip | FactsWanted | FactsDelta)
+    return GOSSIP_KIND if is_gossip else ELECTION_KIND
 
 
 # --- channel frames (W1-W11) -----------------------------------------------------------------------
 
 
 class DispatchKey(msgspec.Struct, frozen=True, array_like=True):
-    """Identifies one attempt: one sending of a job to a worker (W5)."""
+    """Identifies one dispatch of a job to a worker; `attempt` numbers the dispatches of the job (W5)."""
 
     job: str
     epoch: int
@@ -296,9 +301,9 @@ class Hello(Message, tag="hello", frozen=True):
         epoch: the epoch that the sender follows.
         voters: hash of the sender's voter list; timing: digest of its intervals (G7).
         slots: how many jobs the sender can run at once now; 0 while its compiler warms up.
-        running: attempts that run now; kept: attempts whose results are stored until a `Release`.
+        running: dispatches that run now; kept: dispatches whose results are stored until a `Release`.
         java: the version of its default JDK; empty until its Java side has started.
-        features: what the sender can do beyond release 0.1.0, which sends none.
+        features: those of the sender's release (`cluster.wire.features`); release 0.1.0 sends none.
         offer: the sender's JDKs and libraries; empty until its Java side has started.
     """
 
@@ -333,7 +338,7 @@ class Fenced(Message, tag="fenced", frozen=True):
 
 
 class WorkerBoot(msgspec.Struct, frozen=True, array_like=True):
-    """A worker, and the boot that it was in."""
+    """One process of a worker: its node id and its boot."""
 
     node: int
     boot: BootNumber
@@ -343,7 +348,7 @@ class Submit(Message, tag="submit", frozen=True):
     """A gateway hands the leader a job.
 
     Attributes:
-        again: the job may have been given to an earlier leader (W7).
+        again: an earlier leader may have had the job, so a worker may be running it (W7).
         losses: number of workers that this job has lost so far (W6).
         queue_s: seconds that the job may still wait for a slot.
         remaining_s: seconds until the job's deadline.
@@ -375,9 +380,10 @@ class Withdraw(Message, tag="withdraw", frozen=True):
 
 
 class Assign(Message, tag="assign", frozen=True):
-    """The leader of `epoch` gives a worker a job (W5).
+    """The leader of `epoch` dispatches a job to a worker (W5).
 
     Attributes:
+        attempt: the number of this dispatch.
         remaining_s: seconds until the job's deadline; a run that takes longer is stopped.
     """
 
@@ -405,7 +411,7 @@ class Progress(Message, tag="progress", frozen=True, omit_defaults=True):
     """Live output of a run, for a job that asks for it; may be lost, and decides nothing (W13).
 
     Attributes:
-        key: the attempt that began the run; it identifies the run even when the leader changes.
+        key: the dispatch that began the run; it identifies the run even when the leader changes.
         compilation: set once the job is compiled.
         pieces: what the run has written since the last message.
         dialogue: the state of an interactive run.
@@ -484,7 +490,7 @@ class Slots(Message, tag="slots", frozen=True):
 
 
 class Offers(Message, tag="offers", frozen=True):
-    """The leader of `epoch` reports to a gateway what its workers have to offer.
+    """The leader of `epoch` reports to a gateway the JDKs and libraries of its workers.
 
     It is sent only to gateways with the feature `runtimes`, once the workers have reported, and again when it
     changes.
@@ -498,7 +504,7 @@ class Offers(Message, tag="offers", frozen=True):
 
 
 class Result(Message, tag="result", frozen=True):
-    """The leader of `epoch` passes a job's outcome to its gateway (W8)."""
+    """The leader of `epoch` passes a job's result to its gateway (W8)."""
 
     epoch: int
     job: str
@@ -506,7 +512,7 @@ class Result(Message, tag="result", frozen=True):
 
 
 class ResultAck(Message, tag="ack", frozen=True):
-    """A gateway has received these outcomes, or does not want them (unknown jobs too) (W8)."""
+    """A gateway has received these results, or does not want them (unknown jobs too) (W8)."""
 
     jobs: tuple[str, ...]
 
@@ -545,7 +551,7 @@ class Placed(Message, tag="placed", frozen=True):
 
 
 class Ping(Message, tag="ping", frozen=True):
-    """Either side asks whether the other still reads (W6)."""
+    """Either end of a channel checks that the other still reads (W6)."""
 
     nonce: int
 

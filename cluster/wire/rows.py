@@ -33,6 +33,9 @@ ROW_BYTES_MAX = NUMBERS_PER_ROW * INTEGER_BYTES_MAX
 
 PackedRow = tuple[int, int, int, int]
 
+_SUSPECTED_BIT = 1
+"""The lowest bit of a row's first number; the other bits are the difference from the previous node."""
+
 _encode = msgspec.msgpack.Encoder().encode
 
 
@@ -54,19 +57,29 @@ def pack(message: Gossip) -> PackedGossip:
 
 def _compute_deltas(entries: Iterable[GossipEntry], interval_ms: int) -> Iterator[PackedRow]:
     """Yield each row's difference from its expected values."""
-    previous_node = first_boot = first_heartbeat = 0
-    first = True
+    previous_node = 0
+    first_boot = 0
+    first_heartbeat = 0
+    is_first = True
     for entry in entries:
         boot_delta = entry.boot - first_boot
         heartbeat_delta = entry.heartbeat - first_heartbeat
-        if first:
-            first = False
+        if is_first:
+            is_first = False
             first_boot = entry.boot
             first_heartbeat = entry.heartbeat
         elif boot_delta:
-            heartbeat_delta -= -boot_delta * 1000 // interval_ms
-        yield (entry.node - previous_node) * 2 + entry.suspected, boot_delta, heartbeat_delta, entry.version
+            heartbeat_delta -= _predict_heartbeat_delta(boot_delta, interval_ms)
+        node_field = (entry.node - previous_node) << 1
+        if entry.suspected:
+            node_field |= _SUSPECTED_BIT
+        yield node_field, boot_delta, heartbeat_delta, entry.version
         previous_node = entry.node
+
+
+def _predict_heartbeat_delta(boot_delta: int, interval_ms: int) -> int:
+    """Return how far a node's counter is ahead of the sender's, if it started `boot_delta` seconds later."""
+    return -boot_delta * 1000 // interval_ms
 
 
 def unpack(packed: PackedGossip) -> Gossip:
@@ -83,10 +96,11 @@ def unpack(packed: PackedGossip) -> Gossip:
     numbers = iter(rows)
     interval_ms = next(numbers)
     entries: list[GossipEntry] = []
-    node = first_boot = first_heartbeat = 0
-    for node_field, boot_delta, heartbeat_delta, version in zip(
-        numbers, numbers, numbers, numbers, strict=True
-    ):
+    node = 0
+    first_boot = 0
+    first_heartbeat = 0
+    packed_rows = zip(numbers, numbers, numbers, numbers, strict=True)  # four numbers at a time
+    for node_field, boot_delta, heartbeat_delta, version in packed_rows:
         node += node_field >> 1
         boot = first_boot + boot_delta
         heartbeat = first_heartbeat + heartbeat_delta
@@ -94,15 +108,14 @@ def unpack(packed: PackedGossip) -> Gossip:
             first_boot = boot
             first_heartbeat = heartbeat
         elif boot_delta:
-            heartbeat += -boot_delta * 1000 // interval_ms
-        if not (
-            0 <= node < NUMBER_BOUND
-            and 0 <= boot <= MAX_BOOT
-            and 0 <= heartbeat < NUMBER_BOUND
-            and version >= 0
-        ):
+            heartbeat += _predict_heartbeat_delta(boot_delta, interval_ms)
+        is_identity_valid = 0 <= node < NUMBER_BOUND and 0 <= boot <= MAX_BOOT
+        are_counters_valid = 0 <= heartbeat < NUMBER_BOUND and version >= 0
+        if not (is_identity_valid and are_counters_valid):
             raise ValueError(f"a row of gossip is out of range: {node}, {boot}, {heartbeat}, {version}")
-        entries.append(GossipEntry(node, boot, heartbeat, version, bool(node_field & 1)))
+        entries.append(
+            GossipEntry(node, boot, heartbeat, version, suspected=bool(node_field & _SUSPECTED_BIT))
+        )
     return Gossip(tuple(entries), packed.ask, packed.reply, interval_ms)
 
 
@@ -113,17 +126,17 @@ def split_rows(
     if (len(rows) + 1) * ROW_BYTES_MAX + INTEGER_BYTES_MAX <= bytes_max:
         yield (own, *rows)  # few enough to fit, whatever their values
         return
-    sizes = [len(_encode(numbers)) - 1 for numbers in _compute_deltas((own, *rows), interval_ms)]
-    bytes_max -= (
-        sizes[0] + INTEGER_BYTES_MAX
-    )  # the first node of a part is relative to `own`, not to the row before it
+    packed_rows = _compute_deltas((own, *rows), interval_ms)
+    own_size, *sizes = [len(_encode(row)) - 1 for row in packed_rows]  # without the array's header byte
+    # The first row of a part is relative to `own`, not to its predecessor, so its node may take more bytes.
+    capacity = bytes_max - own_size - INTEGER_BYTES_MAX
     start = 0
-    bytes_left = bytes_max
-    for index, size in enumerate(sizes[1:]):
+    bytes_left = capacity
+    for index, size in enumerate(sizes):
         if size > bytes_left:
             yield (own, *rows[start:index])
             start = index
-            bytes_left = bytes_max
+            bytes_left = capacity
         bytes_left -= size
     yield (own, *rows[start:])
 

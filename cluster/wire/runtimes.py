@@ -21,7 +21,7 @@ class Library(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         packages: the shortest names that all its packages begin with, such as `org.junit.jupiter`.
-        digest: of the jars' contents: outcomes with another one are not the same.
+        digest: of the jars' contents: results with different digests are cached apart.
         services: types that it has service providers for, such as `java.sql.Driver`.
         version: such as `5.9.2`; empty if its jars state none, and from nodes up to release 0.3.0.
     """
@@ -66,13 +66,13 @@ def library_need(name: str) -> str:
 
 
 def format_need(need: str) -> str:
-    """Return a need as people say it: `Java 21`, `the library junit5`, or the name of a feature."""
+    """Return a need as text for people: `Java 21`, `the library junit5`, or the name of a feature."""
     kind, _, name = need.partition(":")
     return {"java": f"Java {name}", "library": f"the library {name}"}.get(kind, need)
 
 
 def is_runtime_need(need: str) -> bool:
-    """Return whether a need names something that a host has, not an ability of a release."""
+    """Return whether a need names a JDK or a library, and not a feature."""
     return ":" in need
 
 
@@ -80,7 +80,7 @@ def collect_capabilities(features: Iterable[str], java: str, offer: Offer) -> fr
     """Return everything that jobs may ask of a worker.
 
     Args:
-        features: what its release can do (`cluster.wire.features`).
+        features: those of its release (`cluster.wire.features`).
         java: the version of its default JDK; a worker of release 0.1.0 reports nothing else.
         offer: its JDKs and libraries.
     """

@@ -55,7 +55,7 @@ def derive_cipher(keyring: Keyring, key_id: int, cluster: str, sender: int, boot
 
 
 class Sealer:
-    """Seals the datagrams that this node sends, in its present boot."""
+    """Seals the datagrams that this node sends, in its current boot."""
 
     def __init__(self, keyring: Keyring, cluster: str, me: NodeId, boot: Boot) -> None:
         """`boot` must be durable already and never have sealed anything before (N3)."""
@@ -69,7 +69,7 @@ class Sealer:
         self.rekey(keyring)
 
     def rekey(self, keyring: Keyring) -> None:
-        """Send with this keyring's newest key from now on; the send counter goes on."""
+        """Send with this keyring's newest key from now on; the send counter continues."""
         self._key_id = keyring.newest
         self._cipher = derive_cipher(keyring, self._key_id, self._cluster, self._me, self._boot)
 
@@ -127,9 +127,11 @@ class _SenderState:
     """Bit i is set when sequence `highest - i` was seen."""
 
     def is_fresh(self, sequence: int) -> bool:
-        """Return whether this sequence is certainly no repetition."""
+        """Return whether this sequence is new; one that is older than the window counts as a replay."""
         behind = self.highest - sequence
-        return behind < 0 or (behind < WINDOW and not self.seen >> behind & 1)
+        if behind < 0:
+            return True
+        return behind < WINDOW and not self.seen & (1 << behind)
 
     def mark(self, sequence: int) -> None:
         """Note that this sequence was seen."""
@@ -137,19 +139,21 @@ class _SenderState:
         if behind >= 0:
             self.seen |= 1 << behind
             return
-        self.seen = (self.seen << -behind | 1) & _WINDOW_MASK if -behind < WINDOW else 1
+        ahead = -behind
+        shifted = self.seen << ahead if ahead < WINDOW else 0
+        self.seen = (shifted | 1) & _WINDOW_MASK
         self.highest = sequence
 
 
 class ReplayFilter:
-    """The newest boot of each sender, and which of its sequences were seen (N6)."""
+    """Detects replayed datagrams by each sender's newest boot and a sliding window of its sequences (N6)."""
 
     def __init__(self) -> None:
         """Begin without any sender."""
         self._newest: dict[int, _SenderState] = {}
 
     def find_drop_reason(self, sender: int, boot: int, sequence: int) -> str:
-        """Say why a datagram is not new: `older_boot` or `replayed`.
+        """Return why a datagram is not new: `older_boot` or `replayed`.
 
         Empty when it is new, provided that it is authentic.
         """
@@ -179,8 +183,8 @@ class ReplayFilter:
 class Opener:
     """Opens received datagrams; drops all but new, authentic ones that a known sender sent to this node.
 
-    The table of senders is bounded: by the members, and by `non_members_max` others, which may gossip and no
-    more: workers that join a running cluster. A sender's derived keys are kept for its newest boot.
+    The table of senders is bounded: by the members, and by `non_members_max` others, which may only
+    gossip: workers that join a running cluster. A sender's derived keys are kept for its newest boot.
     """
 
     def __init__(
@@ -252,7 +256,7 @@ class Opener:
         return OpenedDatagram(NodeId(sender), Boot(boot), sequence, message)
 
     def _check_sender(self, sender: int, kind: int) -> None:
-        """Reject a sender that is no member, unless it gossips and the table has capacity for it."""
+        """Reject a sender that is not a member, unless it gossips and the table has capacity for it."""
         if sender in self._members:
             return
         has_capacity = sender in self._non_members or len(self._non_members) < self._non_members_max

@@ -84,8 +84,9 @@ class UseReport(msgspec.Struct, frozen=True):
     def merge(self, other: UseReport) -> UseReport:
         """Add the uses of another compilation."""
         found = tuple(dict.fromkeys((*self.found, *other.found)))
-        firsts = {(use.api, use.owner, use.member): use for use in reversed(found)}.values()
+        first_uses = {(use.api, use.owner, use.member): use for use in reversed(found)}.values()
         if len(found) > _FOUND_MAX:
-            found = tuple(dict.fromkeys((*firsts, *found)))
-        is_complete = self.complete and other.complete and len(firsts) <= _FOUND_MAX
-        return UseReport(found[:_FOUND_MAX], is_complete, tuple(dict.fromkeys(self.remarks + other.remarks)))
+            found = tuple(dict.fromkeys((*first_uses, *found)))
+        is_complete = self.complete and other.complete and len(first_uses) <= _FOUND_MAX
+        remarks = tuple(dict.fromkeys(self.remarks + other.remarks))
+        return UseReport(found=found[:_FOUND_MAX], complete=is_complete, remarks=remarks)

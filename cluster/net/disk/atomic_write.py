@@ -22,10 +22,10 @@ INIT_ADVICE = (
 
 
 class Disk:
-    """The system calls of `replace_file`, one a method, so that a test can crash between any two."""
+    """The system calls of `replace_file`, one in each method, so that a test can crash between any two."""
 
     def remove(self, path: Path) -> None:
-        """Remove a left-over, if there is one."""
+        """Remove a file, if it exists."""
         path.unlink(missing_ok=True)
 
     def create(self, path: Path, mode: int) -> int:
@@ -81,7 +81,7 @@ def replace_file(path: Path, data: bytes, mode: int = SECRET_MODE, disk: Disk | 
 
 
 def make_directory(path: Path) -> None:
-    """Make a directory that only its owner may look into, unless it is there already.
+    """Make a directory that only its owner may read, unless it exists.
 
     Raises:
         EnvironmentFault: it can't be made.

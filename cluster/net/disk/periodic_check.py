@@ -88,7 +88,7 @@ class PeriodicCheck:
         return waiter
 
     def stop(self) -> None:
-        """Check no more; those who wait get the last result."""
+        """Stop checking; waiting callers get the last result."""
         self._is_stopped = True
         self._cancel_timer()
         self._notify_all()

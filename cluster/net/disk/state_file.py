@@ -46,7 +46,7 @@ class GroupCommit(Generic[T]):
         return None
 
     def add(self, request: T) -> T | None:
-        """Add a request; return the one to write now, or None while a write is under way."""
+        """Add a request; return the one to write now, or None while a write is in flight."""
         self._waiting.append(request)
         return None if self.in_flight else self._begin()
 
@@ -109,11 +109,11 @@ class _WriteRequest:
 
 
 def _require_monotonic(before: Record | None, record: Record) -> None:
-    if before is not None and (
-        record.boot < before.boot
-        or record.accepted < before.accepted
-        or record.fence_epoch < before.fence_epoch
-    ):
+    """Refuse a record in which the boot or an epoch decreases."""
+    if before is None:
+        return
+    has_older_epoch = record.accepted < before.accepted or record.fence_epoch < before.fence_epoch
+    if record.boot < before.boot or has_older_epoch:
         raise LocalProtocolError(f"a record may not go back from {before} to {record} (I3)")
 
 
@@ -174,7 +174,7 @@ class RecordStore:
         return record
 
     def load(self, cluster: str, node: int, voters: str, utc_seconds: int | None = None) -> Record:
-        """Lock the directory and begin a new incarnation: its number, `boot`, is raised, durably on return.
+        """Lock the directory, read the record, and raise its `boot` durably.
 
         Raises:
             EnvironmentFault: there is no record, another process uses the directory, the record is another
@@ -260,7 +260,7 @@ class RecordStore:
         """Finish the requested writes, fire their Deferreds, unlock the directory. Blocks on the disk.
 
         If waiting for the thread fails, the error is raised and the directory stays locked: a write may still
-        be under way.
+        be in flight.
         """
         self._is_closing = True
         if self._is_pool_started:

@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from cluster.errors import EnvironmentFault, RemoteProtocolError
+from cluster.errors import EnvironmentFault
 from cluster.ids import NodeId, Role
 from cluster.net.clock import utc
 from cluster.net.disk.atomic_write import (
@@ -35,11 +35,11 @@ NODE_LIFETIME = timedelta(days=731)
 BACKDATED = timedelta(days=1)
 """Certificates are valid from this long before now, so that a node whose clock is behind can use them."""
 RENEW_BEFORE = timedelta(days=60)
-"""A certificate that ends sooner is issued again."""
+"""A certificate that expires sooner is issued again."""
 
 
 def create_authority(directory: Path, cluster: str, *, at: datetime | None = None) -> None:
-    """Make `authority.key` and `authority.pem`; a pair that is there and fits the cluster is kept.
+    """Make `authority.key` and `authority.pem`; an existing pair of this cluster is kept.
 
     Raises:
         EnvironmentFault: another cluster's authority is there, or the directory can't be written.
@@ -71,9 +71,9 @@ def issue(
     *,
     at: datetime | None = None,
 ) -> None:
-    """Make `node.key`, `node.pem` and a copy of `authority.pem`; a good pair that is there is kept.
+    """Make `node.key`, `node.pem` and a copy of `authority.pem`; an existing valid pair is kept.
 
-    A certificate of another authority, node or role, or one that ends soon, is replaced, with a new key.
+    A certificate of another authority, node or role, or one that expires soon, is replaced, with a new key.
 
     Raises:
         EnvironmentFault: there is no such authority, or the directory can't be written.
@@ -118,16 +118,16 @@ def is_foreign(directory: Path, authority_directory: Path) -> bool:
 
 
 def is_valid(directory: Path, identity: Identity) -> bool:
-    """Whether a node's directory has a key and a certificate that its own copy of the authority's proves."""
+    """Whether a node's directory has a key and a certificate that its copy of the authority has issued."""
     try:
         authority = x509.load_pem_x509_certificate((directory / AUTHORITY).read_bytes())
     except (OSError, ValueError):
         return False
-    return _has_valid_pair(directory, identity, authority, utc(), timedelta())
+    return _has_valid_pair(directory, identity, authority, utc(), remaining_min=timedelta())
 
 
 def create_key_file(path: Path) -> None:
-    """Make a datagram key file of one new key; a good one that is there is kept.
+    """Make a datagram key file of one new key; an existing valid one is kept.
 
     Raises:
         EnvironmentFault, ConfigError: the existing file is not valid, or a new one can't be written.
@@ -175,8 +175,6 @@ def _has_valid_pair(
         key = serialization.load_pem_private_key((directory / NODE_KEY).read_bytes(), None)
         certificate.verify_directly_issued_by(authority)
         found_identity = read_identity(certificate)
-    except (OSError, RemoteProtocolError):
-        return False
     except Exception:  # whatever is wrong with the existing files, they are replaced
         return False
     return (

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import socket
+import typing
 from collections import deque
-from typing import Protocol as Seam
 from typing import cast
 
 from twisted.internet.interfaces import IDelayedCall, IHandshakeListener, IPushProducer, IReactorTime
@@ -20,7 +20,7 @@ from cluster.ids import NodeId
 from cluster.limits import MIB
 from cluster.net.tls.identity import Identity, read_identity
 from cluster.wire.codec import decode_frame, encode_frame
-from cluster.wire.framing import FrameDecoder, encode_length_prefix
+from cluster.wire.framing import LENGTH_PREFIX_BYTES, FrameDecoder, encode_length_prefix
 from cluster.wire.messages import Frame, Progress, Progressed
 
 KEEPALIVE_IDLE_S = 2
@@ -76,7 +76,7 @@ CHUNK_BYTES = 65536
 """Bytes handed to TLS at once, so that a large frame does not keep heartbeats waiting."""
 
 
-class ChannelOwner(Seam):
+class ChannelOwner(typing.Protocol):
     """A channel's owner: notified once of its opening, then of each frame, then once of its end."""
 
     def on_channel_opened(self, channel: Channel, identity: Identity) -> None:
@@ -86,7 +86,7 @@ class ChannelOwner(Seam):
         """A frame arrived."""
 
     def on_progress(self, channel: Channel) -> None:
-        """The peer sent, or received, part of a frame that is under way."""
+        """The peer sent, or received, part of a long frame."""
 
     def on_frame_dropped(self, frame: Frame) -> None:
         """A frame was not sent, because too many bytes wait already and nothing depends on it."""
@@ -104,9 +104,9 @@ class Channel(Protocol):
         dialled: the node that we dialled; None if the peer dialled us.
         address: the address that the peer dialled from; empty if we dialled.
         peer: the node that its certificate names, once open.
-        heard: whether a frame has arrived.
-        answered: whether a frame was sent.
-        queued: bytes that wait to be sent.
+        has_received: whether a frame has arrived.
+        has_sent: whether a frame was sent.
+        queued_bytes: bytes that wait to be sent.
     """
 
     transport: TLSMemoryBIOProtocol  # set by Twisted before `connectionMade`
@@ -137,6 +137,11 @@ class Channel(Protocol):
         self._stall_timer: IDelayedCall | None = None
         self._progress_reported_at = 0.0
 
+    @property
+    def is_incoming(self) -> bool:
+        """Whether the peer dialled us."""
+        return self.dialled is None
+
     # --- connection and handshake ------------------------------------------------------------------
 
     def connectionMade(self) -> None:
@@ -153,17 +158,17 @@ class Channel(Protocol):
             self.abort(str(error), error.reason)
             return
         self._clear_abort_timer()
-        if self.dialled is None:
+        if self.is_incoming:
             self._abort_after(FIRST_FRAME_S, "no HELLO in time", "hello_timeout")
         self.peer = identity.node
-        self.transport.registerProducer(self, True)
+        self.transport.registerProducer(self, streaming=True)
         if self._owner is not None:
             self._owner.on_channel_opened(self, identity)
 
     # --- receiving ---------------------------------------------------------------------------------
 
     def dataReceived(self, data: bytes) -> None:
-        """Decode the frames and pass them to the owner; bytes that are no frame end the channel (X3)."""
+        """Decode the frames and pass them to the owner; invalid bytes end the channel (X3)."""
         try:
             bodies = self._decoder.feed(data)
             if not bodies and self.has_received:
@@ -185,7 +190,8 @@ class Channel(Protocol):
         self._clear_timers()
         self._queue.clear()
         self.queued_bytes = 0
-        self._report_broken(reason.getErrorMessage(), "" if self.peer is not None else "handshake")
+        fault = "handshake" if self.peer is None else ""
+        self._report_broken(reason.getErrorMessage(), fault)
 
     # --- sending -----------------------------------------------------------------------------------
 
@@ -203,7 +209,7 @@ class Channel(Protocol):
         if self._owner is None:
             return
         self.has_sent = True
-        self.queued_bytes += len(body) + 4
+        self.queued_bytes += LENGTH_PREFIX_BYTES + len(body)
         if self.queued_bytes > QUEUED_MAX:
             self.abort("too many bytes wait for it", "unread")
             return
@@ -224,7 +230,7 @@ class Channel(Protocol):
         if cast(Connection, self.transport.transport).disconnecting and not self._is_closing:
             # The peer has ended TLS. Twisted resumes a paused producer instead of closing, and then drops
             # its writes, so that the connection would stay for ever.
-            self.abort("it closed the connection", "")
+            self.abort("it closed the connection", fault="")
             return
         self._is_paused = False
         self._clear_stall_timer()
@@ -263,12 +269,12 @@ class Channel(Protocol):
     # --- ending ------------------------------------------------------------------------------------
 
     def close(self) -> None:
-        """Send what is queued, then close; the owner hears no more of this channel."""
+        """Send what is queued, then close; the owner gets no further callback."""
         if self._is_closing:
             return
         self._owner = None
         self._is_closing = True
-        self._abort_after(CLOSE_S, "", "")
+        self._abort_after(CLOSE_S, reason="", fault="")
         self._flush()
 
     def abort(self, reason: str, fault: str) -> None:

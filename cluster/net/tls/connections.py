@@ -66,7 +66,7 @@ A node needs only one; the others are link checks (L9), or left over from earlie
 REDIAL_MIN_S = 0.02
 REDIAL_MAX_S = 1.0
 JITTER = 0.3
-"""Fraction by which a wait before dialling again varies, either way."""
+"""Fraction by which the backoff varies, either way."""
 
 BACKLOG = 256
 
@@ -107,7 +107,7 @@ class DialState:
     """State of dialling from `Dial` until `StopDialling`: one attempt, channel or backoff at a time."""
 
     def __init__(self, to: NodeId) -> None:
-        """Start without an attempt, channel or wait."""
+        """Start without an attempt, channel or backoff."""
         self.to = to
         self.failures = 0
         self.attempt: Deferred[IProtocol] | None = None
@@ -116,7 +116,7 @@ class DialState:
         self.last_error = ""
 
     def cancel(self) -> None:
-        """Cancel the attempt and the wait, if there are any."""
+        """Cancel the attempt and the backoff timer, if there are any."""
         if self.backoff_timer is not None and self.backoff_timer.active():
             self.backoff_timer.cancel()
         attempt = self.attempt
@@ -191,7 +191,7 @@ class Channels:
             return ""
         return explain_dial_error(dialling.to, dialling.last_error) if dialling.last_error else ""
 
-    # --- what the driver asks for ------------------------------------------------------------------
+    # --- effects of the core -----------------------------------------------------------------------
 
     def send(self, channel: ChannelId, frame: Frame) -> None:
         """Send a frame; it is dropped if the channel is closed.
@@ -234,16 +234,17 @@ class Channels:
             self.close(channel.number, reason)
         else:
             self._half_open.pop(channel.number, None)
-            channel.abort(reason, "")
+            channel.abort(reason, fault="")
 
     def check_link(self, peer: NodeId) -> None:
-        """Try one TLS handshake with a peer, unless one is under way, and report success (L9)."""
+        """Try one TLS handshake with a peer, unless one is in progress, and report success (L9)."""
         if peer in self._checks:
             if self._checks[peer].is_handshaking:
                 return
             self._checks[peer].cancel()
-        check = self._checks[peer] = LinkCheck(self._reactor, peer, lambda: self._feed(PeerReached(peer)))
-        factory = TLSMemoryBIOFactory(self._tls, True, _ChannelFactory(check.build_channel), self._reactor)
+        check = LinkCheck(self._reactor, peer, on_reached=lambda: self._feed(PeerReached(peer)))
+        self._checks[peer] = check
+        factory = self._create_factory(check.build_channel, is_client=True)
         check.attempt = self._endpoints[peer].connect(factory).addErrback(lambda _failure: None)
 
     # --- listening ---------------------------------------------------------------------------------
@@ -254,10 +255,8 @@ class Channels:
         Raises:
             EnvironmentFault: the port is taken, or the address is not this machine's.
         """
-        factory = cast(
-            Any,  # a server factory, in all but its annotation
-            TLSMemoryBIOFactory(self._tls, False, _ChannelFactory(self._on_accepted), self._reactor),
-        )
+        # Twisted's annotation asks for a `ServerFactory`, which this one is in all but its type.
+        factory = cast(Any, self._create_factory(self._on_accepted, is_client=False))
         try:
             self._port = limit_accepts(
                 IReactorTCP(self._reactor).listenTCP(port, factory, BACKLOG, interface)
@@ -282,13 +281,16 @@ class Channels:
         return succeed(None) if port is None else port.stopListening() or succeed(None)
 
     def _on_accepted(self, address: str) -> Channel:
-        """Accept a connection; at the limit, an address that floods us yields to the others (X2)."""
+        """Accept a connection; at the limit, abort the oldest handshake of the address that has the most."""
         if len(self._half_open) >= HALF_OPEN_MAX:
-            incoming = [channel for channel in self._half_open.values() if channel.dialled is None]
+            incoming = [channel for channel in self._half_open.values() if channel.is_incoming]
             for busiest, _count in Counter(channel.address for channel in incoming).most_common(1):
                 oldest = next(channel for channel in incoming if channel.address == busiest)
-                oldest.abort("too many connections at once", "half_open")
-        return self._create_channel(None, address)
+                oldest.abort("too many connections at once", fault="half_open")
+        return self._create_channel(dialled=None, address=address)
+
+    def _create_factory(self, build: Callable[[str], Channel], *, is_client: bool) -> TLSMemoryBIOFactory:
+        return TLSMemoryBIOFactory(self._tls, is_client, _ChannelFactory(build), self._reactor)
 
     def _create_channel(self, dialled: NodeId | None, address: str = "") -> Channel:
         self._last_number += 1
@@ -308,7 +310,7 @@ class Channels:
             dialling.channel = self._create_channel(dialling.to)
             return dialling.channel
 
-        factory = TLSMemoryBIOFactory(self._tls, True, _ChannelFactory(build), self._reactor)
+        factory = self._create_factory(build, is_client=True)
         dialling.attempt = endpoint.connect(factory)
         dialling.attempt.addCallbacks(
             lambda _protocol: self._on_connected(dialling),
@@ -319,7 +321,7 @@ class Channels:
         dialling.attempt = None
         if dialling is not self._dialling and dialling.channel is not None:
             self._half_open.pop(dialling.channel.number, None)
-            dialling.channel.abort("not wanted any more", "")
+            dialling.channel.abort("not wanted any more", fault="")
 
     def _on_connect_failed(self, dialling: DialState, failure: Failure) -> None:
         dialling.attempt = None
@@ -354,29 +356,36 @@ class Channels:
         """Check the peer's identity and number of channels, then notify the core (X2)."""
         self._half_open.pop(channel.number, None)
         if (error := self._find_identity_error(channel, identity)) is not None:
-            channel.abort(error, "identity")
+            channel.abort(error, fault="identity")
             return
-        if channel.dialled is None:
-            same = [c for c in self._open.values() if c.dialled is None and c.peer == identity.node]
-            if len(same) >= CHANNELS_PER_PEER:
-                oldest = min(same, key=lambda other: other.has_sent)
-                self.close(oldest.number, "the node opened too many channels")
-            elif identity.node not in self._members and not self._make_room_for_joined():
-                text = f"workers that joined have {self._joined_max} channels open already"
-                if self._joined_max < JOINED_MAX * CHANNELS_PER_PEER:
-                    text += ": raise `ulimit -n`, or LimitNOFILE of the service"
-                channel.abort(text, "joined")
-                return
+        if channel.is_incoming and not self._make_room(identity.node):
+            text = f"workers that joined have {self._joined_max} channels open already"
+            if self._joined_max < JOINED_MAX * CHANNELS_PER_PEER:
+                text += ": raise `ulimit -n`, or LimitNOFILE of the service"
+            channel.abort(text, fault="joined")
+            return
         self._open[channel.number] = channel
-        self._feed(ChannelOpened(channel.number, identity.node, identity.role, channel.dialled is not None))
+        self._feed(
+            ChannelOpened(channel.number, identity.node, identity.role, dialled=not channel.is_incoming)
+        )
+
+    def _make_room(self, peer: NodeId) -> bool:
+        """Return whether this node may open one more channel to us; at its limit, close one of its others."""
+        its_channels = [channel for channel in self._list_incoming() if channel.peer == peer]
+        if len(its_channels) >= CHANNELS_PER_PEER:
+            unused = [channel for channel in its_channels if not channel.has_sent]
+            oldest = (unused or its_channels)[0]
+            self.close(oldest.number, "the node opened too many channels")
+            return True
+        return peer in self._members or self._make_room_for_joined()
 
     def _make_room_for_joined(self) -> bool:
-        """Whether a worker that is not a member may open one more channel.
+        """Return whether a worker that is not a member may open one more channel.
 
         File descriptors are reserved for these channels. If all are taken, the oldest channel of the worker
         that has the most is closed, if it has several: old channels may be left over.
         """
-        joined = [c for c in self._open.values() if c.dialled is None and c.peer not in self._members]
+        joined = [channel for channel in self._list_incoming() if channel.peer not in self._members]
         if len(joined) < self._joined_max:
             return True
         for busiest, count in Counter(channel.peer for channel in joined).most_common(1):
@@ -386,16 +395,17 @@ class Channels:
                 return True
         return False
 
+    def _list_incoming(self) -> list[Channel]:
+        return [channel for channel in self._open.values() if channel.is_incoming]
+
     def _find_identity_error(self, channel: Channel, identity: Identity) -> str | None:
         if identity.cluster != self._cluster:
             return f"its certificate is that of cluster {identity.cluster}"
         # A worker needs no entry in a member list: its certificate admits it, but only if it dials us.
-        is_joining_worker = (
-            identity.role is Role.WORKER and channel.dialled is None and identity.node != self._me
-        )
+        is_joining_worker = identity.role is Role.WORKER and channel.is_incoming and identity.node != self._me
         if identity.node not in self._members and not is_joining_worker:
             return f"its certificate names node {identity.node}, which is not another member"
-        if channel.dialled is not None and channel.dialled != identity.node:
+        if not channel.is_incoming and channel.dialled != identity.node:
             return f"its certificate names node {identity.node}, not node {channel.dialled}"
         return None
 
@@ -424,9 +434,8 @@ class Channels:
         dialling = self._dialling
         if self._open.pop(channel.number, None) is not None:
             if dialling is not None and dialling.channel is channel:
-                dialling.last_error = (
-                    reason  # with TLS 1.3, a refusal of our certificate comes after the handshake
-                )
+                # With TLS 1.3, a refusal of our certificate comes after the handshake.
+                dialling.last_error = reason
             self._feed(ChannelClosed(channel.number, reason))
             self._redial_if_dialled(channel)
             return

@@ -35,9 +35,10 @@ class HttpsCertificate:
         Raises:
             EnvironmentFault: a file is unusable, or the key does not belong to the certificate.
         """
-        self._files = Path(settings.tls_certificate_file), Path(settings.tls_key_file)
+        self._certificate_file = Path(settings.tls_certificate_file)
+        self._key_file = Path(settings.tls_key_file)
         self._utc = utc
-        self.options, self._leaf = _load(*self._files)
+        self.options, self._leaf = _load(self._certificate_file, self._key_file)
         self.reload_ok = True
 
     @property
@@ -56,7 +57,7 @@ class HttpsCertificate:
             EnvironmentFault: they are unusable or not valid now; the previous certificate stays in use.
         """
         self.reload_ok = False
-        options, leaf = _load(*self._files)
+        options, leaf = _load(self._certificate_file, self._key_file)
         self._require_current(leaf)
         self.options = options
         self._leaf = leaf
@@ -67,7 +68,7 @@ class HttpsCertificate:
         not_after = leaf.not_valid_after_utc
         if not not_before.timestamp() <= self._utc() <= not_after.timestamp():
             raise EnvironmentFault(
-                f"{self._files[0]}: valid only from {not_before:%Y-%m-%d %H:%M} "
+                f"{self._certificate_file}: valid only from {not_before:%Y-%m-%d %H:%M} "
                 f"to {not_after:%Y-%m-%d %H:%M} UTC; renew the certificate, or correct this host's clock"
             )
 

@@ -64,7 +64,7 @@ def read_identity(certificate: x509.Certificate) -> Identity:
 
 
 def require_identity(files: TlsFiles, expected: Identity) -> None:
-    """Refuse to start with another node's certificate: every peer would refuse it, in far less clear words.
+    """Refuse to start with another node's certificate: every peer would refuse it, with a less clear error.
 
     Raises:
         EnvironmentFault: the certificate can't be read, or names another node.
@@ -103,7 +103,7 @@ def load_tls_options(files: TlsFiles) -> CertificateOptions:
         raise EnvironmentFault(
             f"{files.certificate}: not issued by {files.authority}; {_REISSUE_ADVICE}"
         ) from error
-    # Making certificates, which is all that some commands do, needs neither.
+    # Imported here, because the commands that only make certificates need neither.
     from OpenSSL import crypto
 
     from twisted.internet import ssl
@@ -118,7 +118,7 @@ def load_tls_options(files: TlsFiles) -> CertificateOptions:
 
 
 def read_certificate_expiry(files: TlsFiles) -> float:
-    """When the node's certificate ends, in seconds of Unix time.
+    """Return the Unix time at which the node's certificate expires.
 
     Raises:
         EnvironmentFault: it can't be read.

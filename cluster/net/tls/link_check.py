@@ -34,7 +34,7 @@ class LinkCheck:
 
     def build_channel(self, _address: str) -> Channel:
         """Make the channel for the connection; the core never learns of it."""
-        self._handshaking = Channel(0, self, self._reactor, self._peer)
+        self._handshaking = Channel(number=0, owner=self, reactor=self._reactor, dialled=self._peer)
         return self._handshaking
 
     def cancel(self) -> None:
@@ -42,7 +42,7 @@ class LinkCheck:
         if self.attempt is not None:
             self.attempt.cancel()
         if self._handshaking is not None:
-            self._handshaking.abort("the check is over", "")
+            self._handshaking.abort("the check is over", fault="")
 
     def on_channel_opened(self, channel: Channel, identity: Identity) -> None:
         """Close the connection, and report success if the expected peer has answered."""

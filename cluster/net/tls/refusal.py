@@ -1,14 +1,14 @@
-"""Says why a channel to the leader could not be opened, and what the operator can do."""
+"""Explains why a channel to the leader could not be opened, and what the operator can do."""
 
 from __future__ import annotations
 
 from cluster.ids import NodeId
 
 VERIFICATION = "certificate verify failed"
-"""OpenSSL's words for a certificate that this node refuses."""
+"""Part of OpenSSL's error if this node refuses a certificate."""
 
 ALERT = "alert"
-"""In OpenSSL's words for what the other node refuses."""
+"""Part of OpenSSL's error if the other node refuses the connection."""
 
 REMEDY = (
     "both nodes need valid certificates of the same authority: run `javacluster init --authority DIRECTORY` "

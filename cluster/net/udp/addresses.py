@@ -1,4 +1,4 @@
-"""Members' IP addresses: literals are used as they are, names resolved regularly while traffic goes on."""
+"""Members' IP addresses: literals are used as they are, names resolved regularly in the background."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Resolve = Callable[[str], Deferred[str]]
 
 
 def is_ip_address(host: str) -> bool:
-    """Whether this is an IP address and no name."""
+    """Whether this is an IP address and not a host name."""
     try:
         ip_address(host)
     except ValueError:
@@ -72,7 +72,7 @@ class Addresses:
         return self._resolve_silent_members()
 
     def stop(self) -> None:
-        """Resolve no more."""
+        """Stop resolving names."""
         self._is_running = False
         if self._timer is not None and self._timer.active():
             self._timer.cancel()

@@ -1,4 +1,4 @@
-"""A socket filter that the kernel runs, so that datagrams surely not for this node never wake it (X1).
+"""A socket filter that the kernel runs, so that foreign datagrams never wake the node (X1).
 
 Classic BPF, as `setsockopt(SO_ATTACH_FILTER)` takes it (Linux, Documentation/networking/filter.rst). For a
 UDP socket a program sees the datagram from its UDP header on, and returns how many bytes to keep: 0 drops
@@ -43,6 +43,12 @@ _UDP_HEADER_BYTES = 8
 _SOURCE_AT = {socket.AF_INET: (12, 1), socket.AF_INET6: (8, 4)}
 """Where in the IP header the source address is, and how many words it has."""
 
+# Offsets of the fields in `HEADER`.
+_MAGIC_OFFSET = 0
+_VERSION_OFFSET = 2
+_CLUSTER_OFFSET = 4
+_DESTINATION_OFFSET = HEADER.size - 5
+
 _SO_MEMINFO = 55
 _MEMINFO = struct.Struct("9I")
 _MEMINFO_DROPS = 8
@@ -65,15 +71,17 @@ def build_program(
     length_max = DATAGRAM_MAX + _UDP_HEADER_BYTES
     program = [
         (_LOAD_LENGTH, 0, 0, 0),
-        *((_IF_AT_LEAST, 1, 0, length_min), _DROP),
-        *((_IF_GREATER, 0, 1, length_max), _DROP),
+        (_IF_AT_LEAST, 1, 0, length_min),
+        _DROP,
+        (_IF_GREATER, 0, 1, length_max),
+        _DROP,
     ]
-    start = struct.pack(">2sB", MAGIC, PROTOCOL_VERSION)
-    program += _require(_LOAD_HALF, 0, int.from_bytes(start[:2], "big"))
-    program += _require(_LOAD_BYTE, 2, start[2])
-    first, second = struct.unpack(">II", cluster_hash(cluster))
-    program += _require(_LOAD_WORD, 4, first) + _require(_LOAD_WORD, 8, second)
-    program += _require(_LOAD_WORD, HEADER.size - 5, me)
+    hash_high, hash_low = struct.unpack(">II", cluster_hash(cluster))
+    program += _require(_LOAD_HALF, _MAGIC_OFFSET, int.from_bytes(MAGIC, "big"))
+    program += _require(_LOAD_BYTE, _VERSION_OFFSET, PROTOCOL_VERSION)
+    program += _require(_LOAD_WORD, _CLUSTER_OFFSET, hash_high)
+    program += _require(_LOAD_WORD, _CLUSTER_OFFSET + 4, hash_low)
+    program += _require(_LOAD_WORD, _DESTINATION_OFFSET, me)
     _, words = _SOURCE_AT[socket.AddressFamily(family)]
     same_family = [
         (host, port) for host, port in sources if len(ipaddress.ip_address(host).packed) == 4 * words

@@ -118,7 +118,8 @@ class FloodGuard:
         self._review_timer = None
         if self._sock is None or not self.filtering:
             return
-        if (self.dropped - self._drops_at_review) % 2**32 >= FLOOD_THRESHOLD * FILTER_S:
+        new_drops = (self.dropped - self._drops_at_review) % 2**32  # the kernel's counter wraps
+        if new_drops >= FLOOD_THRESHOLD * FILTER_S:
             self._schedule_review()
             return
         packet_filter.detach(self._sock)

@@ -28,7 +28,7 @@ PACKET_MAX = DATAGRAM_MAX + 1
 REBIND_S = 0.2
 """Delay until the socket is bound again after the reactor closed it because a read failed."""
 
-Traffic = Callable[[str, NodeId, Datagram], None]
+TrafficObserver = Callable[[str, NodeId, Datagram], None]
 """Called for every message: `"sent"` or `"received"`, the other node, the message."""
 
 IsClaim = Callable[[NodeId, Boot, Address], bool]
@@ -56,7 +56,7 @@ class DatagramPort(DatagramProtocol):
         opener: Opener,
         guard: FloodGuard,
         feed: Callable[[DatagramArrived | IdClaimed], None],
-        on_traffic: Traffic | None = None,
+        on_traffic: TrafficObserver | None = None,
         is_claim: IsClaim = lambda _sender, _boot, _source: False,
     ) -> None:
         """`ports` are the members' UDP ports; `feed` is the driver's, and `is_claim` the core's."""
@@ -67,7 +67,7 @@ class DatagramPort(DatagramProtocol):
         self._reactor = reactor
         self._me = me
         self._ports = dict(ports)
-        self._joined_addresses: dict[NodeId, tuple[str, int]] = {}
+        self._joined_addresses: dict[NodeId, Address] = {}
         self._addresses = addresses
         self._sealer = sealer
         self._opener = opener
@@ -77,7 +77,7 @@ class DatagramPort(DatagramProtocol):
         self._is_claim = is_claim
         self._logger = Logger(namespace="cluster.net.udp.socket")
         self._log = ThrottledLog(reactor, self._logger)
-        self._bind_address: tuple[str, int] | None = None
+        self._bind_address: Address | None = None
         self._port: IListeningPort | None = None
         self._rebinding: IDelayedCall | None = None
 
@@ -181,12 +181,12 @@ class DatagramPort(DatagramProtocol):
         self._report_traffic("received", opened.sender, opened.message)
         self._feed(DatagramArrived(opened.sender, opened.boot, opened.sequence, opened.message, addr))
 
-    def _find_address(self, node: NodeId) -> tuple[str, int] | None:
+    def _find_address(self, node: NodeId) -> Address | None:
         """Return a member's configured address, or the one that another node last sent from."""
         if node not in self._ports:
             return self._joined_addresses.get(node)
-        address = self._addresses.get(node)
-        return None if address is None else (address, self._ports[node])
+        host = self._addresses.get(node)
+        return None if host is None else (host, self._ports[node])
 
     def stopProtocol(self) -> None:
         """Bind the socket again if the reactor closed it because a read failed."""
