@@ -156,7 +156,7 @@ def test_the_core_is_never_re_entered(world: World) -> None:
     assert world.core.asked == ["start", first, second]
 
 
-def test_there_is_exactly_one_timer_at_the_cores_deadline(world: World) -> None:
+def test_the_driver_keeps_one_timer_at_the_cores_deadline(world: World) -> None:
     world.core.deadline = 1.0
     world.driver.start()
     for slots in range(5):
@@ -169,14 +169,14 @@ def test_there_is_exactly_one_timer_at_the_cores_deadline(world: World) -> None:
     assert world.clock.getDelayedCalls() == []
 
 
-def test_the_clock_is_read_when_the_core_is_asked(world: World) -> None:
+def test_the_clock_is_read_at_each_call_of_the_core(world: World) -> None:
     world.driver.start()
     world.clock.advance(3.0)
     world.driver.feed(ev.CapacityChanged(1))
     assert world.core.calls[-1] == (ev.CapacityChanged(1), 3.0)
 
 
-def test_n4_what_depends_on_the_disk_leaves_after_the_write_and_before_the_core_hears_of_it(
+def test_n4_dependent_effects_follow_the_write_and_precede_the_persisted_event(
     world: World,
 ) -> None:
     world.core.answers["start"] = (
@@ -192,7 +192,7 @@ def test_n4_what_depends_on_the_disk_leaves_after_the_write_and_before_the_core_
     assert world.core.asked[-1] == ev.Persisted(1)
 
 
-def test_n4_what_waited_for_the_disk_is_done_before_the_core_hears_what_that_caused(world: World) -> None:
+def test_n4_all_dependent_effects_precede_the_events_that_they_cause(world: World) -> None:
     """Events caused by these effects are queued, too: a run may end, or a channel break, at once."""
     caused = ev.CapacityChanged(2)
     world.core.answers["start"] = (
@@ -206,7 +206,9 @@ def test_n4_what_waited_for_the_disk_is_done_before_the_core_hears_what_that_cau
     assert world.core.asked == ["start", caused, ev.Persisted(1)]
 
 
-def test_n4_nothing_leaves_after_a_failed_write(world: World, logged_failures: LoggedFailures) -> None:
+def test_n4_dependent_effects_are_dropped_after_a_failed_write(
+    world: World, logged_failures: LoggedFailures
+) -> None:
     world.core.answers["start"] = (fx.Persist(RECORD, 1, (fx.SendDatagram(NodeId(2), Resign(1)),)),)
     world.driver.start()
     world.writing[0].errback(StorageError("disk full"))
@@ -223,7 +225,7 @@ def test_a_store_that_raises_is_a_failed_write(world: World) -> None:
     assert world.core.asked[-1] == ev.PersistFailed(1, "no")
 
 
-def test_a_write_that_is_done_at_once_works_too(world: World) -> None:
+def test_a_synchronous_write_is_handled(world: World) -> None:
     world.core.answers["start"] = (fx.Persist(RECORD, 1, (fx.Dial(NodeId(2)),)), fx.Dial(NodeId(3)))
     world.store_write = lambda: succeed(None)
     world.driver.start()
@@ -231,7 +233,7 @@ def test_a_write_that_is_done_at_once_works_too(world: World) -> None:
     assert world.core.asked == ["start", ev.Persisted(1)]
 
 
-def test_an_effect_that_raises_is_logged_and_the_rest_goes_on(
+def test_an_effect_that_raises_is_logged_and_the_others_are_performed(
     world: World, logged_failures: LoggedFailures
 ) -> None:
     def broken() -> None:
@@ -256,7 +258,8 @@ def test_a_run_that_can_not_be_started_is_finished(world: World, logged_failures
     world.driver.start()
     event = world.core.asked[-1]
     assert isinstance(event, ev.RunFinished)
-    assert (event.job, event.outcome.verdict) == (JOB.id, Verdict.INTERNAL_ERROR)
+    assert event.job == JOB.id
+    assert event.outcome.verdict is Verdict.INTERNAL_ERROR
     logged_failures.take(Broken)
 
 
@@ -275,7 +278,7 @@ def test_a_core_that_raises_at_each_tick_is_asked_again_and_does_not_spin(
     assert len(world.clock.getDelayedCalls()) == 1
 
 
-def test_an_event_that_the_core_can_not_take_does_not_put_its_deadline_off(
+def test_an_event_that_raises_does_not_postpone_the_deadline(
     world: World, logged_failures: LoggedFailures
 ) -> None:
     world.core.answers[ev.CapacityChanged(1)] = Broken()
@@ -287,7 +290,7 @@ def test_an_event_that_the_core_can_not_take_does_not_put_its_deadline_off(
     logged_failures.take(Broken)
 
 
-def test_a_deadline_that_stays_past_is_not_a_busy_loop(world: World) -> None:
+def test_a_deadline_that_stays_in_the_past_causes_no_busy_loop(world: World) -> None:
     world.core.deadline = -1.0
     world.driver.start()
     world.clock.advance(0)
@@ -296,7 +299,7 @@ def test_a_deadline_that_stays_past_is_not_a_busy_loop(world: World) -> None:
     assert call.getTime() > 0
 
 
-def test_g4_a_late_timer_is_told_to_the_core_before_anything_else(world: World) -> None:
+def test_g4_a_late_timer_is_reported_before_other_events(world: World) -> None:
     world.core.deadline = 1.0
     world.driver.start()
     world.clock.advance(1.2)
@@ -319,7 +322,7 @@ def test_g4_after_a_pause_the_lag_comes_before_the_datagrams_that_waited(world: 
     assert world.driver.counters["lags"] == 1, "one pause is one lag"
 
 
-def test_a_timer_in_time_is_no_lag(world: World) -> None:
+def test_a_punctual_timer_reports_no_lag(world: World) -> None:
     world.core.deadline = 1.0
     world.driver.start()
     world.clock.advance(1.01)

@@ -8,17 +8,17 @@ from cluster.errors import EnvironmentFault
 from cluster.net.fd_limits import CLIENTS_MIN, fit_connections, fit_joined_channels, fit_slots
 
 
-def test_what_is_configured_is_allowed_where_there_is_room() -> None:
+def test_configured_connections_are_allowed_if_descriptors_suffice() -> None:
     assert fit_connections(20_000, 4000, members=5, joined=2500, slots=2) == 4000
 
 
 @pytest.mark.parametrize(("members", "slots"), [(4, 0), (4, 2), (100, 0)])
-def test_what_others_need_is_never_theirs(members: int, slots: int) -> None:
+def test_clients_never_get_reserved_descriptors(members: int, slots: int) -> None:
     allowed = fit_connections(1024, 4000, members=members, joined=128, slots=slots)
     assert CLIENTS_MIN <= allowed <= 1024 - 4 * members - 128 - 16 * slots
 
 
-def test_a_node_that_could_serve_nobody_says_what_to_change() -> None:
+def test_too_few_descriptors_raise_an_error_with_the_remedy() -> None:
     with pytest.raises(
         EnvironmentFault, match=r"may have 200 files open and needs .* raise `ulimit -n`"
     ) as told:
@@ -30,7 +30,7 @@ def test_a_node_that_could_serve_nobody_says_what_to_change() -> None:
     assert "lower" not in str(told.value)
 
 
-def test_workers_that_join_have_a_share() -> None:
+def test_joined_workers_get_a_share_of_the_descriptors() -> None:
     """Up to a thousand workers may join that are no members: their channels are counted and bounded, too."""
     assert fit_joined_channels(1024) == 128
     assert fit_joined_channels(65_536) == 4000
@@ -39,13 +39,11 @@ def test_workers_that_join_have_a_share() -> None:
 @pytest.mark.parametrize(
     ("files_max", "processors", "slots"), [(1024, 2, 2), (1024, 200, 42), (65_536, 64, 64)]
 )
-def test_a_processor_is_a_slot_where_there_are_descriptors_for_it(
-    files_max: int, processors: int, slots: int
-) -> None:
+def test_each_core_gets_a_slot_if_descriptors_suffice(files_max: int, processors: int, slots: int) -> None:
     joined = fit_joined_channels(files_max)
     assert fit_slots(files_max, processors, members=4, joined=joined) == slots
     assert fit_connections(files_max, 4000, members=4, joined=joined, slots=slots) >= CLIENTS_MIN
 
 
-def test_one_slot_at_least_is_asked_for() -> None:
+def test_a_worker_has_at_least_one_slot() -> None:
     assert fit_slots(100, 8, members=4, joined=12) == 1

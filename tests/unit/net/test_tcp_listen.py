@@ -53,7 +53,7 @@ def test_the_kept_port_is_taken_over_and_its_descriptor_closed(inherited: socket
         os.fstat(descriptor)
 
 
-def test_another_address_than_the_kept_one_is_bound(inherited: socket.socket) -> None:
+def test_a_new_socket_is_bound_if_the_kept_one_has_another_address(inherited: socket.socket) -> None:
     reactor = Reactor()
     assert not listen(reactor, "127.0.0.1", 0, Factory(), os.dup(inherited.fileno()))[1]
     ((host, port),) = reactor.asked
@@ -68,13 +68,13 @@ def test_kept_port_of_another_address_stops_listening(inherited: socket.socket) 
     assert not inherited.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN)
 
 
-def test_what_is_no_socket_is_not_taken_over() -> None:
+def test_a_descriptor_that_is_not_a_socket_is_not_taken_over() -> None:
     read, write = os.pipe()
     os.close(write)
     assert not listen(Reactor(), "127.0.0.1", 0, Factory(), read)[1]
 
 
-def test_clients_wait_at_a_port_that_we_bound_and_stopped_while_somebody_holds_it() -> None:
+def test_clients_queue_at_a_stopped_port_while_a_copy_of_its_socket_is_open() -> None:
     """Twisted shuts down a port that it bound itself, and with it all copies: clients are then refused."""
     reactor = SelectReactor()
     listening, kept_already = listen(reactor, "127.0.0.1", 0, Factory(), None)
@@ -86,7 +86,7 @@ def test_clients_wait_at_a_port_that_we_bound_and_stopped_while_somebody_holds_i
         socket.create_connection(held.getsockname(), timeout=5).close()
 
 
-def test_a_crowd_is_let_in_a_few_at_a_time() -> None:
+def test_many_connections_are_accepted_in_small_batches() -> None:
     """Only a few clients are accepted in one turn, however many wait.
 
     A connection that is closed to make room for a new one keeps its descriptor until the turn ends.
@@ -112,7 +112,7 @@ def test_a_crowd_is_let_in_a_few_at_a_time() -> None:
     assert ACCEPTS_MAX < RESERVED // 2
 
 
-def test_a_taken_port_is_told_in_one_line(inherited: socket.socket) -> None:
+def test_a_port_in_use_is_reported_in_one_line(inherited: socket.socket) -> None:
     host, port = inherited.getsockname()
     with pytest.raises(EnvironmentFault, match=rf"TCP port {port} of 127.0.0.1 can't be used"):
         listen(Reactor(), host, port, Factory(), None)

@@ -24,7 +24,7 @@ def test_every_frame_survives_the_round_trip(message: m.Frame) -> None:
     assert codec.decode_frame(codec.encode_frame(message)) == message
 
 
-def test_the_samples_name_every_message() -> None:
+def test_the_samples_cover_every_message() -> None:
     """A message added to a union must be added to these tests."""
     assert {type(message) for message in DATAGRAMS} == set(m.Datagram.__args__)
     assert {type(message) for message in FRAMES} == set(m.Frame.__args__)
@@ -39,13 +39,15 @@ def refuse(decoder: object, data: bytes) -> None:
 
 
 @given(st.binary(max_size=DATAGRAM_PAYLOAD_MAX + 10))
-def test_x3_random_bytes_raise_only_the_senders_fault(data: bytes) -> None:
+def test_x3_random_bytes_raise_only_remote_protocol_errors(data: bytes) -> None:
     refuse(codec.decode_datagram, data)
     refuse(codec.decode_frame, data)
 
 
 @given(st.sampled_from(DATAGRAMS), st.data())
-def test_x3_a_damaged_message_raises_only_the_senders_fault(message: m.Datagram, data: st.DataObject) -> None:
+def test_x3_a_damaged_message_raises_only_remote_protocol_errors(
+    message: m.Datagram, data: st.DataObject
+) -> None:
     encoded = bytearray(codec.encode_datagram(message))
     for _ in range(data.draw(st.integers(1, 4))):
         encoded[data.draw(st.integers(0, len(encoded) - 1))] = data.draw(st.integers(0, 255))
@@ -99,18 +101,18 @@ def test_fields_of_a_newer_sender_are_skipped() -> None:
     assert codec.decode_datagram(encoded) == m.Resign(8)
 
 
-def test_g6_a_datagram_that_is_too_large_never_leaves() -> None:
+def test_g6_an_oversized_datagram_is_not_encoded() -> None:
     rows = tuple(m.GossipEntry(i, 2**40, 2**40, 1) for i in range(400))
     with pytest.raises(LocalProtocolError, match="Gossip of"):
         codec.encode_datagram(m.Gossip(rows))
 
 
-def test_g6_a_datagram_that_is_too_large_is_not_even_decoded() -> None:
+def test_g6_an_oversized_datagram_is_not_decoded() -> None:
     with pytest.raises(RemoteProtocolError) as caught:
         codec.decode_datagram(bytes(DATAGRAM_PAYLOAD_MAX + 1))
     assert caught.value.reason == "too_long"
 
 
-def test_a_message_that_can_not_be_encoded_is_our_fault() -> None:
+def test_an_unencodable_message_raises_a_local_error() -> None:
     with pytest.raises(LocalProtocolError, match="Resign can't be encoded"):
         codec.encode_datagram(m.Resign(2**70))

@@ -20,7 +20,7 @@ from cluster.wire.traces import Tracing
 from cluster.wire.uses import UseSearch
 
 
-def test_a_worker_has_the_jdk_and_the_libraries_of_a_checker_too() -> None:
+def test_a_job_needs_the_jdk_and_the_libraries_of_its_checker() -> None:
     """The worker runs the checker beside the program; a worker without them would hand the job back."""
     source = (Source("M.java", ""),)
     checker = Helper(source, options=Options(java=21, libraries=("assertj", "junit5")))
@@ -29,7 +29,7 @@ def test_a_worker_has_the_jdk_and_the_libraries_of_a_checker_too() -> None:
     assert needs == (JUDGING, RUNTIMES, "java:21", "library:junit5", "library:assertj")
 
 
-def test_a_worker_that_knows_no_support_files_gets_no_program_with_some() -> None:
+def test_support_files_need_a_feature() -> None:
     source = (Source("M.java", ""),)
     assert list_needs(Program(source)) == ()
     assert list_needs(Program(source, support=Support(source))) == (SUPPORT_FILES,)

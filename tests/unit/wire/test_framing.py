@@ -17,7 +17,7 @@ def framed(*bodies: bytes) -> bytes:
 
 
 @given(st.lists(st.binary(max_size=50), max_size=8), st.integers(1, 30))
-def test_frames_come_out_whole_and_in_order_however_they_are_cut(bodies: list[bytes], step: int) -> None:
+def test_frames_are_decoded_whole_and_in_order_from_any_chunks(bodies: list[bytes], step: int) -> None:
     stream = framed(*bodies)
     decoder = FrameDecoder()
     got = [frame for at in range(0, len(stream), step) for frame in decoder.feed(stream[at : at + step])]
@@ -25,7 +25,7 @@ def test_frames_come_out_whole_and_in_order_however_they_are_cut(bodies: list[by
     assert decoder.buffered == 0
 
 
-def test_the_bound_is_checked_on_the_length_before_anything_is_kept() -> None:
+def test_the_length_is_checked_before_the_body_is_buffered() -> None:
     decoder = FrameDecoder(first_max=10)
     with pytest.raises(RemoteProtocolError) as caught:
         decoder.feed(struct.pack(">I", 11) + b"x" * 4)
@@ -48,6 +48,6 @@ def test_only_the_first_frame_has_the_smaller_bound() -> None:
         decoder.feed(struct.pack(">I", 101))
 
 
-def test_a_frame_larger_than_a_frame_may_be_never_leaves() -> None:
+def test_an_oversized_frame_gets_no_length_prefix() -> None:
     with pytest.raises(LocalProtocolError):
         encode_length_prefix(bytes(FRAME_WITH_JARS_MAX + 1))

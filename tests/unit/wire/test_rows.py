@@ -32,12 +32,12 @@ gossips = st.builds(
 
 
 @given(gossips)
-def test_g6_rows_come_back_as_they_were(message: Gossip) -> None:
+def test_g6_rows_survive_the_round_trip(message: Gossip) -> None:
     assert decode_datagram(encode_datagram(message)) == message
 
 
 @given(st.lists(st.integers(-(2**63), 2**64 - 1), max_size=9), st.booleans())
-def test_x3_any_numbers_are_rows_or_are_refused(numbers: list[int], ask: bool) -> None:
+def test_x3_arbitrary_numbers_are_unpacked_or_refused(numbers: list[int], ask: bool) -> None:
     try:
         message = decode_datagram(encode(r.PackedGossip(tuple(numbers), ask)))
     except RemoteProtocolError:
@@ -69,13 +69,13 @@ ROW = (2 * 7, 1000, 5, 1)
         (1000, 2**63, 1000, 5, 1),
     ],
 )
-def test_x3_what_no_node_says_is_refused(numbers: tuple[int, ...]) -> None:
+def test_x3_impossible_rows_are_refused(numbers: tuple[int, ...]) -> None:
     with pytest.raises(RemoteProtocolError, match="gossip"):
         decode_datagram(encode(r.PackedGossip(numbers)))
 
 
 @given(st.lists(entries, max_size=100), entries, st.integers(1, 10_000))
-def test_g6_a_cut_table_fits_and_lacks_nothing(
+def test_g6_the_parts_of_a_split_table_fit_and_have_all_rows(
     table: list[GossipEntry], own: GossipEntry, interval: int
 ) -> None:
     table.sort(key=lambda row: row.node)
@@ -88,7 +88,7 @@ def test_g6_a_cut_table_fits_and_lacks_nothing(
     assert all(len(part) > 1 for part in parts) or len(parts) == 1
 
 
-def test_g6_a_stretch_fits_also_where_own_row_is_long_and_far_from_the_next() -> None:
+def test_g6_a_part_fits_if_the_senders_row_is_long_and_far_from_the_next() -> None:
     own = GossipEntry(2**61, 2**40, 2**60, 2**40)
     for count in (*range(275, 290), *range(555, 575)):
         for part in r.split_rows(

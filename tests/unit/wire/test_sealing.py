@@ -36,7 +36,7 @@ def dropped(receiver: Opener, datagram: bytes) -> str:
     return caught.value.reason
 
 
-def test_what_was_sealed_opens_once_with_its_sender_incarnation_and_sequence() -> None:
+def test_a_sealed_datagram_opens_once_with_its_sender_boot_and_sequence() -> None:
     sender, receiver = sealer(), opener()
     assert receiver.open(sender.seal(ME, m.Resign(7))) == OpenedDatagram(PEER, BOOT, 1, m.Resign(7))
     second = sender.seal(ME, m.Resign(8))
@@ -44,7 +44,7 @@ def test_what_was_sealed_opens_once_with_its_sender_incarnation_and_sequence() -
     assert dropped(receiver, second) == "replayed"
 
 
-def test_one_message_to_several_opens_for_each_and_does_not_outlive_the_next() -> None:
+def test_a_cached_payload_opens_for_each_receiver_until_the_next_message() -> None:
     """A message that is too large is refused each time; the one before it is not sent in its place."""
     sender, same, large = sealer(), m.Resign(7), m.Probe(1, "x" * DATAGRAM_PAYLOAD_MAX)
     for node in (ME, OTHER):
@@ -87,7 +87,7 @@ def test_x3_random_bytes_are_dropped(data: bytes) -> None:
     dropped(opener(), data)
 
 
-def test_n6_an_older_incarnation_is_dropped_and_a_newer_one_starts_anew() -> None:
+def test_n6_an_older_boot_is_dropped_and_a_newer_one_resets_the_window() -> None:
     receiver = opener()
     old = sealer()
     early, late = old.seal(ME, m.Resign(7)), old.seal(ME, m.Resign(7))
@@ -96,7 +96,7 @@ def test_n6_an_older_incarnation_is_dropped_and_a_newer_one_starts_anew() -> Non
     assert dropped(receiver, late) == "older_boot"
 
 
-def test_x1_a_boot_beyond_any_clock_is_refused_and_the_real_one_heard() -> None:
+def test_x1_a_boot_above_the_maximum_is_refused_and_the_real_one_accepted() -> None:
     receiver, real = opener(), sealer()
     assert dropped(receiver, sealer(boot=MAX_BOOT + 1).seal(ME, m.Resign(7))) == "boot"
     rows = m.Gossip((m.GossipEntry(PEER, MAX_BOOT + 1, 1, 1),))
@@ -104,7 +104,7 @@ def test_x1_a_boot_beyond_any_clock_is_refused_and_the_real_one_heard() -> None:
     assert receiver.open(real.seal(ME, m.Resign(7))).boot == BOOT
 
 
-def test_a_forged_newer_incarnation_does_not_shut_the_real_one_out() -> None:
+def test_a_forged_newer_boot_does_not_block_the_real_one() -> None:
     receiver, real = opener(), sealer()
     receiver.open(real.seal(ME, m.Resign(7)))
     forged = sealer(keys=Keyring({1: NEW}), boot=BOOT + 5).seal(ME, m.Resign(9))
@@ -122,7 +122,7 @@ def test_x1_reordering_inside_the_window_is_accepted_exactly_once(seed: int) -> 
     assert {dropped(receiver, datagram) for datagram in datagrams} == {"replayed"}
 
 
-def test_x1_what_is_older_than_the_window_can_not_be_told_from_a_replay() -> None:
+def test_x1_a_datagram_older_than_the_window_counts_as_a_replay() -> None:
     sender, receiver = sealer(), opener()
     datagrams = [sender.seal(ME, m.Resign(7)) for _ in range(WINDOW + 1)]
     receiver.open(datagrams[WINDOW])
@@ -130,7 +130,7 @@ def test_x1_what_is_older_than_the_window_can_not_be_told_from_a_replay() -> Non
     assert receiver.open(datagrams[1]).sequence == 2
 
 
-def test_x1_a_jump_over_the_whole_window_forgets_only_what_it_must() -> None:
+def test_x1_a_jump_beyond_the_window_still_accepts_unseen_sequences_inside_it() -> None:
     sender, receiver = sealer(), opener()
     first = sender.seal(ME, m.Resign(7))
     receiver.open(first)
@@ -143,7 +143,8 @@ def test_x1_a_jump_over_the_whole_window_forgets_only_what_it_must() -> None:
 def test_x1_keys_rotate_without_a_lost_datagram() -> None:
     accepting = Keyring.from_text(f"2 {NEW.hex()}\n1 {KEYS.keys[1].hex()}")
     sending = Keyring.from_text(f"1 {KEYS.keys[1].hex()}\n2 {NEW.hex()}")
-    assert (accepting.newest, sending.newest) == (1, 2)
+    assert accepting.newest == 1
+    assert sending.newest == 2
     sender, receiver = sealer(), opener()
     for keyring, to in (
         (accepting, "receiver"),
@@ -158,7 +159,7 @@ def test_x1_keys_rotate_without_a_lost_datagram() -> None:
     assert dropped(receiver, sealer(boot=BOOT + 1).seal(ME, m.Resign(7))) == "key_id"
 
 
-def test_x1_what_was_seen_stays_seen_when_keys_change() -> None:
+def test_x1_replays_are_detected_after_a_key_rotation() -> None:
     sender, receiver = sealer(), opener()
     datagram = sender.seal(ME, m.Resign(7))
     receiver.open(datagram)
@@ -206,7 +207,7 @@ def strange(node: int) -> Sealer:
     return sealer(me=NodeId(node))
 
 
-def test_x1_who_is_no_member_may_gossip_and_nothing_else() -> None:
+def test_x1_a_non_member_may_only_gossip() -> None:
     receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, non_members_max=10)
     joining = strange(99)
     assert dropped(receiver, joining.seal(ME, m.Resign(7))) == "sender"
@@ -215,7 +216,7 @@ def test_x1_who_is_no_member_may_gossip_and_nothing_else() -> None:
     assert dropped(receiver, sealer(me=ME).seal(ME, m.Gossip(()))) == "sender"
 
 
-def test_x1_strangers_are_bounded_and_only_the_authentic_count() -> None:
+def test_x1_non_members_are_limited_and_only_authentic_ones_count() -> None:
     receiver = Opener(KEYS, "c", ME, {ME, PEER, OTHER}, non_members_max=2)
     for node in range(50, 60):
         forged = sealer(keys=Keyring({1: NEW}), me=NodeId(node))

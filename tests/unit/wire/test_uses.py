@@ -10,7 +10,8 @@ def report_uses(*places):
 def test_merge_keeps_the_first_use_of_each_member_beyond_the_limit():
     repeated = report_uses(*(("add", line) for line in range(2000)))
     merged = repeated.merge(report_uses(("sort", 7), ("sort", 8)))
-    assert (merged.complete, len(merged.found)) == (True, 2000)
+    assert merged.complete
+    assert len(merged.found) == 2000
     assert [use.line for use in merged.found if use.member == "sort"] == [7]
 
 

@@ -154,7 +154,7 @@ def test_n5_a_new_record_may_not_vote_and_only_its_owner_may_read_it(directory: 
     assert stat.S_IMODE((directory / RECORD).stat().st_mode) == 0o600
 
 
-def test_n3_boot_rises_with_each_life_whatever_the_wall_clock_says(directory: Path) -> None:
+def test_n3_boot_rises_with_each_start_whatever_the_wall_clock(directory: Path) -> None:
     assert [load(directory, utc).boot for utc in (UTC, UTC, UTC - 1000, UTC + 9)] == [
         UTC,
         UTC + 1,
@@ -172,7 +172,7 @@ def test_n3_a_clock_centuries_ahead_is_refused_and_leaves_nothing_behind(directo
     assert load(directory).boot == UTC + 1
 
 
-def test_n3_the_last_boot_that_others_hear_is_used_and_none_above_it(directory: Path) -> None:
+def test_n3_the_maximum_boot_is_used_and_never_exceeded(directory: Path) -> None:
     assert load(directory, MAX_BOOT).boot == MAX_BOOT
     before = (directory / RECORD).read_bytes()
     with pytest.raises(StorageError, match="javacluster init"):
@@ -188,7 +188,7 @@ def test_n3_the_boot_is_durable_before_load_returns(directory: Path) -> None:
     assert disk.done == ["remove", "create", *writes, "sync", "rename", "sync_directory"]
 
 
-def test_creating_again_keeps_a_good_record_even_while_the_node_runs(directory: Path) -> None:
+def test_create_keeps_a_valid_record_even_while_the_node_runs(directory: Path) -> None:
     running = store_in(directory)
     before = running.load("c", 1, "ff00", UTC)
     assert store_in(directory).create("c", 1, "ff00") == before
@@ -241,7 +241,7 @@ def test_n3_a_crash_at_any_step_leaves_a_record_that_start_up_accepts(
     load(directory)
 
 
-def test_n4_a_failed_write_says_so_and_the_next_one_may_work(directory: Path) -> None:
+def test_n4_a_failed_write_is_reported_and_the_next_one_may_succeed(directory: Path) -> None:
     disk = FailingDisk(error=OSError(28, "No space left on device"))
     store = store_in(directory, disk)
     loaded = store.load("c", 1, "ff00", UTC)
@@ -263,7 +263,7 @@ def test_i3_the_store_refuses_to_go_backwards(directory: Path) -> None:
     store.close()
 
 
-def test_a_left_over_of_a_crash_is_ignored_and_removed(directory: Path) -> None:
+def test_the_temporary_file_of_a_crash_is_ignored_and_removed(directory: Path) -> None:
     left_over = directory / (RECORD + ".tmp")
     left_over.write_bytes(b'{"record": torn')
     load(directory)
@@ -286,7 +286,7 @@ def test_n3_the_record_of_another_configuration_is_refused(
             ask(cluster, node, voters)
 
 
-def test_a_node_without_a_record_is_told_to_make_one(tmp_path: Path) -> None:
+def test_a_missing_record_raises_an_error_with_the_remedy(tmp_path: Path) -> None:
     with pytest.raises(EnvironmentFault, match="javacluster init"):
         load(tmp_path / "missing")
     with pytest.raises(EnvironmentFault, match="javacluster init"):
@@ -308,7 +308,7 @@ def test_n1_a_changed_voter_list_keeps_everything_else(directory: Path) -> None:
 
 
 @pytest.mark.parametrize("at", range(0, 200, 7))
-def test_n3_a_damaged_record_is_never_taken_for_a_good_one(directory: Path, at: int) -> None:
+def test_n3_a_damaged_record_is_never_accepted(directory: Path, at: int) -> None:
     path = directory / RECORD
     raw = bytearray(path.read_bytes())
     raw[at % (len(raw) - 1)] ^= 0x04
@@ -373,9 +373,7 @@ def follow(done: Deferred[None], number: int, told: list[tuple[int, bool]]) -> N
 
 
 @pytest.mark.parametrize("fails", [False, True])
-def test_n4_what_waits_for_a_write_is_one_write_of_the_newest_off_the_reactors_thread(
-    directory: Path, fails: bool
-) -> None:
+def test_n4_queued_records_become_one_write_of_the_newest_in_a_thread(directory: Path, fails: bool) -> None:
     """Requests are answered in order, each once a record that includes it is durable, or has failed to be."""
     disk = Slow()
     store = RecordStore(directory, cast("Any", FromThread()), disk=disk)
@@ -412,7 +410,7 @@ def no_new_thread(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
         yield
 
 
-def test_n4_a_host_that_has_no_thread_to_write_with_has_one_later(
+def test_n4_a_write_succeeds_after_the_host_refused_a_thread(
     directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     store = RecordStore(directory, cast("Any", FromThread()))
@@ -426,7 +424,7 @@ def test_n4_a_host_that_has_no_thread_to_write_with_has_one_later(
     assert load(directory).accepted == 7
 
 
-def test_n3_the_directory_is_held_while_a_write_goes_on_though_a_thread_was_refused_before(
+def test_n3_the_directory_stays_locked_during_a_write_after_a_refused_thread(
     directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Else the old thread could later replace the record by its file, or the next process's partial one."""
@@ -457,7 +455,7 @@ def test_n3_a_store_that_never_had_a_thread_is_closed(
     load(directory)
 
 
-def test_n3_the_directory_is_held_as_long_as_a_write_may_go_on(
+def test_n3_the_directory_stays_locked_while_a_write_may_be_in_flight(
     directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A store that can't wait for its thread raises the error and keeps its directory locked."""
@@ -478,7 +476,7 @@ def test_n3_the_directory_is_held_as_long_as_a_write_may_go_on(
     load(directory)
 
 
-def test_i3_nothing_that_is_asked_for_goes_back_from_what_waits(directory: Path) -> None:
+def test_i3_a_record_older_than_a_queued_one_is_refused(directory: Path) -> None:
     disk = Slow()
     store = RecordStore(directory, cast("Any", FromThread()), disk=disk)
     record = store.load("c", 1, "ff00", UTC)
@@ -491,7 +489,7 @@ def test_i3_nothing_that_is_asked_for_goes_back_from_what_waits(directory: Path)
     failure_result_of(store.write(record), StorageError)
 
 
-def test_what_still_waits_when_the_store_is_closed_is_written(directory: Path) -> None:
+def test_close_writes_the_queued_records(directory: Path) -> None:
     disk = Slow()
     store = RecordStore(directory, cast("Any", FromThread()), disk=disk)
     record = store.load("c", 1, "ff00", UTC)
@@ -507,7 +505,7 @@ def test_what_still_waits_when_the_store_is_closed_is_written(directory: Path) -
 
 @pytest.mark.parametrize("fails", [False, True])
 @pytest.mark.parametrize("is_busy", [False, True])
-def test_n4_what_still_waits_when_the_store_is_closed_is_told_what_became_of_it(
+def test_n4_close_reports_the_result_of_each_queued_write(
     directory: Path, monkeypatch: pytest.MonkeyPatch, is_busy: bool, fails: bool
 ) -> None:
     """Requests are answered once each, in order; one that was durable stays so if the last write fails."""
@@ -543,7 +541,7 @@ def test_a_node_that_fails_at_start_up_does_not_hang_on_its_store(directory: Pat
     load(directory)
 
 
-def test_n4_a_slow_disk_is_two_writes_behind_and_never_a_dozen() -> None:
+def test_n4_a_slow_disk_is_at_most_two_writes_behind() -> None:
     """When each of a dozen promises took a write of one second, the cluster had no leader for as long."""
     commit: GroupCommit[int] = GroupCommit()
     assert [commit.add(epoch) for epoch in range(1, 13)] == [1] + 11 * [None]

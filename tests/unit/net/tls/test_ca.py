@@ -44,7 +44,7 @@ def test_x2_a_certificate_names_node_role_and_cluster(node: Path) -> None:
     assert Identity("c", Role.WORKER, NodeId(2)).to_uri() == "javacluster://c/worker/2"
 
 
-def test_lives_are_long_and_backdated_for_clocks_that_are_behind(node: Path, authority: Path) -> None:
+def test_certificates_are_long_lived_and_backdated(node: Path, authority: Path) -> None:
     mine = certificate(node)
     theirs = x509.load_pem_x509_certificate((authority / "authority.pem").read_bytes())
     assert mine.not_valid_before_utc == NOW - timedelta(days=1)
@@ -52,13 +52,13 @@ def test_lives_are_long_and_backdated_for_clocks_that_are_behind(node: Path, aut
     assert theirs.not_valid_after_utc > NOW + timedelta(days=10 * 365)
 
 
-def test_keys_are_their_owners_alone(node: Path, authority: Path, tmp_path: Path) -> None:
+def test_only_the_owner_may_read_keys(node: Path, authority: Path, tmp_path: Path) -> None:
     create_key_file(tmp_path / "cluster.key")
     for path in (node / "node.key", authority / "authority.key", tmp_path / "cluster.key"):
         assert stat.S_IMODE(path.stat().st_mode) == 0o600
 
 
-def test_making_everything_again_changes_nothing(node: Path, authority: Path, tmp_path: Path) -> None:
+def test_a_second_run_changes_no_file(node: Path, authority: Path, tmp_path: Path) -> None:
     create_key_file(tmp_path / "cluster.key")
     before = content(node), content(authority), (tmp_path / "cluster.key").read_bytes()
     create_authority(authority, "c", at=NOW)
@@ -67,7 +67,9 @@ def test_making_everything_again_changes_nothing(node: Path, authority: Path, tm
     assert before == (content(node), content(authority), (tmp_path / "cluster.key").read_bytes())
 
 
-def test_a_certificate_that_ends_soon_or_names_another_is_replaced(node: Path, authority: Path) -> None:
+def test_a_certificate_that_expires_soon_or_names_another_node_is_replaced(
+    node: Path, authority: Path
+) -> None:
     old = content(node)
     issue(authority, "c", NodeId(2), Role.WORKER, node, at=NOW + timedelta(days=700))
     renewed = content(node)
@@ -84,7 +86,7 @@ def test_a_crash_in_the_middle_is_repaired_by_the_next_run(node: Path, authority
     load_tls_options(files_of(node))
 
 
-def test_a_half_made_authority_is_not_taken_for_a_whole_one(tmp_path: Path, authority: Path) -> None:
+def test_an_incomplete_authority_is_not_accepted(tmp_path: Path, authority: Path) -> None:
     (authority / "authority.key").unlink()
     with pytest.raises(EnvironmentFault, match="the authority's private key is missing"):
         issue(authority, "c", NodeId(2), Role.WORKER, tmp_path / "node")
@@ -96,7 +98,7 @@ def test_another_clusters_authority_is_refused(authority: Path) -> None:
 
 
 @pytest.mark.parametrize("mode", [0o644, 0o604, 0o660, 0o666])
-def test_a_secret_that_is_open_to_others_is_refused_with_the_cure(node: Path, mode: int) -> None:
+def test_a_secret_that_is_open_to_others_is_refused_with_the_remedy(node: Path, mode: int) -> None:
     (node / "node.key").chmod(mode)
     with pytest.raises(EnvironmentFault, match=r"chmod 600 .*node\.key"):
         load_tls_options(files_of(node))
@@ -131,7 +133,7 @@ def test_files_that_do_not_fit_each_other_are_refused(node: Path, authority: Pat
         load_tls_options(files_of(node))
 
 
-def test_a_node_refuses_to_start_with_anothers_certificate(node: Path) -> None:
+def test_a_node_refuses_to_start_with_another_nodes_certificate(node: Path) -> None:
     """X2: the node itself says what is wrong; else only the refusals of its peers would show it."""
     require_identity(files_of(node), Identity("c", Role.WORKER, NodeId(2)))
     with pytest.raises(EnvironmentFault, match="is that of javacluster://c/worker/2"):

@@ -29,7 +29,9 @@ def pair() -> Iterator[tuple[socket.socket, socket.socket]]:
             yield one, other
 
 
-def test_w2_an_idle_end_learns_that_the_other_is_gone(pair: tuple[socket.socket, socket.socket]) -> None:
+def test_w2_keepalive_detects_a_lost_peer_on_an_idle_connection(
+    pair: tuple[socket.socket, socket.socket],
+) -> None:
     one, other = pair
     enable_keepalive(Connection(one, Protocol(), SelectReactor()))
     try:
@@ -42,7 +44,7 @@ def test_w2_an_idle_end_learns_that_the_other_is_gone(pair: tuple[socket.socket,
         one.recv(1)
 
 
-def test_w2_nothing_is_waited_for_longer_than_seconds(pair: tuple[socket.socket, socket.socket]) -> None:
+def test_w2_keepalive_times_out_within_seconds(pair: tuple[socket.socket, socket.socket]) -> None:
     """Sent bytes that stay unacknowledged end the connection, too: TCP's default is a quarter of an hour."""
     one, _other = pair
     enable_keepalive(Connection(one, Protocol(), SelectReactor()))

@@ -50,7 +50,7 @@ def net(certificates: Certificates) -> Net:
     return Net(certificates)
 
 
-def test_x2_both_ends_learn_who_is_there_and_in_which_role(net: Net) -> None:
+def test_x2_both_ends_learn_the_peers_id_and_role(net: Net) -> None:
     leader, gateway = net.node(1), net.node(100, Role.GATEWAY)
     gateway.channels.dial(NodeId(1))
     net.settle()
@@ -71,7 +71,7 @@ def test_frames_travel_both_ways_in_order(net: Net) -> None:
     assert leader.channels.frames["Ping"] == 5
 
 
-def test_a_large_frame_arrives_whole_and_in_its_place(net: Net) -> None:
+def test_a_large_frame_arrives_whole_and_in_order(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -93,7 +93,7 @@ def test_x2_a_node_of_another_cluster_reaches_nobody(net: Net) -> None:
 
 
 @pytest.mark.parametrize("shows", ["nothing", "a certificate of another cluster"])
-def test_x2_a_client_that_does_not_care_who_we_are_must_still_show_our_certificate(
+def test_x2_a_client_that_skips_verification_still_needs_a_certificate(
     net: Net, certificates: Certificates, shows: str
 ) -> None:
     leader = net.node(1)
@@ -124,7 +124,7 @@ def test_x2_tls_1_2_is_refused(net: Net, certificates: Certificates) -> None:
     assert leader.events == []
 
 
-def test_x2_whoever_answers_must_be_the_node_that_was_dialled(net: Net) -> None:
+def test_x2_the_peer_must_be_the_node_that_was_dialled(net: Net) -> None:
     impostor, worker = net.node(1, certificate_of=3), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -136,7 +136,7 @@ def test_x2_whoever_answers_must_be_the_node_that_was_dialled(net: Net) -> None:
 
 
 @pytest.mark.parametrize("node", [1, 55])
-def test_x2_a_certificate_of_ourselves_or_of_no_member_is_refused(net: Net, node: int) -> None:
+def test_x2_the_nodes_own_certificate_and_a_non_members_are_refused(net: Net, node: int) -> None:
     leader = net.node(1)
     raw, _ = net.raw_tls(leader, net.certificates.of(node))
     net.settle()
@@ -145,7 +145,7 @@ def test_x2_a_certificate_of_ourselves_or_of_no_member_is_refused(net: Net, node
     assert leader.channels.faults["identity"] == 1
 
 
-def test_x2_a_workers_certificate_lets_it_in_though_it_is_no_member(net: Net) -> None:
+def test_x2_a_workers_certificate_admits_a_non_member(net: Net) -> None:
     leader = net.node(1)
     net.raw_tls(leader, net.certificates.of(55, Role.WORKER))
     net.settle()
@@ -153,7 +153,7 @@ def test_x2_a_workers_certificate_lets_it_in_though_it_is_no_member(net: Net) ->
 
 
 @pytest.mark.parametrize(("node", "role", "cluster"), [(55, Role.GATEWAY, "c"), (55, Role.WORKER, "d")])
-def test_x2_no_other_stranger_is_let_in(net: Net, node: int, role: Role, cluster: str) -> None:
+def test_x2_other_non_members_are_refused(net: Net, node: int, role: Role, cluster: str) -> None:
     leader = net.node(1)
     net.raw_tls(leader, net.certificates.of(node, role, cluster))
     net.settle()
@@ -200,7 +200,7 @@ def test_x3_bytes_that_are_not_even_tls_are_counted(net: Net) -> None:
     assert leader.channels.faults["handshake"] == 1
 
 
-def test_a_handshake_that_does_not_come_is_given_up(net: Net) -> None:
+def test_a_connection_without_a_handshake_times_out(net: Net) -> None:
     leader = net.node(1)
     raw = net.join(Raw(), leader)
     net.advance(connection.HANDSHAKE_S)
@@ -209,7 +209,7 @@ def test_a_handshake_that_does_not_come_is_given_up(net: Net) -> None:
     assert net.reactor.getDelayedCalls() == []
 
 
-def test_w2_a_peer_that_says_nothing_after_the_handshake_is_closed(net: Net) -> None:
+def test_w2_a_channel_without_hello_times_out(net: Net) -> None:
     leader = net.node(1)
     silent, talking = open_raw(net), open_raw(net)
     assert talking.transport is not None
@@ -217,11 +217,12 @@ def test_w2_a_peer_that_says_nothing_after_the_handshake_is_closed(net: Net) -> 
     talking.transport.write(encode_length_prefix(body) + body)
     net.settle()
     net.advance(connection.FIRST_FRAME_S)
-    assert (silent.lost, talking.lost) == (True, False)
+    assert silent.lost
+    assert not talking.lost
     assert leader.channels.faults["hello_timeout"] == 1
 
 
-def test_half_open_connections_are_bounded_and_the_oldest_goes(net: Net) -> None:
+def test_the_oldest_half_open_connection_is_closed_at_the_limit(net: Net) -> None:
     leader = net.node(1)
     raws = [net.join(Raw(), leader) for _ in range(connections.HALF_OPEN_MAX + 1)]
     net.settle()
@@ -242,7 +243,7 @@ def test_x2_a_flood_from_one_address_makes_room_for_others(net: Net) -> None:
     assert leader.channels.faults["half_open"] == 2 * connections.HALF_OPEN_MAX + 1
 
 
-def test_channels_of_one_peer_are_bounded_and_the_oldest_goes(net: Net) -> None:
+def test_a_peers_oldest_channel_is_closed_at_its_limit(net: Net) -> None:
     leader = net.node(1)
     raws = [open_raw(net) for _ in range(connections.CHANNELS_PER_PEER + 1)]
     net.settle()
@@ -250,7 +251,7 @@ def test_channels_of_one_peer_are_bounded_and_the_oldest_goes(net: Net) -> None:
     assert len(leader.channels._open) == connections.CHANNELS_PER_PEER
 
 
-def test_where_we_dialled_all_that_is_half_open_a_connection_is_taken(net: Net) -> None:
+def test_a_connection_is_accepted_if_all_half_open_ones_are_outgoing(net: Net) -> None:
     leader = net.node(1)
     for _ in range(connections.HALF_OPEN_MAX):
         leader.channels._create_channel(NodeId(2))
@@ -258,7 +259,7 @@ def test_where_we_dialled_all_that_is_half_open_a_connection_is_taken(net: Net) 
     assert not came.lost
 
 
-def test_x2_workers_that_join_have_a_bound_of_channels(net: Net) -> None:
+def test_x2_channels_of_joined_workers_are_limited(net: Net) -> None:
     """A worker with several channels loses its oldest; when each has one, a new worker is refused."""
     leader = net.node(1, joined_max=2)
 
@@ -268,7 +269,9 @@ def test_x2_workers_that_join_have_a_bound_of_channels(net: Net) -> None:
         return raw
 
     old, new, other = joins(55), joins(55), joins(56)
-    assert (old.lost, new.lost, other.lost) == (True, False, False)
+    assert old.lost
+    assert not new.lost
+    assert not other.lost
     assert joins(57).lost
     assert leader.channels.faults["joined"] == 1
     assert not open_raw(net).lost, "a member is none of them"
@@ -377,7 +380,7 @@ def test_a_peer_that_reads_slowly_is_kept(net: Net) -> None:
     assert net.reactor.getDelayedCalls() == [], "no timer is left"
 
 
-def test_a_peer_that_reads_far_less_than_comes_for_it_is_closed_at_a_bound(
+def test_a_channel_is_closed_when_its_send_queue_exceeds_the_limit(
     net: Net, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection, "QUEUED_MAX", 1000)
@@ -392,7 +395,7 @@ def test_a_peer_that_reads_far_less_than_comes_for_it_is_closed_at_a_bound(
     worker.channels.stop_dialling("enough")
 
 
-def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> None:
+def test_w6_progress_of_a_long_frame_is_reported_periodically(net: Net) -> None:
     leader = net.node(1)
     raw = open_raw(net)
     assert raw.transport is not None
@@ -412,7 +415,7 @@ def test_w6_the_core_is_told_now_and_then_that_a_long_frame_moves(net: Net) -> N
     assert leader.events == [ChannelProgressed(1)], "so does one that is sent"
 
 
-def test_what_waits_while_the_network_is_full_follows_later(net: Net) -> None:
+def test_queued_frames_are_sent_when_the_transport_resumes(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -428,7 +431,7 @@ def test_what_waits_while_the_network_is_full_follows_later(net: Net) -> None:
     assert channel.queued_bytes == 0
 
 
-def test_w13_a_crowded_channel_drops_progress_and_nothing_else(net: Net) -> None:
+def test_w13_a_congested_channel_drops_only_progress(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -446,7 +449,7 @@ def test_w13_a_crowded_channel_drops_progress_and_nothing_else(net: Net) -> None
     assert leader.events[-1] == FrameArrived(1, Ping(1))
 
 
-def test_a_frame_that_is_too_large_is_our_own_fault(net: Net) -> None:
+def test_an_oversized_frame_raises_a_local_error(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -458,7 +461,7 @@ def test_a_frame_that_is_too_large_is_our_own_fault(net: Net) -> None:
     assert worker.of(FrameArrived) == [FrameArrived(1, Ping(1))]
 
 
-def test_w2_a_broken_channel_is_dialled_again_until_hang_up(net: Net) -> None:
+def test_w2_a_broken_channel_is_dialled_again_until_dialling_stops(net: Net) -> None:
     leader, worker = net.node(1), net.node(2)
     worker.channels.dial(NodeId(1))
     net.settle()
@@ -474,7 +477,7 @@ def test_w2_a_broken_channel_is_dialled_again_until_hang_up(net: Net) -> None:
     assert len(worker.events) == 4
 
 
-def test_w2_failing_dials_back_off_up_to_a_second_and_each_is_told(net: Net) -> None:
+def test_w2_failed_dials_are_reported_and_back_off_up_to_a_second(net: Net) -> None:
     worker = net.node(2)
     net.refusing = True
     worker.channels.dial(NodeId(1))
@@ -491,7 +494,7 @@ def test_w2_failing_dials_back_off_up_to_a_second_and_each_is_told(net: Net) -> 
     assert net.reactor.getDelayedCalls() == []
 
 
-def test_a_refused_certificate_is_told_with_the_remedy_until_the_leader_is_heard(net: Net) -> None:
+def test_a_refused_certificate_is_reported_with_the_remedy_until_a_frame_arrives(net: Net) -> None:
     leader, stranger = net.node(1), net.node(2, authority="other")
     stranger.channels.dial(NodeId(1))
     net.settle()
@@ -505,7 +508,7 @@ def test_a_refused_certificate_is_told_with_the_remedy_until_the_leader_is_heard
     assert worker.channels.dial_error == ""
 
 
-def test_a_leader_that_refuses_our_certificate_is_told_with_the_remedy(net: Net) -> None:
+def test_the_leaders_refusal_of_our_certificate_is_reported_with_the_remedy(net: Net) -> None:
     """With TLS 1.3 its refusal comes after our side of the handshake is done."""
     net.node(1)
     late = net.node(2, age=timedelta(days=1000))
@@ -515,7 +518,7 @@ def test_a_leader_that_refuses_our_certificate_is_told_with_the_remedy(net: Net)
     assert "expired" in late.channels.dial_error
 
 
-def test_w2_there_is_one_dialled_channel_at_most(net: Net) -> None:
+def test_w2_a_node_has_at_most_one_dialled_channel(net: Net) -> None:
     one_leader, other, worker = net.node(1), net.node(3), net.node(2)
     for to in (1, 1, 3, 3):
         worker.channels.dial(NodeId(to))

@@ -63,7 +63,7 @@ def loopback(request: pytest.FixtureRequest) -> Iterator[Loopback]:
     made.close()
 
 
-def test_what_has_not_our_header_is_dropped_wherever_it_comes_from(loopback: Loopback) -> None:
+def test_a_foreign_header_is_dropped_from_any_source(loopback: Loopback) -> None:
     loopback.attach()
     good = sealer.seal(ME, Resign(1))
     junk = [
@@ -82,19 +82,19 @@ def test_what_has_not_our_header_is_dropped_wherever_it_comes_from(loopback: Loo
     assert loopback.passes(loopback.member, good) == 1
 
 
-def test_members_pass_whole_and_strangers_as_a_sample(loopback: Loopback) -> None:
+def test_filter_passes_all_known_sources_and_samples_unknown_ones(loopback: Loopback) -> None:
     loopback.attach()
     assert loopback.passes(loopback.member, *[sealer.seal(ME, Resign(1))] * 50) == 50
     assert 0 < loopback.passes(loopback.stranger, *[sealer.seal(ME, Resign(1))] * MANY) < MANY / 4
 
 
-def test_a_source_of_the_other_family_is_no_source(loopback: Loopback) -> None:
+def test_a_source_of_another_address_family_is_ignored(loopback: Loopback) -> None:
     other = ("127.0.0.1", 1) if loopback.ours.family == socket.AF_INET6 else ("::1", 1)
     with_it = packet_filter.build_program(loopback.ours.family, "c", ME, [other, loopback.source])
     assert with_it == packet_filter.build_program(loopback.ours.family, "c", ME, [loopback.source])
 
 
-def test_the_largest_program_is_one_that_the_kernel_takes(loopback: Loopback) -> None:
+def test_the_kernel_accepts_the_largest_program(loopback: Loopback) -> None:
     host = loopback.source[0]
     sources = [(host, port) for port in range(1, packet_filter.SOURCES_MAX + 100)]
     packet_filter.attach(loopback.ours, packet_filter.build_program(loopback.ours.family, "c", ME, sources))

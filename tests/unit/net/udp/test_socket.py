@@ -108,7 +108,7 @@ def world() -> World:
     return World().listening()
 
 
-def test_what_is_sent_opens_at_the_other_node(world: World) -> None:
+def test_a_sent_datagram_opens_at_its_receiver(world: World) -> None:
     world.port.send(NodeId(2), Resign(7))
     ((data, address),) = world.reactor.written
     assert address == ("127.0.0.1", 9002)
@@ -117,14 +117,14 @@ def test_what_is_sent_opens_at_the_other_node(world: World) -> None:
     assert world.traffic == [("sent", NodeId(2), Resign(7))]
 
 
-def test_what_arrives_is_an_event(world: World) -> None:
+def test_a_received_datagram_becomes_an_event(world: World) -> None:
     world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), LOCAL)
     assert world.events == [DatagramArrived(NodeId(2), Boot(7), 1, Resign(7), LOCAL)]
     assert world.port.received == {"Resign": 1}
     assert world.traffic == [("received", NodeId(2), Resign(7))]
 
 
-def test_a_worker_that_joins_is_answered_where_it_last_spoke_from(world: World) -> None:
+def test_a_joined_worker_is_reached_at_its_last_source_address(world: World) -> None:
     world.port.send(NodeId(50), Gossip(()))
     assert world.port.failed == {"unresolved": 1}
     joining = Sealer(KEYS, "c", NodeId(50), Boot(7))
@@ -135,13 +135,13 @@ def test_a_worker_that_joins_is_answered_where_it_last_spoke_from(world: World) 
     assert [event.sender for event in world.events] == [NodeId(50)] * 2
 
 
-def test_a_member_is_where_the_configuration_says_wherever_it_speaks_from(world: World) -> None:
+def test_a_member_is_reached_at_its_configured_address_whatever_its_source(world: World) -> None:
     world.port.datagramReceived(world.peer.seal(NodeId(1), Resign(7)), ("127.0.0.9", 7000))
     world.port.send(NodeId(2), Resign(7))
     assert world.reactor.written[0][1] == ("127.0.0.1", 9002)
 
 
-def test_x1_what_is_not_authentic_is_counted_and_never_answered(world: World) -> None:
+def test_x1_a_forged_datagram_is_counted_and_gets_no_response(world: World) -> None:
     sealed = world.peer.seal(NodeId(1), Resign(7))
     for data in (b"", b"x" * 100, sealed[:-1] + bytes([sealed[-1] ^ 1]), bytes(DATAGRAM_MAX + 1)):
         world.port.datagramReceived(data, LOCAL)
@@ -173,7 +173,7 @@ def test_no_errno_of_a_send_stops_the_node(world: World, name: str) -> None:
     assert world.port.sent == {"Resign": 1}
 
 
-def test_a_failure_that_goes_on_is_logged_at_a_limited_rate(world: World) -> None:
+def test_a_repeated_failure_is_logged_at_a_limited_rate(world: World) -> None:
     lines: list[Any] = []
 
     def observe(event: Any) -> None:
@@ -196,7 +196,7 @@ def test_an_address_that_the_socket_can_not_use_is_counted(world: World) -> None
     assert world.port.failed == {"ValueError": 1}
 
 
-def test_a_message_that_is_too_large_is_our_bug_and_stays_here(
+def test_an_oversized_message_is_logged_as_a_bug_and_not_sent(
     world: World, logged_failures: LoggedFailures
 ) -> None:
     world.port.send(NodeId(2), Gossip(tuple(GossipEntry(i, 2**40, 2**40, 1) for i in range(400))))
@@ -205,7 +205,7 @@ def test_a_message_that_is_too_large_is_our_bug_and_stays_here(
     assert len(logged_failures.take()) == 1
 
 
-def test_a_node_does_not_talk_to_itself_nor_to_nobody(world: World) -> None:
+def test_a_node_sends_nothing_to_itself_or_to_an_unknown_node(world: World) -> None:
     world.port.send(NodeId(1), Resign(7))
     world.port.send(NodeId(99), Resign(7))
     assert world.reactor.written == []
@@ -227,14 +227,14 @@ def test_an_observer_that_raises_does_not_stop_the_traffic(
     assert len(logged_failures.take(ZeroDivisionError)) == 1
 
 
-def test_a_taken_port_says_what_to_do() -> None:
+def test_a_port_in_use_raises_an_error_with_the_remedy() -> None:
     world = World()
     world.reactor.refuse = 1
     with pytest.raises(EnvironmentFault, match=r"UDP port 9001 of 127\.0\.0\.1 can't be used"):
         world.listening()
 
 
-def test_a_socket_that_the_reactor_gave_up_is_bound_again(world: World) -> None:
+def test_a_socket_that_the_reactor_closed_is_bound_again(world: World) -> None:
     """Twisted closes a port whose read failed with an error that it does not know."""
     world.reactor.refuse = 2
     world.port.doStop()
