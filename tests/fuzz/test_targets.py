@@ -127,7 +127,7 @@ def test_there_is_a_corpus_for_every_target_and_no_other() -> None:
 @pytest.mark.parametrize(
     ("name", "part", "attribute", "weaker"),
     [
-        pytest.param("sealed", sealing._Incarnation, "is_fresh", lambda *_: True, id="replays are opened"),
+        pytest.param("sealed", sealing._SenderState, "is_fresh", lambda *_: True, id="replays are opened"),
         pytest.param("runner", frames, "_is_valid", lambda _: True, id="a value that is no text is believed"),
         pytest.param("class", classfile.Pool, "text", _text_again, id="a text is made each time"),
         pytest.param("stream", framing.FrameDecoder, "feed", _feed_unbounded, id="frames have no bound"),
