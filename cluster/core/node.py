@@ -341,7 +341,7 @@ class NodeCore:
         self.consensus.leadership.audience = (*self._settings.members, *joined)
         workers = (*self._settings.workers, *joined)
         suspects = frozenset(n for n in workers if self.membership.status(n) is Status.SUSPECT)
-        self.work.scheduler.suspect(suspects)
+        self.work.scheduler.set_suspects(suspects)
 
     def _joined(self) -> tuple[NodeId, ...]:
         """Workers that are in no member list and joined by gossip: they add capacity and never vote."""

@@ -190,20 +190,20 @@ def interactive(name):
 def test_d2_d6_the_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot():
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     worker = 20
-    scheduler.hello(worker, NodeId(2), Role.WORKER, replace(hello(2, slots=1), features=FEATURES), 0.0)
+    scheduler.on_hello(worker, NodeId(2), Role.WORKER, replace(hello(2, slots=1), features=FEATURES), 0.0)
     gateway = welcome_gateway(scheduler)[0].channel
-    scheduler.receive(gateway, replace(submit("a"), job=interactive("a")), 0.0)
-    assert not assigned(scheduler.receive(gateway, submit("b"), 0.0))
+    scheduler.on_frame(gateway, replace(submit("a"), job=interactive("a")), 0.0)
+    assert not assigned(scheduler.on_frame(gateway, submit("b"), 0.0))
     parked = Progress(KEY, dialogue=DialogueState(1, slot=SlotUse.RELEASED))
-    assert assigned(scheduler.receive(worker, parked, 0.0)) == [(worker, "b")]
+    assert assigned(scheduler.on_frame(worker, parked, 0.0)) == [(worker, "b")]
     feed = Feed(EPOCH, "a", 1, 0, b"x")
-    assert frames(scheduler.receive(gateway, feed, 0.0), Feed, worker) == [feed]
+    assert frames(scheduler.on_frame(gateway, feed, 0.0), Feed, worker) == [feed]
     for channel, stray in (
         (gateway, replace(feed, epoch=0)),
         (gateway, replace(feed, job="b")),
         (worker, feed),
     ):
-        assert not frames(scheduler.receive(channel, stray, 0.0), Feed)
+        assert not frames(scheduler.on_frame(channel, stray, 0.0), Feed)
     scheduler.validate()
 
 

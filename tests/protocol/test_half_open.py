@@ -18,4 +18,4 @@ def test_w2_an_idle_worker_whose_channel_is_gone_at_the_leader_dials_it_again() 
     assert incarnation is not None
     scheduler = incarnation.core.work.scheduler
     assert scheduler is not None
-    assert 51 in [worker.node for worker in scheduler._workers.workers()]
+    assert 51 in [worker.node for worker in scheduler._workers.list_workers()]

@@ -41,7 +41,7 @@ def lease_gate(*, leads: bool = True) -> tuple[LeaseGate, DurableState]:
     connections.opened(ChannelOpened(CHANNEL, TWO, Role.PEER, dialled=False))
     made = LeaseGate(handshake(ME), durable_state, WorkSettings(), connections)
     if leads:
-        made.enter(EPOCH, 0.0, frozenset(), hello(ME))
+        made.start_leading(EPOCH, 0.0, frozenset(), hello(ME))
         made.release_one(0.0)
     return made, durable_state
 
@@ -53,8 +53,8 @@ def frames(steps: object) -> list[object]:
 
 def test_l6_a_hello_of_a_lower_epoch_is_fenced_and_of_this_one_welcomed() -> None:
     made, _ = lease_gate()
-    assert frames(made.arrived(FrameArrived(CHANNEL, hello(TWO, 5)), 0.0, may_act=True)) == [Fenced(EPOCH)]
-    answers = frames(made.arrived(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=True))
+    assert frames(made.on_frame(FrameArrived(CHANNEL, hello(TWO, 5)), 0.0, may_act=True)) == [Fenced(EPOCH)]
+    answers = frames(made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=True))
     assert [type(answer) for answer in answers] == [Welcome]
 
 
@@ -69,7 +69,7 @@ def test_w2_g7_a_hello_that_its_certificate_or_the_configuration_belies_is_neith
 ) -> None:
     """The channel is closed, whatever epoch the HELLO names; the node's next HELLO may be a true one."""
     made, _ = lease_gate()
-    steps = made.arrived(FrameArrived(CHANNEL, replace(hello(TWO, epoch), **said)), 0.0, may_act=True)
+    steps = made.on_frame(FrameArrived(CHANNEL, replace(hello(TWO, epoch), **said)), 0.0, may_act=True)
     assert frames(steps) == []
     assert not [step for step in steps if isinstance(step, HigherEpochProven)]
     assert [step.channel for step in steps if isinstance(step, CloseChannel)] == [CHANNEL]
@@ -81,7 +81,7 @@ def test_w2_g7_a_hello_that_its_certificate_or_the_configuration_belies_is_neith
 def test_w2_a_hello_on_a_channel_of_which_nothing_is_known_is_no_ones() -> None:
     """The channel was closed meanwhile, so there is no certificate to check the HELLO against."""
     made, _ = lease_gate()
-    assert made.arrived(FrameArrived(CHANNEL + 1, hello(THREE)), 0.0, may_act=True) == ()
+    assert made.on_frame(FrameArrived(CHANNEL + 1, hello(THREE)), 0.0, may_act=True) == ()
     assert made.scheduler is not None
     assert THREE not in {worker.node for worker in made.scheduler.snapshot().workers}
 
@@ -90,9 +90,9 @@ def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
     made, durable_state = lease_gate(leads=False)
     write = durable_state.fence(Epoch(9), THREE, Boot(1))
     asked = FrameArrived(CHANNEL, hello(TWO))
-    assert frames(made.arrived(asked, 0.0, may_act=False)) == [Fenced(EPOCH)]
+    assert frames(made.on_frame(asked, 0.0, may_act=False)) == [Fenced(EPOCH)]
     durable_state.persisted(write.token)
-    steps = made.arrived(asked, 0.0, may_act=False)
+    steps = made.on_frame(asked, 0.0, may_act=False)
     assert frames(steps) == [Fenced(9)]
     assert [step.channel for step in steps if isinstance(step, CloseChannel)] == [CHANNEL]
 
@@ -101,7 +101,7 @@ def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
 def test_n6_l5_an_epoch_far_above_that_is_claimed_on_a_channel_ends_no_leadership(above: int) -> None:
     for claim in (Fenced(EPOCH + above), hello(TWO, EPOCH + above)):
         made, _ = lease_gate()
-        steps = made.arrived(FrameArrived(CHANNEL, claim), 0.0, may_act=True)
+        steps = made.on_frame(FrameArrived(CHANNEL, claim), 0.0, may_act=True)
         believed = [step for step in steps if isinstance(step, HigherEpochProven)]
         assert bool(believed) == (above <= MAX_EPOCH_JUMP), claim
 
@@ -109,9 +109,9 @@ def test_n6_l5_an_epoch_far_above_that_is_claimed_on_a_channel_ends_no_leadershi
 def test_l3_what_was_held_is_acted_on_in_order_and_overtaken_by_nothing() -> None:
     """Frames that arrive when the lease is back wait until all held ones were acted on."""
     made, _ = lease_gate()
-    assert made.arrived(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False) == ()
-    assert made.arrived(FrameArrived(CHANNEL, Ping(4)), 0.1, may_act=True) == ()
-    assert made.closed(ChannelClosed(CHANNEL, "test"), 0.2, may_act=True) == ()
+    assert made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False) == ()
+    assert made.on_frame(FrameArrived(CHANNEL, Ping(4)), 0.1, may_act=True) == ()
+    assert made.on_channel_closed(ChannelClosed(CHANNEL, "test"), 0.2, may_act=True) == ()
     assert len(made) == 3
     answers = [type(answer) for answer in frames(made.release_one(0.3))]
     assert Welcome in answers
@@ -124,7 +124,7 @@ def test_l3_what_was_held_is_acted_on_in_order_and_overtaken_by_nothing() -> Non
 
 def test_l3_a_leader_that_resigns_forgets_what_it_holds() -> None:
     made, _ = lease_gate()
-    made.arrived(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False)
-    made.leave()
+    made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False)
+    made.stop_leading()
     assert len(made) == 0
     assert made.release_one(0.1) == ()

@@ -89,16 +89,16 @@ def leading(*workers: tuple[int, frozenset[str]]) -> Scheduler:
     welcome_gateway(scheduler)
     for node, features in workers:
         said = replace(hello(node), features=tuple(features))
-        scheduler.hello(10 * node, NodeId(node), Role.WORKER, said, 0.0)
+        scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, said, 0.0)
     return scheduler
 
 
 def test_v4_a_job_goes_to_a_worker_that_knows_what_it_needs() -> None:
     """Round robin would have given the job to worker 1. It holds up no job that any worker can run."""
     scheduler = leading((1, OLD), (2, NEW))
-    assert assigned(scheduler.receive(90, needing("first"), 0.0)) == [(20, "first")]
-    assert assigned(scheduler.receive(90, needing("second"), 0.0)) == []
-    assert assigned(scheduler.receive(90, submit("plain"), 0.0)) == [(10, "plain")]
+    assert assigned(scheduler.on_frame(90, needing("first"), 0.0)) == [(20, "first")]
+    assert assigned(scheduler.on_frame(90, needing("second"), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(10, "plain")]
     scheduler.validate()
 
 
@@ -109,8 +109,8 @@ def test_v4_where_no_worker_knows_it_the_client_is_told_what_is_missing(
     known: frozenset[str], reason: RefusalReason
 ) -> None:
     scheduler = leading((1, known))
-    scheduler.receive(90, submit("plain"), 0.0)
-    scheduler.receive(90, needing("new"), 0.0)
+    scheduler.on_frame(90, submit("plain"), 0.0)
+    scheduler.on_frame(90, needing("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is reason
     assert ("no worker's release supports assertions" in refused.refusal.message) == (known == OLD)
@@ -121,8 +121,8 @@ def test_v4_the_leader_itself_is_no_worker_that_knows_it() -> None:
     """The leader sends itself a HELLO with all features and no slots."""
     scheduler = leading((1, OLD))
     itself = replace(hello(LEADER, Role.PEER, slots=0), features=FEATURES)
-    scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
-    scheduler.receive(90, needing("new"), 0.0)
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
+    scheduler.on_frame(90, needing("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is RefusalReason.NO_WORKER
     assert "no worker's release supports assertions" in refused.refusal.message
@@ -131,23 +131,23 @@ def test_v4_the_leader_itself_is_no_worker_that_knows_it() -> None:
 def test_v4_jobs_that_wait_for_a_new_worker_leave_no_other_out() -> None:
     """Neither a full queue of such jobs nor their long wait refuses a job that a worker can take at once."""
     scheduler = leading((1, OLD))
-    scheduler.receive(90, submit("slow"), 0.0)
-    scheduler.receive(10, Finished(DispatchKey("slow", EPOCH, 1), outcome()), 5.0)
+    scheduler.on_frame(90, submit("slow"), 0.0)
+    scheduler.on_frame(10, Finished(DispatchKey("slow", EPOCH, 1), outcome()), 5.0)
     for number in range(SETTINGS.queue_max):
-        scheduler.receive(90, needing(f"new{number}"), 5.0)
-    assert assigned(scheduler.receive(90, submit("plain"), 5.0)) == [(10, "plain")]
+        scheduler.on_frame(90, needing(f"new{number}"), 5.0)
+    assert assigned(scheduler.on_frame(90, submit("plain"), 5.0)) == [(10, "plain")]
     for number in range(3):  # jobs hold a slot for 5 s, so that the third will have its turn after 10 s
-        assert frames(scheduler.receive(90, submit(f"next{number}"), 5.0), Refused) == []
-    (refused,) = frames(scheduler.receive(90, submit("late"), 5.0), Refused)
+        assert frames(scheduler.on_frame(90, submit(f"next{number}"), 5.0), Refused) == []
+    (refused,) = frames(scheduler.on_frame(90, submit("late"), 5.0), Refused)
     assert refused.refusal.reason is RefusalReason.OVERLOADED
     scheduler.validate()
 
 
 def test_w6_a_job_whose_earlier_run_still_stops_holds_up_no_other() -> None:
     scheduler = leading((1, NEW), (2, OLD))
-    scheduler.receive(90, needing("again"), 0.0)
-    scheduler.receive(90, Withdraw(("again",)), 0.0)
-    scheduler.receive(10, Slots(2), 0.0)
-    assert assigned(scheduler.receive(90, needing("again"), 0.0)) == []
-    assert assigned(scheduler.receive(90, submit("plain"), 0.0)) == [(20, "plain")]
+    scheduler.on_frame(90, needing("again"), 0.0)
+    scheduler.on_frame(90, Withdraw(("again",)), 0.0)
+    scheduler.on_frame(10, Slots(2), 0.0)
+    assert assigned(scheduler.on_frame(90, needing("again"), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(20, "plain")]
     scheduler.validate()

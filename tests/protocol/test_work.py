@@ -128,7 +128,7 @@ def test_w3_jobs_go_round_in_circular_id_order_and_the_pointer_survives() -> Non
     scheduler = leading(3, 1, 2, slots=5)
     given = []
     for number in range(7):
-        steps = scheduler.receive(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0 + number)
+        steps = scheduler.on_frame(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0 + number)
         given += [channel // 10 for channel, _ in assigned(steps)]
     assert given == [1, 2, 3, 1, 2, 3, 1]
 
@@ -138,18 +138,18 @@ def test_w3_a_worker_that_is_full_draining_or_suspect_is_skipped(reason: str) ->
     scheduler = leading(1, 3, slots=5)
     welcome_worker(scheduler, 2, slots=0 if reason == "full" else 5, draining=reason == "draining")
     if reason == "suspect":
-        scheduler.suspect(frozenset({NodeId(2)}))
+        scheduler.set_suspects(frozenset({NodeId(2)}))
     given = []
     for number in range(4):
-        given += assigned(scheduler.receive(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0))
+        given += assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0))
     assert [channel // 10 for channel, _ in given] == [1, 3, 1, 3]
 
 
 def test_w3_a_job_that_waited_for_a_suspect_goes_out_when_the_doubt_ends() -> None:
     scheduler = leading(1)
-    scheduler.suspect(frozenset({NodeId(1)}))
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a"), 1.0)) == []
-    scheduler.suspect(NOBODY)
+    scheduler.set_suspects(frozenset({NodeId(1)}))
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 1.0)) == []
+    scheduler.set_suspects(NOBODY)
     due = scheduler.next_deadline()
     assert due is not None
     assert due <= 1.0
@@ -162,8 +162,8 @@ def test_w3_a_job_that_waited_for_a_suspect_goes_out_when_the_doubt_ends() -> No
 def test_w4_a_full_queue_refuses_at_once_and_says_when_to_come_back() -> None:
     scheduler = leading(1)
     for name in "abcd":
-        assert frames(scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0), Refused) == []
-    (refused,) = frames(scheduler.receive(GATEWAY_CHANNEL, submit("e"), 0.0), Refused, GATEWAY_CHANNEL)
+        assert frames(scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0), Refused) == []
+    (refused,) = frames(scheduler.on_frame(GATEWAY_CHANNEL, submit("e"), 0.0), Refused, GATEWAY_CHANNEL)
     assert refused.job == "e"
     assert refused.refusal.reason is RefusalReason.OVERLOADED
     assert 1 <= refused.refusal.retry_after_s <= 30
@@ -172,15 +172,15 @@ def test_w4_a_full_queue_refuses_at_once_and_says_when_to_come_back() -> None:
 def test_w4_waiting_jobs_go_out_oldest_first() -> None:
     scheduler = leading(1)
     for name in "abc":
-        scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
+    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
     assert assigned(steps) == [(10, "b")]
 
 
 def test_w4_a_job_past_its_deadline_in_the_queue_is_answered_so() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.receive(GATEWAY_CHANNEL, submit("b", left=2.0), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("b", left=2.0), 0.0)
     (result,) = frames(scheduler.tick(2.0), Result, GATEWAY_CHANNEL)
     assert (result.job, result.outcome.verdict) == ("b", Verdict.EXPIRED)
 
@@ -312,8 +312,8 @@ def test_l6_the_first_work_of_a_higher_epoch_starts_once_the_fence_is_durable() 
 def test_w6_a_lost_workers_jobs_go_to_the_head_of_the_queue_at_once() -> None:
     scheduler = leading(1, slots=2)
     for name in "abc":
-        scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    scheduler.channel_closed(10, "reset", 1.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
+    scheduler.on_channel_closed(10, "reset", 1.0)
     steps = welcome_worker(scheduler, 2, now=1.1, slots=3)
     assert assigned(steps) == [(20, "a"), (20, "b"), (20, "c")]
     assert [frame.attempt for frame in frames(steps, Assign)] == [2, 2, 1]
@@ -321,14 +321,14 @@ def test_w6_a_lost_workers_jobs_go_to_the_head_of_the_queue_at_once() -> None:
 
 def test_w6_another_ready_worker_gets_them_in_the_same_step() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    assert assigned(scheduler.channel_closed(10, "reset", 1.0)) == [(20, "a")]
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    assert assigned(scheduler.on_channel_closed(10, "reset", 1.0)) == [(20, "a")]
 
 
 def test_w6_gossip_and_three_missed_pings_are_losses_too() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    steps = scheduler.member_failed(NodeId(1), 0.5)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    steps = scheduler.on_member_failed(NodeId(1), 0.5)
     assert any(isinstance(step, CloseChannel) and step.channel == 10 for step in steps)
     assert assigned(steps) == [(20, "a")]
     for second in (1.0, 2.0, 3.0):
@@ -341,29 +341,29 @@ def test_w6_a_worker_that_answers_pings_stays() -> None:
     for tenth in range(1, 200):
         for channel, frame in sent(scheduler.tick(tenth / 10)):
             assert isinstance(frame, Ping)
-            scheduler.receive(channel, Slots(1), tenth / 10 + 0.05)
+            scheduler.on_frame(channel, Slots(1), tenth / 10 + 0.05)
     assert len(scheduler.snapshot().workers) == 1
 
 
 def test_w6_a_worker_back_in_the_same_incarnation_is_no_loss_and_its_waiting_job_is_attached_to() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.channel_closed(10, "reset", 1.0)
-    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 2.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_channel_closed(10, "reset", 1.0)
+    steps = scheduler.on_hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 2.0)
     steps += scheduler.tick(8.0)
     assert assigned(steps) == []
     assert frames(steps, LossCounted) == []
-    (result,) = frames(scheduler.receive(11, Finished(DispatchKey("a", 1, 1), outcome()), 8.1), Result)
+    (result,) = frames(scheduler.on_frame(11, Finished(DispatchKey("a", 1, 1), outcome()), 8.1), Result)
     assert result.job == "a"
 
 
 @pytest.mark.parametrize("returns", [True, False])
 def test_w6_a_loss_counts_on_a_higher_boot_or_after_five_seconds(returns: bool) -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", losses=1), 0.0)
-    assert frames(scheduler.channel_closed(10, "reset", 1.0), LossCounted) == []
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", losses=1), 0.0)
+    assert frames(scheduler.on_channel_closed(10, "reset", 1.0), LossCounted) == []
     if returns:
-        steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, boot=2), 2.0)
+        steps = scheduler.on_hello(11, NodeId(1), Role.WORKER, hello(1, boot=2), 2.0)
     else:
         assert frames(scheduler.tick(5.9), LossCounted) == []
         steps = scheduler.tick(6.0)
@@ -372,9 +372,9 @@ def test_w6_a_loss_counts_on_a_higher_boot_or_after_five_seconds(returns: bool) 
 
 def test_w6_a_job_that_lost_three_workers_ends() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", losses=2), 0.0)
-    scheduler.channel_closed(10, "reset", 1.0)
-    steps = scheduler.hello(11, NodeId(1), Role.WORKER, hello(1, boot=2), 2.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", losses=2), 0.0)
+    scheduler.on_channel_closed(10, "reset", 1.0)
+    steps = scheduler.on_hello(11, NodeId(1), Role.WORKER, hello(1, boot=2), 2.0)
     assert [result.outcome.verdict for result in frames(steps, Result)] == [Verdict.WORKER_LOST]
     assert frames(steps, CancelRun, 20) == [CancelRun(1, ("a",))]
 
@@ -393,8 +393,8 @@ def test_w6_the_gateway_keeps_the_count_across_leaders() -> None:
 
 def test_w7_repeated_jobs_wait_for_reports_and_new_ones_do_not() -> None:
     scheduler = leading(1, slots=5, awaited=frozenset({NodeId(1), NodeId(2)}))
-    steps = scheduler.receive(GATEWAY_CHANNEL, submit("old", again=True), 0.1)
-    steps += scheduler.receive(GATEWAY_CHANNEL, submit("new"), 0.1)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, submit("old", again=True), 0.1)
+    steps += scheduler.on_frame(GATEWAY_CHANNEL, submit("new"), 0.1)
     assert assigned(steps) == [(10, "new")]
     assert assigned(scheduler.tick(0.9)) == []
     assert assigned(scheduler.tick(1.0)) == [(10, "old")]
@@ -403,8 +403,8 @@ def test_w7_repeated_jobs_wait_for_reports_and_new_ones_do_not() -> None:
 def test_w7_the_last_report_ends_the_wait() -> None:
     scheduler = leading(1, slots=5, awaited=frozenset({NodeId(1), NodeId(2)}))
     for name in "ab":
-        scheduler.receive(GATEWAY_CHANNEL, submit(name, again=True), 0.1)
-    steps = scheduler.hello(
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(name, again=True), 0.1)
+    steps = scheduler.on_hello(
         20, NodeId(2), Role.PEER, hello(2, Role.PEER, running=[DispatchKey("b", 0, 1)]), 0.2
     )
     assert assigned(steps) == [(10, "a")], "b runs already: attached to"
@@ -412,19 +412,19 @@ def test_w7_the_last_report_ends_the_wait() -> None:
 
 def test_w7_a_failed_member_is_waited_for_no_longer() -> None:
     scheduler = leading(1, awaited=frozenset({NodeId(2)}))
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1)
-    assert assigned(scheduler.member_failed(NodeId(2), 0.3)) == [(10, "a")]
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.1)
+    assert assigned(scheduler.on_member_failed(NodeId(2), 0.3)) == [(10, "a")]
 
 
 @pytest.mark.parametrize("request_first", [True, False])
 def test_w7_a_finished_job_is_answered_without_running(request_first: bool) -> None:
     scheduler = leading(1, awaited=frozenset({NodeId(1), NodeId(2)}))
     key = DispatchKey("a", 0, 3)
-    steps = scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1) if request_first else ()
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.1) if request_first else ()
     steps += welcome_worker(scheduler, 2, now=0.2, kept=[key])
-    steps += scheduler.receive(20, Finished(key, outcome()), 0.3)
+    steps += scheduler.on_frame(20, Finished(key, outcome()), 0.3)
     if not request_first:
-        steps += scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.4)
+        steps += scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.4)
     assert [result.job for result in frames(steps, Result, GATEWAY_CHANNEL)] == ["a"]
     assert assigned(steps) == []
 
@@ -432,7 +432,7 @@ def test_w7_a_finished_job_is_answered_without_running(request_first: bool) -> N
 def test_w7_a_stored_result_that_never_comes_holds_nobody_up() -> None:
     scheduler = leading(1)
     welcome_worker(scheduler, 1, kept=[DispatchKey("a", 0, 1)])
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
     assert assigned(scheduler.tick(1.0)) == [(10, "a")]
 
 
@@ -443,7 +443,7 @@ def test_w7_a_stored_result_that_nobody_requests_may_come_late_and_is_released()
     welcome_worker(scheduler, 1, kept=[kept])
     for at in (1.0, 2.0, 3.0):
         assert frames(scheduler.tick(at), CancelRun, 10) == []
-    scheduler.receive(10, Finished(kept, outcome()), 3.5)
+    scheduler.on_frame(10, Finished(kept, outcome()), 3.5)
     assert frames(scheduler.tick(5.0), Release, 10) == [Release(("a",))]
 
 
@@ -451,31 +451,31 @@ def test_w7_a_stored_result_that_is_requested_before_it_comes_holds_nobody_up() 
     scheduler = leading(1)
     welcome_worker(scheduler, 1, kept=[DispatchKey("a", 0, 1)])
     assert assigned(scheduler.tick(2.0)) == []
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 2.1)) == []
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 2.1)) == []
     assert assigned(scheduler.tick(3.1)) == [(10, "a")]
 
 
 def test_w7_the_leaders_own_runs_and_results_count() -> None:
     scheduler = leading(1)
     key = DispatchKey("a", 0, 1)
-    scheduler.hello(0, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=0, running=[key]), 0.0)
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
-    assert frames(scheduler.receive(0, Finished(key, outcome()), 0.5), Result)
+    scheduler.on_hello(0, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=0, running=[key]), 0.0)
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.1)) == []
+    assert frames(scheduler.on_frame(0, Finished(key, outcome()), 0.5), Result)
 
 
 def test_w7_a_late_report_of_a_finished_job_is_passed_on_and_the_other_attempt_cancelled() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
     key = DispatchKey("a", 0, 1)
     steps = welcome_worker(scheduler, 2, now=3.0, kept=[key])
-    steps += scheduler.receive(20, Finished(key, outcome()), 3.0)
+    steps += scheduler.on_frame(20, Finished(key, outcome()), 3.0)
     assert [result.job for result in frames(steps, Result)] == ["a"]
     assert frames(steps, CancelRun, 10) == [CancelRun(1, ("a",))]
 
 
 def test_w7_a_late_report_of_a_running_duplicate_is_cancelled() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 0.0)
     steps = welcome_worker(scheduler, 2, now=3.0, running=[DispatchKey("a", 0, 1)])
     assert frames(steps, CancelRun, 20) == [CancelRun(1, ("a",))]
 
@@ -484,8 +484,8 @@ def test_w7_what_no_gateway_requests_within_five_seconds_is_cancelled_or_release
     scheduler = leading()
     kept = DispatchKey("b", 0, 1)
     welcome_worker(scheduler, 1, slots=2, running=[DispatchKey("a", 0, 1)], kept=[kept])
-    scheduler.receive(10, Finished(kept, outcome()), 0.1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("z"), 4.0)
+    scheduler.on_frame(10, Finished(kept, outcome()), 0.1)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("z"), 4.0)
     assert frames(scheduler.tick(4.9), CancelRun) == []
     steps = scheduler.tick(5.0)
     assert frames(steps, CancelRun, 10) == [CancelRun(1, ("a",))]
@@ -515,12 +515,12 @@ def test_w7_changes_of_leader_alone_run_no_job_twice() -> None:
 
 def test_w8_the_first_outcome_wins_and_the_later_one_is_released() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.channel_closed(10, "reset", 1.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_channel_closed(10, "reset", 1.0)
     late = DispatchKey("a", 1, 1)
-    steps = scheduler.receive(20, Finished(DispatchKey("a", 1, 2), outcome(stdout=b"first")), 2.0)
+    steps = scheduler.on_frame(20, Finished(DispatchKey("a", 1, 2), outcome(stdout=b"first")), 2.0)
     steps += welcome_worker(scheduler, 1, now=3.0, kept=[late])
-    steps += scheduler.receive(10, Finished(late, outcome(stdout=b"second")), 3.0)
+    steps += scheduler.on_frame(10, Finished(late, outcome(stdout=b"second")), 3.0)
     assert [result.outcome.runs[0].stdout for result in frames(steps, Result)] == [b"first"]
     assert frames(steps, Release, 10) == [Release(("a",))]
     assert dict(scheduler.snapshot().counters)["duplicates"] == 1
@@ -528,13 +528,15 @@ def test_w8_the_first_outcome_wins_and_the_later_one_is_released() -> None:
 
 def test_w8_the_outcome_waits_for_the_gateway_and_the_acknowledgement_frees_the_worker() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
-    assert frames(scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.5), Result) == []
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    assert frames(scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.5), Result) == []
     back = hello(GATEWAY, Role.GATEWAY, slots=0)
-    assert [r.job for r in frames(scheduler.hello(91, GATEWAY, Role.GATEWAY, back, 2.0), Result, 91)] == ["a"]
-    assert frames(scheduler.receive(91, submit("a", again=True), 2.0), Result) == [], "told already"
-    assert frames(scheduler.receive(91, ResultAck(("a",)), 2.1), Release, 10) == [Release(("a",))]
+    assert [r.job for r in frames(scheduler.on_hello(91, GATEWAY, Role.GATEWAY, back, 2.0), Result, 91)] == [
+        "a"
+    ]
+    assert frames(scheduler.on_frame(91, submit("a", again=True), 2.0), Result) == [], "told already"
+    assert frames(scheduler.on_frame(91, ResultAck(("a",)), 2.1), Release, 10) == [Release(("a",))]
     assert scheduler.snapshot().done == 0
 
 
@@ -573,8 +575,8 @@ def test_w9_a_client_that_goes_away_cancels_its_job_wherever_it_is() -> None:
     assert frames(client_requests.abandon(1, 1.0), Withdraw, 4) == [Withdraw(("a",))]
     scheduler = leading(1)
     for name in "ab":
-        scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    steps = scheduler.receive(GATEWAY_CHANNEL, Withdraw(("a", "b")), 1.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, Withdraw(("a", "b")), 1.0)
     assert frames(steps, CancelRun, 10) == [CancelRun(1, ("a",))]
     assert scheduler.snapshot().queued == 0
     executor = executing()
@@ -583,7 +585,7 @@ def test_w9_a_client_that_goes_away_cancels_its_job_wherever_it_is() -> None:
     stopped = executor.run_finished("a", JobResult(Verdict.CANCELLED), 1.1)
     assert frames(stopped, Finished) == []
     (returned,) = frames(stopped, Returned)
-    scheduler.receive(10, returned, 1.2)
+    scheduler.on_frame(10, returned, 1.2)
     assert [worker.running for worker in scheduler.snapshot().workers] == [0], "the slot is free"
 
 
@@ -617,13 +619,13 @@ def test_w9_a_client_that_leaves_while_no_leader_hears_of_it_cancels_at_the_next
 @pytest.mark.parametrize("how", ["absence", "failed", "restarted"])
 def test_w9_a_gateway_that_is_gone_has_its_jobs_cancelled(how: str) -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
     assert frames(scheduler.tick(5.9), CancelRun) == []
     if how == "absence":
         steps = scheduler.tick(6.0)
     elif how == "failed":
-        steps = scheduler.member_failed(GATEWAY, 5.9)
+        steps = scheduler.on_member_failed(GATEWAY, 5.9)
     else:
         steps = welcome_gateway(scheduler, now=5.9, boot=2)
     assert frames(steps, CancelRun, 10) == [CancelRun(1, ("a",))]
@@ -656,11 +658,11 @@ def test_w10_what_outlives_the_drain_timeout_is_handed_back() -> None:
 
 def test_w10_a_job_handed_back_goes_to_another_worker_and_is_no_loss() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.receive(10, Slots(1, draining=True), 1.0)
-    steps = scheduler.receive(10, Returned(DispatchKey("a", 1, 1)), 1.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
+    scheduler.on_frame(10, Slots(1, draining=True), 1.0)
+    steps = scheduler.on_frame(10, Returned(DispatchKey("a", 1, 1)), 1.0)
     assert assigned(steps) == [(20, "a")]
-    assert frames(scheduler.channel_closed(10, "stopped", 1.1), LossCounted) == []
+    assert frames(scheduler.on_channel_closed(10, "stopped", 1.1), LossCounted) == []
     assert frames(scheduler.tick(9.0), LossCounted) == []
 
 
@@ -709,8 +711,8 @@ def test_w11_without_a_free_worker_jobs_wait_the_queue_timeout(
 ) -> None:
     scheduler = leading(*workers)
     if workers:
-        scheduler.receive(GATEWAY_CHANNEL, submit("z"), 0.0)
-    scheduler.receive(GATEWAY_CHANNEL, submit("a", queue_s=3.0), 0.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit("z"), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("a", queue_s=3.0), 0.0)
     assert frames(scheduler.tick(2.9), Refused) == []
     (refused,) = frames(scheduler.tick(3.0), Refused, GATEWAY_CHANNEL)
     assert (refused.job, refused.refusal.reason) == ("a", reason)

@@ -184,23 +184,23 @@ def test_w17_the_ejected_share_is_limited_and_all_jobs_still_succeed(percent, ex
 
 def test_w17_a_job_that_only_an_ejected_worker_can_run_goes_there():
     world = eject_first_worker()
-    world.scheduler.receive(10, Slots(1, offer=Offer(("17.0.1", "25.0.1"))), world.now)
+    world.scheduler.on_frame(10, Slots(1, offer=Offer(("17.0.1", "25.0.1"))), world.now)
     frame = submit("short")
     frame = replace(frame, job=replace(frame.job, needs=("java:25",)))
-    assert assigned(world.scheduler.receive(GATEWAY_CHANNEL, frame, world.now)) == [(10, "short")]
+    assert assigned(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now)) == [(10, "short")]
 
 
 def test_w17_a_job_does_not_prefer_an_ejected_worker():
     world = eject_first_worker()
     frame = submit("short")
     frame = replace(frame, job=replace(frame.job, worker=1))
-    ((channel, _),) = assigned(world.scheduler.receive(GATEWAY_CHANNEL, frame, world.now))
+    ((channel, _),) = assigned(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now))
     assert channel != 10
 
 
 def test_w3_the_leader_steps_in_for_an_ejected_follower():
     world = eject_first_worker(followers=2)
-    world.perform(world.scheduler.channel_closed(20, "killed", world.now))
+    world.perform(world.scheduler.on_channel_closed(20, "killed", world.now))
     name = world.submit("short")
     world.advance(1)
     assert world.results[name].worker == LEADER
@@ -208,7 +208,7 @@ def test_w3_the_leader_steps_in_for_an_ejected_follower():
 
 def test_w17_an_ejected_worker_that_connects_again_is_probed_before_it_gets_jobs():
     world = eject_first_worker()
-    world.perform(world.scheduler.channel_closed(10, "reset", world.now))
+    world.perform(world.scheduler.on_channel_closed(10, "reset", world.now))
     assert world.ejected == []
     world.hosts[1].cpu_share = 1.0
     world.perform(welcome_worker(world.scheduler, 1, world.now, boot=2))
@@ -233,7 +233,7 @@ def test_w17_a_worker_may_be_lost_at_any_step_of_a_check(lost):
         world.hosts[1].cpu_share = 0.05
         while len(world.probes) < probes:
             world.load("short", 0.1, 10)
-        world.perform(world.scheduler.channel_closed(10 * lost, "killed", world.now))
+        world.perform(world.scheduler.on_channel_closed(10 * lost, "killed", world.now))
         world.advance(30)
         assert all(worker.running == 0 for worker in world.scheduler.snapshot().workers)
         assert {result.verdict for result in world.results.values()} == {Verdict.OK}

@@ -65,11 +65,11 @@ class Site:
         while self.arrivals or self.ends:
             if not self.ends or (self.arrivals and self.arrivals[0][0] <= self.ends[0][0]):
                 self.now, frame = self.arrivals.pop(0)
-                steps = self.scheduler.receive(GATEWAY_CHANNEL, frame, self.now)
+                steps = self.scheduler.on_frame(GATEWAY_CHANNEL, frame, self.now)
             else:
                 self.now, channel, key = heapq.heappop(self.ends)
                 self.done[key.job] = self.now
-                steps = self.scheduler.receive(channel, Finished(key, outcome()), self.now)
+                steps = self.scheduler.on_frame(channel, Finished(key, outcome()), self.now)
             self.refused += frames(steps, Refused)
             for channel, given in sent(steps):
                 if isinstance(given, Assign):
@@ -121,23 +121,23 @@ def test_shares_are_kept_while_both_have_work() -> None:
 def test_a_full_queue_still_takes_who_waits_less_than_his_part() -> None:
     scheduler = led(queue_max=10, workers=1)
     for number in range(11):
-        scheduler.receive(GATEWAY_CHANNEL, of("flood", f"f{number}"), 0.0)
-    (refusal,) = frames(scheduler.receive(GATEWAY_CHANNEL, of("flood", "too many"), 0.0), Refused)
+        scheduler.on_frame(GATEWAY_CHANNEL, of("flood", f"f{number}"), 0.0)
+    (refusal,) = frames(scheduler.on_frame(GATEWAY_CHANNEL, of("flood", "too many"), 0.0), Refused)
     assert refusal.refusal.reason is RefusalReason.OVERLOADED
     for number in range(5):
-        assert not frames(scheduler.receive(GATEWAY_CHANNEL, of("quiet", f"q{number}"), 0.0), Refused)
-    assert frames(scheduler.receive(GATEWAY_CHANNEL, of("quiet", "q5"), 0.0), Refused)
+        assert not frames(scheduler.on_frame(GATEWAY_CHANNEL, of("quiet", f"q{number}"), 0.0), Refused)
+    assert frames(scheduler.on_frame(GATEWAY_CHANNEL, of("quiet", "q5"), 0.0), Refused)
     scheduler.validate()
 
 
 def test_a_lost_workers_job_is_next_of_its_tenant() -> None:
     scheduler = led(workers=2)
     for frame in (of("a", "a0"), of("a", "a1"), of("a", "a2"), of("b", "b0")):
-        scheduler.receive(GATEWAY_CHANNEL, frame, 0.0)
-    scheduler.channel_closed(10, "gone", 1.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, frame, 0.0)
+    scheduler.on_channel_closed(10, "gone", 1.0)
     order = []
     for name in ("a1", "a0", "b0", "a2"):
-        steps = scheduler.receive(20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), outcome()), 2.0)
+        steps = scheduler.on_frame(20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), outcome()), 2.0)
         order += [given for _, given in assigned(steps)]
     assert sorted(order[:2]) == ["a0", "b0"], "a round of both tenants, the lost job first of its own"
     assert order[2:] == ["a2"]
@@ -176,8 +176,8 @@ def test_whatever_a_tenant_calls_itself_the_frame_stays_within_its_bounds() -> N
 def test_without_tenants_the_oldest_goes_first() -> None:
     scheduler = led(workers=1)
     for name in ("first", "second", "third"):
-        scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
     order = []
     for name in ("first", "second"):
-        order += assigned(scheduler.receive(10, Finished(DispatchKey(name, EPOCH, 1), outcome()), 1.0))
+        order += assigned(scheduler.on_frame(10, Finished(DispatchKey(name, EPOCH, 1), outcome()), 1.0))
     assert [name for _, name in order] == ["second", "third"]

@@ -31,7 +31,7 @@ from tests.support.work import (
 def lead(followers=1, awaited=frozenset(), **settings):
     """Return a leader with two slots, whose followers have one each."""
     scheduler = Scheduler(WorkSettings(**settings), LEADER, EPOCH, 0.0, awaited=awaited)
-    scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=2), 0.0)
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=2), 0.0)
     for node in range(1, followers + 1):
         welcome_worker(scheduler, node)
     welcome_gateway(scheduler)
@@ -39,7 +39,9 @@ def lead(followers=1, awaited=frozenset(), **settings):
 
 
 def submit_all(scheduler, names):
-    found = [one for name in names for one in assigned(scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0))]
+    found = [
+        one for name in names for one in assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0))
+    ]
     scheduler.validate()
     return found
 
@@ -53,17 +55,17 @@ def test_w3_by_default_jobs_wait_for_a_busy_follower():
 @pytest.mark.parametrize("report", [Slots(0), Slots(1, draining=True)])
 def test_w3_the_leader_uses_all_its_slots_while_no_follower_has_usable_ones(report):
     scheduler = lead()
-    scheduler.receive(10, report, 0.0)
+    scheduler.on_frame(10, report, 0.0)
     assert submit_all(scheduler, "abc") == [(OWN_CHANNEL, "a"), (OWN_CHANNEL, "b")]
     assert scheduler.snapshot().leader_slots == 2
-    assert assigned(scheduler.receive(10, Slots(1), 0.0)) == [(10, "c")]
+    assert assigned(scheduler.on_frame(10, Slots(1), 0.0)) == [(10, "c")]
     assert scheduler.snapshot().leader_slots == 0
 
 
 def test_w3_the_leader_takes_over_the_jobs_of_its_last_follower():
     scheduler = lead()
     submit_all(scheduler, "ab")
-    assert assigned(scheduler.channel_closed(10, "reset", 0.0)) == [(OWN_CHANNEL, "a"), (OWN_CHANNEL, "b")]
+    assert assigned(scheduler.on_channel_closed(10, "reset", 0.0)) == [(OWN_CHANNEL, "a"), (OWN_CHANNEL, "b")]
 
 
 def test_w3_a_new_leader_steps_in_only_after_the_time_for_reports():
@@ -74,7 +76,7 @@ def test_w3_a_new_leader_steps_in_only_after_the_time_for_reports():
 
 def test_w3_a_drained_leader_does_not_step_in():
     scheduler = lead(followers=0, leader_slots=1)
-    scheduler.receive(OWN_CHANNEL, Slots(2, draining=True), 0.0)
+    scheduler.on_frame(OWN_CHANNEL, Slots(2, draining=True), 0.0)
     assert submit_all(scheduler, "a") == []
     assert scheduler.snapshot().leader_slots == 0
 
@@ -84,7 +86,7 @@ def test_w3_leader_slots_take_only_the_jobs_that_would_wait():
     assert submit_all(scheduler, "abcd") == [(10, "a"), (20, "b"), (OWN_CHANNEL, "c")]
     assert scheduler.snapshot().leader_slots == 1
     finished = Finished(DispatchKey("c", EPOCH, 1), outcome())
-    assert assigned(scheduler.receive(OWN_CHANNEL, finished, 1.0)) == [(OWN_CHANNEL, "d")]
+    assert assigned(scheduler.on_frame(OWN_CHANNEL, finished, 1.0)) == [(OWN_CHANNEL, "d")]
 
 
 def test_w3_leader_slots_are_limited_by_the_slots_of_the_node():

@@ -49,15 +49,15 @@ def leader() -> Scheduler:
     """A leader with two gateways, whose worker runs the job `a` for the first one under lease 5."""
     leader = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(leader)
-    leader.hello(OTHER_CHANNEL, OTHER, Role.GATEWAY, hello(OTHER, Role.GATEWAY), 0.0)
+    leader.on_hello(OTHER_CHANNEL, OTHER, Role.GATEWAY, hello(OTHER, Role.GATEWAY), 0.0)
     welcome_worker(leader, 1)
-    steps = leader.receive(GATEWAY_CHANNEL, leased("a", GATEWAY, 5), 0.0)
+    steps = leader.on_frame(GATEWAY_CHANNEL, leased("a", GATEWAY, 5), 0.0)
     assert assigned(steps) == [(WORKER_CHANNEL, "a")]
     return leader
 
 
 def finish(leader: Scheduler, now: float) -> tuple[Effect, ...]:
-    return leader.receive(WORKER_CHANNEL, Finished(DispatchKey("a", EPOCH, 1), outcome()), now)
+    return leader.on_frame(WORKER_CHANNEL, Finished(DispatchKey("a", EPOCH, 1), outcome()), now)
 
 
 def refusals(steps: tuple[Effect, ...]) -> list[str]:
@@ -68,50 +68,50 @@ OWNED = ["another gateway has a job with this id: try again later"]
 
 
 def test_w1_a_gateway_that_is_there_keeps_its_jobs_whatever_another_says(leader: Scheduler) -> None:
-    assert refusals(leader.receive(OTHER_CHANNEL, leased("a", OTHER, 9), 1.0)) == OWNED
+    assert refusals(leader.on_frame(OTHER_CHANNEL, leased("a", OTHER, 9), 1.0)) == OWNED
     assert frames(finish(leader, 2.0), Result, GATEWAY_CHANNEL) == [Result(EPOCH, "a", outcome())]
 
 
 @pytest.mark.parametrize("lease", [0, 4])
 def test_w1_an_older_lease_or_none_takes_no_job_over(leader: Scheduler, lease: int) -> None:
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
-    assert refusals(leader.receive(OTHER_CHANNEL, leased("a", OTHER, lease), 1.0)) == OWNED
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    assert refusals(leader.on_frame(OTHER_CHANNEL, leased("a", OTHER, lease), 1.0)) == OWNED
 
 
 def test_w1_a_job_without_a_lease_is_never_taken_over(leader: Scheduler) -> None:
-    leader.receive(GATEWAY_CHANNEL, submit("b"), 0.5)
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
-    assert refusals(leader.receive(OTHER_CHANNEL, leased("b", OTHER, 9), 1.0)) == OWNED
+    leader.on_frame(GATEWAY_CHANNEL, submit("b"), 0.5)
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    assert refusals(leader.on_frame(OTHER_CHANNEL, leased("b", OTHER, 9), 1.0)) == OWNED
 
 
 @pytest.mark.parametrize("after", [1.0, 30.0])
 def test_w8_the_next_gateway_has_the_outcome_of_the_run_that_goes_on(leader: Scheduler, after: float) -> None:
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
-    steps = (*leader.tick(after), *leader.receive(OTHER_CHANNEL, leased("a", OTHER, 6), after))
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    steps = (*leader.tick(after), *leader.on_frame(OTHER_CHANNEL, leased("a", OTHER, 6), after))
     assert (refusals(steps), assigned(steps), frames(steps, CancelRun)) == ([], [], [])
     steps = finish(leader, after + 1)
     assert frames(steps, Result, OTHER_CHANNEL) == [Result(EPOCH, "a", outcome())]
     welcome_gateway(leader, after + 2)
     for late in (ResultAck(("a",)), Withdraw(("a",)), leased("a", GATEWAY, 5)):
-        steps = leader.receive(GATEWAY_CHANNEL, late, after + 2)
+        steps = leader.on_frame(GATEWAY_CHANNEL, late, after + 2)
         assert frames(steps, Release) == [], "the former gateway has no say"
-    assert frames(leader.receive(OTHER_CHANNEL, ResultAck(("a",)), after + 3), Release) == [Release(("a",))]
+    assert frames(leader.on_frame(OTHER_CHANNEL, ResultAck(("a",)), after + 3), Release) == [Release(("a",))]
     leader.validate()
 
 
 def test_w8_the_outcome_waits_for_the_next_gateway(leader: Scheduler) -> None:
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
     finish(leader, 2.0)
     leader.tick(12.0)
-    steps = leader.receive(OTHER_CHANNEL, leased("a", OTHER, 6), 12.0)
+    steps = leader.on_frame(OTHER_CHANNEL, leased("a", OTHER, 6), 12.0)
     assert frames(steps, Result, OTHER_CHANNEL) == [Result(EPOCH, "a", outcome())]
 
 
 def test_w8_a_worker_that_still_has_the_result_answers_it_under_a_new_leader() -> None:
     leader = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
-    leader.hello(OTHER_CHANNEL, OTHER, Role.GATEWAY, hello(OTHER, Role.GATEWAY), 0.0)
+    leader.on_hello(OTHER_CHANNEL, OTHER, Role.GATEWAY, hello(OTHER, Role.GATEWAY), 0.0)
     welcome_worker(leader, 1, kept=[DispatchKey("a", EPOCH, 1)])
-    steps = leader.receive(OTHER_CHANNEL, leased("a", OTHER, 6), 1.0)
+    steps = leader.on_frame(OTHER_CHANNEL, leased("a", OTHER, 6), 1.0)
     assert assigned(steps) == []
     assert frames(finish(leader, 1.1), Result, OTHER_CHANNEL) == [Result(EPOCH, "a", outcome())]
 
@@ -119,18 +119,18 @@ def test_w8_a_worker_that_still_has_the_result_answers_it_under_a_new_leader() -
 @pytest.mark.parametrize("boot", [1, 2])
 def test_w9_a_gateway_that_comes_back_finds_its_job_going_on(leader: Scheduler, boot: int) -> None:
     """After a restart the database gives it the job anew, with a later lease."""
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
     steps = (*leader.tick(9.0), *welcome_gateway(leader, 9.0, boot))
-    steps = (*steps, *leader.receive(GATEWAY_CHANNEL, leased("a", GATEWAY, 4 + boot), 9.0))
+    steps = (*steps, *leader.on_frame(GATEWAY_CHANNEL, leased("a", GATEWAY, 4 + boot), 9.0))
     assert (frames(steps, Refused), frames(steps, CancelRun), assigned(steps)) == ([], [], [])
     assert frames(finish(leader, 10.0), Result, GATEWAY_CHANNEL) == [Result(EPOCH, "a", outcome())]
 
 
 def test_w9_a_leased_job_that_no_gateway_wants_ends_with_its_deadline(leader: Scheduler) -> None:
-    leader.channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
+    leader.on_channel_closed(GATEWAY_CHANNEL, "reset", 1.0)
     cancelled = []
     for now in range(2, 66):
-        leader.moved(WORKER_CHANNEL, now)
+        leader.on_channel_progressed(WORKER_CHANNEL, now)
         cancelled += [(now, frame.jobs) for frame in frames(leader.tick(now), CancelRun)]
     assert cancelled == [(65, ("a",))]
     leader.validate()

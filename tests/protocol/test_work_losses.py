@@ -54,7 +54,7 @@ def next_leader(
     for worker in workers:
         welcome_worker(scheduler, worker, boot=boot)
     again = Submit(job("a"), True, losses, 10.0, 60.0, placed=place)
-    return scheduler, scheduler.receive(GATEWAY_CHANNEL, again, 0.0)
+    return scheduler, scheduler.on_frame(GATEWAY_CHANNEL, again, 0.0)
 
 
 # --- the leader tells, the gateway keeps, the next leader learns -------------------------------------
@@ -64,9 +64,9 @@ def test_a_gateway_is_told_which_worker_has_a_job_that_takes_a_while() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1, slots=2, boot=7)
-    scheduler.receive(GATEWAY_CHANNEL, submit("short"), 0.0)
-    steps = scheduler.receive(10, Finished(DispatchKey("short", 1, 1), outcome()), 0.01)
-    scheduler.receive(GATEWAY_CHANNEL, submit("long"), 0.02)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("short"), 0.0)
+    steps = scheduler.on_frame(10, Finished(DispatchKey("short", 1, 1), outcome()), 0.01)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("long"), 0.02)
     while (deadline := scheduler.next_deadline()) is not None and deadline < 0.5:
         steps += scheduler.tick(deadline)
     assert frames(steps, Placed) == [Placed(1, (("long", WorkerBoot(1, 7)),))], "once, and only the long one"
@@ -76,7 +76,7 @@ def test_so_it_is_of_a_job_that_ran_before_this_leader_led() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_worker(scheduler, 1, boot=7, running=[DispatchKey("a", 0, 1)])
     welcome_gateway(scheduler)
-    steps = scheduler.receive(GATEWAY_CHANNEL, submit("a", again=True), 1.0)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, submit("a", again=True), 1.0)
     steps += scheduler.tick(1.5)
     assert frames(steps, Placed, GATEWAY_CHANNEL) == [Placed(1, (("a", WorkerBoot(1, 7)),))]
 
@@ -116,7 +116,7 @@ def test_a_worker_that_does_not_come_back_counts_after_five_seconds() -> None:
 
 def test_a_worker_that_comes_back_in_another_incarnation_counts_at_once() -> None:
     scheduler, _ = next_leader(WorkerBoot(1, 7), 2)
-    steps = scheduler.hello(10, NodeId(1), Role.WORKER, hello(1, boot=8), 1.0)
+    steps = scheduler.on_hello(10, NodeId(1), Role.WORKER, hello(1, boot=8), 1.0)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
     assert frames(scheduler.tick(6.0), LossCounted) == [], "once"
 
@@ -130,7 +130,7 @@ def test_a_worker_that_is_back_in_another_incarnation_already_counts_at_once() -
 def test_a_worker_in_the_same_incarnation_is_no_loss(before: bool) -> None:
     scheduler, steps = next_leader(WorkerBoot(1, 7), *([1] if before else []), boot=7)
     if not before:
-        steps += scheduler.hello(10, NodeId(1), Role.WORKER, hello(1, boot=7), 1.0)
+        steps += scheduler.on_hello(10, NodeId(1), Role.WORKER, hello(1, boot=7), 1.0)
     steps += scheduler.tick(9.0)
     assert frames(steps, LossCounted) == [], "it had handed the job back, or never got it"
 
@@ -139,7 +139,7 @@ def test_a_job_that_runs_elsewhere_has_lost_nobody() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 2, running=[DispatchKey("a", 0, 2)])
-    steps = scheduler.receive(
+    steps = scheduler.on_frame(
         GATEWAY_CHANNEL, Submit(job("a"), True, 0, 10.0, 60.0, placed=WorkerBoot(1, 7)), 0.0
     )
     steps += scheduler.tick(9.0)
@@ -152,9 +152,9 @@ def test_w6_one_incarnation_of_a_worker_is_one_loss_though_two_nodes_know_of_it(
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1, boot=7, slots=2, running=[DispatchKey("a", 0, 1), DispatchKey("b", 0, 1)])
-    scheduler.channel_closed(10, "closed by the peer", 0.1)
+    scheduler.on_channel_closed(10, "closed by the peer", 0.1)
     again = Submit(job("a"), True, 0, 10.0, 60.0, placed=WorkerBoot(1, 7))
-    assert frames(scheduler.receive(GATEWAY_CHANNEL, again, 0.2), LossCounted) == []
+    assert frames(scheduler.on_frame(GATEWAY_CHANNEL, again, 0.2), LossCounted) == []
     steps = welcome_worker(scheduler, 1, 1.0, boot=8) if back else scheduler.tick(5.2)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
     scheduler.validate()

@@ -9,7 +9,7 @@ from cluster.core.effects import CloseChannel
 from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.inventory import KEPT_S
 from cluster.core.jobs.gateway.requests import Requests
-from cluster.core.jobs.leader.offers import OFFERS_S
+from cluster.core.jobs.leader.offer_announcer import OFFERS_S
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
@@ -56,8 +56,8 @@ def leading(**workers: Offer) -> Scheduler:
     for name, offer in workers.items():
         node = int(name[1:])
         told = replace(hello(node), features=FEATURES, java=offer.java[0], offer=offer)
-        scheduler.hello(10 * node, NodeId(node), Role.WORKER, told, 0.0)
-    scheduler.hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+        scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, told, 0.0)
+    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
     return scheduler
 
 
@@ -65,38 +65,38 @@ def leading_with_java_25(**workers: Offer) -> Scheduler:
     """A leader whose host alone has JDK 25, with a slot of its own."""
     scheduler = leading(**workers)
     itself = replace(hello(LEADER, Role.PEER), features=FEATURES, java=J25.java[0], offer=J25)
-    scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
     return scheduler
 
 
 def test_w3_a_leader_runs_only_what_no_other_worker_can() -> None:
     scheduler = leading_with_java_25(w1=J17)
-    assert assigned(scheduler.receive(90, needing("usual", java=17), 0.0)) == [(10, "usual")]
-    assert assigned(scheduler.receive(90, needing("busy", java=17), 0.0)) == []
-    assert assigned(scheduler.receive(90, submit("plain"), 0.0)) == []
-    assert assigned(scheduler.receive(90, needing("new", java=25), 0.0)) == [(OWN_CHANNEL, "new")]
+    assert assigned(scheduler.on_frame(90, needing("usual", java=17), 0.0)) == [(10, "usual")]
+    assert assigned(scheduler.on_frame(90, needing("busy", java=17), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, needing("new", java=25), 0.0)) == [(OWN_CHANNEL, "new")]
     scheduler.validate()
 
 
 def test_w3_a_leader_runs_nothing_more_once_another_worker_can() -> None:
     scheduler = leading_with_java_25(w1=J17)
-    scheduler.receive(10, Slots(1, offer=J25), 0.0)
-    assert assigned(scheduler.receive(90, needing("first", java=25), 0.0)) == [(10, "first")]
-    assert assigned(scheduler.receive(90, needing("second", java=25), 0.0)) == []
-    scheduler.channel_closed(10, "killed", 0.0)
+    scheduler.on_frame(10, Slots(1, offer=J25), 0.0)
+    assert assigned(scheduler.on_frame(90, needing("first", java=25), 0.0)) == [(10, "first")]
+    assert assigned(scheduler.on_frame(90, needing("second", java=25), 0.0)) == []
+    scheduler.on_channel_closed(10, "killed", 0.0)
     scheduler.validate()
 
 
 def test_w4_a_full_queue_for_others_is_not_ahead_of_what_the_leader_runs() -> None:
     scheduler = leading_with_java_25(w1=J17)
-    scheduler.receive(90, needing("slow", java=17), 0.0)
-    scheduler.receive(90, needing("new", java=25), 0.0)
+    scheduler.on_frame(90, needing("slow", java=17), 0.0)
+    scheduler.on_frame(90, needing("new", java=25), 0.0)
     for channel, name in ((10, "slow"), (OWN_CHANNEL, "new")):
-        scheduler.receive(channel, Finished(DispatchKey(name, EPOCH, 1), outcome()), 5.0)
+        scheduler.on_frame(channel, Finished(DispatchKey(name, EPOCH, 1), outcome()), 5.0)
     for number in range(SETTINGS.queue_max // 2):
-        scheduler.receive(90, needing(f"usual{number}", java=17), 5.0)
-    assert assigned(scheduler.receive(90, needing("next", java=25), 5.0)) == [(OWN_CHANNEL, "next")]
-    assert frames(scheduler.receive(90, needing("waits", java=25), 5.0), Refused) == []
+        scheduler.on_frame(90, needing(f"usual{number}", java=17), 5.0)
+    assert assigned(scheduler.on_frame(90, needing("next", java=25), 5.0)) == [(OWN_CHANNEL, "next")]
+    assert frames(scheduler.on_frame(90, needing("waits", java=25), 5.0), Refused) == []
     scheduler.validate()
 
 
@@ -131,11 +131,11 @@ def asking(number: int, name: str, text: str = "", **options: object):
 
 def test_w15_a_job_goes_to_a_worker_that_has_all_it_asks_for() -> None:
     scheduler = leading(w1=J17, w2=J25, w3=J17)
-    assert assigned(scheduler.receive(90, needing("a", java=25), 0.0)) == [(20, "a")]
-    assert assigned(scheduler.receive(90, needing("b", libraries=("junit5",)), 0.0)) == []
-    assert assigned(scheduler.receive(90, needing("c", java=17), 0.0)) == [(30, "c")]
-    assert assigned(scheduler.receive(90, submit("d"), 0.0)) == [(10, "d")]
-    assert assigned(scheduler.receive(20, Finished(DispatchKey("a", EPOCH, 1), outcome()), 1.0)) == [
+    assert assigned(scheduler.on_frame(90, needing("a", java=25), 0.0)) == [(20, "a")]
+    assert assigned(scheduler.on_frame(90, needing("b", libraries=("junit5",)), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, needing("c", java=17), 0.0)) == [(30, "c")]
+    assert assigned(scheduler.on_frame(90, submit("d"), 0.0)) == [(10, "d")]
+    assert assigned(scheduler.on_frame(20, Finished(DispatchKey("a", EPOCH, 1), outcome()), 1.0)) == [
         (20, "b")
     ]
     scheduler.validate()
@@ -143,27 +143,27 @@ def test_w15_a_job_goes_to_a_worker_that_has_all_it_asks_for() -> None:
 
 def test_w15_the_leader_learns_at_once_what_a_worker_has_or_lacks_from_now_on() -> None:
     scheduler = leading(w1=J17)
-    assert assigned(scheduler.receive(90, needing("a", java=25), 0.0)) == []
-    assert assigned(scheduler.receive(10, Slots(1, offer=J25), 0.0)) == [(10, "a")]
-    scheduler.receive(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 0.0)
-    scheduler.receive(10, Slots(1, offer=J17), 0.0)
-    assert assigned(scheduler.receive(90, needing("b", java=25), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, needing("a", java=25), 0.0)) == []
+    assert assigned(scheduler.on_frame(10, Slots(1, offer=J25), 0.0)) == [(10, "a")]
+    scheduler.on_frame(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 0.0)
+    scheduler.on_frame(10, Slots(1, offer=J17), 0.0)
+    assert assigned(scheduler.on_frame(90, needing("b", java=25), 0.0)) == []
     scheduler.validate()
 
 
 def test_w15_a_long_queue_for_one_worker_refuses_nothing_that_others_can_run() -> None:
     """Jobs for JDK 25 take a minute, and half of all places are full of them; others take a moment."""
     scheduler = leading(w1=J17, w2=J25)
-    scheduler.receive(90, needing("long", java=25), 0.0)
-    scheduler.receive(90, submit("short"), 0.0)
-    scheduler.receive(10, Finished(DispatchKey("short", EPOCH, 1), outcome()), 0.1)
+    scheduler.on_frame(90, needing("long", java=25), 0.0)
+    scheduler.on_frame(90, submit("short"), 0.0)
+    scheduler.on_frame(10, Finished(DispatchKey("short", EPOCH, 1), outcome()), 0.1)
     for number in range(SETTINGS.queue_max):
-        assert frames(scheduler.receive(90, needing(f"{number}", java=25), 0.1), Refused) == []
-    (refused,) = frames(scheduler.receive(90, needing("more", java=25), 0.1), Refused)
+        assert frames(scheduler.on_frame(90, needing(f"{number}", java=25), 0.1), Refused) == []
+    (refused,) = frames(scheduler.on_frame(90, needing("more", java=25), 0.1), Refused)
     assert refused.refusal.reason is RefusalReason.OVERLOADED
-    assert assigned(scheduler.receive(90, submit("now"), 0.1)) == [(10, "now")]
-    assert frames(scheduler.receive(90, submit("soon"), 0.1), Refused) == []
-    done = scheduler.receive(10, Finished(DispatchKey("now", EPOCH, 1), outcome()), 0.2)
+    assert assigned(scheduler.on_frame(90, submit("now"), 0.1)) == [(10, "now")]
+    assert frames(scheduler.on_frame(90, submit("soon"), 0.1), Refused) == []
+    done = scheduler.on_frame(10, Finished(DispatchKey("now", EPOCH, 1), outcome()), 0.2)
     assert assigned(done) == [(10, "soon")]
     scheduler.validate()
 
@@ -171,21 +171,21 @@ def test_w15_a_long_queue_for_one_worker_refuses_nothing_that_others_can_run() -
 def test_w15_a_long_queue_for_most_workers_refuses_nothing_that_only_one_can_run() -> None:
     scheduler = leading(w1=J17, w2=J17, w3=Offer(("25.0.1",)))
     for name in ("a", "b", "c"):
-        scheduler.receive(90, needing(name, java=25 if name == "c" else 17), 0.0)
-    scheduler.receive(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 60.0)
-    scheduler.receive(30, Finished(DispatchKey("c", EPOCH, 1), outcome()), 0.1)
-    scheduler.receive(90, needing("d", java=17), 60.0)
-    scheduler.receive(90, needing("e", java=17), 60.0)
-    (refused,) = frames(scheduler.receive(90, needing("f", java=17), 60.0), Refused)
+        scheduler.on_frame(90, needing(name, java=25 if name == "c" else 17), 0.0)
+    scheduler.on_frame(10, Finished(DispatchKey("a", EPOCH, 1), outcome()), 60.0)
+    scheduler.on_frame(30, Finished(DispatchKey("c", EPOCH, 1), outcome()), 0.1)
+    scheduler.on_frame(90, needing("d", java=17), 60.0)
+    scheduler.on_frame(90, needing("e", java=17), 60.0)
+    (refused,) = frames(scheduler.on_frame(90, needing("f", java=17), 60.0), Refused)
     assert refused.refusal.reason is RefusalReason.OVERLOADED
-    assert assigned(scheduler.receive(90, needing("g", java=25), 60.0)) == [(30, "g")]
-    assert frames(scheduler.receive(90, needing("h", java=25), 60.0), Refused) == []
+    assert assigned(scheduler.on_frame(90, needing("g", java=25), 60.0)) == [(30, "g")]
+    assert frames(scheduler.on_frame(90, needing("h", java=25), 60.0), Refused) == []
     scheduler.validate()
 
 
 def test_w15_a_job_whose_worker_does_not_come_back_is_refused_with_what_it_lacks() -> None:
     scheduler = leading(w1=J17)
-    scheduler.receive(90, needing("a", java=25, libraries=("junit5",)), 0.0)
+    scheduler.on_frame(90, needing("a", java=25, libraries=("junit5",)), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is RefusalReason.NO_WORKER
     assert refused.refusal.message == (
@@ -195,31 +195,33 @@ def test_w15_a_job_whose_worker_does_not_come_back_is_refused_with_what_it_lacks
 
 def test_w15_gateways_are_told_the_distinct_offers_and_each_change() -> None:
     scheduler = leading(w1=J17, w2=J25, w3=J17)
-    again = scheduler.hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+    again = scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
     assert frames(again, Offers, GATEWAY_CHANNEL) == [Offers(EPOCH, (J17, J25))]
     assert len(frames(scheduler.tick(OFFERS_S), Offers)) == 1
-    assert frames(scheduler.channel_closed(10, "gone", 1.0), Offers) == []
+    assert frames(scheduler.on_channel_closed(10, "gone", 1.0), Offers) == []
     assert frames(scheduler.tick(2.0), Offers) == [], "another worker has the same"
-    scheduler.channel_closed(20, "gone", 3.0)
-    scheduler.receive(30, Slots(1, offer=J25), 3.01)
+    scheduler.on_channel_closed(20, "gone", 3.0)
+    scheduler.on_frame(30, Slots(1, offer=J25), 3.01)
     assert frames(scheduler.tick(3.0 + OFFERS_S), Offers, GATEWAY_CHANNEL) == [Offers(EPOCH, (J25,))]
     scheduler.validate()
 
 
 def test_w15_nothing_is_told_until_the_workers_have_reported() -> None:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset({NodeId(1), NodeId(2)}))
-    scheduler.hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
-    scheduler.hello(10, NodeId(1), Role.WORKER, replace(hello(1), offer=J17), 0.0)
+    scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, gateway_hello(), 0.0)
+    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1), offer=J17), 0.0)
     assert frames(scheduler.tick(0.5), Offers) == []
-    scheduler.hello(20, NodeId(2), Role.WORKER, replace(hello(2), offer=J25), 0.6)
+    scheduler.on_hello(20, NodeId(2), Role.WORKER, replace(hello(2), offer=J25), 0.6)
     assert frames(scheduler.tick(0.7 + OFFERS_S), Offers) == [Offers(EPOCH, (J17, J25))]
 
 
 def test_w15_a_worker_that_starts_is_no_reason_to_tell_that_there_is_nothing() -> None:
     scheduler = leading()
-    scheduler.hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java="", features=FEATURES), 0.0)
+    scheduler.on_hello(
+        10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java="", features=FEATURES), 0.0
+    )
     assert frames(scheduler.tick(1.0), Offers) == []
-    scheduler.receive(10, Slots(0, offer=J17), 2.0)
+    scheduler.on_frame(10, Slots(0, offer=J17), 2.0)
     assert frames(scheduler.tick(2.0 + OFFERS_S), Offers) == [Offers(EPOCH, (J17,))]
 
 
@@ -373,26 +375,26 @@ def test_v3_a_leader_of_the_first_release_gets_what_it_can_deal_with() -> None:
 
 def test_v3_a_gateway_of_the_first_release_is_told_no_offers() -> None:
     scheduler = leading(w1=J17)
-    steps = scheduler.hello(80, NodeId(8), Role.GATEWAY, replace(gateway_hello(()), node=8), 0.0)
+    steps = scheduler.on_hello(80, NodeId(8), Role.GATEWAY, replace(gateway_hello(()), node=8), 0.0)
     assert frames((*steps, *scheduler.tick(OFFERS_S)), Offers, 80) == []
 
 
 def test_v4_a_worker_of_the_first_release_has_the_jdk_that_its_hello_names() -> None:
     scheduler = leading(w2=J25)
-    scheduler.hello(10, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 0.0)
-    assert assigned(scheduler.receive(90, needing("a", java=17, lint=("all",)), 0.0)) == [(20, "a")]
-    assert assigned(scheduler.receive(90, needing("b", java=25), 0.0)) == []
-    assert assigned(scheduler.receive(90, needing("c", java=17), 0.0)) == [(10, "c")]
+    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 0.0)
+    assert assigned(scheduler.on_frame(90, needing("a", java=17, lint=("all",)), 0.0)) == [(20, "a")]
+    assert assigned(scheduler.on_frame(90, needing("b", java=25), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, needing("c", java=17), 0.0)) == [(10, "c")]
     scheduler.validate()
 
 
 def test_v4_a_worker_of_the_first_release_says_hello_again_once_it_knows_its_jdk() -> None:
     """Its first HELLO comes before its Java side has started, and no other message of it names a JDK."""
     scheduler = leading()
-    scheduler.hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java=""), 0.0)
+    scheduler.on_hello(10, NodeId(1), Role.WORKER, replace(hello(1, slots=0), java=""), 0.0)
     assert [
-        step.channel for step in scheduler.receive(10, Slots(1), 5.0) if isinstance(step, CloseChannel)
+        step.channel for step in scheduler.on_frame(10, Slots(1), 5.0) if isinstance(step, CloseChannel)
     ] == [10]
-    scheduler.hello(11, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 5.1)
-    assert assigned(scheduler.receive(90, needing("a", java=17), 5.2)) == [(11, "a")]
+    scheduler.on_hello(11, NodeId(1), Role.WORKER, replace(hello(1), java="17.0.9"), 5.1)
+    assert assigned(scheduler.on_frame(90, needing("a", java=17), 5.2)) == [(11, "a")]
     scheduler.validate()

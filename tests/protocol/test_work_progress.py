@@ -102,7 +102,7 @@ def test_w13_a_job_that_does_not_ask_is_the_same_bytes_as_before_there_was_progr
 
 def test_w13_a_job_that_does_not_ask_sends_nothing_but_its_outcome() -> None:
     scheduler = leading(1)
-    steps = scheduler.receive(GATEWAY_CHANNEL, Submit(job("a"), False, 0, 10.0, 60.0), 0.0)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, Submit(job("a"), False, 0, 10.0, 60.0), 0.0)
     assert frames(steps, Assign)
     assert frames(steps, Progressed) == []
 
@@ -142,9 +142,9 @@ def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
 
 def test_w13_the_leader_tells_of_each_attempt_and_passes_on_what_its_run_comes_to() -> None:
     scheduler = leading(1)
-    steps = scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
     assert frames(steps, Progressed, GATEWAY_CHANNEL) == [Progressed(1, 1, DispatchKey("a", 1, 1))]
-    steps = scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
+    steps = scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert frames(steps, Progressed, GATEWAY_CHANNEL) == [progressed()]
 
 
@@ -152,29 +152,29 @@ def test_w13_live_results_pass_from_the_run_through_the_leader() -> None:
     results = LiveResults({"A": 1})
     (frame,) = frames(executing().run_progressed(RunProgressed("a", results=results)), Progress, 7)
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    (passed_on,) = frames(scheduler.receive(10, frame, 0.1), Progressed, GATEWAY_CHANNEL)
+    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+    (passed_on,) = frames(scheduler.on_frame(10, frame, 0.1), Progressed, GATEWAY_CHANNEL)
     assert passed_on.results == results
 
 
 def test_w13_the_leader_drops_what_counts_no_longer() -> None:
     scheduler = leading(1, 2)
-    scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    stranger = scheduler.receive(20, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
+    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+    stranger = scheduler.on_frame(20, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert stranger == ()
-    assert scheduler.receive(10, Progress(DispatchKey("b", 1, 1), pieces=PIECES), 0.1) == ()
-    scheduler.receive(GATEWAY_CHANNEL, Withdraw(("a",)), 0.2)
-    assert scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.3) == ()
+    assert scheduler.on_frame(10, Progress(DispatchKey("b", 1, 1), pieces=PIECES), 0.1) == ()
+    scheduler.on_frame(GATEWAY_CHANNEL, Withdraw(("a",)), 0.2)
+    assert scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.3) == ()
     assert dict(scheduler.snapshot().counters)["progress_dropped"] == 3
     scheduler.validate()
 
 
 def test_w13_progress_is_no_outcome() -> None:
     scheduler = leading(1)
-    scheduler.receive(GATEWAY_CHANNEL, submitted("a"), 0.0)
-    scheduler.receive(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
+    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+    scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert (scheduler.snapshot().running, scheduler.snapshot().done) == (1, 0)
-    steps = scheduler.receive(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.2)
+    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.2)
     assert [frame.job for frame in frames(steps, Result)] == ["a"]
 
 
@@ -186,11 +186,11 @@ def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway
     for is_gateway in (gateway_first, not gateway_first):
         if is_gateway:
             says = hello(9, Role.GATEWAY, epoch=2)
-            steps += scheduler.hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, says, 0.0)
+            steps += scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, says, 0.0)
             again = Submit(watched("a"), True, 0, 10.0, 60.0)
-            steps += scheduler.receive(GATEWAY_CHANNEL, again, 0.0)
+            steps += scheduler.on_frame(GATEWAY_CHANNEL, again, 0.0)
         else:
-            steps += scheduler.hello(10, NodeId(1), Role.WORKER, worker, 0.0)
+            steps += scheduler.on_hello(10, NodeId(1), Role.WORKER, worker, 0.0)
     assert frames(steps, Recount, 10) == [Recount(2, ("a",))]
     assert frames(steps, Assign) == []
 
@@ -240,10 +240,10 @@ def test_w13_progress_of_an_attempt_that_never_was_is_dropped() -> None:
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1)
     asked = Job("a", GATEWAY, program("a"), progress=True)
-    scheduler.receive(GATEWAY_CHANNEL, Submit(asked, False, 0, 10.0, 60.0), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, Submit(asked, False, 0, 10.0, 60.0), 0.0)
     for key in (DispatchKey("a", EPOCH + 1, 1), DispatchKey("a", EPOCH, 2)):
-        assert frames(scheduler.receive(10, Progress(key), 0.1), Progressed) == []
-    assert frames(scheduler.receive(10, Progress(DispatchKey("a", EPOCH, 1)), 0.1), Progressed)
+        assert frames(scheduler.on_frame(10, Progress(key), 0.1), Progressed) == []
+    assert frames(scheduler.on_frame(10, Progress(DispatchKey("a", EPOCH, 1)), 0.1), Progressed)
 
 
 # --- all together ------------------------------------------------------------------------------------

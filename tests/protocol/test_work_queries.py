@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from cluster.config import WorkSettings
 from cluster.core.effects import StartRun
 from cluster.core.jobs.leader.scheduler import Scheduler
-from cluster.core.jobs.leader.workers import QUERIES_MAX, QUERIES_PREFERRED
+from cluster.core.jobs.leader.worker_table import QUERIES_MAX, QUERIES_PREFERRED
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
 from cluster.wire.features import FEATURES, QUERIES, list_needs
@@ -40,13 +40,13 @@ def leading(*features):
     """Return a leader with workers 1, 2 and so on, which have one slot each and these features."""
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     for node, has in enumerate(features, 1):
-        scheduler.hello(10 * node, NodeId(node), Role.WORKER, replace(hello(node), features=has), 0.0)
+        scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, replace(hello(node), features=has), 0.0)
     welcome_gateway(scheduler)
     return scheduler
 
 
 def send(scheduler, frame, channel=GATEWAY_CHANNEL):
-    steps = scheduler.receive(channel, frame, 0.0)
+    steps = scheduler.on_frame(channel, frame, 0.0)
     scheduler.validate()
     return steps
 
@@ -79,7 +79,7 @@ def test_q2_a_query_that_loses_its_worker_is_dropped_and_delays_no_job():
     send(scheduler, query("lost"))
     assert frames(send(scheduler, Returned(DispatchKey("returned", EPOCH, 1)), 10), Refused)
     assert assigned(send(scheduler, submit("run"))) == [(10, "run")]
-    assert [each.job for each in frames(scheduler.channel_closed(10, "gone", 0.0), Refused)] == ["lost"]
+    assert [each.job for each in frames(scheduler.on_channel_closed(10, "gone", 0.0), Refused)] == ["lost"]
     scheduler.validate()
 
 

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.requests import Requests
-from cluster.core.jobs.leader.assignments import PAUSE_S
+from cluster.core.jobs.leader.job_lifecycle import PAUSE_S
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, Role
 from cluster.wire.jobs import HostFault, JobResult, JobRetry, Verdict, build_host_fault
@@ -57,14 +57,14 @@ def lead(workers, epoch=EPOCH, **settings):
 
 
 def finish(scheduler, node, attempt, result, now=1.0, job="a"):
-    effects = scheduler.receive(10 * node, Finished(DispatchKey(job, EPOCH, attempt), result), now)
+    effects = scheduler.on_frame(10 * node, Finished(DispatchKey(job, EPOCH, attempt), result), now)
     scheduler.validate()
     return effects
 
 
 def start(workers, frame=None, **settings):
     scheduler = lead(workers, **settings)
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, frame or submit("a"), 0.0)) == [(10, "a")]
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, frame or submit("a"), 0.0)) == [(10, "a")]
     return scheduler
 
 
@@ -114,10 +114,10 @@ def test_w16_a_query_is_not_retried():
 
 def test_w16_a_retry_waits_for_a_busy_worker_and_holds_up_no_other_job():
     scheduler = start(2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("b"), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("b"), 0.0)
     assert assigned(finish(scheduler, 1, 1, STARVED)) == []
-    assert assigned(scheduler.receive(GATEWAY_CHANNEL, submit("c"), 1.0)) == [(10, "c")]
-    scheduler.receive(GATEWAY_CHANNEL, submit("d"), 1.0)
+    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("c"), 1.0)) == [(10, "c")]
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("d"), 1.0)
     assert assigned(finish(scheduler, 2, 1, outcome(), job="b")) == [(20, "a")]
 
 
@@ -147,14 +147,14 @@ def test_w16_the_only_worker_does_not_get_another_failed_job_again():
 
 def test_w16_the_leader_runs_a_job_that_all_followers_have_failed():
     scheduler = start(2)
-    scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
     assert assigned(finish(scheduler, 1, 1, STARVED)) == [(20, "a")]
     assert assigned(finish(scheduler, 2, 2, STARVED)) == [(OWN_CHANNEL, "a")]
 
 
 def test_w16_a_retry_prefers_a_worker_that_has_not_just_failed_another_job():
     scheduler = start(3)
-    scheduler.receive(GATEWAY_CHANNEL, submit("b"), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("b"), 0.0)
     assert assigned(finish(scheduler, 2, 1, STARVED, job="b")) == [(30, "b")]
     assert assigned(finish(scheduler, 1, 1, STARVED)) == []
     assert assigned(finish(scheduler, 3, 2, outcome(), job="b")) == [(30, "a")]
@@ -162,10 +162,10 @@ def test_w16_a_retry_prefers_a_worker_that_has_not_just_failed_another_job():
 
 def test_w16_a_job_that_a_worker_hands_back_twice_goes_to_the_leader():
     scheduler = start(1)
-    scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
-    scheduler.receive(10, Returned(DispatchKey("a", EPOCH, 1)), 0.0)
+    scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
+    scheduler.on_frame(10, Returned(DispatchKey("a", EPOCH, 1)), 0.0)
     assert assigned(scheduler.tick(PAUSE_S)) == [(10, "a")]
-    assert assigned(scheduler.receive(10, Returned(DispatchKey("a", EPOCH, 2)), PAUSE_S)) == [
+    assert assigned(scheduler.on_frame(10, Returned(DispatchKey("a", EPOCH, 2)), PAUSE_S)) == [
         (OWN_CHANNEL, "a")
     ]
 
@@ -185,9 +185,9 @@ def test_w16_a_retry_that_expires_keeps_the_host_fault():
 
 def test_w16_a_cancelled_retry_does_not_run():
     scheduler = start(2)
-    scheduler.receive(GATEWAY_CHANNEL, submit("b"), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit("b"), 0.0)
     finish(scheduler, 1, 1, STARVED)
-    scheduler.receive(GATEWAY_CHANNEL, Withdraw(("a",)), 1.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, Withdraw(("a",)), 1.0)
     assert assigned(finish(scheduler, 2, 1, outcome(), job="b")) == []
 
 
@@ -203,7 +203,7 @@ def test_w16_the_live_output_of_a_retry_has_a_new_attempt():
 def test_w16_a_failure_whose_release_was_lost_counts_once(workers):
     scheduler = start(workers)
     finish(scheduler, 1, 1, STARVED)
-    scheduler.channel_closed(10, "reset", 1.0)
+    scheduler.on_channel_closed(10, "reset", 1.0)
     welcome_worker(scheduler, 1, 1.0, kept=[DispatchKey("a", EPOCH, 1)])
     effects = finish(scheduler, 1, 1, STARVED)
     assert frames(effects, Release, 10) == [Release(("a",))]
@@ -223,7 +223,7 @@ def test_w16_the_gateway_keeps_the_retries_for_the_next_leader():
     requests.receive(4, report, 1.0)
     (again,) = frames(requests.welcomed(5, LEADER, NEXT_EPOCH, 2.0), Submit)
     assert again.retries == (JobRetry(1, "starved"),)
-    assert assigned(lead(2, NEXT_EPOCH).receive(GATEWAY_CHANNEL, again, 2.0)) == [(20, "a")]
+    assert assigned(lead(2, NEXT_EPOCH).on_frame(GATEWAY_CHANNEL, again, 2.0)) == [(20, "a")]
 
 
 @pytest.mark.parametrize("gateway_is_first", [True, False])
@@ -232,16 +232,16 @@ def test_w16_a_new_leader_retries_a_failure_that_a_worker_has_stored(gateway_is_
     again = submit("a", again=True)
     welcome_worker(scheduler, 1, kept=[DispatchKey("a", EPOCH, 1)])
     welcome_worker(scheduler, 2)
-    effects = scheduler.receive(GATEWAY_CHANNEL, again, 0.0) if gateway_is_first else ()
+    effects = scheduler.on_frame(GATEWAY_CHANNEL, again, 0.0) if gateway_is_first else ()
     effects += finish(scheduler, 1, 1, STARVED)
-    effects += () if gateway_is_first else scheduler.receive(GATEWAY_CHANNEL, again, 1.0)
+    effects += () if gateway_is_first else scheduler.on_frame(GATEWAY_CHANNEL, again, 1.0)
     assert frames(effects, Result) == []
     assert assigned(effects) == [(20, "a")]
 
 
 def test_w16_the_result_lists_a_lost_worker():
     scheduler = start(2)
-    scheduler.channel_closed(10, "killed", 0.5)
+    scheduler.on_channel_closed(10, "killed", 0.5)
     (result,) = frames(finish(scheduler, 2, 2, outcome()), Result)
     assert result.outcome.retries == (JobRetry(1, "lost"),)
 

@@ -166,7 +166,7 @@ def test_w14_another_leader_begins_with_an_empty_channel() -> None:
 def test_w14_a_leader_says_that_it_has_read_when_it_may_act_on_it() -> None:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
-    assert sent(scheduler.receive(GATEWAY_CHANNEL, Ping(77), 0.0)) == [(GATEWAY_CHANNEL, Pong(77))]
+    assert sent(scheduler.on_frame(GATEWAY_CHANNEL, Ping(77), 0.0)) == [(GATEWAY_CHANNEL, Pong(77))]
 
 
 # --- the leader's side -------------------------------------------------------------------------------
@@ -186,34 +186,34 @@ def large_submit(name: str) -> Submit:
 
 def test_w14_a_worker_gets_what_it_reads_and_the_rest_waits_or_goes_to_others() -> None:
     scheduler = leading(1)
-    steps = scheduler.receive(GATEWAY_CHANNEL, large_submit("a"), 0.0)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, large_submit("a"), 0.0)
     assert assigned(steps) == [(10, "a")]
     for name in "bc":
-        assert assigned(scheduler.receive(GATEWAY_CHANNEL, large_submit(name), 0.0)) == []
+        assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, large_submit(name), 0.0)) == []
     assert scheduler.snapshot().queued == 2
     scheduler.validate()
     assert assigned(welcome_worker(scheduler, 2, slots=8)) == [(20, "b")], "another one has room"
-    assert assigned(scheduler.receive(10, Pong(asked(steps)), 0.1)) == [(10, "c")]
+    assert assigned(scheduler.on_frame(10, Pong(asked(steps)), 0.1)) == [(10, "c")]
     scheduler.validate()
 
 
 def test_w14_what_a_worker_that_came_back_is_due_does_not_go_in_one_piece() -> None:
     scheduler = leading()
     for number in range(8):
-        scheduler.receive(GATEWAY_CHANNEL, large_submit(str(number)), 0.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, large_submit(str(number)), 0.0)
     steps = welcome_worker(scheduler, 1, slots=8)
     seen = []
     while assigned(steps):
         assert len(assigned(steps)) == 1
         seen += assigned(steps)
-        steps = scheduler.receive(10, Pong(asked(steps)), 0.1)
+        steps = scheduler.on_frame(10, Pong(asked(steps)), 0.1)
     assert len(seen) == 8
 
 
 def finish(scheduler: Scheduler, name: str, size: int = 14 * MIB) -> tuple[Effect, ...]:
     """Submit the job, and let it finish with `size` bytes of output."""
-    scheduler.receive(GATEWAY_CHANNEL, submit(name), 0.0)
-    return scheduler.receive(10, Finished(DispatchKey(name, 1, 1), outcome(stdout=bytes(size))), 0.0)
+    scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
+    return scheduler.on_frame(10, Finished(DispatchKey(name, 1, 1), outcome(stdout=bytes(size))), 0.0)
 
 
 def test_w14_a_gateway_gets_every_outcome_as_it_reads() -> None:
@@ -226,8 +226,8 @@ def test_w14_a_gateway_gets_every_outcome_as_it_reads() -> None:
     while frames(steps, Result):
         (told,) = frames(steps, Result)
         seen.append(told.job)
-        scheduler.receive(GATEWAY_CHANNEL, ResultAck((told.job,)), 0.2)
-        steps = scheduler.receive(GATEWAY_CHANNEL, Pong(asked(steps)), 0.2)
+        scheduler.on_frame(GATEWAY_CHANNEL, ResultAck((told.job,)), 0.2)
+        steps = scheduler.on_frame(GATEWAY_CHANNEL, Pong(asked(steps)), 0.2)
         scheduler.validate()
     assert "".join(seen) == "abcd"
 
@@ -236,12 +236,12 @@ def test_w14_a_gateway_that_is_back_gets_what_it_missed_as_it_reads() -> None:
     scheduler = leading(1)
     for name in "abc":
         finish(scheduler, name)
-    scheduler.channel_closed(GATEWAY_CHANNEL, "broken", 1.0)
+    scheduler.on_channel_closed(GATEWAY_CHANNEL, "broken", 1.0)
     seen = []
-    steps = scheduler.hello(91, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY), 1.1)
+    steps = scheduler.on_hello(91, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY), 1.1)
     while frames(steps, Result):
         seen += [frame.job for frame in frames(steps, Result)]
-        steps = scheduler.receive(91, Pong(asked(steps)), 1.2)
+        steps = scheduler.on_frame(91, Pong(asked(steps)), 1.2)
     assert "".join(seen) == "abc"
 
 
@@ -262,8 +262,8 @@ def test_w14_a_job_that_ended_while_its_outcome_waited_is_not_told() -> None:
     first = finish(scheduler, "a")
     finish(scheduler, "b")
     finish(scheduler, "c")
-    scheduler.receive(GATEWAY_CHANNEL, Withdraw(("b",)), 0.1)
-    told = frames(scheduler.receive(GATEWAY_CHANNEL, Pong(asked(first)), 0.2), Result)
+    scheduler.on_frame(GATEWAY_CHANNEL, Withdraw(("b",)), 0.1)
+    told = frames(scheduler.on_frame(GATEWAY_CHANNEL, Pong(asked(first)), 0.2), Result)
     assert [frame.job for frame in told] == ["c"]
 
 
@@ -323,11 +323,11 @@ def test_w7_a_stored_result_has_its_turn_while_others_of_its_worker_come() -> No
     kept = [DispatchKey(name, 0, 1) for name in "abc"]
     welcome_worker(scheduler, 1, kept=kept)
     for key in kept:
-        scheduler.receive(GATEWAY_CHANNEL, submit(key.job, again=True), 0.0)
+        scheduler.on_frame(GATEWAY_CHANNEL, submit(key.job, again=True), 0.0)
     late = SETTINGS.collect_s
     for at, key in enumerate(kept[:2]):
         assert assigned(scheduler.tick(0.9 * late * (at + 1))) == []
-        scheduler.receive(10, Finished(key, outcome()), 0.9 * late * (at + 1))
+        scheduler.on_frame(10, Finished(key, outcome()), 0.9 * late * (at + 1))
     assert assigned(scheduler.tick(2.7 * late)) == [], "the last one came less than a second ago"
     assert assigned(scheduler.tick(2.9 * late)) == [(10, "c")], "now it does not come any more"
 

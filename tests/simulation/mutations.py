@@ -17,11 +17,11 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import PendingJob, Requests
-from cluster.core.jobs.leader.assignments import Absence, Assignments
+from cluster.core.jobs.leader.job_lifecycle import JobLifecycle, WorkerAbsence
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.jobs.leader.scheduler import Scheduler
-from cluster.core.jobs.leader.workers import Worker, Workers
+from cluster.core.jobs.leader.worker_table import Worker, WorkerTable
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.membership.failure_detector import FailureDetector
 from cluster.core.membership.gossip_table import HeartbeatUpdate, Row, Table
@@ -346,7 +346,7 @@ def _fence_not_durable(_self: DurableState, then: tuple[Effect, ...]) -> tuple[E
     return then
 
 
-_real_arrived = LeaseGate.arrived
+_real_arrived = LeaseGate.on_frame
 
 
 def _dropped_without_lease(self: LeaseGate, event: Any, now: float, *, may_act: bool) -> Steps:
@@ -434,37 +434,37 @@ def _nothing_withdrawn(self: Requests, request: int, now: float) -> Effects:
 _real_abandon_request = Requests.abandon
 
 
-def _first_loss_is_one_too_many(self: Assignments, job: str, now: float) -> bool:
+def _first_loss_is_one_too_many(self: JobLifecycle, job: str, now: float) -> bool:
     """A job that has lost a worker is given up."""
     self._job_table.jobs[job].losses *= WorkSettings().losses_max
     return _real_give_up(self, job, now)
 
 
-_real_give_up = Assignments._give_up_if_poison
+_real_give_up = JobLifecycle._fail_if_too_many_losses
 
 
-def _poison_passed_on(_self: Assignments, _job: str, _now: float) -> bool:
+def _poison_passed_on(_self: JobLifecycle, _job: str, _now: float) -> bool:
     """A job may lose as many workers as there are."""
     return False
 
 
-_real_lose = Scheduler._lose
+_real_lose = Scheduler._remove_connection
 
 
 def _reset_counts_as_loss(self: Scheduler, channel: int, reason: str, now: float) -> None:
     """M13: a broken channel counts as a lost worker."""
-    connection = self._workers.connection(channel)
-    worker = self._workers.worker(connection.node) if connection is not None else None
-    jobs = tuple(worker.attempts) if worker is not None else ()
+    connection = self._workers.get_connection(channel)
+    worker = self._workers.get_worker(connection.node) if connection is not None else None
+    jobs = tuple(worker.dispatches) if worker is not None else ()
     _real_lose(self, channel, reason, now)
     if connection is not None and jobs:
-        self._assignments.count_losses(connection.node, Absence(connection.boot, jobs), now)
+        self._lifecycle.count_losses(connection.node, WorkerAbsence(connection.boot, jobs), now)
 
 
 def _forget_to_requeue(self: Scheduler, channel: int, reason: str, now: float) -> None:
     """A lost worker's jobs wait for it for ever."""
     del reason, now
-    self._workers.remove(channel)
+    self._workers.remove_connection(channel)
 
 
 # --- gossip -----------------------------------------------------------------------------------------
@@ -501,12 +501,12 @@ def _every_leader_knows(_self: Requests, _needs: Any) -> bool:
     return True
 
 
-def _every_worker_knows(self: Workers, job: str, *_wishes: Any) -> Worker | None:
+def _every_worker_knows(self: WorkerTable, job: str, *_wishes: Any) -> Worker | None:
     """Any worker is given any job."""
     return _next_ready(self, job)
 
 
-_next_ready = Workers.next_ready
+_next_ready = WorkerTable.choose_round_robin
 
 
 class _Everything(frozenset[str]):
@@ -590,25 +590,31 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "round forgotten": ("E1, N2", ((Election, "start", _round_forgotten),)),
     "never outrun": ("L5", ((Leadership, "outrun", _never_outrun),)),
     "leading shown without lease": ("L3", ((Consensus, "shown", _leading_shown_without_lease),)),
-    "acts without lease": ("L3", ((LeaseGate, "arrived", _acts_without_lease),)),
-    "frames dropped without lease": ("L3", ((LeaseGate, "arrived", _dropped_without_lease),)),
-    "read without lease": ("L3, W14", ((LeaseGate, "arrived", _read_without_lease),)),
+    "acts without lease": ("L3", ((LeaseGate, "on_frame", _acts_without_lease),)),
+    "frames dropped without lease": ("L3", ((LeaseGate, "on_frame", _dropped_without_lease),)),
+    "read without lease": ("L3, W14", ((LeaseGate, "on_frame", _read_without_lease),)),
     "results not offered again": ("W5, W7", ((Executor, "welcomed", _results_not_offered),)),
     "pending jobs not sent again": ("W7", ((Requests, "_let_wait", _not_sent_again),)),
     AGAIN: ("W5", ((Executor, "_decide", _attempt_not_checked),)),
     "result accepted twice": ("W8", ((Requests, "receive", _result_accepted_twice),)),
-    "reset counts as loss": ("W6", ((Scheduler, "_lose", _reset_counts_as_loss),)),
-    "first loss is the last": ("W6", ((Assignments, "_give_up_if_poison", _first_loss_is_one_too_many),)),
-    "poison passed on": ("W6", ((Assignments, "_give_up_if_poison", _poison_passed_on),)),
+    "reset counts as loss": ("W6", ((Scheduler, "_remove_connection", _reset_counts_as_loss),)),
+    "first loss is the last": (
+        "W6",
+        ((JobLifecycle, "_fail_if_too_many_losses", _first_loss_is_one_too_many),),
+    ),
+    "poison passed on": ("W6", ((JobLifecycle, "_fail_if_too_many_losses", _poison_passed_on),)),
     "expired with its leader": ("W4", ((Requests, "disconnected", _expired_with_its_leader),)),
-    LEASED: ("W9", ((JobTable, "disown", JobTable.of_gateway),)),
+    LEASED: ("W9", ((JobTable, "disown_gateway_jobs", JobTable.list_gateway_jobs),)),
     "nothing withdrawn": ("W9", ((Requests, "abandon", _nothing_withdrawn),)),
-    "lost worker's jobs stay": ("W6", ((Scheduler, "_lose", _forget_to_requeue),)),
+    "lost worker's jobs stay": ("W6", ((Scheduler, "_remove_connection", _forget_to_requeue),)),
     "a leader's features ignored": ("V3", ((Requests, "_leader_takes", _every_leader_knows),)),
-    "a worker's features ignored": ("V4", ((Workers, "next_ready", _every_worker_knows),)),
+    "a worker's features ignored": ("V4", ((WorkerTable, "choose_round_robin", _every_worker_knows),)),
     "a worker's JDKs ignored": (
         "W15",
-        ((Workers, "next_ready", _every_worker_knows), (Executor, "described", _any_host_will_do)),
+        (
+            (WorkerTable, "choose_round_robin", _every_worker_knows),
+            (Executor, "described", _any_host_will_do),
+        ),
     ),
     HELD_UP: ("W15", ((FairQueue, "head", _one_after_the_other),)),
     "first sight is alive": ("G2", ((Table, "merge", _first_sight_is_alive),)),

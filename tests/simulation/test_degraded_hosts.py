@@ -10,7 +10,7 @@ from cluster.core.jobs.leader import ejections
 from cluster.core.jobs.leader.ejections import Ejections
 from cluster.core.jobs.leader.latencies import Latencies
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
-from cluster.core.jobs.leader.workers import Workers
+from cluster.core.jobs.leader.worker_table import WorkerTable
 from tests.simulation.degraded_sweep import simulate
 
 DAMAGED_JDKS = 1
@@ -31,21 +31,21 @@ def test_i17_degraded_hosts_change_no_result():
 
 
 def _avoid_nobody(self, job, needs, _avoided, _now):
-    return self.next_ready(job, needs)
+    return self.choose_round_robin(job, needs)
 
 
 def _blame_the_successor(self, _retries, successor, now):
-    self._histories.setdefault(successor.node, ejections._History())
+    self._histories.setdefault(successor.node, ejections._ProbeHistory())
     if not successor.ejected:
         self._eject(successor, "error", "", now)
 
 
 MUTATIONS = {
     "no retry": ("I17", FULL_DISK, RetryPolicy, "allows", lambda *_args: False),
-    "a retry avoids nobody": ("I17", DAMAGED_JDKS, Workers, "find_for_retry", _avoid_nobody),
+    "a retry avoids nobody": ("I17", DAMAGED_JDKS, WorkerTable, "choose_for_retry", _avoid_nobody),
     "nobody is ejected": ("I18", FULL_DISK, Ejections, "_eject", lambda *_args: None),
     "slow jobs are not noticed": ("I18", SLOW_WORKER, Latencies, "add", lambda *_args: False),
-    "the wrong worker is blamed": ("I18", FULL_DISK, Ejections, "blame", _blame_the_successor),
+    "the wrong worker is blamed": ("I18", FULL_DISK, Ejections, "on_retry_succeeded", _blame_the_successor),
     "no readmission": ("I18", SLOW_WORKER, ejections, "BACKOFF_MIN_S", 60.0),
 }
 

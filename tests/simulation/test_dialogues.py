@@ -9,7 +9,7 @@ import pytest
 
 from cluster.core.jobs.gateway.dialogue import Dialogue
 from cluster.core.jobs.gateway.transcript import Transcript
-from cluster.core.jobs.leader.workers import Workers
+from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.jobs.worker.executor import Executor
 from tests.simulation import dialogues
 from tests.simulation.chance import Chance
@@ -52,7 +52,7 @@ MUTATIONS = {
     "old input after a restart": (Dialogue, "_discard", _keep_log),
     "input skipped": (Dialogue, "_feed", _skip_input),
     "output shown again": (Transcript, "rewind", _repeat_output),
-    "waiting holds a slot": (Workers, "park", lambda *_args, **_kwargs: None),
+    "waiting holds a slot": (WorkerTable, "set_parked", lambda *_args, **_kwargs: None),
     "never resumed": (Executor, "_resume", lambda _self: ()),
 }
 

@@ -54,7 +54,7 @@ class DegradedWorkers:
         self._submitted = {}
         self._heap = []
         self._numbers = itertools.count()
-        self.scheduler.hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=slots), 0.0)
+        self.scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=slots), 0.0)
         for node in range(1, followers + 1):
             welcome_worker(self.scheduler, node, slots=slots)
         welcome_gateway(self.scheduler)
@@ -82,7 +82,7 @@ class DegradedWorkers:
         self._submitted[name] = self.now
         frame = submit(name)
         frame = replace(frame, job=replace(frame.job, tenant=tenant), tenant=tenant, **fields)
-        self.perform(self.scheduler.receive(GATEWAY_CHANNEL, frame, self.now))
+        self.perform(self.scheduler.on_frame(GATEWAY_CHANNEL, frame, self.now))
         return name
 
     def advance(self, seconds):
@@ -91,7 +91,7 @@ class DegradedWorkers:
             deadline = self.scheduler.next_deadline()
             if self._heap and self._heap[0][0] <= min(end, deadline):
                 self.now, _, channel, frame = heapq.heappop(self._heap)
-                self.perform(self.scheduler.receive(channel, frame, self.now))
+                self.perform(self.scheduler.on_frame(channel, frame, self.now))
             elif deadline <= end:
                 self.now = max(self.now, deadline)
                 self.perform(self.scheduler.tick(self.now))

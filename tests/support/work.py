@@ -110,12 +110,12 @@ def quiet(steps: Iterable[Effect | Decision]) -> list[Effect | Decision]:
 
 def welcome_worker(scheduler: Scheduler, node: int, now: float = 0.0, **fields: object) -> tuple[Effect, ...]:
     """A worker says HELLO on channel 10 x its id."""
-    return scheduler.hello(10 * node, NodeId(node), Role.WORKER, hello(node, **fields), now)
+    return scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, hello(node, **fields), now)
 
 
 def welcome_gateway(scheduler: Scheduler, now: float = 0.0, boot: int = 1) -> tuple[Effect, ...]:
     """The gateway says HELLO on its channel."""
-    return scheduler.hello(
+    return scheduler.on_hello(
         GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, hello(GATEWAY, Role.GATEWAY, boot=boot), now
     )
 

@@ -149,7 +149,7 @@ class WorkWorld:
         if wire is None:
             return
         if self.scheduler is not None:
-            self._leader(self.scheduler.channel_closed(channel, "cut", self.now))
+            self._leader(self.scheduler.on_channel_closed(channel, "cut", self.now))
         if wire.node == GATEWAY:
             self._gateway(self.client_requests.disconnected(self.now))
         else:
@@ -255,10 +255,10 @@ class WorkWorld:
     def _to_leader(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
         assert self.scheduler is not None
         if isinstance(frame, Hello):
-            self._leader(self.scheduler.hello(channel, node, frame.role, frame, self.now))
+            self._leader(self.scheduler.on_hello(channel, node, frame.role, frame, self.now))
         else:
             assert not isinstance(frame, Fenced), "no stale leader speaks here"
-            self._leader(self.scheduler.receive(channel, frame, self.now))
+            self._leader(self.scheduler.on_frame(channel, frame, self.now))
 
     def _to_node(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
         if isinstance(frame, Ping):
@@ -370,7 +370,7 @@ class WorkWorld:
                 self.elect()
             elif self.scheduler is not None:
                 nodes = frozenset(self.rng.sample(list(self.workers), 1))
-                self.scheduler.suspect(nodes)
+                self.scheduler.set_suspects(nodes)
             self.validate()
 
     def heal(self) -> None:

@@ -160,12 +160,12 @@ class JobRouter:
         """Start assigning jobs; this node's own jobs and results are the first to be counted (W7)."""
         steps = (*self._disconnected(now), *self._connections.leave("this node leads"))
         self._leader_boot = Boot(self._durable_state.record.boot)
-        self._lease_gate.enter(epoch, now, awaited, self._hello(epoch))
+        self._lease_gate.start_leading(epoch, now, awaited, self._hello(epoch))
         return steps
 
     def stop_leading(self, now: float) -> Steps:
         """Drop the held frames and close the channels: gateways and workers still have everything (L3)."""
-        return (*self._disconnected(now), *self._lease_gate.leave())
+        return (*self._disconnected(now), *self._lease_gate.stop_leading())
 
     def leader_lost(self, now: float) -> Steps:
         """Handle a lost leader: a worker keeps its jobs, results and channel (W2), clients wait (W11)."""
@@ -198,7 +198,9 @@ class JobRouter:
             return (*self._disconnected(now), LeaderChannelBroke(peer.node, event.reason))
         if peer.dialled:
             return ()
-        return self._routed(self._lease_gate.closed(event, now, may_act=may_act), now, may_act=may_act)
+        return self._routed(
+            self._lease_gate.on_channel_closed(event, now, may_act=may_act), now, may_act=may_act
+        )
 
     def peer_of(self, channel: ChannelId) -> NodeId | None:
         """The node at the other end; None when the channel is unknown."""
@@ -214,14 +216,14 @@ class JobRouter:
     def frame(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
         """Handle a frame that arrived on an open channel, or on `OWN_CHANNEL`."""
         if event.channel == OWN_CHANNEL:
-            return self._routed(self._lease_gate.arrived(event, now, may_act=may_act), now, may_act=may_act)
+            return self._routed(self._lease_gate.on_frame(event, now, may_act=may_act), now, may_act=may_act)
         peer = self._connections.peer(event.channel)
         if peer is None:
             return ()
         if peer.dialled:
             steps = self._from_leader(event.channel, peer.node, event.frame, now)
         else:
-            steps = self._lease_gate.arrived(event, now, may_act=may_act)
+            steps = self._lease_gate.on_frame(event, now, may_act=may_act)
         return self._routed(steps, now, may_act=may_act)
 
     def _from_leader(self, channel: ChannelId, leader: NodeId, frame: Frame, now: float) -> Steps:
@@ -301,7 +303,7 @@ class JobRouter:
             if isinstance(frame, FROM_LEADER):
                 more = self._from_leader(OWN_CHANNEL, self._me, frame, now)
             else:
-                more = self._lease_gate.arrived(FrameArrived(OWN_CHANNEL, frame), now, may_act=may_act)
+                more = self._lease_gate.on_frame(FrameArrived(OWN_CHANNEL, frame), now, may_act=may_act)
             result = (*result, *self._routed(more, now, may_act=may_act))
         return result
 
@@ -309,7 +311,7 @@ class JobRouter:
         """Treat a node that gossip declared failed as lost (W6); without the lease, pings show it later."""
         if self.scheduler is None or not may_act:
             return ()
-        return self._routed(self.scheduler.member_failed(node, now), now, may_act=may_act)
+        return self._routed(self.scheduler.on_member_failed(node, now), now, may_act=may_act)
 
     def persist_failed(self, token: int, now: float) -> Steps:
         """Handle a failed write: the runs that waited for it never start (N4)."""
@@ -322,7 +324,7 @@ class JobRouter:
         steps: Steps = ()
         match event:
             case ChannelProgressed() if self.scheduler is not None:
-                self.scheduler.moved(event.channel, now)
+                self.scheduler.on_channel_progressed(event.channel, now)
             case RunNotStarted() if self.executor is not None:
                 steps = self.executor.run_unstarted(event.job, now)
             case RunFinished() if self.executor is not None:

@@ -1,7 +1,7 @@
 """Outlier detection: ejects the workers that starve or fail jobs, and readmits them after a probe (W17).
 
 A worker is ejected only on evidence against it: probes that run much better on another worker, or a failure
-rate far above another's. Starvation is judged by probes alone, because under load it strikes every worker.
+rate far above another's. Starvation is judged by probes is_only_voter, because under load it strikes every worker.
 """
 
 from __future__ import annotations
@@ -17,10 +17,10 @@ from cluster.core.effects import Level, Outbox
 from cluster.core.jobs.leader.failure_rates import FailureRates, is_outlier
 from cluster.core.jobs.leader.latencies import Latencies
 from cluster.core.jobs.leader.pools import Tier
-from cluster.core.jobs.leader.probes import PROBE_S, Reading, build_probe, read_probe
-from cluster.core.jobs.leader.result_delivery import Counters
+from cluster.core.jobs.leader.probes import PROBE_S, ProbeResult, build_probe, read_probe
+from cluster.core.jobs.leader.result_delivery import SchedulerCounters
 from cluster.core.jobs.leader.timer_keys import TimerKey
-from cluster.core.jobs.leader.workers import Dispatch, Worker, Workers
+from cluster.core.jobs.leader.worker_table import Dispatch, Worker, WorkerTable
 from cluster.core.shared.retries import describe_cause, select_failures
 from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
@@ -69,7 +69,7 @@ class Ejection:
     detail: str
 
 
-class _Step(enum.Enum):
+class _ProbeStep(enum.Enum):
     """The probe that is next: on the worker, on another one, and on the worker again.
 
     The last one rules out a short load on a host that both share.
@@ -81,33 +81,33 @@ class _Step(enum.Enum):
 
 
 @attrs.define(eq=False)
-class _Check:
+class _HealthCheck:
     """The probes that decide about one worker.
 
     Attributes:
-        reading, control: the last results of the worker and of `control_node`.
+        measured, control: the last results of the worker and of `control_node`.
         probe: the job that runs now, and its worker; None while the check waits for a slot.
         has_paused_worker: the worker's pause is this check's.
     """
 
     node: NodeId
-    step: _Step = _Step.FIRST
-    reading: Reading = attrs.Factory(Reading)
-    control: Reading = attrs.Factory(Reading)
+    step: _ProbeStep = _ProbeStep.FIRST
+    measured: ProbeResult = attrs.Factory(ProbeResult)
+    control: ProbeResult = attrs.Factory(ProbeResult)
     control_node: NodeId | None = None
     probe: tuple[str, Worker] | None = None
     has_paused_worker: bool = False
 
 
 @attrs.define
-class _History:
+class _ProbeHistory:
     """The record of a worker that was suspected.
 
     Attributes:
-        probe_from: when it may be probed again.
+        next_probe_at: when it may be probed again.
     """
 
-    probe_from: float = -inf
+    next_probe_at: float = -inf
     readmitted_at: float = -inf
     backoff_s: float = 0.0
 
@@ -124,10 +124,10 @@ class Ejections:
         settings: WorkSettings,
         me: NodeId,
         epoch: Epoch,
-        workers: Workers,
+        workers: WorkerTable,
         timers: Timers[TimerKey],
         out: Outbox,
-        counters: Counters,
+        counters: SchedulerCounters,
     ) -> None:
         self._settings = settings
         self._me = me
@@ -139,34 +139,34 @@ class Ejections:
         self._latencies = Latencies()
         self._failure_rates = FailureRates()
         self._ejections: dict[NodeId, Ejection] = {}
-        self._histories: dict[NodeId, _History] = {}
-        self._checks: dict[NodeId, _Check] = {}
-        self._check_of: dict[str, _Check] = {}
+        self._histories: dict[NodeId, _ProbeHistory] = {}
+        self._checks: dict[NodeId, _HealthCheck] = {}
+        self._check_by_probe: dict[str, _HealthCheck] = {}
 
     def list_ejected(self) -> tuple[Ejection, ...]:
         """Return the ejections of connected workers, by id."""
-        connected = (node for node in sorted(self._ejections) if self._workers.worker(node) is not None)
+        connected = (node for node in sorted(self._ejections) if self._workers.get_worker(node) is not None)
         return tuple(self._ejections[node] for node in connected)
 
     # --- evidence from clients' jobs -----------------------------------------------------------------
 
-    def note_result(self, worker: Worker, held_s: float, outcome: JobResult, now: float) -> None:
+    def on_run_completed(self, worker: Worker, slot_time_s: float, outcome: JobResult, now: float) -> None:
         """Note how long a job took that its worker has not failed."""
         if worker.ejected:
             return
         self._failure_rates.add(worker.node, failed=False)
-        if self._latencies.add(worker.node, held_s, outcome):
-            self._suspect(worker, now)
+        if self._latencies.add(worker.node, slot_time_s, outcome):
+            self._start_check(worker, now)
 
-    def note_failure(self, worker: Worker, now: float) -> None:
+    def on_run_failed(self, worker: Worker, now: float) -> None:
         """Probe a worker that has failed a job, which may still be the job's fault."""
-        self._suspect(worker, now)
+        self._start_check(worker, now)
 
-    def blame(self, retries: Retries, successor: Worker, now: float) -> None:
+    def on_retry_succeeded(self, retries: Retries, successor: Worker, now: float) -> None:
         """Count a job against the workers that failed it, now that another one has not."""
         causes = {NodeId(retry.worker): retry.cause for retry in select_failures(retries)}
         for node, cause in causes.items():
-            worker = self._workers.worker(node)
+            worker = self._workers.get_worker(node)
             if cause == HostFault.STARVED or worker is None or worker is successor or worker.ejected:
                 continue
             self._failure_rates.add(node, failed=True)
@@ -179,11 +179,11 @@ class Ejections:
                 )
                 self._eject(worker, cause, detail, now)
 
-    def _suspect(self, worker: Worker, now: float) -> None:
+    def _start_check(self, worker: Worker, now: float) -> None:
         if worker.ejected or worker.node in self._checks or not self._settings.ejected_percent_max:
             return
-        if now >= self._histories.setdefault(worker.node, _History()).probe_from:
-            self._checks[worker.node] = _Check(worker.node)
+        if now >= self._histories.setdefault(worker.node, _ProbeHistory()).next_probe_at:
+            self._checks[worker.node] = _HealthCheck(worker.node)
 
     # --- workers come and go -------------------------------------------------------------------------
 
@@ -191,7 +191,7 @@ class Ejections:
         """Keep the ejection of a worker that has connected again, until a probe that starts at once."""
         if worker.node in self._ejections:
             self._timers.clear(("ejection", "", worker.node))
-            self._checks[worker.node] = _Check(worker.node)
+            self._checks[worker.node] = _HealthCheck(worker.node)
             self._workers.set_ejected(worker, ejected=True)
 
     def remove_worker(self, worker: Worker, now: float) -> None:
@@ -207,13 +207,13 @@ class Ejections:
         else:
             self._histories.pop(worker.node, None)
 
-    def end_backoff(self, node: NodeId) -> None:
+    def on_backoff_ended(self, node: NodeId) -> None:
         """Probe an ejected worker; one that is away is forgotten."""
-        if self._workers.worker(node) is None:
+        if self._workers.get_worker(node) is None:
             del self._ejections[node]
             del self._histories[node]
         else:
-            self._checks[node] = _Check(node)
+            self._checks[node] = _HealthCheck(node)
 
     # --- probes --------------------------------------------------------------------------------------
 
@@ -225,27 +225,27 @@ class Ejections:
             worker = self._get_worker(check)
             if not (worker.usable_slots or worker.ejected):
                 del self._checks[check.node]
-            elif check.step is _Step.CONTROL:
+            elif check.step is _ProbeStep.CONTROL:
                 self._send_control(check, worker, now)
             elif not worker.has_free_slot():
                 continue
             elif worker.ejected or self._list_controls(worker):
                 self._send_probe(check, worker, now)
             else:
-                self._pass(worker, now)
+                self._pass_check(worker, now)
 
     def end_pauses(self) -> bool:
         """Let the workers that wait for their next probe take jobs again; return whether there were any."""
         paused = [check for check in self._checks.values() if check.has_paused_worker]
         for check in paused:
             check.has_paused_worker = False
-            self._workers.pause(self._get_worker(check), paused=False)
+            self._workers.set_paused(self._get_worker(check), paused=False)
         return bool(paused)
 
-    def _send_control(self, check: _Check, suspect: Worker, now: float) -> None:
+    def _send_control(self, check: _HealthCheck, suspect: Worker, now: float) -> None:
         controls = self._list_controls(suspect)
         if not controls:
-            self._pass(suspect, now)
+            self._pass_check(suspect, now)
         elif control := next(filter(Worker.has_free_slot, controls), None):
             self._send_probe(check, control, now)
 
@@ -258,51 +258,53 @@ class Ejections:
         followers = [one for one in others if one.pool.tier is Tier.FOLLOWER]
         return [one for one in followers if one.node not in self._checks] or followers or others
 
-    def _send_probe(self, check: _Check, worker: Worker, now: float) -> None:
+    def _send_probe(self, check: _HealthCheck, worker: Worker, now: float) -> None:
         self._counters.probes += 1
         job = build_probe(self._me, self._epoch, self._counters.probes)
         check.probe = (job.id, worker)
-        self._check_of[job.id] = check
+        self._check_by_probe[job.id] = check
         self._out.log(f"job {job.id[:8]} is a probe of node {worker.node}", Level.VERBOSE)
-        self._workers.put(worker, job.id, Dispatch(DispatchKey(job.id, self._epoch, 1), is_probe=True))
+        self._workers.add_dispatch(
+            worker, job.id, Dispatch(DispatchKey(job.id, self._epoch, 1), is_probe=True)
+        )
         self._out.send(worker.channel, Assign(self._epoch, 1, job, PROBE_S))
-        if (ping := self._workers.sent(worker, program_bytes(job.program))) is not None:
+        if (ping := self._workers.on_job_sent(worker, program_bytes(job.program))) is not None:
             self._out.send(worker.channel, ping)
         self._timers.set(("probe", job.id, 0), now + PROBE_S + PROBE_GRACE_S)
 
     def is_probe(self, worker: Worker, job: str) -> bool:
         """Return whether this worker runs this job as a probe whose result is awaited."""
-        return job in self._check_of and job in worker.attempts and worker.attempts[job].is_probe
+        return job in self._check_by_probe and job in worker.dispatches and worker.dispatches[job].is_probe
 
-    def receive(self, worker: Worker, frame: Finished | Returned, now: float) -> None:
+    def on_probe_ended(self, worker: Worker, frame: Finished | Returned, now: float) -> None:
         """Take the result of a probe. One that is handed back ends its check without a decision."""
-        check = self._check_of[frame.key.job]
+        check = self._check_by_probe[frame.key.job]
         self._end_probe(check)
-        self._workers.take(worker, frame.key.job)
+        self._workers.remove_dispatch(worker, frame.key.job)
         if isinstance(frame, Finished):
             self._out.send(worker.channel, Release((frame.key.job,)))
-            self._advance(check, worker, read_probe(frame.outcome), now)
+            self._on_probe_result(check, worker, read_probe(frame.outcome), now)
             return
         del self._checks[check.node]
         if check.node in self._ejections:
             self._timers.set(("ejection", "", check.node), now + BACKOFF_MIN_S)
 
-    def expire_probe(self, job: str, now: float) -> None:
+    def on_probe_timeout(self, job: str, now: float) -> None:
         """Count a probe without a response as starved."""
-        check = self._check_of[job]
-        self._advance(check, self._cancel_probe(check), Reading(), now)
+        check = self._check_by_probe[job]
+        self._on_probe_result(check, self._cancel_probe(check), ProbeResult(), now)
 
-    def _cancel_probe(self, check: _Check) -> Worker:
+    def _cancel_probe(self, check: _HealthCheck) -> Worker:
         job, worker = self._end_probe(check)
-        worker.attempts[job].cancelled = True
+        worker.dispatches[job].cancelled = True
         self._out.send(worker.channel, CancelRun(self._epoch, (job,)))
         return worker
 
-    def _end_probe(self, check: _Check) -> tuple[str, Worker]:
+    def _end_probe(self, check: _HealthCheck) -> tuple[str, Worker]:
         assert check.probe is not None
         job, worker = check.probe
         check.probe = None
-        del self._check_of[job]
+        del self._check_by_probe[job]
         self._timers.clear(("probe", job, 0))
         return job, worker
 
@@ -313,37 +315,41 @@ class Ejections:
 
     # --- decisions -----------------------------------------------------------------------------------
 
-    def _advance(self, check: _Check, probed: Worker, reading: Reading, now: float) -> None:
-        self._out.log(f"a probe got {reading.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE)
+    def _on_probe_result(
+        self, check: _HealthCheck, probed: Worker, measured: ProbeResult, now: float
+    ) -> None:
+        self._out.log(f"a probe got {measured.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE)
         worker = self._get_worker(check)
-        if check.step is _Step.CONTROL:
-            check.control = reading
+        if check.step is _ProbeStep.CONTROL:
+            check.control = measured
             check.control_node = probed.node
         else:
-            check.reading = reading
+            check.measured = measured
         ratio = READMISSION_RATIO if worker.ejected else EJECTION_RATIO
-        is_control_better = check.control.cpu_share >= ratio * check.reading.cpu_share
-        if check.reading.cpu_share >= HEALTHY_SHARE or not (check.step is _Step.FIRST or is_control_better):
-            self._pass(worker, now)
-        elif check.step is _Step.FIRST:
-            check.step = _Step.CONTROL
+        is_control_better = check.control.cpu_share >= ratio * check.measured.cpu_share
+        if check.measured.cpu_share >= HEALTHY_SHARE or not (
+            check.step is _ProbeStep.FIRST or is_control_better
+        ):
+            self._pass_check(worker, now)
+        elif check.step is _ProbeStep.FIRST:
+            check.step = _ProbeStep.CONTROL
             check.has_paused_worker = True
-            self._workers.pause(worker, paused=True)
+            self._workers.set_paused(worker, paused=True)
             self._timers.set(("pause", "", worker.node), now + PAUSE_S)
         elif worker.ejected:
             del self._checks[worker.node]
             self._back_off(worker.node, now)
-        elif check.step is _Step.CONTROL:
-            check.step = _Step.CONFIRMATION
+        elif check.step is _ProbeStep.CONTROL:
+            check.step = _ProbeStep.CONFIRMATION
         else:
             del self._checks[worker.node]
-            self._eject(worker, check.reading.cause, _describe_check(check), now)
+            self._eject(worker, check.measured.cause, _describe_check(check), now)
 
-    def _pass(self, worker: Worker, now: float) -> None:
+    def _pass_check(self, worker: Worker, now: float) -> None:
         del self._checks[worker.node]
         history = self._histories[worker.node]
-        history.probe_from = now if worker.ejected else now + PROBE_INTERVAL_S
-        self._workers.pause(worker, paused=False)
+        history.next_probe_at = now if worker.ejected else now + PROBE_INTERVAL_S
+        self._workers.set_paused(worker, paused=False)
         if not worker.ejected:
             return
         del self._ejections[worker.node]
@@ -353,12 +359,12 @@ class Ejections:
         self._out.log(f"worker {worker.node} is readmitted: a probe ran as well there as elsewhere")
 
     def _eject(self, worker: Worker, cause: str, detail: str, now: float) -> None:
-        history = self._histories.setdefault(worker.node, _History())
+        history = self._histories.setdefault(worker.node, _ProbeHistory())
         capable = self._workers.list_capable(())
         ejected = sum(other.ejected for other in capable)
         if 100 * (ejected + 1) > self._settings.ejected_percent_max * len(capable):
-            if now >= history.probe_from:
-                history.probe_from = now + PROBE_INTERVAL_S
+            if now >= history.next_probe_at:
+                history.next_probe_at = now + PROBE_INTERVAL_S
                 self._out.log(
                     f"worker {worker.node} stays, because of work.ejected_percent_max, but {detail}"
                 )
@@ -379,30 +385,30 @@ class Ejections:
         history.backoff_s = increase_backoff(history.backoff_s, min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S)
         self._timers.set(("ejection", "", node), now + history.backoff_s)
 
-    def _get_worker(self, check: _Check) -> Worker:
-        worker = self._workers.worker(check.node)
+    def _get_worker(self, check: _HealthCheck) -> Worker:
+        worker = self._workers.get_worker(check.node)
         assert worker is not None
         return worker
 
     def validate(self) -> None:
         """Assert the invariants of the class."""
-        for worker in self._workers.workers():
+        for worker in self._workers.list_workers():
             assert worker.ejected == (worker.node in self._ejections)
-            probes = (job for job, one in worker.attempts.items() if one.is_probe and not one.cancelled)
-            assert all(self._check_of[job].probe == (job, worker) for job in probes)
+            probes = (job for job, one in worker.dispatches.items() if one.is_probe and not one.cancelled)
+            assert all(self._check_by_probe[job].probe == (job, worker) for job in probes)
         for node in self._ejections:
             assert (node in self._checks) != (("ejection", "", node) in self._timers), "ejected for ever"
-        assert all(self._workers.worker(node) is not None for node in self._checks)
+        assert all(self._workers.get_worker(node) is not None for node in self._checks)
         running = {check.probe[0]: check for check in self._checks.values() if check.probe is not None}
-        assert running == self._check_of
+        assert running == self._check_by_probe
         assert all(("probe", job, 0) in self._timers for job in running)
 
 
-def _describe_check(check: _Check) -> str:
-    reading = check.reading
-    if reading.cause != HostFault.STARVED:
-        return f"it {describe_cause(reading.cause)} for a probe that succeeded on node {check.control_node}"
+def _describe_check(check: _HealthCheck) -> str:
+    measured = check.measured
+    if measured.cause != HostFault.STARVED:
+        return f"it {describe_cause(measured.cause)} for a probe that succeeded on node {check.control_node}"
     shares = (
-        f"{reading.cpu_share:.0%} of a CPU, and {check.control.cpu_share:.0%} on node {check.control_node}"
+        f"{measured.cpu_share:.0%} of a CPU, and {check.control.cpu_share:.0%} on node {check.control_node}"
     )
     return f"it is starved: a probe got {shares}"

@@ -15,14 +15,14 @@ from cluster.core.shared.sizes import outcome_bytes, program_bytes
 from cluster.ids import NodeId
 from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 
-SETTLED_MAX = 10_000
+ENDED_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
 
 OUTCOMES_FACTOR = 4
 """Outcomes held at the leader, in units of what one worker may keep (`work.kept_bytes`)."""
 
 
-NOBODY = NodeId(-1)
+NO_GATEWAY = NodeId(-1)
 """Stands for the gateway of a job that waits for another gateway's lease."""
 
 
@@ -31,21 +31,21 @@ class JobRequest:
     """A gateway's request for the outcome of a job.
 
     Attributes:
-        queue_until: when the job has waited long enough for a slot (W4).
+        queue_deadline: when the job has waited long enough for a slot (W4).
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
-        told_on: the channel on which the outcome was sent.
+        result_sent_on: the channel on which the outcome was sent.
         lease, is_client_retry: see `Submit`.
         size: bytes of the job.
     """
 
     job: Job
     gateway: NodeId
-    queue_until: float
+    queue_deadline: float
     deadline: float
     tenant: str = ""
     share: int = 1
-    told_on: ChannelId | None = None
+    result_sent_on: ChannelId | None = None
     lease: int = 0
     is_client_retry: bool = False
     size: int = attrs.field(init=False)
@@ -55,7 +55,7 @@ class JobRequest:
 
 
 @attrs.define
-class JobState:
+class JobEntry:
     """One job as this leader sees it.
 
     Attributes:
@@ -64,8 +64,8 @@ class JobState:
         losses: workers that it has lost (W6).
         workers: the workers that have it now, without those whose run was cancelled.
         outcome: its final outcome, kept until the gateway acknowledges it (W8).
-        holders: workers that keep a result of it.
-        given_to: workers that have or had it: this leader gave it to them, or they reported it.
+        result_holders: workers that keep a result of it.
+        dispatched_to: workers that have or had it: this leader gave it to them, or they reported it.
         retries: its runs that gave no result (W16).
         failed: the failure of the last attempt is among them.
         avoided: workers that get it only if no other can run it.
@@ -78,8 +78,8 @@ class JobState:
     losses: int = 0
     workers: dict[NodeId, None] = attrs.Factory(dict)
     outcome: JobResult | None = None
-    holders: dict[NodeId, None] = attrs.Factory(dict)
-    given_to: set[NodeId] = attrs.Factory(set)
+    result_holders: dict[NodeId, None] = attrs.Factory(dict)
+    dispatched_to: set[NodeId] = attrs.Factory(set)
     size: int = 0
     retries: Retries = ()
     failed: bool = False
@@ -102,20 +102,20 @@ class JobTable:
     def __init__(self, settings: WorkSettings, *, collecting: bool) -> None:
         self._settings = settings
         self.collecting = collecting
-        self.jobs: dict[str, JobState] = {}
+        self.jobs: dict[str, JobEntry] = {}
         self.queue = FairQueue()
         self.avoiding: dict[str, None] = {}
         self.kept_turns: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
-        self._done: OrderedDict[str, None] = OrderedDict()
-        self._settled: OrderedDict[str, None] = OrderedDict()
+        self._finished: OrderedDict[str, None] = OrderedDict()
+        self._ended: OrderedDict[str, None] = OrderedDict()
         self.outcome_bytes = 0
 
-    def waiting(self) -> int:
+    def count_waiting(self) -> int:
         """How many jobs wait, for a slot or for the workers' reports."""
         return len(self.queue) + len(self.held)
 
-    def full(self, slots: int) -> bool:
+    def is_full(self, slots: int) -> bool:
         """Whether no place is left, whatever the job and its tenant (W4)."""
         return len(self.jobs) >= PLACES_FACTOR * self._settings.queue_max + slots
 
@@ -127,7 +127,7 @@ class JobTable:
         refuse what others can run.
         """
         places = PLACES_FACTOR * self._settings.queue_max
-        waiting = self.waiting()
+        waiting = self.count_waiting()
         if admits(places, waiting, self.queue.of(tenant)):
             return True
         rivals = None if same is None else self.queue.of(tenant, same)
@@ -152,7 +152,7 @@ class JobTable:
             self.enqueue(job, head=True)
         self.held.clear()
 
-    def unqueue(self, job: str) -> None:
+    def dequeue(self, job: str) -> None:
         """Remove a job from the queue and from those held back."""
         self.queue.discard(job)
         if job in self.avoiding:
@@ -166,10 +166,10 @@ class JobTable:
         state.outcome = outcome
         state.size = outcome_bytes(outcome)
         self.outcome_bytes += state.size
-        self._done[job] = None
+        self._finished[job] = None
         excess = self.outcome_bytes - OUTCOMES_FACTOR * self._settings.kept_bytes
         crowded = []
-        for other in self._done:
+        for other in self._finished:
             if excess <= 0 or other == job:
                 break
             excess -= self.jobs[other].size
@@ -179,27 +179,27 @@ class JobTable:
     def forget(self, job: str) -> None:
         """Drop everything known about a job."""
         state = self.jobs.pop(job)
-        self.unqueue(job)
-        if job in self._done:
-            del self._done[job]
+        self.dequeue(job)
+        if job in self._finished:
+            del self._finished[job]
             self.outcome_bytes -= state.size
 
-    def settle(self, job: str) -> None:
+    def end(self, job: str) -> None:
         """Forget a job that has ended for good, but remember its id."""
         self.forget(job)
-        self._settled[job] = None
-        if len(self._settled) > SETTLED_MAX:
-            self._settled.popitem(last=False)
+        self._ended[job] = None
+        if len(self._ended) > ENDED_MAX:
+            self._ended.popitem(last=False)
 
-    def is_settled(self, job: str) -> bool:
+    def has_ended(self, job: str) -> bool:
         """Whether this job is remembered as ended."""
-        return job in self._settled
+        return job in self._ended
 
     def reopen(self, job: str) -> None:
         """Forget that a job has ended: its id is submitted again."""
-        self._settled.pop(job, None)
+        self._ended.pop(job, None)
 
-    def of_gateway(self, gateway: NodeId) -> list[str]:
+    def list_gateway_jobs(self, gateway: NodeId) -> list[str]:
         """The jobs that this gateway has requested."""
         return [
             job
@@ -207,20 +207,20 @@ class JobTable:
             if state.request is not None and state.request.gateway == gateway
         ]
 
-    def disown(self, gateway: NodeId) -> list[str]:
+    def disown_gateway_jobs(self, gateway: NodeId) -> list[str]:
         """Return the jobs of a gateway that is away, but let those that it leased go on for another (W9)."""
-        jobs = self.of_gateway(gateway)
+        jobs = self.list_gateway_jobs(gateway)
         for job in jobs:
             request = self.jobs[job].request
             if request is not None and request.lease:
-                request.gateway = NOBODY
-        return self.of_gateway(gateway)
+                request.gateway = NO_GATEWAY
+        return self.list_gateway_jobs(gateway)
 
-    def counts(self) -> tuple[int, int, int, int]:
+    def count_jobs(self) -> tuple[int, int, int, int]:
         """How many jobs are waiting, running, done (unacknowledged), and requested by no gateway."""
-        done = len(self._done)
+        done = len(self._finished)
         unclaimed = sum(state.request is None for state in self.jobs.values())
-        return self.waiting(), len(self.jobs) - self.waiting() - done, done, unclaimed
+        return self.count_waiting(), len(self.jobs) - self.count_waiting() - done, done, unclaimed
 
     def validate(self, attempts: Iterable[tuple[str, NodeId]]) -> None:
         """Assert the invariants, given the attempts (job, worker) of all workers that are not cancelled."""
@@ -232,9 +232,9 @@ class JobTable:
         assert not queued & self.held.keys()
         assert set(self.kept_turns.values()) <= self.avoiding.keys() <= queued
         assert queued | self.held.keys() <= self.jobs.keys()
-        assert len(self._settled) <= SETTLED_MAX
-        assert self._done.keys() == {job for job, state in self.jobs.items() if state.outcome is not None}
-        assert self.outcome_bytes == sum(self.jobs[job].size for job in self._done)
+        assert len(self._ended) <= ENDED_MAX
+        assert self._finished.keys() == {job for job, state in self.jobs.items() if state.outcome is not None}
+        assert self.outcome_bytes == sum(self.jobs[job].size for job in self._finished)
         for job, state in self.jobs.items():
             waits = job in self.queue or job in self.held
             assert set(state.workers) == at.pop(job, set()), f"job {job}: who has it"

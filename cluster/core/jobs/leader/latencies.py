@@ -48,21 +48,21 @@ class Latencies:
         self._last: _Latency | None = None
         self._other: _Latency | None = None
 
-    def add(self, node: NodeId, held_s: float, outcome: JobResult) -> bool:
+    def add(self, node: NodeId, slot_time_s: float, outcome: JobResult) -> bool:
         """Add a finished job; return whether its worker is slow."""
-        held_s = max(held_s, _SHORTEST_S)
+        slot_time_s = max(slot_time_s, _SHORTEST_S)
         latency = self._latencies.get(node)
         if latency is None:
-            latency = self._latencies[node] = _Latency(held_s)
-        latency.typical_s *= (held_s / latency.typical_s) ** WEIGHT
+            latency = self._latencies[node] = _Latency(slot_time_s)
+        latency.typical_s *= (slot_time_s / latency.typical_s) ** WEIGHT
         if latency is not self._last:
             self._other = self._last
             self._last = latency
         if self._other is None:
             return False
-        excess_s = held_s - self._other.typical_s
-        is_usual = excess_s < SLOW_MARGIN_S or held_s < SLOW_FACTOR * self._other.typical_s
-        if is_usual or (cpu_s := sum(run.cpu_s for run in outcome.runs)) > held_s / 2:
+        excess_s = slot_time_s - self._other.typical_s
+        is_usual = excess_s < SLOW_MARGIN_S or slot_time_s < SLOW_FACTOR * self._other.typical_s
+        if is_usual or (cpu_s := sum(run.cpu_s for run in outcome.runs)) > slot_time_s / 2:
             latency.slow_jobs = max(0, latency.slow_jobs - 1)
             return False
         latency.slow_jobs += 1

@@ -61,28 +61,28 @@ class LeaseGate:
         """How many frames and closings of channels are held."""
         return len(self._held)
 
-    def enter(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own: Hello) -> None:
+    def start_leading(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own: Hello) -> None:
         """Start leading; this node's own HELLO is the first to be counted, once the lease holds (W7)."""
         self.epoch = epoch
-        alone = len(self._handshake.electorate.voters) == 1
+        is_only_voter = len(self._handshake.electorate.voters) == 1
         self.scheduler = Scheduler(
-            self._settings, self._handshake.me, epoch, now, awaited=awaited, alone=alone
+            self._settings, self._handshake.me, epoch, now, awaited=awaited, is_only_voter=is_only_voter
         )
         self._held.clear()
         self._held.append(FrameArrived(OWN_CHANNEL, own))
 
-    def leave(self) -> Steps:
+    def stop_leading(self) -> Steps:
         """Stop leading: drop the held frames and close the channels that others dialled (L3)."""
         self.scheduler = None
         self._held.clear()
         return tuple(CloseChannel(channel, "no longer the leader") for channel in self._connections.inbound())
 
-    def arrived(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
+    def on_frame(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
         """Handle a frame for the leader side."""
         if self.scheduler is None:
-            return self._not_leading(event)
+            return self._refuse_as_non_leader(event)
         if may_act and not self._held:
-            return self._act_on(self.scheduler, event, now)
+            return self._process_frame(self.scheduler, event, now)
         if isinstance(event.frame, Progress | Feed):
             return ()  # live output may be lost (W13), and the gateway repeats input (D2)
         # This node's own frames are held in any case: there is no other copy, and no more than it has slots.
@@ -92,12 +92,12 @@ class LeaseGate:
         # The sender still has everything that is in the frame, and sends it again on a new channel.
         return (CloseChannel(event.channel, "the leader without its lease holds too many frames"),)
 
-    def closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
+    def on_channel_closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
         """Handle the closing of a channel that another node had dialled."""
         if self.scheduler is None:
             return ()
         if may_act and not self._held:
-            return self.scheduler.channel_closed(event.channel, event.reason, now)
+            return self.scheduler.on_channel_closed(event.channel, event.reason, now)
         self._held.append(event)
         return ()
 
@@ -107,10 +107,10 @@ class LeaseGate:
             return ()
         event = self._held.popleft()
         if isinstance(event, ChannelClosed):
-            return self.scheduler.channel_closed(event.channel, event.reason, now)
-        return self._act_on(self.scheduler, event, now)
+            return self.scheduler.on_channel_closed(event.channel, event.reason, now)
+        return self._process_frame(self.scheduler, event, now)
 
-    def _not_leading(self, event: FrameArrived) -> Steps:
+    def _refuse_as_non_leader(self, event: FrameArrived) -> Steps:
         if isinstance(event.frame, Hello):
             return (
                 SendFrame(event.channel, Fenced(self._durable_state.durable.fence_epoch)),
@@ -118,13 +118,13 @@ class LeaseGate:
             )
         return ()
 
-    def _act_on(self, scheduler: Scheduler, event: FrameArrived, now: float) -> Steps:
+    def _process_frame(self, scheduler: Scheduler, event: FrameArrived, now: float) -> Steps:
         frame = event.frame
         match frame:
             case Hello():
                 return self._on_hello(scheduler, event.channel, frame, now)
             case Fenced():
-                return self._higher_epoch_claimed(event.channel, frame.epoch)
+                return self._on_higher_epoch_claimed(event.channel, frame.epoch)
             case (
                 Submit()
                 | Withdraw()
@@ -137,7 +137,7 @@ class LeaseGate:
                 | Ping()
                 | Pong()
             ):
-                return scheduler.receive(event.channel, frame, now)
+                return scheduler.on_frame(event.channel, frame, now)
             case _:
                 return ()
 
@@ -155,12 +155,12 @@ class LeaseGate:
             text = f"{self._handshake.me}: refusing node {hello.node}: {problem}"
             return (Log(Level.SUMMARY, text), CloseChannel(channel, problem))
         if hello.epoch > self.epoch:
-            return self._higher_epoch_claimed(channel, hello.epoch)
+            return self._on_higher_epoch_claimed(channel, hello.epoch)
         if hello.epoch < self.epoch:
             return (SendFrame(channel, Fenced(self.epoch)),)
-        return scheduler.hello(channel, NodeId(hello.node), hello.role, hello, now)
+        return scheduler.on_hello(channel, NodeId(hello.node), hello.role, hello, now)
 
-    def _higher_epoch_claimed(self, channel: ChannelId, epoch: int) -> Steps:
+    def _on_higher_epoch_claimed(self, channel: ChannelId, epoch: int) -> Steps:
         """Handle a claim that a later epoch is established: believe it of a voter, of no other node (L5).
 
         While the lease holds the claim can't be true. But a voter that makes it has a durable record of that

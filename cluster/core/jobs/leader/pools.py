@@ -14,7 +14,7 @@ from cluster.ids import NodeId
 WEIGHT = 0.1
 """How much the newest job counts in the average; the first ten count alike, as the very first may be slow."""
 
-UNKNOWN_S = 1.0
+ASSUMED_SLOT_TIME_S = 1.0
 """Seconds that a job is assumed to need before any has ended."""
 
 
@@ -34,7 +34,7 @@ class Tier(enum.IntEnum):
     EJECTED = enum.auto()
 
 
-def _nothing(_needs: Kind) -> bool:
+def _defer_nothing(_needs: Kind) -> bool:
     return False
 
 
@@ -43,32 +43,32 @@ class Pool:
     """Workers with the same capabilities and tier.
 
     Attributes:
-        has: everything that a job may ask of them (`wire.runtimes.collect_capabilities`).
-        leaves: whether they leave jobs with such needs to other workers.
+        capabilities: everything that a job may ask of them (`wire.runtimes.collect_capabilities`).
+        defers: whether they leave jobs with such needs to other workers.
         members: their number; slots: the usable ones of all of them.
         ready: the workers that can take a job now, in order.
-        held_s: a moving average of the seconds that a job holds a slot here; None before the first has ended.
-        ended: number of jobs that have ended here.
+        slot_time_s: a moving average of the seconds that a job holds a slot here; None before the first has ended.
+        samples: number of jobs that have ended here.
     """
 
-    has: frozenset[str]
+    capabilities: frozenset[str]
     tier: Tier = Tier.FOLLOWER
-    leaves: Callable[[Kind], bool] = _nothing
+    defers: Callable[[Kind], bool] = _defer_nothing
     members: int = 0
     slots: int = 0
     ready: list[NodeId] = attrs.Factory(list)
-    held_s: float | None = None
-    ended: int = 0
+    slot_time_s: float | None = None
+    samples: int = 0
 
-    def suits(self, needs: Kind) -> bool:
+    def accepts(self, needs: Kind) -> bool:
         """Whether these workers can run jobs with such needs, and don't leave them to others."""
-        return self.has.issuperset(needs) and not self.leaves(needs)
+        return self.capabilities.issuperset(needs) and not self.defers(needs)
 
-    def note(self, held_s: float) -> None:
+    def record_slot_time(self, slot_time_s: float) -> None:
         """Add the time for which one more job held its slot."""
-        self.ended += 1
-        before = held_s if self.held_s is None else self.held_s
-        self.held_s = before + max(WEIGHT, 1 / self.ended) * (held_s - before)
+        self.samples += 1
+        before = slot_time_s if self.slot_time_s is None else self.slot_time_s
+        self.slot_time_s = before + max(WEIGHT, 1 / self.samples) * (slot_time_s - before)
 
     def set_ready(self, node: NodeId, *, ready: bool) -> None:
         """Note whether a worker can take a job now."""
@@ -79,7 +79,7 @@ class Pool:
         elif known and not ready:
             del self.ready[at]
 
-    def after(self, node: NodeId | None) -> Iterator[NodeId]:
+    def iterate_ready_after(self, node: NodeId | None) -> Iterator[NodeId]:
         """Yield the workers that are ready, in circular order, beginning after this one."""
         start = 0 if node is None else bisect_right(self.ready, node)
         for step in range(len(self.ready)):
@@ -93,20 +93,20 @@ class WaitEstimate:
     Attributes:
         pools: those that it waits for; others suit it too, but have more to do.
         wait_s: until its turn there, by how long jobs held a slot of late.
-        sure: whether jobs have ended in each of these pools, so that the time is no mere assumption.
+        is_measured: whether jobs have ended in each of these pools, so that the time is no mere assumption.
     """
 
     pools: tuple[Pool, ...]
     wait_s: float
-    sure: bool
+    is_measured: bool
 
-    def suits(self, kind: Kind) -> bool:
+    def accepts(self, kind: Kind) -> bool:
         """Whether jobs of this kind can run in one of these pools, and so wait for the same slots."""
-        return any(pool.suits(kind) for pool in self.pools)
+        return any(pool.accepts(kind) for pool in self.pools)
 
 
 def estimate_wait(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
-    """Find the soonest way for a job that any of these pools suits.
+    """Find the soonest way for a job that any of these pools accepts.
 
     A long queue for the one worker with some JDK is not ahead of a job that others can run, too. So the pools
     are added one by one, those with the least to do first, as long as that makes the wait shorter.
@@ -115,21 +115,24 @@ def estimate_wait(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]
         pools: the pools that suit the job, with at least one slot each.
         ahead: how many jobs of the kinds that fit would have their turn before it.
     """
-    best = WaitEstimate((), 0.0, sure=False)
-    alone = [_together((pool,), ahead) for pool in pools]
+    best = WaitEstimate((), 0.0, is_measured=False)
+    is_only_voter = [_estimate_joint_wait((pool,), ahead) for pool in pools]
     taken: tuple[Pool, ...] = ()
-    for one in sorted(alone, key=lambda found: found.wait_s):
+    for one in sorted(is_only_voter, key=lambda found: found.wait_s):
         taken = (*taken, *one.pools)
-        found = one if len(taken) == 1 else _together(taken, ahead)
+        found = one if len(taken) == 1 else _estimate_joint_wait(taken, ahead)
         if not best.pools or found.wait_s < best.wait_s:
             best = found
     return best
 
 
-def _together(pools: tuple[Pool, ...], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
-    """Take the pools as one: each job that some of them suits may take any of their slots."""
-    found = WaitEstimate(pools, 0.0, sure=all(pool.held_s is not None for pool in pools))
-    a_second = sum(
-        pool.slots / max(UNKNOWN_S if pool.held_s is None else pool.held_s, 1e-6) for pool in pools
+def _estimate_joint_wait(
+    pools: tuple[Pool, ...], ahead: Callable[[Callable[[Kind], bool]], int]
+) -> WaitEstimate:
+    """Take the pools as one: each job that some of them accepts may take any of their slots."""
+    found = WaitEstimate(pools, 0.0, is_measured=all(pool.slot_time_s is not None for pool in pools))
+    jobs_per_second = sum(
+        pool.slots / max(ASSUMED_SLOT_TIME_S if pool.slot_time_s is None else pool.slot_time_s, 1e-6)
+        for pool in pools
     )
-    return attrs.evolve(found, wait_s=ahead(found.suits) / a_second)
+    return attrs.evolve(found, wait_s=ahead(found.accepts) / jobs_per_second)

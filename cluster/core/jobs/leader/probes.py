@@ -37,7 +37,7 @@ public class Probe {
 
 
 @attrs.frozen
-class Reading:
+class ProbeResult:
     """The result of a probe.
 
     Attributes:
@@ -56,11 +56,11 @@ def build_probe(leader: NodeId, epoch: Epoch, number: int) -> Job:
     return Job(job, leader, Program((source,)), tenant=PROBE_TENANT)
 
 
-def read_probe(outcome: JobResult) -> Reading:
+def read_probe(outcome: JobResult) -> ProbeResult:
     """Return what the outcome of a probe says about its worker."""
     if outcome.verdict is Verdict.OK and outcome.runs:
         run = outcome.runs[0]
-        return Reading(min(1.0, max(SHARE_MIN, run.cpu_s / max(SPIN_S, run.wall_s))))
+        return ProbeResult(min(1.0, max(SHARE_MIN, run.cpu_s / max(SPIN_S, run.wall_s))))
     if outcome.verdict in {Verdict.EXPIRED, Verdict.TIME_LIMIT}:
-        return Reading()
-    return Reading(cause=classify_failure(outcome) or ERROR)
+        return ProbeResult()
+    return ProbeResult(cause=classify_failure(outcome) or ERROR)

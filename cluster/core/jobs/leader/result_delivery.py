@@ -7,14 +7,14 @@ import attrs
 from cluster.core.effects import Level, Outbox
 from cluster.core.events import ChannelId
 from cluster.core.jobs.leader.job_table import JobTable
-from cluster.core.jobs.leader.workers import Connection, Worker, Workers
+from cluster.core.jobs.leader.worker_table import NodeConnection, Worker, WorkerTable
 from cluster.ids import Epoch, NodeId
 from cluster.wire.jobs import Refusal
 from cluster.wire.messages import Frame, Progress, Progressed, Refused, Result
 
 
 @attrs.define
-class Counters:
+class SchedulerCounters:
     """Numbers of events under this leadership."""
 
     assigned: int = 0
@@ -42,7 +42,12 @@ class ResultDelivery:
     """Sends one leadership's messages to gateways; outcomes wait in the job table, which is bounded."""
 
     def __init__(
-        self, epoch: Epoch, workers: Workers, job_table: JobTable, out: Outbox, counters: Counters
+        self,
+        epoch: Epoch,
+        workers: WorkerTable,
+        job_table: JobTable,
+        out: Outbox,
+        counters: SchedulerCounters,
     ) -> None:
         self._epoch = epoch
         self._workers = workers
@@ -50,9 +55,9 @@ class ResultDelivery:
         self._out = out
         self._counters = counters
 
-    def to(self, gateway: NodeId, frame: Frame) -> None:
+    def send(self, gateway: NodeId, frame: Frame) -> None:
         """Send a frame to a gateway; one that is away is sent what matters when it is back (W8)."""
-        channel = self._workers.channel_of(gateway)
+        channel = self._workers.get_channel(gateway)
         if channel is not None:
             self._out.send(channel, frame)
 
@@ -60,9 +65,9 @@ class ResultDelivery:
         """Notify a gateway that the cluster gives no outcome for this job."""
         self._counters.refused += 1
         self._out.log(f"job {job[:8]} refused, {refusal.reason}: {refusal.message}", Level.VERBOSE)
-        self.to(gateway, Refused(self._epoch, job, refusal))
+        self.send(gateway, Refused(self._epoch, job, refusal))
 
-    def progressed(self, worker: Worker, frame: Progress) -> None:
+    def forward_progress(self, worker: Worker, frame: Progress) -> None:
         """Pass on a run's live output, if its job's gateway is there and the run still counts (W13)."""
         state = self._job_table.jobs.get(frame.key.job)
         attempt = (frame.key.epoch, frame.key.attempt)
@@ -83,36 +88,36 @@ class ResultDelivery:
             frame.dialogue,
             frame.results,
         )
-        self.to(state.request.gateway, progressed)
+        self.send(state.request.gateway, progressed)
 
-    def tell(self, job: str, channel: ChannelId) -> None:
+    def send_result(self, job: str, channel: ChannelId) -> None:
         """Pass a job's outcome on, once per channel; the gateway's acknowledgement ends the job (W8)."""
-        connection = self._workers.connection(channel)
+        connection = self._workers.get_connection(channel)
         assert connection is not None
-        connection.unsent[job] = None
-        self._send_outcomes(connection)
+        connection.unsent_results[job] = None
+        self._send_due_results(connection)
 
-    def read(self, connection: Connection, nonce: int) -> None:
+    def on_pong(self, connection: NodeConnection, nonce: int) -> None:
         """Note that the gateway has read earlier outcomes, and send the next ones (W14)."""
         connection.window.read(nonce)
-        self._send_outcomes(connection)
+        self._send_due_results(connection)
 
-    def waits(self, job: str) -> bool:
+    def is_result_unsent(self, job: str) -> bool:
         """Whether the job's gateway is there and has not been sent the outcome yet."""
         request = self._job_table.jobs[job].request
-        channel = None if request is None else self._workers.channel_of(request.gateway)
-        return request is not None and channel is not None and request.told_on != channel
+        channel = None if request is None else self._workers.get_channel(request.gateway)
+        return request is not None and channel is not None and request.result_sent_on != channel
 
-    def _send_outcomes(self, connection: Connection) -> None:
-        while connection.unsent and connection.window.open:
-            job = next(iter(connection.unsent))
-            del connection.unsent[job]
+    def _send_due_results(self, connection: NodeConnection) -> None:
+        while connection.unsent_results and connection.window.open:
+            job = next(iter(connection.unsent_results))
+            del connection.unsent_results[job]
             state = self._job_table.jobs.get(job)
             if state is None or state.outcome is None or state.request is None:
                 continue  # the job has ended while its outcome waited
-            if state.request.gateway != connection.node or state.request.told_on == connection.channel:
+            if state.request.gateway != connection.node or state.request.result_sent_on == connection.channel:
                 continue
-            state.request.told_on = connection.channel
+            state.request.result_sent_on = connection.channel
             self._out.send(connection.channel, Result(self._epoch, job, state.outcome))
             if (ping := connection.window.sent(state.size)) is not None:
                 self._out.send(connection.channel, ping)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections import OrderedDict
 
 from cluster.config import WorkSettings
-from cluster.core.jobs.leader.job_table import JobRequest, JobState
-from cluster.core.jobs.leader.result_delivery import Counters
+from cluster.core.jobs.leader.job_table import JobEntry, JobRequest
+from cluster.core.jobs.leader.result_delivery import SchedulerCounters
 from cluster.core.jobs.leader.retry_throttle import RetryThrottle
-from cluster.core.jobs.leader.workers import Worker, Workers
+from cluster.core.jobs.leader.worker_table import Worker, WorkerTable
 from cluster.core.shared.retries import LOST, select_failures
 from cluster.ids import NodeId
 from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
@@ -16,7 +16,7 @@ from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
 RETRY_MIN_S = 2.0
 """Seconds that a retry needs before the job's deadline. With less, the client gets the failure."""
 
-FAILING_S = 60.0
+RECENT_FAILURE_S = 60.0
 """Seconds after a worker's failure in which retries prefer other workers."""
 
 LOSSES_LISTED_MAX = RETRIES_LISTED_MAX // 2
@@ -29,28 +29,28 @@ UNCLAIMED_MAX = 1000
 class RetryPolicy:
     """Keeps `retries`, `avoided` and `returned_by` in the state of each job."""
 
-    def __init__(self, settings: WorkSettings, workers: Workers, counters: Counters) -> None:
+    def __init__(self, settings: WorkSettings, workers: WorkerTable, counters: SchedulerCounters) -> None:
         self._settings = settings
         self._workers = workers
         self._counters = counters
         self._throttle = RetryThrottle()
         self._unclaimed: OrderedDict[str, JobRetry] = OrderedDict()
 
-    def on_run_completed(self, state: JobState, worker: Worker) -> None:
+    def on_run_completed(self, state: JobEntry, worker: Worker) -> None:
         """Count a run that ended with a verdict of its program."""
         worker.success_streak += 1
         if state.request is not None and select_failures(state.retries):
             self._throttle.on_retry_succeeded(state.request.job.tenant)
 
-    def on_run_failed(self, state: JobState, worker: Worker, now: float) -> None:
+    def on_run_failed(self, state: JobEntry, worker: Worker, now: float) -> None:
         """Count a run that its worker has failed."""
         worker.success_streak = 0
-        worker.failing_until = now + FAILING_S
+        worker.distrusted_until = now + RECENT_FAILURE_S
         if state.request is not None:
             is_retry = bool(select_failures(state.retries))
             self._throttle.on_run_failed(state.request.job.tenant, now, is_retry=is_retry)
 
-    def allows(self, state: JobState, retry: JobRetry, now: float) -> bool:
+    def allows(self, state: JobEntry, retry: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
@@ -76,7 +76,7 @@ class RetryPolicy:
     def _passes_throttle(self, request: JobRequest, candidates: list[Worker], now: float) -> bool:
         """Ask the throttle, unless a worker has not failed of late: then the fault is not everywhere."""
         trusted = [worker for worker in candidates if not worker.ejected]
-        if any(now >= worker.failing_until for worker in trusted):
+        if any(now >= worker.distrusted_until for worker in trusted):
             return True
         success_streak = max((worker.success_streak for worker in trusted), default=0)
         if not request.is_client_retry and self._throttle.admit(request.job.tenant, success_streak):
@@ -84,7 +84,7 @@ class RetryPolicy:
         self._counters.throttled += 1
         return False
 
-    def note_failure(self, job: str, state: JobState, retry: JobRetry) -> None:
+    def record_failure(self, job: str, state: JobEntry, retry: JobRetry) -> None:
         """Count a failure, after which the job runs again."""
         self._set_retries(state, (*state.retries, retry))
         if state.request is None and not state.workers:
@@ -92,23 +92,23 @@ class RetryPolicy:
             if len(self._unclaimed) > UNCLAIMED_MAX:
                 self._unclaimed.popitem(last=False)
 
-    def note_loss(self, state: JobState, node: NodeId) -> None:
+    def record_loss(self, state: JobEntry, node: NodeId) -> None:
         """List a worker that was lost while it ran the job."""
         if len(state.retries) < LOSSES_LISTED_MAX:
             state.retries = (*state.retries, JobRetry(node, LOST))
 
-    def note_return(self, state: JobState, node: NodeId) -> None:
+    def record_return(self, state: JobEntry, node: NodeId) -> None:
         """Avoid a worker that hands a job back twice: it reports slots, but can't start the job."""
         if node in state.returned_by:
             state.avoided |= {node}
         state.returned_by |= {node}
 
-    def restore(self, job: str, state: JobState, reported: Retries) -> None:
+    def restore(self, job: str, state: JobEntry, reported: Retries) -> None:
         """Merge the retries that a gateway has kept from earlier leaders with those known here."""
         unclaimed = self._unclaimed.pop(job, None)
         known = state.retries if unclaimed is None else (*state.retries, unclaimed)
         self._set_retries(state, (*reported, *(retry for retry in known if retry not in reported)))
 
-    def _set_retries(self, state: JobState, retries: Retries) -> None:
+    def _set_retries(self, state: JobEntry, retries: Retries) -> None:
         state.retries = retries[-RETRIES_LISTED_MAX:]
         state.avoided |= {NodeId(retry.worker) for retry in select_failures(retries)}

@@ -13,8 +13,8 @@ from cluster.ids import NodeId
 J17, J25 = "java:17", "java:25"
 
 
-def pool(*has: str, slots: int = 1, held_s: float | None = 1.0) -> Pool:
-    return Pool(frozenset(has), members=1, slots=slots, held_s=held_s)
+def pool(*has: str, slots: int = 1, slot_time_s: float | None = 1.0) -> Pool:
+    return Pool(frozenset(has), members=1, slots=slots, slot_time_s=slot_time_s)
 
 
 def waiting(**kinds: int) -> Callable[[Callable[[Kind], bool]], int]:
@@ -24,15 +24,15 @@ def waiting(**kinds: int) -> Callable[[Callable[[Kind], bool]], int]:
 
 
 def test_equal_workers_are_one_pool_with_all_slots() -> None:
-    found = estimate_wait([pool(J17, slots=4, held_s=2.0)], waiting(any=10))
-    assert (found.wait_s, found.sure) == (5.0, True)
+    found = estimate_wait([pool(J17, slots=4, slot_time_s=2.0)], waiting(any=10))
+    assert (found.wait_s, found.is_measured) == (5.0, True)
 
 
 def test_a_long_queue_for_one_worker_is_not_ahead_of_what_others_can_run() -> None:
-    many, one = pool(J17, slots=9, held_s=0.2), pool(J17, J25, slots=1, held_s=30.0)
+    many, one = pool(J17, slots=9, slot_time_s=0.2), pool(J17, J25, slots=1, slot_time_s=30.0)
     plain = estimate_wait([many, one], waiting(j25=50))
     assert (plain.wait_s, plain.pools) == (0.0, (many,))
-    assert not plain.suits((J25,))
+    assert not plain.accepts((J25,))
     assert estimate_wait([one], waiting(j25=50)).wait_s == 1500.0
 
 
@@ -43,20 +43,20 @@ def test_all_pools_count_where_all_help() -> None:
 
 
 def test_no_time_is_sure_before_a_job_has_ended_there() -> None:
-    assert not estimate_wait([pool(held_s=None)], waiting(any=100)).sure
+    assert not estimate_wait([pool(slot_time_s=None)], waiting(any=100)).is_measured
     assert not estimate_wait([], waiting(any=100)).pools
 
 
 def test_the_first_job_of_all_does_not_count_for_long() -> None:
     """The program may have waited for its JDK's compiler to start."""
-    some = pool(held_s=None)
-    for held_s in (13.0, 1.0, 1.0, 1.0):
-        some.note(held_s)
-    assert some.held_s == pytest.approx(4.0)
+    some = pool(slot_time_s=None)
+    for slot_time_s in (13.0, 1.0, 1.0, 1.0):
+        some.record_slot_time(slot_time_s)
+    assert some.slot_time_s == pytest.approx(4.0)
     for _ in range(100):
-        some.note(2.0)
-    some.note(12.0)
-    assert some.held_s == pytest.approx(3.0, abs=0.01)
+        some.record_slot_time(2.0)
+    some.record_slot_time(12.0)
+    assert some.slot_time_s == pytest.approx(3.0, abs=0.01)
 
 
 def test_the_ready_workers_of_a_pool_go_round_in_a_circle() -> None:
@@ -64,7 +64,7 @@ def test_the_ready_workers_of_a_pool_go_round_in_a_circle() -> None:
     for node in (3, 1, 2, 2):
         some.set_ready(NodeId(node), ready=True)
     some.set_ready(NodeId(9), ready=False)
-    assert list(some.after(None)) == [1, 2, 3]
-    assert list(some.after(NodeId(1))) == [2, 3, 1]
+    assert list(some.iterate_ready_after(None)) == [1, 2, 3]
+    assert list(some.iterate_ready_after(NodeId(1))) == [2, 3, 1]
     some.set_ready(NodeId(2), ready=False)
-    assert list(some.after(NodeId(2))) == [3, 1]
+    assert list(some.iterate_ready_after(NodeId(2))) == [3, 1]

@@ -32,7 +32,7 @@ class Dispatch:
     """A job at a worker.
 
     Attributes:
-        key: the attempt that the worker reports on.
+        key: the dispatch that the worker reports on.
         cancelled: no longer wanted; it holds its slot until the worker says that it stopped.
         finished: the job is finished there and its stored result is under way; it holds no slot.
         since: when this leader gave it to the worker; None when it was reported.
@@ -57,7 +57,7 @@ class Dispatch:
 
 @attrs.define
 class Worker:
-    """A connected worker; only `Workers` changes the fields that decide whether it is ready.
+    """A connected worker; only `WorkerTable` changes the fields that decide whether it is ready.
 
     Attributes:
         attempts: those that it has, by job, in the order they were given.
@@ -70,7 +70,7 @@ class Worker:
         offer: its JDKs and libraries.
         pool: the workers that can run the same jobs; spare: that of the leader's `work.leader_slots`.
         ejected: it gets only the jobs that no other worker can run (W17).
-        failing_until: until when retries prefer other workers, because it has failed a job (W16).
+        distrusted_until: until when retries prefer other workers, because it has failed a job (W16).
         success_streak: jobs that it has completed since it last failed one.
     """
 
@@ -84,13 +84,13 @@ class Worker:
     offer: Offer
     pool: Pool = attrs.field(init=False)
     spare: Pool | None = None
-    attempts: dict[str, Dispatch] = attrs.Factory(dict)
+    dispatches: dict[str, Dispatch] = attrs.Factory(dict)
     running: int = 0
     paused: bool = False
     given: int = 0
     finished_at: float = -inf
     ejected: bool = False
-    failing_until: float = -inf
+    distrusted_until: float = -inf
     success_streak: int = 0
 
     @property
@@ -99,11 +99,11 @@ class Worker:
         return 0 if self.draining else self.slots
 
     @property
-    def names_its_jdk_in_hello(self) -> bool:
+    def reports_jdk_only_in_hello(self) -> bool:
         """Whether it has reported no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
         return self.offer == NO_OFFER and RUNTIMES not in self.features
 
-    def ready(self) -> bool:
+    def is_ready(self) -> bool:
         """Whether it can take a job now (W3, W4)."""
         return not self.paused and self.has_free_slot()
 
@@ -113,13 +113,13 @@ class Worker:
 
 
 @attrs.define
-class Connection:
+class NodeConnection:
     """A channel whose HELLO was accepted.
 
     Attributes:
         heard: when a frame last came; missed: pings since.
         window: flow control of the jobs or outcomes sent on it (W14).
-        unsent: jobs whose outcomes wait until the other end has read more, the oldest first.
+        unsent_results: jobs whose outcomes wait until the other end has read more, the oldest first.
         features: what the other end's release can do beyond 0.1.0.
     """
 
@@ -130,11 +130,11 @@ class Connection:
     heard: float
     window: SendWindow
     missed: int = 0
-    unsent: dict[str, None] = attrs.Factory(dict)
+    unsent_results: dict[str, None] = attrs.Factory(dict)
     features: Features = ()
 
 
-class Workers:
+class WorkerTable:
     """The connected nodes and the round-robin pointer.
 
     Finding the next worker costs the same with one and with hundreds: those that are ready are kept in order,
@@ -152,34 +152,36 @@ class Workers:
         awaits_reports: the leader is new, and some workers have still to report (W7).
     """
 
-    def __init__(self, settings: WorkSettings, *, alone: bool = False) -> None:
-        """Start without nodes; `alone`: the leader is the only voter, and a worker like all others (N1)."""
+    def __init__(self, settings: WorkSettings, *, is_only_voter: bool = False) -> None:
+        """Start without nodes; `is_only_voter`: the leader is the only voter, and a worker like all others (N1)."""
         self._settings = settings
-        self._alone = alone
+        self._alone = is_only_voter
         self.awaits_reports = False
-        self._connections: dict[ChannelId, Connection] = {}
+        self._connections: dict[ChannelId, NodeConnection] = {}
         self._channels: dict[NodeId, ChannelId] = {}
         self._workers: dict[NodeId, Worker] = {}
-        self._order: list[NodeId] = []
+        self._sorted_ids: list[NodeId] = []
         self._pools: dict[tuple[frozenset[str], Tier], Pool] = {}
         self._offers: Counter[Offer] = Counter()
         self.offers_version = 0
         self.parked = 0
-        self._pointer: NodeId | None = None
+        self._last_chosen: NodeId | None = None
         self._timers: Timers[ChannelId] = Timers()
         self._suspects: frozenset[NodeId] = frozenset()
 
-    def add(self, node: NodeId, role: Role, hello: Hello, channel: ChannelId, now: float) -> Connection:
+    def add_connection(
+        self, node: NodeId, role: Role, hello: Hello, channel: ChannelId, now: float
+    ) -> NodeConnection:
         """Add a connected node. It is pinged when it falls silent, except for the leader itself."""
         window = SendWindow(self._settings.window_bytes if channel != OWN_CHANNEL else inf)
-        connection = Connection(node, role, hello.boot, channel, now, window, features=hello.features)
+        connection = NodeConnection(node, role, hello.boot, channel, now, window, features=hello.features)
         self._connections[channel] = connection
         self._channels[connection.node] = connection.channel
         if connection.channel != OWN_CHANNEL:
             self._timers.set(connection.channel, connection.heard + self._settings.ping_s)
         return connection
 
-    def add_worker(self, connection: Connection, hello: Hello) -> Worker:
+    def add_worker(self, connection: NodeConnection, hello: Hello) -> Worker:
         """Add a connected node to the workers; one of release 0.1.0 has the JDK that its HELLO names."""
         offer = hello.offer
         if offer == NO_OFFER and hello.java:
@@ -195,12 +197,12 @@ class Workers:
             NO_OFFER,
         )
         self._workers[worker.node] = worker
-        insort(self._order, worker.node)
+        insort(self._sorted_ids, worker.node)
         self._join_pools(worker)
-        self.offers(worker, Slots(hello.slots, hello.draining, offer))
+        self.on_slots(worker, Slots(hello.slots, hello.draining, offer))
         return worker
 
-    def remove(self, channel: ChannelId) -> tuple[Connection, Worker | None] | None:
+    def remove_connection(self, channel: ChannelId) -> tuple[NodeConnection, Worker | None] | None:
         """Remove a closed channel, and with it its node."""
         connection = self._connections.pop(channel, None)
         if connection is None:
@@ -209,142 +211,142 @@ class Workers:
         del self._channels[connection.node]
         worker = self._workers.pop(connection.node, None)
         if worker is not None:
-            self._order.remove(connection.node)
-            self.parked -= sum(attempt.parked for attempt in worker.attempts.values())
+            self._sorted_ids.remove(connection.node)
+            self.parked -= sum(dispatch.parked for dispatch in worker.dispatches.values())
             self._leave_pools(worker)
             self._count_offer(worker.offer, -1)
         return connection, worker
 
-    def connections(self) -> Iterable[Connection]:
+    def list_connections(self) -> Iterable[NodeConnection]:
         """All connections."""
         return self._connections.values()
 
-    def connection(self, channel: ChannelId) -> Connection | None:
+    def get_connection(self, channel: ChannelId) -> NodeConnection | None:
         """The connection on this channel."""
         return self._connections.get(channel)
 
-    def channel_of(self, node: NodeId) -> ChannelId | None:
+    def get_channel(self, node: NodeId) -> ChannelId | None:
         """The channel to a connected node."""
         return self._channels.get(node)
 
-    def worker(self, node: NodeId) -> Worker | None:
+    def get_worker(self, node: NodeId) -> Worker | None:
         """The worker with this id, if it is connected."""
         return self._workers.get(node)
 
-    def workers(self) -> list[Worker]:
+    def list_workers(self) -> list[Worker]:
         """All connected workers, by id."""
-        return [self._workers[node] for node in self._order]
+        return [self._workers[node] for node in self._sorted_ids]
 
-    def slots(self) -> int:
+    def count_slots(self) -> int:
         """Slots that jobs without needs may use."""
-        return sum(pool.slots for pool in self._pools.values() if not pool.leaves(()))
+        return sum(pool.slots for pool in self._pools.values() if not pool.defers(()))
 
     def count_leader_slots(self) -> int:
         """Return how many of `slots` are the leader's."""
         own = next((worker for worker in self._workers.values() if worker.channel == OWN_CHANNEL), None)
         if own is None:
             return 0
-        if own.pool.suits(()):
+        if own.pool.accepts(()):
             return own.usable_slots
-        return own.spare.slots if own.spare is not None and own.spare.suits(()) else 0
+        return own.spare.slots if own.spare is not None and own.spare.accepts(()) else 0
 
     # --- readiness of workers ----------------------------------------------------------------------
 
-    def put(self, worker: Worker, job: str, attempt: Dispatch) -> None:
+    def add_dispatch(self, worker: Worker, job: str, dispatch: Dispatch) -> None:
         """Note that a worker has this job."""
-        assert job not in worker.attempts
-        worker.attempts[job] = attempt
-        worker.running += attempt.holds_slot
-        self._sort_in(worker)
+        assert job not in worker.dispatches
+        worker.dispatches[job] = dispatch
+        worker.running += dispatch.holds_slot
+        self._update_readiness(worker)
 
-    def take(self, worker: Worker, job: str) -> Dispatch | None:
+    def remove_dispatch(self, worker: Worker, job: str) -> Dispatch | None:
         """Note that a worker no longer has this job, if it had it."""
-        attempt = worker.attempts.pop(job, None)
-        if attempt is not None:
-            worker.running -= attempt.holds_slot
-            self.parked -= attempt.parked
-            self._sort_in(worker)
-        return attempt
+        dispatch = worker.dispatches.pop(job, None)
+        if dispatch is not None:
+            worker.running -= dispatch.holds_slot
+            self.parked -= dispatch.parked
+            self._update_readiness(worker)
+        return dispatch
 
-    def park(self, worker: Worker, attempt: Dispatch, *, parked: bool) -> None:
+    def set_parked(self, worker: Worker, dispatch: Dispatch, *, parked: bool) -> None:
         """Note that an interactive run has released its slot, or needs one again (D6)."""
-        worker.running -= attempt.holds_slot
-        self.parked += parked - attempt.parked
-        attempt.parked = parked
-        worker.running += attempt.holds_slot
-        self._sort_in(worker)
+        worker.running -= dispatch.holds_slot
+        self.parked += parked - dispatch.parked
+        dispatch.parked = parked
+        worker.running += dispatch.holds_slot
+        self._update_readiness(worker)
 
-    def offers(self, worker: Worker, told: Slots) -> None:
+    def on_slots(self, worker: Worker, report: Slots) -> None:
         """Take what a worker reports about itself: its slots, whether it is draining, its JDKs and libraries.
 
         One that reports no JDK has not started its Java side yet, or runs release 0.1.0: nothing has changed.
         """
-        self._count_slots(worker, -1)
-        worker.slots = told.slots
-        worker.draining = told.draining
-        self._count_slots(worker, 1)
-        if told.offer not in (NO_OFFER, worker.offer):
+        self._add_slots(worker, -1)
+        worker.slots = report.slots
+        worker.draining = report.draining
+        self._add_slots(worker, 1)
+        if report.offer not in (NO_OFFER, worker.offer):
             self._leave_pools(worker)
             self._count_offer(worker.offer, -1)
-            self._count_offer(told.offer, 1)
-            worker.offer = told.offer
+            self._count_offer(report.offer, 1)
+            worker.offer = report.offer
             self._join_pools(worker)
         if worker.slots and not self.offers_version:
             self.offers_version = 1
-        self._sort_in(worker)
+        self._update_readiness(worker)
 
     def set_ejected(self, worker: Worker, *, ejected: bool) -> None:
         """Move a worker to the last tier, or back (W17)."""
         self._leave_pools(worker)
         worker.ejected = ejected
         self._join_pools(worker)
-        self._sort_in(worker)
+        self._update_readiness(worker)
 
-    def note_held(self, worker: Worker, held_s: float) -> None:
+    def record_slot_time(self, worker: Worker, slot_time_s: float) -> None:
         """Note for how long a job has held a slot of this worker."""
-        worker.pool.note(held_s)
+        worker.pool.record_slot_time(slot_time_s)
         if worker.spare is not None:
-            worker.spare.note(held_s)
+            worker.spare.record_slot_time(slot_time_s)
 
     def _join_pools(self, worker: Worker) -> None:
-        """Add a worker to its pools. `runtimes` asks something of the leader alone: to choose the worker."""
-        has = collect_capabilities((*worker.features, RUNTIMES), "", worker.offer)
+        """Add a worker to its pools. `runtimes` asks something of the leader is_only_voter: to choose the worker."""
+        capabilities = collect_capabilities((*worker.features, RUNTIMES), "", worker.offer)
         tier = Tier.LEADER if worker.channel == OWN_CHANNEL and not self._alone else Tier.FOLLOWER
-        worker.pool = self._join_pool(has, Tier.EJECTED if worker.ejected else tier)
+        worker.pool = self._join_pool(capabilities, Tier.EJECTED if worker.ejected else tier)
         has_spare = worker.pool.tier is Tier.LEADER and self._settings.leader_slots
-        worker.spare = self._join_pool(has, Tier.SPARE) if has_spare else None
-        self._count_slots(worker, 1)
+        worker.spare = self._join_pool(capabilities, Tier.SPARE) if has_spare else None
+        self._add_slots(worker, 1)
 
-    def _join_pool(self, has: frozenset[str], tier: Tier) -> Pool:
-        pool = self._pools.get((has, tier))
+    def _join_pool(self, capabilities: frozenset[str], tier: Tier) -> Pool:
+        pool = self._pools.get((capabilities, tier))
         if pool is None:
-            pool = self._pools[has, tier] = Pool(has, tier)
+            pool = self._pools[capabilities, tier] = Pool(capabilities, tier)
             if tier is not Tier.FOLLOWER:
-                pool.leaves = partial(self._is_left_to_others, tier)
+                pool.defers = partial(self._defers_to_better_tier, tier)
         pool.members += 1
         return pool
 
     def _leave_pools(self, worker: Worker) -> None:
-        self._count_slots(worker, -1)
+        self._add_slots(worker, -1)
         for pool in filter(None, (worker.pool, worker.spare)):
             pool.set_ready(worker.node, ready=False)
             pool.members -= 1
             if not pool.members:
-                del self._pools[pool.has, pool.tier]
+                del self._pools[pool.capabilities, pool.tier]
 
-    def _count_slots(self, worker: Worker, sign: int) -> None:
+    def _add_slots(self, worker: Worker, sign: int) -> None:
         worker.pool.slots += sign * worker.usable_slots
         if worker.spare is not None:
             worker.spare.slots += sign * min(worker.usable_slots, self._settings.leader_slots)
 
-    def _is_left_to_others(self, tier: Tier, needs: Features) -> bool:
+    def _defers_to_better_tier(self, tier: Tier, needs: Features) -> bool:
         """Whether the pools of this tier run no jobs with such needs.
 
         A new leader does not step in before its followers have had the time to report (W7).
         """
         first = Tier.EJECTED
         for pool in self._pools.values():
-            if pool.slots and pool.tier < first and pool.has.issuperset(needs):
+            if pool.slots and pool.tier < first and pool.capabilities.issuperset(needs):
                 first = pool.tier
         if tier is Tier.EJECTED:
             return first is not Tier.EJECTED
@@ -361,46 +363,48 @@ class Workers:
             del self._offers[offer]
         self.offers_version += len(self._offers) != before
 
-    def distinct_offers(self) -> tuple[Offer, ...]:
+    def list_distinct_offers(self) -> tuple[Offer, ...]:
         """The sets of JDKs and libraries that workers have, each once."""
         return tuple(self._offers)
 
-    def sent(self, worker: Worker, size: int) -> Ping | None:
+    def on_job_sent(self, worker: Worker, size: int) -> Ping | None:
         """Count a job of `size` bytes as sent to a worker; return the ping that must follow, if any (W14)."""
         ping = worker.window.sent(size)
         if not worker.window.open:
-            self._sort_in(worker)
+            self._update_readiness(worker)
         return ping
 
-    def read(self, worker: Worker, nonce: int) -> None:
+    def on_pong(self, worker: Worker, nonce: int) -> None:
         """Note that a worker has read the jobs sent before (W14)."""
         worker.window.read(nonce)
-        self._sort_in(worker)
+        self._update_readiness(worker)
 
-    def pause(self, worker: Worker, *, paused: bool) -> None:
+    def set_paused(self, worker: Worker, *, paused: bool) -> None:
         """Give a worker no jobs for a moment, or let it get some again."""
         worker.paused = paused
-        self._sort_in(worker)
+        self._update_readiness(worker)
 
-    def suspect(self, nodes: frozenset[NodeId]) -> bool:
+    def set_suspects(self, nodes: frozenset[NodeId]) -> bool:
         """Skip the nodes that gossip suspects, exactly these (W3); return whether any of that is new."""
         news = nodes ^ self._suspects
         self._suspects = nodes
         for node in news:
             if (worker := self._workers.get(node)) is not None:
-                self._sort_in(worker)
+                self._update_readiness(worker)
         return bool(news)
 
-    def _sort_in(self, worker: Worker) -> None:
+    def _update_readiness(self, worker: Worker) -> None:
         ready = self._is_ready(worker)
         worker.pool.set_ready(worker.node, ready=ready)
         if worker.spare is not None:
             worker.spare.set_ready(worker.node, ready=ready and worker.running < worker.spare.slots)
 
     def _is_ready(self, worker: Worker) -> bool:
-        return worker.ready() and worker.node not in self._suspects
+        return worker.is_ready() and worker.node not in self._suspects
 
-    def next_ready(self, job: str, needs: Features = (), preferred: NodeId | None = None) -> Worker | None:
+    def choose_round_robin(
+        self, job: str, needs: Features = (), preferred: NodeId | None = None
+    ) -> Worker | None:
         """The next worker in circular id order that can take this job; the pointer moves on to it (W3).
 
         One that still has an earlier, cancelled run of the same job is skipped until that has stopped. The
@@ -409,40 +413,42 @@ class Workers:
         """
         worker = None if preferred is None else self._workers.get(preferred)
         if worker is not None and self._is_available(worker):
-            suits = worker.pool.suits(needs) if worker.ejected else worker.pool.has.issuperset(needs)
-            if suits and worker.ready() and job not in worker.attempts:
+            accepts = (
+                worker.pool.accepts(needs) if worker.ejected else worker.pool.capabilities.issuperset(needs)
+            )
+            if accepts and worker.is_ready() and job not in worker.dispatches:
                 return worker
-            if suits and LARGE_INPUTS in needs:
+            if accepts and LARGE_INPUTS in needs:
                 return None
-        start = -1 if self._pointer is None else self._pointer
+        start = -1 if self._last_chosen is None else self._last_chosen
         best = None
         for pool in self._pools.values():
-            if not (pool.ready and pool.suits(needs)):
+            if not (pool.ready and pool.accepts(needs)):
                 continue
-            for node in pool.after(self._pointer):
-                if job not in self._workers[node].attempts:
+            for node in pool.iterate_ready_after(self._last_chosen):
+                if job not in self._workers[node].dispatches:
                     rank = (pool.tier, node <= start, node)
                     best = rank if best is None else min(best, rank)
                     break
         if best is None:
             return None
-        self._pointer = best[-1]
-        return self._workers[self._pointer]
+        self._last_chosen = best[-1]
+        return self._workers[self._last_chosen]
 
-    def find_for_retry(
+    def choose_for_retry(
         self, job: str, needs: Features, avoided: frozenset[NodeId], now: float
     ) -> Worker | None:
         """Return a free worker among those on which the job is most likely to succeed, if any (W16)."""
 
         def rank(worker: Worker) -> tuple[bool, bool, bool, Tier]:
-            return worker.node in avoided, worker.ejected, now < worker.failing_until, worker.pool.tier
+            return worker.node in avoided, worker.ejected, now < worker.distrusted_until, worker.pool.tier
 
         capable = self.list_capable(needs)
         best = min(map(rank, capable), default=None)
-        free = (one for one in capable if self._is_ready(one) and job not in one.attempts)
+        free = (one for one in capable if self._is_ready(one) and job not in one.dispatches)
         return min((one for one in free if rank(one) == best), key=lambda one: one.running, default=None)
 
-    def find_idle_reserve(self, job: str, needs: Features, avoided: frozenset[NodeId]) -> Worker | None:
+    def choose_reserve(self, job: str, needs: Features, avoided: frozenset[NodeId]) -> Worker | None:
         """Return the leader, or else an ejected worker, if it can run this job at once (W18).
 
         A worker with a JDK or library that the followers lack stays free for the jobs that need it.
@@ -452,38 +458,42 @@ class Workers:
         followers = [pool for pool in self._pools.values() if pool.tier is Tier.FOLLOWER and pool.slots]
         reserves = [pool for pool in self._pools.values() if pool.tier is not Tier.FOLLOWER]
         for pool in sorted(reserves, key=lambda pool: pool.tier):
-            is_indispensable = bool(followers) and not any(pool.has <= other.has for other in followers)
-            if is_indispensable or not pool.has.issuperset(needs):
+            is_indispensable = bool(followers) and not any(
+                pool.capabilities <= other.capabilities for other in followers
+            )
+            if is_indispensable or not pool.capabilities.issuperset(needs):
                 continue
             for node in pool.ready:
                 worker = self._workers[node]
-                if node not in avoided and job not in worker.attempts:
+                if node not in avoided and job not in worker.dispatches:
                     return worker
         return None
 
     def list_capable(self, needs: Features) -> list[Worker]:
         """Return the workers of all tiers that have usable slots and meet these needs."""
-        return [one for one in self.workers() if one.usable_slots and one.pool.has.issuperset(needs)]
+        return [
+            one for one in self.list_workers() if one.usable_slots and one.pool.capabilities.issuperset(needs)
+        ]
 
     def _is_available(self, worker: Worker) -> bool:
         return bool(worker.usable_slots) and not worker.paused and worker.node not in self._suspects
 
-    def find_for_query(self, job: str, needs: Features, *, jobs_wait: bool) -> Worker | None:
+    def choose_for_query(self, job: str, needs: Features, *, jobs_wait: bool) -> Worker | None:
         """Return the worker for a query: always the first ones, so that the others start no compiler (Q2).
 
         While jobs wait, only workers with a free slot count.
         """
         best = None
         fewest = QUERIES_MAX
-        for worker in map(self._workers.__getitem__, self._order):
-            takes = worker.ready() if jobs_wait else worker.window.open
+        for worker in map(self._workers.__getitem__, self._sorted_ids):
+            takes = worker.is_ready() if jobs_wait else worker.window.open
             if (
                 not takes
-                or job in worker.attempts
-                or not (self._is_available(worker) and worker.pool.suits(needs))
+                or job in worker.dispatches
+                or not (self._is_available(worker) and worker.pool.accepts(needs))
             ):
                 continue
-            queries = sum(attempt.is_query for attempt in worker.attempts.values())
+            queries = sum(dispatch.is_query for dispatch in worker.dispatches.values())
             if queries < fewest:
                 best = worker
                 fewest = queries
@@ -491,21 +501,21 @@ class Workers:
                 break
         return best
 
-    def any_ready(self, needs: Features = ()) -> bool:
+    def has_ready_worker(self, needs: Features = ()) -> bool:
         """Whether any worker can take a job with these needs."""
-        return any(pool.ready and pool.suits(needs) for pool in self._pools.values())
+        return any(pool.ready and pool.accepts(needs) for pool in self._pools.values())
 
-    def all_busy(self) -> bool:
+    def are_all_busy(self) -> bool:
         """Whether no worker can take any job."""
         return not any(pool.ready for pool in self._pools.values())
 
-    def pools(self, needs: Features) -> list[Pool]:
+    def list_pools(self, needs: Features) -> list[Pool]:
         """The pools with slots, busy or not, that can run a job with these needs."""
-        return [pool for pool in self._pools.values() if pool.slots and pool.suits(needs)]
+        return [pool for pool in self._pools.values() if pool.slots and pool.accepts(needs)]
 
     # --- pings ---------------------------------------------------------------------------------------
 
-    def heard(self, channel: ChannelId, now: float) -> Connection | None:
+    def on_traffic(self, channel: ChannelId, now: float) -> NodeConnection | None:
         """Note that a frame came on this channel; return its connection."""
         connection = self._connections.get(channel)
         if connection is not None:
@@ -513,7 +523,9 @@ class Workers:
             connection.missed = 0
         return connection
 
-    def due(self, now: float, ping: Callable[[Connection], None], dead: Callable[[Connection], None]) -> None:
+    def check_liveness(
+        self, now: float, ping: Callable[[NodeConnection], None], dead: Callable[[NodeConnection], None]
+    ) -> None:
         """Ping the silent connections; report those as dead that missed too many pings (W6).
 
         A leader that was paused itself counts one missed ping at most, however late this is called.
@@ -536,21 +548,23 @@ class Workers:
 
     def validate(self) -> None:
         """Assert the invariants of the class."""
-        assert sorted(self._workers) == self._order
+        assert sorted(self._workers) == self._sorted_ids
         for key, pool in self._pools.items():
-            assert key == (pool.has, pool.tier)
-            members = [worker for worker in self.workers() if pool in {worker.pool, worker.spare}]
+            assert key == (pool.capabilities, pool.tier)
+            members = [worker for worker in self.list_workers() if pool in {worker.pool, worker.spare}]
             most = self._settings.leader_slots if pool.tier is Tier.SPARE else inf
             assert members and pool.members == len(members)
             assert pool.slots == sum(min(worker.usable_slots, most) for worker in members)
             assert pool.ready == [one.node for one in members if self._is_ready(one) and one.running < most]
         pools = {pool for worker in self._workers.values() for pool in (worker.pool, worker.spare) if pool}
         assert pools == set(self._pools.values())
-        told = Counter(worker.offer for worker in self._workers.values() if worker.offer != NO_OFFER)
-        assert told == self._offers
+        report = Counter(worker.offer for worker in self._workers.values() if worker.offer != NO_OFFER)
+        assert report == self._offers
         for worker in self._workers.values():
-            assert worker.running == sum(attempt.holds_slot for attempt in worker.attempts.values())
-        assert self.parked == sum(one.parked for each in self.workers() for one in each.attempts.values())
+            assert worker.running == sum(dispatch.holds_slot for dispatch in worker.dispatches.values())
+        assert self.parked == sum(
+            one.parked for each in self.list_workers() for one in each.dispatches.values()
+        )
         channels = {connection.node: channel for channel, connection in self._connections.items()}
         assert channels == self._channels
         for node, worker in self._workers.items():

@@ -5,7 +5,7 @@ from __future__ import annotations
 from cluster.core.effects import Outbox
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.timer_keys import TimerKey
-from cluster.core.jobs.leader.workers import Connection, Workers
+from cluster.core.jobs.leader.worker_table import NodeConnection, WorkerTable
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, Role
 from cluster.limits import OFFERS_MAX
@@ -18,7 +18,7 @@ OFFERS_S = 0.1
 _TIMER: TimerKey = ("offers", "", 0)
 
 
-class OffersTold:
+class OfferAnnouncer:
     """The offers last reported to gateways.
 
     Nothing is sent while workers have still to report, nor before one of them can run programs or has said
@@ -26,42 +26,42 @@ class OffersTold:
     """
 
     def __init__(
-        self, epoch: Epoch, workers: Workers, job_table: JobTable, timers: Timers[TimerKey], out: Outbox
+        self, epoch: Epoch, workers: WorkerTable, job_table: JobTable, timers: Timers[TimerKey], out: Outbox
     ) -> None:
         self._epoch = epoch
         self._workers = workers
         self._job_table = job_table
         self._timers = timers
         self._out = out
-        self._told = 0
+        self._announced_version = 0
 
-    def welcome(self, gateway: Connection) -> None:
+    def on_gateway_connected(self, gateway: NodeConnection) -> None:
         """Notify a gateway that has just connected, if the workers have reported."""
         if self._workers.offers_version and not self._job_table.collecting:
-            self._tell(gateway, self._frame())
+            self._send(gateway, self._build_frame())
 
-    def look(self, now: float) -> None:
+    def schedule_if_changed(self, now: float) -> None:
         """Schedule notifying all gateways if something has changed; called after every event."""
         if (
-            self._workers.offers_version != self._told
+            self._workers.offers_version != self._announced_version
             and not self._job_table.collecting
             and _TIMER not in self._timers
         ):
             self._timers.set(_TIMER, now + OFFERS_S)
 
-    def tell_all(self) -> None:
+    def announce(self) -> None:
         """Notify every gateway."""
-        self._told = self._workers.offers_version
-        frame = self._frame()
-        for connection in self._workers.connections():
+        self._announced_version = self._workers.offers_version
+        frame = self._build_frame()
+        for connection in self._workers.list_connections():
             if connection.role is Role.GATEWAY:
-                self._tell(connection, frame)
+                self._send(connection, frame)
 
-    def _frame(self) -> Offers:
+    def _build_frame(self) -> Offers:
         """Make the message; so many distinct offers that they don't fit are reported as unknown."""
-        offers = self._workers.distinct_offers()
+        offers = self._workers.list_distinct_offers()
         return Offers(self._epoch, offers if len(offers) <= OFFERS_MAX else ())
 
-    def _tell(self, gateway: Connection, frame: Offers) -> None:
+    def _send(self, gateway: NodeConnection, frame: Offers) -> None:
         if RUNTIMES in gateway.features:
             self._out.send(gateway.channel, frame)
