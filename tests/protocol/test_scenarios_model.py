@@ -252,7 +252,7 @@ def test_m12_a_new_leader_does_not_wait_for_the_hello_of_the_one_that_died() -> 
 
 def _all_given(world: World, leader: NodeId) -> bool:
     scheduler = world.core(leader).work.scheduler
-    return scheduler is not None and not scheduler.snapshot().collecting
+    return scheduler is not None and not scheduler.snapshot().awaits_hellos
 
 
 def test_m13_channels_that_break_alone_lose_no_worker() -> None:

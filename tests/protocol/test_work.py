@@ -537,7 +537,7 @@ def test_w8_the_outcome_waits_for_the_gateway_and_the_acknowledgement_frees_the_
     ]
     assert frames(scheduler.on_frame(91, submit("a", again=True), 2.0), Result) == [], "told already"
     assert frames(scheduler.on_frame(91, ResultAck(("a",)), 2.1), Release, 10) == [Release(("a",))]
-    assert scheduler.snapshot().done == 0
+    assert scheduler.snapshot().finished == 0
 
 
 def test_w8_unknown_jobs_are_acknowledged_and_stale_leaders_are_not_believed() -> None:

@@ -173,7 +173,7 @@ def test_w13_progress_is_no_outcome() -> None:
     scheduler = leading(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
     scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
-    assert (scheduler.snapshot().running, scheduler.snapshot().done) == (1, 0)
+    assert (scheduler.snapshot().running, scheduler.snapshot().finished) == (1, 0)
     steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.2)
     assert [frame.job for frame in frames(steps, Result)] == ["a"]
 

@@ -8,8 +8,8 @@ from msgspec.structs import replace
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import OWN_CHANNEL
 from cluster.core.jobs.gateway.requests import Requests
-from cluster.core.jobs.leader.job_lifecycle import PAUSE_S
 from cluster.core.jobs.leader.scheduler import Scheduler
+from cluster.core.jobs.leader.worker_reports import RETURN_PAUSE_S
 from cluster.ids import Epoch, Role
 from cluster.wire.jobs import HostFault, JobResult, JobRetry, Verdict, build_host_fault
 from cluster.wire.messages import (
@@ -164,8 +164,8 @@ def test_w16_a_job_that_a_worker_hands_back_twice_goes_to_the_leader():
     scheduler = start(1)
     scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER), 0.0)
     scheduler.on_frame(10, Returned(DispatchKey("a", EPOCH, 1)), 0.0)
-    assert assigned(scheduler.tick(PAUSE_S)) == [(10, "a")]
-    assert assigned(scheduler.on_frame(10, Returned(DispatchKey("a", EPOCH, 2)), PAUSE_S)) == [
+    assert assigned(scheduler.tick(RETURN_PAUSE_S)) == [(10, "a")]
+    assert assigned(scheduler.on_frame(10, Returned(DispatchKey("a", EPOCH, 2)), RETURN_PAUSE_S)) == [
         (OWN_CHANNEL, "a")
     ]
 

@@ -14,7 +14,7 @@ from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effect, Effects
 from cluster.core.events import RequestArrived
 from cluster.core.jobs.gateway.requests import Requests
-from cluster.core.jobs.leader.job_table import OUTCOMES_FACTOR
+from cluster.core.jobs.leader.job_table import RESULTS_FACTOR
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.shared.flow_control import SendWindow
@@ -250,7 +250,7 @@ def test_w14_outcomes_that_a_gateway_does_not_read_are_bounded_and_refused_with_
     refused: list[Refused] = []
     for number in range(8):
         refused += frames(finish(scheduler, str(number)), Refused, GATEWAY_CHANNEL)
-        assert scheduler._job_table.outcome_bytes <= OUTCOMES_FACTOR * 16 * MIB
+        assert scheduler._job_table.result_bytes <= RESULTS_FACTOR * 16 * MIB
         scheduler.validate()
     assert [frame.job for frame in refused] == ["1", "2", "3"], "0 has been told, and the newest have room"
     assert refused[0].refusal.reason is RefusalReason.OVERLOADED

@@ -105,7 +105,9 @@ def _compile(directory: Path) -> None:
     Raises:
         CannotCompile: mypyc or the compiler refuses it.
     """
-    modules = [str(path.relative_to(ROOT)) for path in sorted((ROOT / "cluster/core").rglob("[a-z]*.py"))]
+    sources = sorted((ROOT / "cluster/core").rglob("[a-z]*.py"))
+    # Timer keys are hashed Structs, and mypyc drops the `frozen` that makes them hashable.
+    modules = [str(path.relative_to(ROOT)) for path in sources if path.name != "timer_keys.py"]
     modules += [f"tests/simulation/{name}.py" for name in SIMULATOR]
     say(f"compiling {len(modules)} modules: two minutes or so, once for these sources")
     mypyc = [str(Path(sys.executable).with_name("mypyc")), "--ignore-missing-imports"]

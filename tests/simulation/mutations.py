@@ -17,11 +17,12 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import PendingJob, Requests
-from cluster.core.jobs.leader.job_lifecycle import JobLifecycle, WorkerAbsence
+from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.jobs.leader.scheduler import Scheduler
-from cluster.core.jobs.leader.worker_table import Worker, WorkerTable
+from cluster.core.jobs.leader.worker import Worker
+from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.membership.failure_detector import FailureDetector
 from cluster.core.membership.gossip_table import HeartbeatUpdate, Row, Table
@@ -457,14 +458,16 @@ def _reset_counts_as_loss(self: Scheduler, channel: int, reason: str, now: float
     worker = self._workers.get_worker(connection.node) if connection is not None else None
     jobs = tuple(worker.dispatches) if worker is not None else ()
     _real_lose(self, channel, reason, now)
-    if connection is not None and jobs:
-        self._lifecycle.count_losses(connection.node, WorkerAbsence(connection.boot, jobs), now)
+    for job in jobs:
+        assert connection is not None
+        self._lifecycle.count_loss(job, connection.node, now)
 
 
 def _forget_to_requeue(self: Scheduler, channel: int, reason: str, now: float) -> None:
     """A lost worker's jobs wait for it for ever."""
     del reason, now
-    self._workers.remove_connection(channel)
+    if (connection := self._workers.get_connection(channel)) is not None:
+        self._workers.remove_connection(connection)
 
 
 # --- gossip -----------------------------------------------------------------------------------------

@@ -393,7 +393,7 @@ class WorkWorld:
         assert self.client_requests.idle
         assert self.scheduler is not None
         view = self.scheduler.snapshot()
-        assert (view.queued, view.running, view.done, view.unclaimed) == (0, 0, 0, 0), view
+        assert (view.queued, view.running, view.finished, view.unclaimed) == (0, 0, 0, 0), view
         assert [(w.slots, w.running) for w in view.workers] == [(SLOTS, 0)] * 3, "a slot leaked"
         for worker in self.workers.values():
             assert not worker.executor.snapshot().running

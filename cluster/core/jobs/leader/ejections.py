@@ -1,7 +1,7 @@
 """Outlier detection: ejects the workers that starve or fail jobs, and readmits them after a probe (W17).
 
 A worker is ejected only on evidence against it: probes that run much better on another worker, or a failure
-rate far above another's. Starvation is judged by probes is_only_voter, because under load it strikes every worker.
+rate far above another's. Starvation is judged by probes alone, because under load it strikes every worker.
 """
 
 from __future__ import annotations
@@ -12,19 +12,18 @@ from math import inf
 import attrs
 
 from cluster.backoff import increase_backoff
-from cluster.config import WorkSettings
-from cluster.core.effects import Level, Outbox
+from cluster.core.effects import Level
+from cluster.core.jobs.leader.context import LeaderContext
+from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind
 from cluster.core.jobs.leader.failure_rates import FailureRates, is_outlier
 from cluster.core.jobs.leader.latencies import Latencies
 from cluster.core.jobs.leader.pools import Tier
-from cluster.core.jobs.leader.probes import PROBE_S, ProbeResult, build_probe, read_probe
-from cluster.core.jobs.leader.result_delivery import SchedulerCounters
-from cluster.core.jobs.leader.timer_keys import TimerKey
-from cluster.core.jobs.leader.worker_table import Dispatch, Worker, WorkerTable
+from cluster.core.jobs.leader.probes import PROBE_S, ProbeResult, build_probe, evaluate_probe
+from cluster.core.jobs.leader.timer_keys import EjectionBackoffEnd, PauseEnd, ProbeTimeout
+from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.retries import describe_cause, select_failures
 from cluster.core.shared.sizes import program_bytes
-from cluster.core.shared.timers import Timers
-from cluster.ids import Epoch, NodeId
+from cluster.ids import NodeId
 from cluster.wire.jobs import HostFault, JobResult, Retries
 from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned
 
@@ -60,7 +59,7 @@ class Ejection:
     """A worker that gets only the jobs which no other worker can run.
 
     Attributes:
-        cause: as in `Retry`.
+        cause: as in `JobRetry`.
         detail: the evidence, for people.
     """
 
@@ -70,7 +69,7 @@ class Ejection:
 
 
 class _ProbeStep(enum.Enum):
-    """The probe that is next: on the worker, on another one, and on the worker again.
+    """The probe that is next: on the worker, on another worker as a control, and on the worker again.
 
     The last one rules out a short load on a host that both share.
     """
@@ -80,13 +79,19 @@ class _ProbeStep(enum.Enum):
     CONFIRMATION = enum.auto()
 
 
+@attrs.frozen(eq=False)
+class _RunningProbe:
+    job: str
+    worker: Worker
+
+
 @attrs.define(eq=False)
 class _HealthCheck:
     """The probes that decide about one worker.
 
     Attributes:
         measured, control: the last results of the worker and of `control_node`.
-        probe: the job that runs now, and its worker; None while the check waits for a slot.
+        probe: None while the check waits for a slot.
         has_paused_worker: the worker's pause is this check's.
     """
 
@@ -95,16 +100,17 @@ class _HealthCheck:
     measured: ProbeResult = attrs.Factory(ProbeResult)
     control: ProbeResult = attrs.Factory(ProbeResult)
     control_node: NodeId | None = None
-    probe: tuple[str, Worker] | None = None
+    probe: _RunningProbe | None = None
     has_paused_worker: bool = False
 
 
 @attrs.define
 class _ProbeHistory:
-    """The record of a worker that was suspected.
+    """The record of a worker that has had a health check.
 
     Attributes:
         next_probe_at: when it may be probed again.
+        backoff_s: the last wait of an ejected worker for its next probe.
     """
 
     next_probe_at: float = -inf
@@ -119,23 +125,14 @@ class Ejections:
     worker has a check or a timer for one; only connected workers have checks.
     """
 
-    def __init__(
-        self,
-        settings: WorkSettings,
-        me: NodeId,
-        epoch: Epoch,
-        workers: WorkerTable,
-        timers: Timers[TimerKey],
-        out: Outbox,
-        counters: SchedulerCounters,
-    ) -> None:
-        self._settings = settings
-        self._me = me
-        self._epoch = epoch
-        self._workers = workers
-        self._timers = timers
-        self._out = out
-        self._counters = counters
+    def __init__(self, context: LeaderContext) -> None:
+        self._settings = context.settings
+        self._leader = context.leader
+        self._epoch = context.epoch
+        self._workers = context.workers
+        self._timers = context.timers
+        self._outbox = context.outbox
+        self._counters = context.counters
         self._latencies = Latencies()
         self._failure_rates = FailureRates()
         self._ejections: dict[NodeId, Ejection] = {}
@@ -150,12 +147,12 @@ class Ejections:
 
     # --- evidence from clients' jobs -----------------------------------------------------------------
 
-    def on_run_completed(self, worker: Worker, slot_time_s: float, outcome: JobResult, now: float) -> None:
-        """Note how long a job took that its worker has not failed."""
+    def on_run_completed(self, worker: Worker, slot_time_s: float, result: JobResult, now: float) -> None:
+        """Record a completed job, and probe its worker if that is much slower than another."""
         if worker.ejected:
             return
         self._failure_rates.add(worker.node, failed=False)
-        if self._latencies.add(worker.node, slot_time_s, outcome):
+        if self._latencies.add(worker.node, slot_time_s, result):
             self._start_check(worker, now)
 
     def on_run_failed(self, worker: Worker, now: float) -> None:
@@ -185,25 +182,25 @@ class Ejections:
         if now >= self._histories.setdefault(worker.node, _ProbeHistory()).next_probe_at:
             self._checks[worker.node] = _HealthCheck(worker.node)
 
-    # --- workers come and go -------------------------------------------------------------------------
+    # --- workers connect and disconnect --------------------------------------------------------------
 
-    def add_worker(self, worker: Worker) -> None:
+    def on_worker_connected(self, worker: Worker) -> None:
         """Keep the ejection of a worker that has connected again, until a probe that starts at once."""
         if worker.node in self._ejections:
-            self._timers.clear(("ejection", "", worker.node))
+            self._timers.clear(EjectionBackoffEnd(worker.node))
             self._checks[worker.node] = _HealthCheck(worker.node)
             self._workers.set_ejected(worker, ejected=True)
 
-    def remove_worker(self, worker: Worker, now: float) -> None:
+    def on_worker_disconnected(self, worker: Worker, now: float) -> None:
         """End the check of a lost worker, and let the checks whose control it ran find another."""
         self._latencies.forget(worker.node)
         self._failure_rates.forget(worker.node)
         for check in self._checks.values():
-            if check.probe is not None and check.probe[1] is worker:
+            if check.probe is not None and check.probe.worker is worker:
                 self._end_probe(check)
         self._drop_check(worker.node)
         if worker.node in self._ejections:
-            self._timers.set(("ejection", "", worker.node), now + BACKOFF_MAX_S)
+            self._timers.set(EjectionBackoffEnd(worker.node), now + BACKOFF_MAX_S)
         else:
             self._histories.pop(worker.node, None)
 
@@ -218,7 +215,7 @@ class Ejections:
     # --- probes --------------------------------------------------------------------------------------
 
     def send_probes(self, now: float) -> None:
-        """Give the waiting probes to workers with a free slot; called before jobs are assigned."""
+        """Give the waiting probes to workers with a free slot; called before jobs are dispatched."""
         if not self._checks:
             return
         for check in [check for check in self._checks.values() if check.probe is None]:
@@ -242,39 +239,42 @@ class Ejections:
             self._workers.set_paused(self._get_worker(check), paused=False)
         return bool(paused)
 
-    def _send_control(self, check: _HealthCheck, suspect: Worker, now: float) -> None:
-        controls = self._list_controls(suspect)
+    def _send_control(self, check: _HealthCheck, checked: Worker, now: float) -> None:
+        controls = self._list_controls(checked)
         if not controls:
-            self._pass_check(suspect, now)
+            self._pass_check(checked, now)
         elif control := next(filter(Worker.has_free_slot, controls), None):
             self._send_probe(check, control, now)
 
-    def _list_controls(self, suspect: Worker) -> list[Worker]:
+    def _list_controls(self, checked: Worker) -> list[Worker]:
         """Return the workers to compare with: those without a check of their own, if there are any.
 
         The leader comes last, because a busy worker must not be compared with an idle one.
         """
-        others = [one for one in self._workers.list_capable(()) if one is not suspect and not one.ejected]
-        followers = [one for one in others if one.pool.tier is Tier.FOLLOWER]
-        return [one for one in followers if one.node not in self._checks] or followers or others
+        others = [
+            other for other in self._workers.list_capable(()) if other is not checked and not other.ejected
+        ]
+        followers = [other for other in others if other.pool.tier is Tier.FOLLOWER]
+        unchecked_followers = [follower for follower in followers if follower.node not in self._checks]
+        return unchecked_followers or followers or others
 
     def _send_probe(self, check: _HealthCheck, worker: Worker, now: float) -> None:
         self._counters.probes += 1
-        job = build_probe(self._me, self._epoch, self._counters.probes)
-        check.probe = (job.id, worker)
+        job = build_probe(self._leader, self._epoch, self._counters.probes)
+        check.probe = _RunningProbe(job.id, worker)
         self._check_by_probe[job.id] = check
-        self._out.log(f"job {job.id[:8]} is a probe of node {worker.node}", Level.VERBOSE)
-        self._workers.add_dispatch(
-            worker, job.id, Dispatch(DispatchKey(job.id, self._epoch, 1), is_probe=True)
-        )
-        self._out.send(worker.channel, Assign(self._epoch, 1, job, PROBE_S))
+        self._outbox.log(f"job {job.id[:8]} is a probe of node {worker.node}", Level.VERBOSE)
+        self._workers.add_dispatch(worker, Dispatch(DispatchKey(job.id, self._epoch, 1), DispatchKind.PROBE))
+        self._outbox.send(worker.channel, Assign(self._epoch, 1, job, PROBE_S))
         if (ping := self._workers.on_job_sent(worker, program_bytes(job.program))) is not None:
-            self._out.send(worker.channel, ping)
-        self._timers.set(("probe", job.id, 0), now + PROBE_S + PROBE_GRACE_S)
+            self._outbox.send(worker.channel, ping)
+        self._timers.set(ProbeTimeout(job.id), now + PROBE_S + PROBE_GRACE_S)
 
     def is_probe(self, worker: Worker, job: str) -> bool:
         """Return whether this worker runs this job as a probe whose result is awaited."""
-        return job in self._check_by_probe and job in worker.dispatches and worker.dispatches[job].is_probe
+        if job not in self._check_by_probe or job not in worker.dispatches:
+            return False
+        return worker.dispatches[job].kind is DispatchKind.PROBE
 
     def on_probe_ended(self, worker: Worker, frame: Finished | Returned, now: float) -> None:
         """Take the result of a probe. One that is handed back ends its check without a decision."""
@@ -282,12 +282,12 @@ class Ejections:
         self._end_probe(check)
         self._workers.remove_dispatch(worker, frame.key.job)
         if isinstance(frame, Finished):
-            self._out.send(worker.channel, Release((frame.key.job,)))
-            self._on_probe_result(check, worker, read_probe(frame.outcome), now)
+            self._outbox.send(worker.channel, Release((frame.key.job,)))
+            self._on_probe_result(check, worker, evaluate_probe(frame.outcome), now)
             return
         del self._checks[check.node]
         if check.node in self._ejections:
-            self._timers.set(("ejection", "", check.node), now + BACKOFF_MIN_S)
+            self._timers.set(EjectionBackoffEnd(check.node), now + BACKOFF_MIN_S)
 
     def on_probe_timeout(self, job: str, now: float) -> None:
         """Count a probe without a response as starved."""
@@ -295,18 +295,19 @@ class Ejections:
         self._on_probe_result(check, self._cancel_probe(check), ProbeResult(), now)
 
     def _cancel_probe(self, check: _HealthCheck) -> Worker:
-        job, worker = self._end_probe(check)
-        worker.dispatches[job].cancelled = True
-        self._out.send(worker.channel, CancelRun(self._epoch, (job,)))
-        return worker
+        """Stop a check's probe, and return the worker that ran it."""
+        probe = self._end_probe(check)
+        probe.worker.dispatches[probe.job].cancel()
+        self._outbox.send(probe.worker.channel, CancelRun(self._epoch, (probe.job,)))
+        return probe.worker
 
-    def _end_probe(self, check: _HealthCheck) -> tuple[str, Worker]:
-        assert check.probe is not None
-        job, worker = check.probe
+    def _end_probe(self, check: _HealthCheck) -> _RunningProbe:
+        probe = check.probe
+        assert probe is not None
         check.probe = None
-        del self._check_by_probe[job]
-        self._timers.clear(("probe", job, 0))
-        return job, worker
+        del self._check_by_probe[probe.job]
+        self._timers.clear(ProbeTimeout(probe.job))
+        return probe
 
     def _drop_check(self, node: NodeId) -> None:
         check = self._checks.pop(node, None)
@@ -318,7 +319,9 @@ class Ejections:
     def _on_probe_result(
         self, check: _HealthCheck, probed: Worker, measured: ProbeResult, now: float
     ) -> None:
-        self._out.log(f"a probe got {measured.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE)
+        self._outbox.log(
+            f"a probe got {measured.cpu_share:.0%} of a CPU on node {probed.node}", Level.VERBOSE
+        )
         worker = self._get_worker(check)
         if check.step is _ProbeStep.CONTROL:
             check.control = measured
@@ -327,18 +330,18 @@ class Ejections:
             check.measured = measured
         ratio = READMISSION_RATIO if worker.ejected else EJECTION_RATIO
         is_control_better = check.control.cpu_share >= ratio * check.measured.cpu_share
-        if check.measured.cpu_share >= HEALTHY_SHARE or not (
-            check.step is _ProbeStep.FIRST or is_control_better
-        ):
+        is_healthy = check.measured.cpu_share >= HEALTHY_SHARE
+        is_as_good_as_control = check.step is not _ProbeStep.FIRST and not is_control_better
+        if is_healthy or is_as_good_as_control:
             self._pass_check(worker, now)
         elif check.step is _ProbeStep.FIRST:
             check.step = _ProbeStep.CONTROL
             check.has_paused_worker = True
             self._workers.set_paused(worker, paused=True)
-            self._timers.set(("pause", "", worker.node), now + PAUSE_S)
+            self._timers.set(PauseEnd(worker.node), now + PAUSE_S)
         elif worker.ejected:
             del self._checks[worker.node]
-            self._back_off(worker.node, now)
+            self._start_backoff(worker.node, now)
         elif check.step is _ProbeStep.CONTROL:
             check.step = _ProbeStep.CONFIRMATION
         else:
@@ -356,16 +359,17 @@ class Ejections:
         history.readmitted_at = now
         self._workers.set_ejected(worker, ejected=False)
         self._counters.readmitted += 1
-        self._out.log(f"worker {worker.node} is readmitted: a probe ran as well there as elsewhere")
+        self._outbox.log(f"worker {worker.node} is readmitted: a probe ran as well there as elsewhere")
 
     def _eject(self, worker: Worker, cause: str, detail: str, now: float) -> None:
         history = self._histories.setdefault(worker.node, _ProbeHistory())
         capable = self._workers.list_capable(())
-        ejected = sum(other.ejected for other in capable)
-        if 100 * (ejected + 1) > self._settings.ejected_percent_max * len(capable):
+        ejected = [other for other in capable if other.ejected]
+        exceeds_limit = 100 * (len(ejected) + 1) > self._settings.ejected_percent_max * len(capable)
+        if exceeds_limit:
             if now >= history.next_probe_at:
                 history.next_probe_at = now + PROBE_INTERVAL_S
-                self._out.log(
+                self._outbox.log(
                     f"worker {worker.node} stays, because of work.ejected_percent_max, but {detail}"
                 )
             return
@@ -376,14 +380,14 @@ class Ejections:
         self._workers.set_ejected(worker, ejected=True)
         if now - history.readmitted_at > BACKOFF_RESET_S:
             history.backoff_s = 0.0
-        self._back_off(worker.node, now)
+        self._start_backoff(worker.node, now)
         self._counters.ejected += 1
-        self._out.log(f"worker {worker.node} is ejected: {detail}")
+        self._outbox.log(f"worker {worker.node} is ejected: {detail}")
 
-    def _back_off(self, node: NodeId, now: float) -> None:
+    def _start_backoff(self, node: NodeId, now: float) -> None:
         history = self._histories[node]
         history.backoff_s = increase_backoff(history.backoff_s, min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S)
-        self._timers.set(("ejection", "", node), now + history.backoff_s)
+        self._timers.set(EjectionBackoffEnd(node), now + history.backoff_s)
 
     def _get_worker(self, check: _HealthCheck) -> Worker:
         worker = self._workers.get_worker(check.node)
@@ -394,14 +398,16 @@ class Ejections:
         """Assert the invariants of the class."""
         for worker in self._workers.list_workers():
             assert worker.ejected == (worker.node in self._ejections)
-            probes = (job for job, one in worker.dispatches.items() if one.is_probe and not one.cancelled)
-            assert all(self._check_by_probe[job].probe == (job, worker) for job in probes)
+            for job, dispatch in worker.dispatches.items():
+                if dispatch.kind is DispatchKind.PROBE and not dispatch.is_cancelled:
+                    probe = self._check_by_probe[job].probe
+                    assert probe is not None and probe.worker is worker
         for node in self._ejections:
-            assert (node in self._checks) != (("ejection", "", node) in self._timers), "ejected for ever"
+            assert (node in self._checks) != (EjectionBackoffEnd(node) in self._timers), "ejected for ever"
         assert all(self._workers.get_worker(node) is not None for node in self._checks)
-        running = {check.probe[0]: check for check in self._checks.values() if check.probe is not None}
+        running = {check.probe.job: check for check in self._checks.values() if check.probe is not None}
         assert running == self._check_by_probe
-        assert all(("probe", job, 0) in self._timers for job in running)
+        assert all(ProbeTimeout(job) in self._timers for job in running)
 
 
 def _describe_check(check: _HealthCheck) -> str:

@@ -1,7 +1,19 @@
-"""The jobs that a leader knows, and the order in which they wait (W4, W7, W8)."""
+"""The jobs that a leader knows, their states, and the order in which they wait (W4, W7, W8).
+
+    add ─▶ UNPLACED ── hold ──▶ HELD
+            ▲   │                │ release_held_jobs
+    dequeue,│   │ enqueue        ▼
+    detach_ │   └────────────▶ QUEUED
+    worker  │                    │ attach_worker
+            └───────────────── RUNNING ── finish ──▶ FINISHED ── end
+
+A worker's report of a job attaches it in any unfinished state. A job that expires or has lost too many
+workers finishes in any state, and one that is refused or cancelled is removed in any state.
+"""
 
 from __future__ import annotations
 
+import enum
 from collections import OrderedDict
 from collections.abc import Callable, Iterable
 
@@ -18,24 +30,41 @@ from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 ENDED_MAX = 10_000
 """Ids of ended jobs that are remembered, so that results that come later are released at once (W8)."""
 
-OUTCOMES_FACTOR = 4
-"""Outcomes held at the leader, in units of what one worker may keep (`work.kept_bytes`)."""
-
+RESULTS_FACTOR = 4
+"""Bytes of results that the leader holds, in units of what one worker may store (`work.kept_bytes`)."""
 
 NO_GATEWAY = NodeId(-1)
-"""Stands for the gateway of a job that waits for another gateway's lease."""
+"""The owner of a stored job whose gateway is gone, until another gateway takes over its job lease."""
 
 
-@attrs.define
-class JobRequest:
-    """A gateway's request for the outcome of a job.
+class JobState(enum.Enum):
+    """Where a job is.
 
     Attributes:
-        queue_deadline: when the job has waited long enough for a slot (W4).
+        UNPLACED: nowhere yet. The event that adds a job, or takes it from a worker, also places it.
+        HELD: an earlier leader may have dispatched it, so it waits until the workers have reported theirs.
+        QUEUED: it waits for a slot.
+        RUNNING: a worker runs it, or is about to send its result.
+        FINISHED: its result is kept until its gateway acknowledges it.
+    """
+
+    UNPLACED = enum.auto()
+    HELD = enum.auto()
+    QUEUED = enum.auto()
+    RUNNING = enum.auto()
+    FINISHED = enum.auto()
+
+
+@attrs.define(kw_only=True)
+class JobRequest:
+    """A gateway's request for the result of a job.
+
+    Attributes:
+        queue_deadline: when the job has waited long enough for a slot.
         deadline: when its client stops waiting.
         tenant, share: the tenant whose turn the job takes in the queue, and that tenant's weight.
-        result_sent_on: the channel on which the outcome was sent.
         lease, is_client_retry: see `Submit`.
+        result_sent_on: the channel on which the result was sent.
         size: bytes of the job.
     """
 
@@ -43,202 +72,263 @@ class JobRequest:
     gateway: NodeId
     queue_deadline: float
     deadline: float
-    tenant: str = ""
-    share: int = 1
+    tenant: str
+    share: int
+    lease: int
+    is_client_retry: bool
     result_sent_on: ChannelId | None = None
-    lease: int = 0
-    is_client_retry: bool = False
     size: int = attrs.field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self.size = program_bytes(self.job.program)
 
+    @property
+    def is_query(self) -> bool:
+        """Whether the job is an editor's query, which is never queued or retried (Q2)."""
+        return self.job.program.query is not None
+
 
 @attrs.define
 class JobEntry:
-    """One job as this leader sees it.
+    """One job as this leader sees it. Only `JobTable` changes `state`, `workers` and `result`.
 
     Attributes:
-        request: the gateway's request; None while only a worker has reported the job (W7).
-        attempt: number of the last attempt.
-        losses: workers that it has lost (W6).
+        request: None while only a worker has reported the job, and no gateway has claimed it.
+        dispatch_number: the number of its latest dispatch.
+        losses: how many workers died or disappeared while they ran it (W6).
         workers: the workers that have it now, without those whose run was cancelled.
-        outcome: its final outcome, kept until the gateway acknowledges it (W8).
-        result_holders: workers that keep a result of it.
-        dispatched_to: workers that have or had it: this leader gave it to them, or they reported it.
+        result_holders: the workers that store its result until the leader releases them.
+        dispatched_to: the workers that have or had it. Only their results are accepted.
         retries: its runs that gave no result (W16).
-        failed: the failure of the last attempt is among them.
-        avoided: workers that get it only if no other can run it.
-        returned_by: workers that have handed it back.
+        has_latest_dispatch_failed: the failure of the latest dispatch is among the retries.
+        avoided: the workers that get it only if no other can run it.
+        returned_by: the workers that have handed it back.
         deferred_refusal: its response if it fails on the reserve worker that spared it this refusal (W18).
     """
 
+    state: JobState = JobState.UNPLACED
     request: JobRequest | None = None
-    attempt: int = 0
+    dispatch_number: int = 0
     losses: int = 0
     workers: dict[NodeId, None] = attrs.Factory(dict)
-    outcome: JobResult | None = None
+    result: JobResult | None = None
+    result_bytes: int = 0
     result_holders: dict[NodeId, None] = attrs.Factory(dict)
     dispatched_to: set[NodeId] = attrs.Factory(set)
-    size: int = 0
     retries: Retries = ()
-    failed: bool = False
+    has_latest_dispatch_failed: bool = False
     avoided: frozenset[NodeId] = frozenset()
     returned_by: frozenset[NodeId] = frozenset()
     deferred_refusal: Refusal | None = None
 
+    @property
+    def is_waiting(self) -> bool:
+        """Whether the job waits for a slot, or for the workers' reports."""
+        return self.state is JobState.QUEUED or self.state is JobState.HELD
+
 
 class JobTable:
-    """Job states by job id, the queue, and the jobs held back until the workers have reported (W7).
+    """The entries of all jobs by id, with an index for each state in which their order matters.
 
-    Invariants: a job is in the queue or held back iff a gateway has requested it, it has no outcome and no
-    worker has it; outcomes stay within `OUTCOMES_FACTOR` x `kept_bytes`, the newest excepted.
+    Invariants: only jobs that a gateway has requested wait; results stay within `RESULTS_FACTOR` times
+    `work.kept_bytes`, the newest excepted.
 
     Attributes:
-        avoiding: the jobs in the queue that avoid some workers, the oldest first.
+        awaits_hellos: the leader is new, and some workers have still to report their jobs (W7).
+        queued_retries: the queued jobs that avoid some workers, the oldest first.
         kept_turns: by tenant, one of them that has had its turn and waits for its worker, the oldest first.
     """
 
-    def __init__(self, settings: WorkSettings, *, collecting: bool) -> None:
+    def __init__(self, settings: WorkSettings, *, awaits_hellos: bool) -> None:
         self._settings = settings
-        self.collecting = collecting
+        self.awaits_hellos = awaits_hellos
         self.jobs: dict[str, JobEntry] = {}
         self.queue = FairQueue()
-        self.avoiding: dict[str, None] = {}
+        self.queued_retries: dict[str, None] = {}
         self.kept_turns: dict[str, str] = {}
         self.held: OrderedDict[str, None] = OrderedDict()
         self._finished: OrderedDict[str, None] = OrderedDict()
         self._ended: OrderedDict[str, None] = OrderedDict()
-        self.outcome_bytes = 0
+        self.result_bytes = 0
 
-    def count_waiting(self) -> int:
-        """How many jobs wait, for a slot or for the workers' reports."""
-        return len(self.queue) + len(self.held)
+    # --- transitions ---------------------------------------------------------------------------------
 
-    def is_full(self, slots: int) -> bool:
-        """Whether no place is left, whatever the job and its tenant (W4)."""
-        return len(self.jobs) >= PLACES_FACTOR * self._settings.queue_max + slots
-
-    def admits(self, tenant: str, same: Callable[[Kind], bool] | None = None) -> bool:
-        """Whether one more job of this tenant may wait (W4).
-
-        A tenant may have as many jobs here as places stay free. While a quarter of all places is free, only
-        those count that wait for the `same` workers as this one: a long queue for one worker is no reason to
-        refuse what others can run.
-        """
-        places = PLACES_FACTOR * self._settings.queue_max
-        waiting = self.count_waiting()
-        if admits(places, waiting, self.queue.of(tenant)):
-            return True
-        rivals = None if same is None else self.queue.of(tenant, same)
-        return rivals is not None and admits(places - places // 4, waiting, rivals)
-
-    def enqueue(self, job: str, *, head: bool = False) -> None:
-        """Let a job wait for a slot, at the end of its tenant's queue, or at the head (W6)."""
-        request = self.jobs[job].request
-        assert request is not None, "only requested jobs wait"
-        self.queue.push(job, request.tenant, request.share, request.job.needs, head=head)
-        if self.jobs[job].avoided:
-            self.avoiding[job] = None
+    def add(self, job: str) -> JobEntry:
+        """Add an UNPLACED job, also one whose id has ended before."""
+        self._ended.pop(job, None)
+        entry = JobEntry()
+        self.jobs[job] = entry
+        return entry
 
     def hold(self, job: str) -> None:
-        """Hold a job back until the workers have reported what they run (W7)."""
+        """Hold a job back until the workers have reported theirs, so that it does not run twice (W7)."""
+        entry = self.jobs[job]
+        assert entry.state is JobState.UNPLACED
+        entry.state = JobState.HELD
         self.held[job] = None
 
-    def end_collecting(self) -> None:
-        """Put the jobs held back, which no worker reported, at the queue's head, the oldest first (W7)."""
-        self.collecting = False
-        for job in reversed(self.held):
+    def release_held_jobs(self) -> None:
+        """Put the held jobs, which no worker has reported, at the head of the queue, the oldest first."""
+        self.awaits_hellos = False
+        for job in reversed(tuple(self.held)):
+            self.dequeue(job)
             self.enqueue(job, head=True)
-        self.held.clear()
+
+    def enqueue(self, job: str, *, head: bool = False) -> None:
+        """Let a job wait for a slot, at the end or the head of its tenant's queue."""
+        entry = self.jobs[job]
+        request = entry.request
+        assert request is not None, "only requested jobs wait"
+        assert entry.state is JobState.UNPLACED
+        entry.state = JobState.QUEUED
+        self.queue.push(job, request.tenant, request.share, request.job.needs, head=head)
+        if entry.avoided:
+            self.queued_retries[job] = None
 
     def dequeue(self, job: str) -> None:
-        """Remove a job from the queue and from those held back."""
+        """Make a job UNPLACED if it is QUEUED or HELD."""
+        entry = self.jobs[job]
+        if not entry.is_waiting:
+            return
+        entry.state = JobState.UNPLACED
         self.queue.discard(job)
-        if job in self.avoiding:
-            del self.avoiding[job]
-            self.kept_turns = {tenant: other for tenant, other in self.kept_turns.items() if other != job}
         self.held.pop(job, None)
+        if job in self.queued_retries:
+            del self.queued_retries[job]
+            self.kept_turns = {tenant: other for tenant, other in self.kept_turns.items() if other != job}
 
-    def finish(self, job: str, outcome: JobResult) -> list[str]:
-        """Store a job's outcome; return the jobs, the oldest first, whose outcomes no longer fit."""
-        state = self.jobs[job]
-        state.outcome = outcome
-        state.size = outcome_bytes(outcome)
-        self.outcome_bytes += state.size
+    def attach_worker(self, job: str, worker: NodeId) -> None:
+        """Make a job RUNNING, because it is dispatched to this worker or reported by it."""
+        self.dequeue(job)
+        entry = self.jobs[job]
+        assert entry.state is not JobState.FINISHED
+        entry.state = JobState.RUNNING
+        entry.workers[worker] = None
+        entry.dispatched_to.add(worker)
+
+    def detach_worker(self, job: str, worker: NodeId) -> None:
+        """Take a job from a worker, if that has it. Without another worker, the job becomes UNPLACED."""
+        entry = self.jobs[job]
+        entry.workers.pop(worker, None)
+        if entry.state is JobState.RUNNING and not entry.workers:
+            entry.state = JobState.UNPLACED
+
+    def finish(self, job: str, result: JobResult) -> list[str]:
+        """Store a job's result. Return the jobs whose results must be evicted for it, the oldest first."""
+        self.dequeue(job)
+        entry = self.jobs[job]
+        assert entry.state is JobState.UNPLACED
+        entry.state = JobState.FINISHED
+        entry.result = result
+        entry.result_bytes = outcome_bytes(result)
+        self.result_bytes += entry.result_bytes
         self._finished[job] = None
-        excess = self.outcome_bytes - OUTCOMES_FACTOR * self._settings.kept_bytes
-        crowded = []
+        excess_bytes = self.result_bytes - RESULTS_FACTOR * self._settings.kept_bytes
+        evicted = []
         for other in self._finished:
-            if excess <= 0 or other == job:
+            if excess_bytes <= 0 or other == job:
                 break
-            excess -= self.jobs[other].size
-            crowded.append(other)
-        return crowded
+            excess_bytes -= self.jobs[other].result_bytes
+            evicted.append(other)
+        return evicted
 
     def forget(self, job: str) -> None:
-        """Drop everything known about a job."""
-        state = self.jobs.pop(job)
+        """Remove a job without a trace, so that a worker's later report of it is believed."""
         self.dequeue(job)
-        if job in self._finished:
+        entry = self.jobs.pop(job)
+        if entry.state is JobState.FINISHED:
             del self._finished[job]
-            self.outcome_bytes -= state.size
+            self.result_bytes -= entry.result_bytes
 
     def end(self, job: str) -> None:
-        """Forget a job that has ended for good, but remember its id."""
+        """Remove a job, and remember that no run or result of it is needed any longer."""
         self.forget(job)
         self._ended[job] = None
         if len(self._ended) > ENDED_MAX:
             self._ended.popitem(last=False)
 
-    def has_ended(self, job: str) -> bool:
-        """Whether this job is remembered as ended."""
-        return job in self._ended
-
-    def reopen(self, job: str) -> None:
-        """Forget that a job has ended: its id is submitted again."""
-        self._ended.pop(job, None)
-
-    def list_gateway_jobs(self, gateway: NodeId) -> list[str]:
-        """The jobs that this gateway has requested."""
-        return [
-            job
-            for job, state in self.jobs.items()
-            if state.request is not None and state.request.gateway == gateway
-        ]
-
     def disown_gateway_jobs(self, gateway: NodeId) -> list[str]:
-        """Return the jobs of a gateway that is away, but let those that it leased go on for another (W9)."""
-        jobs = self.list_gateway_jobs(gateway)
-        for job in jobs:
-            request = self.jobs[job].request
-            if request is not None and request.lease:
+        """Return the jobs to cancel for an absent gateway. Those with a job lease go on for another (W9)."""
+        for job in self.list_gateway_jobs(gateway):
+            request = self.get_request(job)
+            if request.lease:
                 request.gateway = NO_GATEWAY
         return self.list_gateway_jobs(gateway)
 
-    def count_jobs(self) -> tuple[int, int, int, int]:
-        """How many jobs are waiting, running, done (unacknowledged), and requested by no gateway."""
-        done = len(self._finished)
-        unclaimed = sum(state.request is None for state in self.jobs.values())
-        return self.count_waiting(), len(self.jobs) - self.count_waiting() - done, done, unclaimed
+    # --- queries -------------------------------------------------------------------------------------
 
-    def validate(self, attempts: Iterable[tuple[str, NodeId]]) -> None:
-        """Assert the invariants, given the attempts (job, worker) of all workers that are not cancelled."""
-        at: dict[str, set[NodeId]] = {}
-        for job, node in attempts:
-            at.setdefault(job, set()).add(node)
+    def get_request(self, job: str) -> JobRequest:
+        """Return the request of a job that must have one, such as a waiting job."""
+        request = self.jobs[job].request
+        assert request is not None
+        return request
+
+    def has_ended(self, job: str) -> bool:
+        """Return whether this job is remembered as ended."""
+        return job in self._ended
+
+    def list_gateway_jobs(self, gateway: NodeId) -> list[str]:
+        """Return the jobs that this gateway has requested."""
+        return [
+            job
+            for job, entry in self.jobs.items()
+            if entry.request is not None and entry.request.gateway == gateway
+        ]
+
+    def count_waiting(self) -> int:
+        """Return the number of QUEUED and HELD jobs."""
+        return len(self.queue) + len(self.held)
+
+    def count_running(self) -> int:
+        """Return the number of RUNNING jobs."""
+        return len(self.jobs) - self.count_waiting() - self.count_finished()
+
+    def count_finished(self) -> int:
+        """Return the number of results that wait for their gateway's acknowledgement."""
+        return len(self._finished)
+
+    def count_unclaimed(self) -> int:
+        """Return the number of jobs that no gateway has requested."""
+        return len([entry for entry in self.jobs.values() if entry.request is None])
+
+    def is_full(self, slots: int) -> bool:
+        """Return whether there is no capacity for any job of any tenant, beside the jobs in these slots."""
+        return len(self.jobs) >= PLACES_FACTOR * self._settings.queue_max + slots
+
+    def admits(self, tenant: str, competes: Callable[[Kind], bool] | None = None) -> bool:
+        """Return whether the tenant's quota lets one more of its jobs wait (W4).
+
+        A tenant may have as many waiting jobs as places stay free. While a quarter of all places is free,
+        only the jobs count whose kind `competes` for the same workers: a long queue for one worker is no
+        reason to refuse a job that others can run.
+        """
+        places = PLACES_FACTOR * self._settings.queue_max
+        waiting = self.count_waiting()
+        if admits(places, waiting, self.queue.of(tenant)):
+            return True
+        if competes is None:
+            return False
+        return admits(places - places // 4, waiting, self.queue.of(tenant, competes))
+
+    def validate(self, dispatches: Iterable[tuple[str, NodeId]]) -> None:
+        """Assert the invariants, given the job and worker of each dispatch whose result is wanted."""
+        workers_by_job: dict[str, set[NodeId]] = {}
+        for job, node in dispatches:
+            workers_by_job.setdefault(job, set()).add(node)
         self.queue.validate()
-        queued = set(self.queue)
-        assert not queued & self.held.keys()
-        assert set(self.kept_turns.values()) <= self.avoiding.keys() <= queued
-        assert queued | self.held.keys() <= self.jobs.keys()
+        assert set(self.queue) == self._select(JobState.QUEUED)
+        assert self.held.keys() == self._select(JobState.HELD)
+        assert self._finished.keys() == self._select(JobState.FINISHED)
+        assert set(self.kept_turns.values()) <= self.queued_retries.keys() <= set(self.queue)
         assert len(self._ended) <= ENDED_MAX
-        assert self._finished.keys() == {job for job, state in self.jobs.items() if state.outcome is not None}
-        assert self.outcome_bytes == sum(self.jobs[job].size for job in self._finished)
-        for job, state in self.jobs.items():
-            waits = job in self.queue or job in self.held
-            assert set(state.workers) == at.pop(job, set()), f"job {job}: who has it"
-            assert waits == (state.request is not None and state.outcome is None and not state.workers)
-            assert waits or state.workers or state.outcome is not None, f"job {job} is nowhere"
-            assert state.outcome is None or not state.workers
-        assert not at, "a live attempt of an unknown job"
+        assert self.result_bytes == sum(self.jobs[job].result_bytes for job in self._finished)
+        for job, entry in self.jobs.items():
+            assert set(entry.workers) == workers_by_job.pop(job, set()), f"job {job}: who has it"
+            assert entry.state is not JobState.UNPLACED, f"job {job} is nowhere"
+            assert (entry.state is JobState.RUNNING) == bool(entry.workers)
+            assert (entry.state is JobState.FINISHED) == (entry.result is not None)
+            assert entry.request is not None or not entry.is_waiting
+        assert not workers_by_job, "a live dispatch of an unknown job"
+
+    def _select(self, state: JobState) -> set[str]:
+        return {job for job, entry in self.jobs.items() if entry.state is state}

@@ -16,7 +16,7 @@ SLOW_MARGIN_S = 0.05
 """A slow job takes `SLOW_FACTOR` times as long as is typical of another worker, and this much more."""
 
 SLOW_JOBS = 3
-"""By how many a worker's slow jobs must outnumber the others since it was last without any."""
+"""The count at which a worker is slow. Each slow job raises it by one, and each other job lowers it."""
 
 VERY_SLOW_S = 5.0
 COMPUTING_S = 0.1
@@ -34,6 +34,7 @@ class _Latency:
 
     Attributes:
         typical_s: a moving geometric mean of the times for which they held a slot.
+        slow_jobs: see `SLOW_JOBS`.
     """
 
     typical_s: float
@@ -41,32 +42,37 @@ class _Latency:
 
 
 class Latencies:
-    """Compares each job with the jobs of the last other worker that finished one, in constant time."""
+    """Compares each job with a control, in constant time: the last other worker that has finished a job."""
 
     def __init__(self) -> None:
         self._latencies: dict[NodeId, _Latency] = {}
-        self._last: _Latency | None = None
-        self._other: _Latency | None = None
+        self._latest: _Latency | None = None
+        self._control: _Latency | None = None
 
-    def add(self, node: NodeId, slot_time_s: float, outcome: JobResult) -> bool:
+    def add(self, node: NodeId, slot_time_s: float, result: JobResult) -> bool:
         """Add a finished job; return whether its worker is slow."""
         slot_time_s = max(slot_time_s, _SHORTEST_S)
         latency = self._latencies.get(node)
         if latency is None:
-            latency = self._latencies[node] = _Latency(slot_time_s)
+            latency = _Latency(slot_time_s)
+            self._latencies[node] = latency
         latency.typical_s *= (slot_time_s / latency.typical_s) ** WEIGHT
-        if latency is not self._last:
-            self._other = self._last
-            self._last = latency
-        if self._other is None:
+        if latency is not self._latest:
+            self._control = self._latest
+            self._latest = latency
+        if self._control is None:
             return False
-        excess_s = slot_time_s - self._other.typical_s
-        is_usual = excess_s < SLOW_MARGIN_S or slot_time_s < SLOW_FACTOR * self._other.typical_s
-        if is_usual or (cpu_s := sum(run.cpu_s for run in outcome.runs)) > slot_time_s / 2:
+        excess_s = slot_time_s - self._control.typical_s
+        cpu_s = sum(run.cpu_s for run in result.runs)
+        is_slow = excess_s >= SLOW_MARGIN_S and slot_time_s >= SLOW_FACTOR * self._control.typical_s
+        had_enough_cpu = cpu_s > slot_time_s / 2
+        if not is_slow or had_enough_cpu:
             latency.slow_jobs = max(0, latency.slow_jobs - 1)
             return False
         latency.slow_jobs += 1
-        if latency.slow_jobs < SLOW_JOBS and (excess_s < VERY_SLOW_S or cpu_s < COMPUTING_S):
+        is_often_slow = latency.slow_jobs >= SLOW_JOBS
+        is_very_slow = excess_s >= VERY_SLOW_S and cpu_s >= COMPUTING_S
+        if not (is_often_slow or is_very_slow):
             return False
         latency.slow_jobs = 0
         return True
@@ -74,8 +80,8 @@ class Latencies:
     def forget(self, node: NodeId) -> None:
         """Drop the times of a worker that is lost or ejected."""
         latency = self._latencies.pop(node, None)
-        if latency is self._other:
-            self._other = None
-        if latency is self._last:
-            self._last = self._other
-            self._other = None
+        if latency is self._control:
+            self._control = None
+        if latency is self._latest:
+            self._latest = self._control
+            self._control = None

@@ -58,10 +58,10 @@ class LeaseGate:
         """HELLOs that were refused, and claims of a later epoch by nodes that don't vote."""
 
     def __len__(self) -> int:
-        """How many frames and closings of channels are held."""
+        """Return the number of held events."""
         return len(self._held)
 
-    def start_leading(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own: Hello) -> None:
+    def start_leading(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own_hello: Hello) -> None:
         """Start leading; this node's own HELLO is the first to be counted, once the lease holds (W7)."""
         self.epoch = epoch
         is_only_voter = len(self._handshake.electorate.voters) == 1
@@ -69,7 +69,7 @@ class LeaseGate:
             self._settings, self._handshake.me, epoch, now, awaited=awaited, is_only_voter=is_only_voter
         )
         self._held.clear()
-        self._held.append(FrameArrived(OWN_CHANNEL, own))
+        self._held.append(FrameArrived(OWN_CHANNEL, own_hello))
 
     def stop_leading(self) -> Steps:
         """Stop leading: drop the held frames and close the channels that others dialled (L3)."""
@@ -102,7 +102,7 @@ class LeaseGate:
         return ()
 
     def release_one(self, now: float) -> Steps:
-        """Act on the oldest held frame or closing, now that the lease is back."""
+        """Process the oldest held event, now that the lease is back."""
         if self.scheduler is None or not self._held:
             return ()
         event = self._held.popleft()

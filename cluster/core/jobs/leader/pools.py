@@ -26,6 +26,8 @@ class Tier(enum.IntEnum):
         SPARE: the leader's `work.leader_slots`, for the jobs that would wait for a follower.
         LEADER: all slots of the leader, for the jobs that no follower can run.
         EJECTED: for the jobs that no other worker can run.
+
+    LEADER and EJECTED are also the reserve for jobs that would be refused for their wait (W18).
     """
 
     FOLLOWER = enum.auto()
@@ -44,11 +46,12 @@ class Pool:
 
     Attributes:
         capabilities: everything that a job may ask of them (`wire.runtimes.collect_capabilities`).
-        defers: whether they leave jobs with such needs to other workers.
-        members: their number; slots: the usable ones of all of them.
-        ready: the workers that can take a job now, in order.
-        slot_time_s: a moving average of the seconds that a job holds a slot here; None before the first has ended.
-        samples: number of jobs that have ended here.
+        defers: returns whether they leave jobs with such needs to the workers of another tier.
+        members: their number.
+        slots: the usable slots of all of them.
+        ready: the ids of those that can take a job now, sorted.
+        slot_time_s: a moving average of the time for which a job holds a slot; None without samples.
+        samples: the number of jobs in that average.
     """
 
     capabilities: frozenset[str]
@@ -61,23 +64,23 @@ class Pool:
     samples: int = 0
 
     def accepts(self, needs: Kind) -> bool:
-        """Whether these workers can run jobs with such needs, and don't leave them to others."""
+        """Return whether these workers can run jobs with such needs, and don't leave them to others."""
         return self.capabilities.issuperset(needs) and not self.defers(needs)
 
     def record_slot_time(self, slot_time_s: float) -> None:
         """Add the time for which one more job held its slot."""
         self.samples += 1
-        before = slot_time_s if self.slot_time_s is None else self.slot_time_s
-        self.slot_time_s = before + max(WEIGHT, 1 / self.samples) * (slot_time_s - before)
+        average_s = slot_time_s if self.slot_time_s is None else self.slot_time_s
+        self.slot_time_s = average_s + max(WEIGHT, 1 / self.samples) * (slot_time_s - average_s)
 
     def set_ready(self, node: NodeId, *, ready: bool) -> None:
-        """Note whether a worker can take a job now."""
-        at = bisect_left(self.ready, node)
-        known = at < len(self.ready) and self.ready[at] == node
-        if ready and not known:
-            self.ready.insert(at, node)
-        elif known and not ready:
-            del self.ready[at]
+        """Record whether a worker can take a job now."""
+        index = bisect_left(self.ready, node)
+        is_listed = index < len(self.ready) and self.ready[index] == node
+        if ready and not is_listed:
+            self.ready.insert(index, node)
+        elif is_listed and not ready:
+            del self.ready[index]
 
     def iterate_ready_after(self, node: NodeId | None) -> Iterator[NodeId]:
         """Yield the workers that are ready, in circular order, beginning after this one."""
@@ -88,12 +91,12 @@ class Pool:
 
 @attrs.frozen
 class WaitEstimate:
-    """The soonest way of a job to a slot.
+    """The shortest wait of a job for a slot.
 
     Attributes:
-        pools: those that it waits for; others suit it too, but have more to do.
-        wait_s: until its turn there, by how long jobs held a slot of late.
-        is_measured: whether jobs have ended in each of these pools, so that the time is no mere assumption.
+        pools: the pools that it waits for. Others accept it too, but have longer queues.
+        wait_s: the time until its turn there, from the pools' recent slot times.
+        is_measured: each of these pools has finished jobs, so that the time is no mere assumption.
     """
 
     pools: tuple[Pool, ...]
@@ -101,38 +104,42 @@ class WaitEstimate:
     is_measured: bool
 
     def accepts(self, kind: Kind) -> bool:
-        """Whether jobs of this kind can run in one of these pools, and so wait for the same slots."""
+        """Return whether jobs of this kind can run in one of these pools, and so wait for the same slots."""
         return any(pool.accepts(kind) for pool in self.pools)
 
 
-def estimate_wait(pools: Sequence[Pool], ahead: Callable[[Callable[[Kind], bool]], int]) -> WaitEstimate:
-    """Find the soonest way for a job that any of these pools accepts.
+def estimate_wait(
+    pools: Sequence[Pool], count_ahead: Callable[[Callable[[Kind], bool]], int]
+) -> WaitEstimate:
+    """Estimate the wait of a job that each of these pools accepts.
 
-    A long queue for the one worker with some JDK is not ahead of a job that others can run, too. So the pools
-    are added one by one, those with the least to do first, as long as that makes the wait shorter.
+    A long queue for the one worker with some JDK is not ahead of a job that others can run too. So the pools
+    are combined one by one, those with the shortest waits first, and the best combination counts.
 
     Args:
-        pools: the pools that suit the job, with at least one slot each.
-        ahead: how many jobs of the kinds that fit would have their turn before it.
+        pools: the pools that accept the job, with at least one slot each.
+        count_ahead: returns how many queued jobs of the selected kinds would have their turn before it.
     """
     best = WaitEstimate((), 0.0, is_measured=False)
-    is_only_voter = [_estimate_joint_wait((pool,), ahead) for pool in pools]
-    taken: tuple[Pool, ...] = ()
-    for one in sorted(is_only_voter, key=lambda found: found.wait_s):
-        taken = (*taken, *one.pools)
-        found = one if len(taken) == 1 else _estimate_joint_wait(taken, ahead)
-        if not best.pools or found.wait_s < best.wait_s:
-            best = found
+    single_estimates = [_estimate_joint_wait((pool,), count_ahead) for pool in pools]
+    combined: tuple[Pool, ...] = ()
+    for single in sorted(single_estimates, key=lambda estimate: estimate.wait_s):
+        combined += single.pools
+        joint = single if len(combined) == 1 else _estimate_joint_wait(combined, count_ahead)
+        if not best.pools or joint.wait_s < best.wait_s:
+            best = joint
     return best
 
 
 def _estimate_joint_wait(
-    pools: tuple[Pool, ...], ahead: Callable[[Callable[[Kind], bool]], int]
+    pools: tuple[Pool, ...], count_ahead: Callable[[Callable[[Kind], bool]], int]
 ) -> WaitEstimate:
-    """Take the pools as one: each job that some of them accepts may take any of their slots."""
-    found = WaitEstimate(pools, 0.0, is_measured=all(pool.slot_time_s is not None for pool in pools))
-    jobs_per_second = sum(
-        pool.slots / max(ASSUMED_SLOT_TIME_S if pool.slot_time_s is None else pool.slot_time_s, 1e-6)
-        for pool in pools
-    )
-    return attrs.evolve(found, wait_s=ahead(found.accepts) / jobs_per_second)
+    """Treat the pools as one: each job that one of them accepts may take any of their slots."""
+    estimate = WaitEstimate(pools, 0.0, is_measured=all(pool.slot_time_s is not None for pool in pools))
+    jobs_per_second = sum(map(_estimate_throughput, pools))
+    return attrs.evolve(estimate, wait_s=count_ahead(estimate.accepts) / jobs_per_second)
+
+
+def _estimate_throughput(pool: Pool) -> float:
+    slot_time_s = ASSUMED_SLOT_TIME_S if pool.slot_time_s is None else pool.slot_time_s
+    return pool.slots / max(slot_time_s, 1e-6)

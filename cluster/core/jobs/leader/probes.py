@@ -42,7 +42,7 @@ class ProbeResult:
 
     Attributes:
         cpu_share: its CPU time divided by its wall-clock time, from `SHARE_MIN` to 1.
-        cause: what a low share shows, as in `Retry`.
+        cause: what a low share shows, as in `JobRetry`.
     """
 
     cpu_share: float = SHARE_MIN
@@ -56,11 +56,11 @@ def build_probe(leader: NodeId, epoch: Epoch, number: int) -> Job:
     return Job(job, leader, Program((source,)), tenant=PROBE_TENANT)
 
 
-def read_probe(outcome: JobResult) -> ProbeResult:
-    """Return what the outcome of a probe says about its worker."""
-    if outcome.verdict is Verdict.OK and outcome.runs:
-        run = outcome.runs[0]
+def evaluate_probe(result: JobResult) -> ProbeResult:
+    """Return what the result of a probe says about its worker."""
+    if result.verdict is Verdict.OK and result.runs:
+        run = result.runs[0]
         return ProbeResult(min(1.0, max(SHARE_MIN, run.cpu_s / max(SPIN_S, run.wall_s))))
-    if outcome.verdict in {Verdict.EXPIRED, Verdict.TIME_LIMIT}:
+    if result.verdict in {Verdict.EXPIRED, Verdict.TIME_LIMIT}:
         return ProbeResult()
-    return ProbeResult(cause=classify_failure(outcome) or ERROR)
+    return ProbeResult(cause=classify_failure(result) or ERROR)

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections import OrderedDict
 
-from cluster.config import WorkSettings
+from cluster.core.jobs.leader.context import LeaderContext
 from cluster.core.jobs.leader.job_table import JobEntry, JobRequest
-from cluster.core.jobs.leader.result_delivery import SchedulerCounters
 from cluster.core.jobs.leader.retry_throttle import RetryThrottle
-from cluster.core.jobs.leader.worker_table import Worker, WorkerTable
+from cluster.core.jobs.leader.worker import Worker
 from cluster.core.shared.retries import LOST, select_failures
 from cluster.ids import NodeId
 from cluster.wire.jobs import RETRIES_LISTED_MAX, HostFault, JobRetry, Retries
@@ -23,48 +22,48 @@ LOSSES_LISTED_MAX = RETRIES_LISTED_MAX // 2
 """Length of a job's list from which lost workers are omitted, so that all failures fit."""
 
 UNCLAIMED_MAX = 1000
-"""Failures that are remembered until a gateway sends their job again (W7)."""
+"""Failures of unclaimed jobs that a new leader remembers until a gateway submits those jobs again."""
 
 
 class RetryPolicy:
-    """Keeps `retries`, `avoided` and `returned_by` in the state of each job."""
+    """Keeps `retries`, `avoided` and `returned_by` in the entry of each job."""
 
-    def __init__(self, settings: WorkSettings, workers: WorkerTable, counters: SchedulerCounters) -> None:
-        self._settings = settings
-        self._workers = workers
-        self._counters = counters
+    def __init__(self, context: LeaderContext) -> None:
+        self._settings = context.settings
+        self._workers = context.workers
+        self._counters = context.counters
         self._throttle = RetryThrottle()
-        self._unclaimed: OrderedDict[str, JobRetry] = OrderedDict()
+        self._unclaimed_failures: OrderedDict[str, JobRetry] = OrderedDict()
 
-    def on_run_completed(self, state: JobEntry, worker: Worker) -> None:
+    def on_run_completed(self, entry: JobEntry, worker: Worker) -> None:
         """Count a run that ended with a verdict of its program."""
         worker.success_streak += 1
-        if state.request is not None and select_failures(state.retries):
-            self._throttle.on_retry_succeeded(state.request.job.tenant)
+        if entry.request is not None and select_failures(entry.retries):
+            self._throttle.on_retry_succeeded(entry.request.job.tenant)
 
-    def on_run_failed(self, state: JobEntry, worker: Worker, now: float) -> None:
+    def on_run_failed(self, entry: JobEntry, worker: Worker, now: float) -> None:
         """Count a run that its worker has failed."""
         worker.success_streak = 0
         worker.distrusted_until = now + RECENT_FAILURE_S
-        if state.request is not None:
-            is_retry = bool(select_failures(state.retries))
-            self._throttle.on_run_failed(state.request.job.tenant, now, is_retry=is_retry)
+        if entry.request is not None:
+            is_retry = bool(select_failures(entry.retries))
+            self._throttle.on_run_failed(entry.request.job.tenant, now, is_retry=is_retry)
 
-    def allows(self, state: JobEntry, retry: JobRetry, now: float) -> bool:
+    def allows(self, entry: JobEntry, retry: JobRetry, now: float) -> bool:
         """Return whether the job may run again after this failure.
 
         A worker gets the same job twice only if it was starved and is the only one: its load may have passed.
         """
-        request = state.request
+        request = entry.request
         if request is None:
             return True  # decided when a gateway sends the job again
-        failures = select_failures(state.retries)
-        if request.job.program.query is not None:
+        failures = select_failures(entry.retries)
+        if request.is_query:
             return False
         if len(failures) >= self._settings.retries_max or request.deadline - now < RETRY_MIN_S:
             return False
-        if self._workers.awaits_reports:
-            return True
+        if self._workers.awaits_hellos:
+            return True  # a better worker may be about to connect
         failed_nodes = {retry.worker} | {failure.worker for failure in failures}
         capable = self._workers.list_capable(request.job.needs)
         candidates = [worker for worker in capable if worker.node not in failed_nodes]
@@ -74,7 +73,7 @@ class RetryPolicy:
         return self._passes_throttle(request, candidates, now)
 
     def _passes_throttle(self, request: JobRequest, candidates: list[Worker], now: float) -> bool:
-        """Ask the throttle, unless a worker has not failed of late: then the fault is not everywhere."""
+        """Ask the throttle, unless a worker has not failed recently: then the fault is not everywhere."""
         trusted = [worker for worker in candidates if not worker.ejected]
         if any(now >= worker.distrusted_until for worker in trusted):
             return True
@@ -84,31 +83,33 @@ class RetryPolicy:
         self._counters.throttled += 1
         return False
 
-    def record_failure(self, job: str, state: JobEntry, retry: JobRetry) -> None:
+    def record_failure(self, job: str, entry: JobEntry, retry: JobRetry) -> None:
         """Count a failure, after which the job runs again."""
-        self._set_retries(state, (*state.retries, retry))
-        if state.request is None and not state.workers:
-            self._unclaimed[job] = retry
-            if len(self._unclaimed) > UNCLAIMED_MAX:
-                self._unclaimed.popitem(last=False)
+        self._set_retries(entry, (*entry.retries, retry))
+        if entry.request is None and not entry.workers:
+            self._unclaimed_failures[job] = retry
+            if len(self._unclaimed_failures) > UNCLAIMED_MAX:
+                self._unclaimed_failures.popitem(last=False)
 
-    def record_loss(self, state: JobEntry, node: NodeId) -> None:
+    def record_loss(self, entry: JobEntry, node: NodeId) -> None:
         """List a worker that was lost while it ran the job."""
-        if len(state.retries) < LOSSES_LISTED_MAX:
-            state.retries = (*state.retries, JobRetry(node, LOST))
+        if len(entry.retries) < LOSSES_LISTED_MAX:
+            entry.retries = (*entry.retries, JobRetry(node, LOST))
 
-    def record_return(self, state: JobEntry, node: NodeId) -> None:
+    def record_return(self, entry: JobEntry, node: NodeId) -> None:
         """Avoid a worker that hands a job back twice: it reports slots, but can't start the job."""
-        if node in state.returned_by:
-            state.avoided |= {node}
-        state.returned_by |= {node}
+        if node in entry.returned_by:
+            entry.avoided |= {node}
+        entry.returned_by |= {node}
 
-    def restore(self, job: str, state: JobEntry, reported: Retries) -> None:
+    def restore(self, job: str, entry: JobEntry, reported: Retries) -> None:
         """Merge the retries that a gateway has kept from earlier leaders with those known here."""
-        unclaimed = self._unclaimed.pop(job, None)
-        known = state.retries if unclaimed is None else (*state.retries, unclaimed)
-        self._set_retries(state, (*reported, *(retry for retry in known if retry not in reported)))
+        known = list(entry.retries)
+        if job in self._unclaimed_failures:
+            known.append(self._unclaimed_failures.pop(job))
+        unreported = tuple(retry for retry in known if retry not in reported)
+        self._set_retries(entry, reported + unreported)
 
-    def _set_retries(self, state: JobEntry, retries: Retries) -> None:
-        state.retries = retries[-RETRIES_LISTED_MAX:]
-        state.avoided |= {NodeId(retry.worker) for retry in select_failures(retries)}
+    def _set_retries(self, entry: JobEntry, retries: Retries) -> None:
+        entry.retries = retries[-RETRIES_LISTED_MAX:]
+        entry.avoided |= {NodeId(retry.worker) for retry in select_failures(retries)}

@@ -1,8 +1,8 @@
-"""The leader's side of jobs, put together: it passes frames of gateways and workers to the parts beside it.
+"""The entry point of the leader's side of jobs: it routes frames, lost channels and timers to their handlers.
 
 Each leadership has a new `Scheduler`, which knows nothing of earlier ones. It learns of their jobs from the
-workers, which report what they run and which results they store, and from the gateways, which send again the
-jobs that they wait for (W7).
+workers, whose HELLOs list their runs and stored results, and from the gateways, which submit again the jobs
+that they wait for (W7).
 """
 
 from __future__ import annotations
@@ -12,13 +12,20 @@ import attrs
 from cluster.config import WorkSettings
 from cluster.core.effects import CloseChannel, Effects, Level, Outbox
 from cluster.core.events import OWN_CHANNEL, ChannelId
-from cluster.core.jobs.leader.ejections import Ejection
-from cluster.core.jobs.leader.job_lifecycle import JobLifecycle, WorkerAbsence
+from cluster.core.jobs.leader import timer_keys
+from cluster.core.jobs.leader.context import LeaderContext, SchedulerCounters
+from cluster.core.jobs.leader.dispatch import DispatchState
+from cluster.core.jobs.leader.dispatcher import JobDispatcher
+from cluster.core.jobs.leader.ejections import Ejection, Ejections
+from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
-from cluster.core.jobs.leader.lost_workers import LostWorkers
+from cluster.core.jobs.leader.lost_workers import LostWorkers, WorkerAbsence
 from cluster.core.jobs.leader.offer_announcer import OfferAnnouncer
-from cluster.core.jobs.leader.timer_keys import TimerKey
-from cluster.core.jobs.leader.worker_table import NodeConnection, Worker, WorkerTable
+from cluster.core.jobs.leader.result_delivery import ResultDelivery
+from cluster.core.jobs.leader.retry_policy import RetryPolicy
+from cluster.core.jobs.leader.worker import NodeConnection, Worker
+from cluster.core.jobs.leader.worker_reports import WorkerReports
+from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.shared.timers import Timers
 from cluster.ids import Epoch, NodeId, Role
 from cluster.wire.features import FEATURES
@@ -40,42 +47,43 @@ from cluster.wire.messages import (
 InboundFrame = Submit | Withdraw | Feed | Finished | Progress | Returned | Slots | ResultAck | Ping | Pong
 
 
-@attrs.frozen
+@attrs.frozen(kw_only=True)
 class WorkerSnapshot:
-    """One connected worker."""
+    """One connected worker; see `Worker`."""
 
     node: NodeId
     slots: int
     running: int
     draining: bool
-    given: int
+    dispatch_count: int
 
 
-@attrs.frozen
+@attrs.frozen(kw_only=True)
 class SchedulerSnapshot:
     """Figures for status and metrics.
 
     Attributes:
-        queued: jobs that wait; running, done, unclaimed: the others, by state.
-        collecting: repeated jobs still wait for the workers' reports (W7).
-        counters: totals of this leadership, by name.
+        queued, running, finished: the numbers of jobs in these states. Held jobs count as queued.
+        unclaimed: those of them that a worker has reported, and no gateway has submitted.
+        awaits_hellos: the leader is new, and some workers have still to report their jobs.
+        counters: the totals of this leadership, by name.
         ejections, leader_slots: see `Scheduler`.
     """
 
     epoch: Epoch
     queued: int
     running: int
-    done: int
+    finished: int
     unclaimed: int
-    collecting: bool
+    awaits_hellos: bool
     workers: tuple[WorkerSnapshot, ...]
     counters: tuple[tuple[str, int], ...]
-    ejections: tuple[Ejection, ...] = ()
-    leader_slots: int = 0
+    ejections: tuple[Ejection, ...]
+    leader_slots: int
 
 
 class Scheduler:
-    """Jobs, workers and gateways under one leader. Called only while the lease holds (L3)."""
+    """Jobs, workers and gateways under one leader. `LeaseGate` calls it only while the lease holds."""
 
     def __init__(
         self,
@@ -94,58 +102,75 @@ class Scheduler:
             me: the leader.
             epoch: its epoch.
             now: monotonic seconds.
-            awaited: alive workers whose HELLO is waited for, the replaced leader left out (W7).
-            is_only_voter: whether the leader is the only voter, and so runs any job itself (N1).
+            awaited: the live workers whose HELLOs are waited for, without the previous leader.
+            is_only_voter: the leader is the cluster's only peer, and so runs jobs like any worker.
         """
         self._settings = settings
         self._epoch = epoch
         self._awaited = set(awaited)
-        self._workers = WorkerTable(settings, is_only_voter=is_only_voter)
-        self._workers.awaits_reports = bool(awaited)
-        self._job_table = JobTable(settings, collecting=bool(awaited))
         self._gateway_boots: dict[NodeId, int] = {}
-        self._timers: Timers[TimerKey] = Timers()
-        self._out = Outbox(me)
+        self._workers = WorkerTable(settings, is_only_voter=is_only_voter, awaits_hellos=bool(awaited))
+        self._job_table = JobTable(settings, awaits_hellos=bool(awaited))
+        self._timers: Timers[timer_keys.TimerKey] = Timers()
+        self._outbox = Outbox(me)
+        self._counters = SchedulerCounters()
+        context = LeaderContext(
+            settings=settings,
+            leader=me,
+            epoch=epoch,
+            workers=self._workers,
+            job_table=self._job_table,
+            timers=self._timers,
+            outbox=self._outbox,
+            counters=self._counters,
+        )
+        self._delivery = ResultDelivery(context)
+        self._offers = OfferAnnouncer(context)
+        self._ejections = Ejections(context)
+        self._retry_policy = RetryPolicy(context)
+        self._dispatcher = JobDispatcher(context, self._delivery)
         self._lifecycle = JobLifecycle(
-            settings, me, epoch, self._workers, self._job_table, self._timers, self._out
+            context, dispatcher=self._dispatcher, delivery=self._delivery, retry_policy=self._retry_policy
         )
-        self._ejections = self._lifecycle.ejections
-        self._lost_workers = LostWorkers(
-            settings, epoch, self._workers, self._job_table, self._timers, self._out, self._lifecycle
+        self._lost_workers = LostWorkers(context, self._lifecycle)
+        self._reports = WorkerReports(
+            context,
+            lifecycle=self._lifecycle,
+            dispatcher=self._dispatcher,
+            delivery=self._delivery,
+            retry_policy=self._retry_policy,
+            ejections=self._ejections,
         )
-        self._offers = OfferAnnouncer(epoch, self._workers, self._job_table, self._timers, self._out)
         if awaited:
-            self._timers.set(("collect", "", 0), now + settings.collect_s)
+            self._timers.set(timer_keys.HelloTimeout(), now + settings.collect_s)
 
     # --- events from the node ------------------------------------------------------------------------
 
     def on_hello(self, channel: ChannelId, peer: NodeId, role: Role, frame: Hello, now: float) -> Effects:
-        """Accept a node whose HELLO was checked (W2)."""
-        self._out.send(channel, Welcome(self._epoch, FEATURES))
-        old = self._workers.get_channel(peer)
-        if old is not None and old != channel:
-            self._out.do(CloseChannel(old, "replaced by a newer channel"))
-            self._remove_connection(old, "replaced by a newer channel", now)
+        """Accept a node whose HELLO `LeaseGate` has checked."""
+        self._outbox.send(channel, Welcome(self._epoch, FEATURES))
+        old_channel = self._workers.get_channel(peer)
+        if old_channel is not None and old_channel != channel:
+            self._close_channel(old_channel, "replaced by a newer channel", now)
         connection = self._workers.get_connection(channel)
         if connection is None:
             connection = self._workers.add_connection(peer, role, frame, channel, now)
         if role is Role.GATEWAY:
-            self._offers.on_gateway_connected(connection)
-            self._on_gateway_hello(peer, frame.boot, channel)
+            self._on_gateway_hello(connection, frame)
         else:
             self._on_worker_hello(connection, frame, now)
         self._stop_awaiting(peer)
         return self._dispatch_and_take_effects(now)
 
     def on_frame(self, channel: ChannelId, frame: InboundFrame, now: float) -> Effects:
-        """Handle a frame of an accepted node; frames of any other node are counted and dropped."""
+        """Handle a frame of an accepted node. Frames of any other node are counted and dropped."""
         connection = self._workers.on_traffic(channel, now)
         if connection is None:
-            self._lifecycle.counters.strays += 1
+            self._counters.strays += 1
             return ()
         if isinstance(frame, Ping):
-            # Without the lease a ping is held like any frame: a pong says that all before it was read (W14).
-            self._out.send(channel, Pong(frame.nonce))
+            # A pong says that all earlier frames were processed, so `LeaseGate` holds pings back too (W14).
+            self._outbox.send(channel, Pong(frame.nonce))
         elif connection.role is Role.GATEWAY:
             self._on_gateway_frame(connection, frame, now)
         else:
@@ -155,50 +180,62 @@ class Scheduler:
         return self._dispatch_and_take_effects(now)
 
     def on_channel_progressed(self, channel: ChannelId, now: float) -> None:
-        """Note that part of a long frame was sent or received: the other end is not silent (W6)."""
+        """Count part of a long frame, sent or received, as a sign of life."""
         self._workers.on_traffic(channel, now)
 
     def on_channel_closed(self, channel: ChannelId, reason: str, now: float) -> Effects:
-        """Handle a broken channel: its worker's jobs go to other workers at once (W6)."""
+        """Handle a broken channel. A worker's jobs go to other workers at once (W6)."""
         self._remove_connection(channel, reason, now)
         return self._dispatch_and_take_effects(now)
 
     def on_member_failed(self, node: NodeId, now: float) -> Effects:
-        """Treat the channel of a node that gossip declared FAILED as broken (W6, W9)."""
+        """Close the channel of a node that gossip has declared failed, and wait no longer for its return."""
         channel = self._workers.get_channel(node)
         if channel is not None and channel != OWN_CHANNEL:
-            self._out.do(CloseChannel(channel, "the node has failed"))
-            self._remove_connection(channel, "the node has failed", now)
-        if ("gateway", "", node) in self._timers:
-            self._on_gateway_absent(node)
+            self._close_channel(channel, "the node has failed", now)
+        if timer_keys.GatewayAbsenceTimeout(node) in self._timers:
+            self._timers.clear(timer_keys.GatewayAbsenceTimeout(node))
+            self._cancel_gateway_jobs(node)
         self._stop_awaiting(node)
         return self._dispatch_and_take_effects(now)
 
     def set_suspects(self, nodes: frozenset[NodeId]) -> None:
-        """Let round robin skip the nodes that gossip suspects, exactly these (W3)."""
-        news = self._workers.set_suspects(nodes)
-        if news and self._job_table.queue.head(self._workers.has_ready_worker) is not None:
-            self._timers.set(("look", "", 0), 0.0)  # the next tick assigns jobs that waited for a worker
+        """Let the round robin skip exactly these nodes, which gossip suspects to have failed."""
+        has_changed = self._workers.set_suspects(nodes)
+        if has_changed and self._job_table.queue.head(self._workers.has_ready_worker) is not None:
+            self._timers.set(timer_keys.DispatchQueuedJobs(), 0.0)
 
     def tick(self, now: float) -> Effects:
-        """Send pings, act on timeouts, and assign the jobs that can be assigned by now."""
+        """Send pings, and handle the timers that are due."""
+        timeout_reason = f"{self._settings.pings_missed_max} pings missed"
         self._workers.check_liveness(
             now,
-            ping=lambda connection: self._out.send(connection.channel, Ping(connection.missed)),
-            dead=lambda connection: self._on_pings_missed(connection, now),
+            send_ping=lambda connection: self._outbox.send(connection.channel, Ping(connection.pings_missed)),
+            on_timeout=lambda connection: self._close_channel(connection.channel, timeout_reason, now),
         )
         while (key := self._timers.pop_due(now)) is not None:
             self._on_timer(key, now)
         return self._dispatch_and_take_effects(now)
 
+    def _dispatch_and_take_effects(self, now: float) -> Effects:
+        """End each event: fill the slots that it has freed, and return all its effects."""
+        self._ejections.send_probes(now)
+        self._dispatcher.dispatch_queued_jobs(now)
+        if self._job_table.queue and self._ejections.end_pauses():
+            self._dispatcher.dispatch_queued_jobs(now)
+        self._offers.schedule_if_changed(now)
+        return self._outbox.take()
+
+    # --- queries -------------------------------------------------------------------------------------
+
     def next_deadline(self) -> float | None:
-        """When `tick` has something to do."""
-        times = [at for at in (self._timers.next(), self._workers.next_deadline()) if at is not None]
-        return min(times, default=None)
+        """Return when `tick` has something to do."""
+        deadlines = (self._timers.next(), self._workers.next_deadline())
+        return min([deadline for deadline in deadlines if deadline is not None], default=None)
 
     @property
     def queued(self) -> int:
-        """Jobs that wait for a worker."""
+        """The number of jobs that wait for a worker."""
         return self._job_table.count_waiting()
 
     @property
@@ -208,225 +245,207 @@ class Scheduler:
 
     @property
     def leader_slots(self) -> int:
-        """Slots of the leader that jobs without needs may use now (W3)."""
+        """The number of the leader's slots that jobs without needs may use now."""
         return self._workers.count_leader_slots()
 
     def snapshot(self) -> SchedulerSnapshot:
-        """Figures for people and metrics."""
-        queued, running, done, unclaimed = self._job_table.count_jobs()
-        workers = self._workers.list_workers()
+        """Return figures for status and metrics."""
+        workers = tuple(
+            WorkerSnapshot(
+                node=worker.node,
+                slots=worker.slots,
+                running=worker.running,
+                draining=worker.draining,
+                dispatch_count=worker.dispatch_count,
+            )
+            for worker in self._workers.list_workers()
+        )
         return SchedulerSnapshot(
             epoch=self._epoch,
-            queued=queued,
-            running=running,
-            done=done,
-            unclaimed=unclaimed,
-            collecting=self._job_table.collecting,
-            workers=tuple(WorkerSnapshot(w.node, w.slots, w.running, w.draining, w.given) for w in workers),
-            counters=tuple(attrs.asdict(self._lifecycle.counters).items()),
+            queued=self.queued,
+            running=self._job_table.count_running(),
+            finished=self._job_table.count_finished(),
+            unclaimed=self._job_table.count_unclaimed(),
+            awaits_hellos=self._job_table.awaits_hellos,
+            workers=workers,
+            counters=tuple(attrs.asdict(self._counters).items()),
             ejections=self.ejections,
             leader_slots=self.leader_slots,
         )
 
     def validate(self) -> None:
-        """Assert the invariants of the tables."""
+        """Assert the invariants of all parts, and that every job has a timer that will end it (W11)."""
         self._workers.validate()
         self._job_table.validate(
             (job, worker.node)
             for worker in self._workers.list_workers()
-            for job, attempt in worker.dispatches.items()
-            if not (attempt.cancelled or attempt.is_probe)
+            for job, dispatch in worker.dispatches.items()
+            if dispatch.is_wanted_job
         )
         self._ejections.validate()
-        for job in (*self._job_table.queue, *self._job_table.held):
-            assert ("queue", job, 0) in self._timers, "nothing may hang (W11)"
-        for job, state in self._job_table.jobs.items():
-            lasts = ("deadline", job, 0) in self._timers or ("forget", job, 0) in self._timers
-            assert lasts if state.request is not None else ("orphan", job, 0) in self._timers
         self._lost_workers.validate()
-        assert not self._out.take(), "effects left behind"
+        timers = self._timers
+        for job, entry in self._job_table.jobs.items():
+            if entry.is_waiting:
+                assert timer_keys.QueueTimeout(job) in timers, "nothing may hang (W11)"
+            if entry.request is None:
+                assert timer_keys.OrphanTimeout(job) in timers
+            else:
+                assert timer_keys.JobDeadline(job) in timers or timer_keys.RetentionTimeout(job) in timers
+        assert not self._outbox.take(), "effects left behind"
 
-    # --- nodes come back -----------------------------------------------------------------------------
+    # --- nodes connect -------------------------------------------------------------------------------
 
-    def _on_gateway_hello(self, node: NodeId, boot: int, channel: ChannelId) -> None:
-        """Handle a gateway's return (W8, W9).
-
-        A gateway that restarted has lost its clients, so its jobs are cancelled; one that did not is sent the
-        outcomes that it missed.
-        """
-        self._timers.clear(("gateway", "", node))
-        if boot > self._gateway_boots.get(node, boot):
+    def _on_gateway_hello(self, gateway: NodeConnection, frame: Hello) -> None:
+        """Send a returning gateway the results that it has missed. A restarted one has lost its clients."""
+        node = gateway.node
+        self._offers.on_gateway_connected(gateway)
+        self._timers.clear(timer_keys.GatewayAbsenceTimeout(node))
+        has_restarted = frame.boot > self._gateway_boots.get(node, frame.boot)
+        if has_restarted:
             self._cancel_gateway_jobs(node)
-        self._gateway_boots[node] = boot
+        self._gateway_boots[node] = frame.boot
         for job in self._job_table.list_gateway_jobs(node):
-            self._lifecycle.delivery.send_result(job, channel)
+            self._delivery.send_result(job, gateway.channel)
 
     def _on_worker_hello(self, connection: NodeConnection, frame: Hello, now: float) -> None:
-        """Handle a worker's return: count or ignore its loss (W6), and note its runs and results (W7)."""
+        """Add or update a worker, and adopt its runs and stored results."""
         node = connection.node
         self._lost_workers.on_worker_returned(node, frame.boot, now)
         worker = self._workers.get_worker(node)
         if worker is None:
             worker = self._workers.add_worker(connection, frame)
-            self._ejections.add_worker(worker)
-            self._out.log(f"worker {node} ready, {frame.slots} slots", Level.VERBOSE)
+            self._ejections.on_worker_connected(worker)
+            self._outbox.log(f"worker {node} ready, {frame.slots} slots", Level.VERBOSE)
         else:
             self._workers.on_slots(worker, Slots(frame.slots, frame.draining, frame.offer))
         for key in frame.running:
-            self._lifecycle.on_dispatch_reported(worker, key, now, finished=False)
+            self._reports.on_dispatch_reported(worker, key, now, finished=False)
         for key in frame.kept:
-            self._lifecycle.on_dispatch_reported(worker, key, now, finished=True)
+            self._reports.on_dispatch_reported(worker, key, now, finished=True)
 
     def _stop_awaiting(self, node: NodeId) -> None:
-        """Wait no longer for the report of this node (W7)."""
         self._awaited.discard(node)
-        if self._job_table.collecting and not self._awaited:
-            self._end_collecting()
+        if self._job_table.awaits_hellos and not self._awaited:
+            self._stop_awaiting_hellos()
 
-    def _end_collecting(self) -> None:
-        self._timers.clear(("collect", "", 0))
-        self._workers.awaits_reports = False
-        self._job_table.end_collecting()
+    def _stop_awaiting_hellos(self) -> None:
+        self._timers.clear(timer_keys.HelloTimeout())
+        self._workers.awaits_hellos = False
+        self._job_table.release_held_jobs()
 
-    # --- nodes go away -------------------------------------------------------------------------------
+    # --- nodes disconnect ----------------------------------------------------------------------------
 
-    def _on_pings_missed(self, connection: NodeConnection, now: float) -> None:
-        reason = f"{self._settings.pings_missed_max} pings missed"
-        self._out.do(CloseChannel(connection.channel, reason))
-        self._remove_connection(connection.channel, reason, now)
+    def _close_channel(self, channel: ChannelId, reason: str, now: float) -> None:
+        self._outbox.do(CloseChannel(channel, reason))
+        self._remove_connection(channel, reason, now)
 
     def _remove_connection(self, channel: ChannelId, reason: str, now: float) -> None:
-        removed = self._workers.remove_connection(channel)
-        if removed is None:
+        connection = self._workers.get_connection(channel)
+        if connection is None:
             return
-        connection, worker = removed
-        if connection.role is Role.GATEWAY:
-            self._timers.set(("gateway", "", connection.node), now + self._settings.absence_s)
-            self._out.log(f"lost the connection to gateway {connection.node}: {reason}")
+        worker = self._workers.remove_connection(connection)
+        if worker is not None:
+            self._on_worker_disconnected(worker, reason, now)
             return
-        assert worker is not None
-        self._ejections.remove_worker(worker, now)
-        live = [(job, one) for job, one in worker.dispatches.items() if not (one.cancelled or one.is_probe)]
-        self._out.log(
-            f"lost the connection to worker {connection.node}, which has {len(live)} jobs: {reason}"
+        self._timers.set(timer_keys.GatewayAbsenceTimeout(connection.node), now + self._settings.absence_s)
+        self._outbox.log(f"lost the connection to gateway {connection.node}: {reason}")
+
+    def _on_worker_disconnected(self, worker: Worker, reason: str, now: float) -> None:
+        """Requeue a worker's jobs, in their order. `LostWorkers` decides later whether they have a loss."""
+        node = worker.node
+        self._ejections.on_worker_disconnected(worker, now)
+        jobs = [job for job, dispatch in worker.dispatches.items() if dispatch.is_wanted_job]
+        self._outbox.log(f"lost the connection to worker {node}, which has {len(jobs)} jobs: {reason}")
+        running_jobs = tuple(
+            job for job in jobs if worker.dispatches[job].state is not DispatchState.FINISHED
         )
-        running = tuple(job for job, attempt in live if not attempt.finished)
-        if running:
-            self._lost_workers.on_worker_lost(connection.node, WorkerAbsence(worker.boot, running), now)
-        for job in running:
-            self._lifecycle.retry_policy.record_loss(self._job_table.jobs[job], connection.node)
-        for job, _ in reversed(live):
-            self._timers.clear(("result", job, connection.node))
-            del self._job_table.jobs[job].workers[connection.node]
+        if running_jobs:
+            self._lost_workers.on_worker_lost(node, WorkerAbsence(worker.boot, running_jobs), now)
+        for job in running_jobs:
+            self._retry_policy.record_loss(self._job_table.jobs[job], node)
+        for job in reversed(jobs):
+            self._timers.clear(timer_keys.ResultTimeout(job, node))
+            self._job_table.detach_worker(job, node)
             self._lifecycle.requeue(job, now)
 
-    def _on_gateway_absent(self, node: NodeId) -> None:
-        """Cancel an absent gateway's jobs: its clients are gone, or it will request the result again (W9)."""
-        self._timers.clear(("gateway", "", node))
-        self._cancel_gateway_jobs(node)
-
     def _cancel_gateway_jobs(self, gateway: NodeId) -> None:
+        """Cancel the jobs of a gateway whose clients are gone (W9)."""
         jobs = self._job_table.disown_gateway_jobs(gateway)
         for job in jobs:
             self._lifecycle.cancel(job)
         if jobs:
-            self._out.log(f"gateway {gateway} did not come back: {len(jobs)} jobs cancelled")
+            self._outbox.log(f"gateway {gateway} did not come back: {len(jobs)} jobs cancelled")
 
-    # --- frames --------------------------------------------------------------------------------------
+    # --- frames and timers ---------------------------------------------------------------------------
 
-    def _on_gateway_frame(self, connection: NodeConnection, frame: InboundFrame, now: float) -> None:
+    def _on_gateway_frame(self, gateway: NodeConnection, frame: InboundFrame, now: float) -> None:
         match frame:
-            case Submit() if frame.job.gateway == connection.node:
-                known = frame.job.id in self._job_table.jobs
-                self._lifecycle.on_submit(connection, frame, now)
-                if frame.placed is not None and not known:
+            case Submit() if frame.job.gateway == gateway.node:
+                is_new = frame.job.id not in self._job_table.jobs
+                self._lifecycle.on_submit(gateway, frame, now)
+                if is_new and frame.placed is not None:
                     self._lost_workers.on_location_reported(frame.job.id, frame.placed, now)
             case Withdraw():
-                for job in frame.jobs:
-                    state = self._job_table.jobs.get(job)
-                    request = None if state is None else state.request
-                    if request is not None and request.gateway == connection.node:
-                        self._out.log(f"job {job[:8]} cancelled by its client", Level.VERBOSE)
-                        self._lifecycle.cancel(job)
+                self._lifecycle.on_withdraw(gateway, frame)
             case Feed():
-                self._lifecycle.on_feed(connection, frame)
+                self._lifecycle.on_feed(gateway, frame)
             case ResultAck():
-                for job in frame.jobs:
-                    state = self._job_table.jobs.get(job)
-                    if state is None or state.outcome is None or state.request is None:
-                        continue
-                    if state.request.gateway == connection.node:
-                        self._lifecycle.end(job)
+                self._lifecycle.on_result_ack(gateway, frame)
             case Pong():
-                self._lifecycle.delivery.on_pong(connection, frame.nonce)
+                self._delivery.on_pong(gateway, frame.nonce)
             case _:
-                self._lifecycle.counters.strays += 1
+                self._counters.strays += 1
 
     def _on_worker_frame(self, worker: Worker, frame: InboundFrame, now: float) -> None:
         match frame:
             case Finished() | Returned() if self._ejections.is_probe(worker, frame.key.job):
                 self._ejections.on_probe_ended(worker, frame, now)
             case Finished():
-                self._lifecycle.on_finished(worker, frame, now)
+                self._reports.on_finished(worker, frame, now)
             case Progress():
-                self._lifecycle.on_progress(worker, frame, now)
+                self._reports.on_progress(worker, frame, now)
             case Returned():
-                self._lifecycle.on_returned(worker, frame.key, now)
+                self._reports.on_returned(worker, frame.key, now)
             case Slots() if worker.reports_jdk_only_in_hello and frame.slots and not worker.dispatches:
-                # Its HELLO came before its Java side had started, so nobody knows yet which jobs suit it.
-                self._out.do(CloseChannel(worker.channel, "say HELLO again, with the JDK"))
+                # The worker's HELLO came before its Java side had started, so its JDK is still unknown.
+                self._outbox.do(CloseChannel(worker.channel, "say HELLO again, with the JDK"))
                 self._remove_connection(worker.channel, "it says HELLO again, with its JDK", now)
             case Slots():
                 self._workers.on_slots(worker, frame)
             case Pong():
                 self._workers.on_pong(worker, frame.nonce)
             case _:
-                self._lifecycle.counters.strays += 1
+                self._counters.strays += 1
 
-    # --- timeouts ------------------------------------------------------------------------------------
-
-    def _on_timer(self, key: TimerKey, now: float) -> None:
-        kind, job, number = key
-        node = NodeId(number)
-        match kind:
-            case "collect":
-                self._end_collecting()
-            case "queue":
-                self._lifecycle.on_queue_timeout(job, now)
-            case "deadline":
-                self._lifecycle.on_deadline(job, now)
-            case "forget":
-                self._lifecycle.cancel(job)
-            case "orphan":
-                self._lifecycle.counters.orphans += 1
-                self._out.log(f"job {job[:8]} is claimed by no gateway: cancelled")
-                self._lifecycle.end(job)
-            case "result":
-                self._lifecycle.on_result_timeout(job, node, now)
-            case "absent":
-                self._lost_workers.on_absence_timeout(node, now)
-            case "locations":
-                self._lost_workers.send_locations()
-            case "offers":
+    def _on_timer(self, key: timer_keys.TimerKey, now: float) -> None:
+        match key:
+            case timer_keys.QueueTimeout():
+                self._lifecycle.on_queue_timeout(key.job, now)
+            case timer_keys.JobDeadline():
+                self._lifecycle.on_deadline(key.job, now)
+            case timer_keys.RetentionTimeout():
+                self._lifecycle.cancel(key.job)
+            case timer_keys.OrphanTimeout():
+                self._lifecycle.on_orphan_timeout(key.job)
+            case timer_keys.ResultTimeout():
+                self._reports.on_result_timeout(key.job, key.worker, now)
+            case timer_keys.ProbeTimeout():
+                self._ejections.on_probe_timeout(key.job, now)
+            case timer_keys.WorkerAbsenceTimeout():
+                self._lost_workers.on_absence_timeout(key.worker, now)
+            case timer_keys.GatewayAbsenceTimeout():
+                self._cancel_gateway_jobs(key.gateway)
+            case timer_keys.PauseEnd():
+                if (worker := self._workers.get_worker(key.worker)) is not None:
+                    self._workers.set_paused(worker, paused=False)
+            case timer_keys.EjectionBackoffEnd():
+                self._ejections.on_backoff_ended(key.worker)
+            case timer_keys.HelloTimeout():
+                self._stop_awaiting_hellos()
+            case timer_keys.SendLocations():
+                self._dispatcher.send_locations()
+            case timer_keys.AnnounceOffers():
                 self._offers.announce()
-            case "gateway":
-                self._on_gateway_absent(node)
-            case "pause":
-                paused = self._workers.get_worker(node)
-                if paused is not None:
-                    self._workers.set_paused(paused, paused=False)
-            case "probe":
-                self._ejections.on_probe_timeout(job, now)
-            case "ejection":
-                self._ejections.on_backoff_ended(node)
-            case "look":
-                pass
-
-    def _dispatch_and_take_effects(self, now: float) -> Effects:
-        """Assign the jobs that can be assigned, and return all effects of one event."""
-        self._ejections.send_probes(now)
-        self._lifecycle.dispatch_queued_jobs(now)
-        if self._job_table.queue and self._ejections.end_pauses():
-            self._lifecycle.dispatch_queued_jobs(now)
-        self._offers.schedule_if_changed(now)
-        return self._out.take()
+            case timer_keys.DispatchQueuedJobs():
+                pass  # every tick ends with that

@@ -10,9 +10,10 @@ from msgspec.structs import replace
 
 from cluster.config import WorkSettings
 from cluster.core.effects import CloseChannel, Level, Log
-from cluster.core.jobs.leader.job_lifecycle import LOCATIONS_S, PAUSE_S
-from cluster.core.jobs.leader.job_table import OUTCOMES_FACTOR
+from cluster.core.jobs.leader.dispatcher import LOCATIONS_S
+from cluster.core.jobs.leader.job_table import RESULTS_FACTOR
 from cluster.core.jobs.leader.scheduler import Scheduler
+from cluster.core.jobs.leader.worker_reports import RETURN_PAUSE_S
 from cluster.ids import NodeId, Role
 from cluster.limits import ATTEMPTS_MAX
 from cluster.wire.codec import decode_frame, encode_frame
@@ -76,15 +77,15 @@ def test_w3_shares_of_equal_workers_differ_by_at_most_one(workers: set[int], job
             scheduler.on_frame(channel, Finished(DispatchKey(name, 1, 1), outcome()), 1.0)
         scheduler.validate()
         assert max(shares.values()) - min(shares.values()) <= 1
-    assert {view.node: view.given for view in scheduler.snapshot().workers} == dict(shares)
+    assert {view.node: view.dispatch_count for view in scheduler.snapshot().workers} == dict(shares)
 
 
 def test_a_worker_that_hands_back_gets_nothing_for_a_moment() -> None:
     scheduler = leading(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
     assert assigned(scheduler.on_frame(10, Returned(DispatchKey("a", 1, 1)), 0.0)) == []
-    assert scheduler.next_deadline() == PAUSE_S
-    assert assigned(scheduler.tick(PAUSE_S)) == [(10, "a")]
+    assert scheduler.next_deadline() == RETURN_PAUSE_S
+    assert assigned(scheduler.tick(RETURN_PAUSE_S)) == [(10, "a")]
     scheduler.validate()
 
 
@@ -172,7 +173,7 @@ def test_w8_only_its_own_gateway_acknowledges_an_outcome() -> None:
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.1)
     assert scheduler.on_frame(80, ResultAck(("a",)), 0.2) == ()
-    assert scheduler.snapshot().done == 1
+    assert scheduler.snapshot().finished == 1
     assert frames(scheduler.on_frame(GATEWAY_CHANNEL, ResultAck(("a",)), 0.3), Release, 10)
 
 
@@ -183,8 +184,8 @@ def test_outcomes_that_no_gateway_takes_are_bounded_by_bytes() -> None:
         key = DispatchKey(f"j{number}", 0, 1)
         scheduler.on_frame(10, Finished(key, outcome(stdout=b"x" * 900)), 0.1)
         scheduler.validate()
-        assert scheduler._job_table.outcome_bytes <= OUTCOMES_FACTOR * 2000
-    assert scheduler.snapshot().done < 20
+        assert scheduler._job_table.result_bytes <= RESULTS_FACTOR * 2000
+    assert scheduler.snapshot().finished < 20
 
 
 def test_a_change_of_leader_refuses_nobody_who_waited_already() -> None:
@@ -253,7 +254,7 @@ def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> 
         scheduler.on_frame(GATEWAY_CHANNEL, ResultAck((f"x{GATEWAY}",)), float(second))
         steps = scheduler.tick(float(second))
     assert frames(steps, Release, 10) == []
-    assert scheduler.snapshot().done == 0
+    assert scheduler.snapshot().finished == 0
     scheduler.validate()
 
 

@@ -1,0 +1,101 @@
+"""Admission control: decides whether a new job may wait for a slot, and builds the refusals (W4, W11)."""
+
+from __future__ import annotations
+
+import enum
+
+from cluster.core.jobs.leader.context import LeaderContext
+from cluster.core.jobs.leader.pools import ASSUMED_SLOT_TIME_S, estimate_wait
+from cluster.wire.features import RUNTIMES
+from cluster.wire.jobs import Features, Refusal, RefusalReason
+from cluster.wire.messages import Submit
+from cluster.wire.runtimes import format_need, is_runtime_need
+
+RETRY_AFTER_MAX_S = 30.0
+"""The longest `Retry-After` that an overloaded leader asks for."""
+
+
+class AdmissionDecision(enum.Enum):
+    """Whether a new job may wait in the queue."""
+
+    ACCEPT = enum.auto()
+    WAIT_TOO_LONG = enum.auto()
+    QUEUE_FULL = enum.auto()
+
+
+class AdmissionControl:
+    """Reads the leader's tables, and changes nothing."""
+
+    def __init__(self, context: LeaderContext) -> None:
+        self._workers = context.workers
+        self._job_table = context.job_table
+
+    def decide(self, frame: Submit) -> AdmissionDecision:
+        """Return whether there is capacity for a new job, and whether it would time out in the queue.
+
+        Waiting jobs are no reason to refuse a job that an earlier leader had accepted, nor one that a worker
+        can take at once: if others wait although a worker is ready, they wait for other workers.
+        """
+        needs = frame.job.needs
+        table = self._job_table
+        if table.is_full(self._workers.count_slots() + self._workers.parked_count):
+            return AdmissionDecision.QUEUE_FULL
+        if frame.again or self._workers.has_ready_worker(needs):
+            return AdmissionDecision.ACCEPT
+        # The estimate comes last, because it counts the jobs of every tenant.
+        estimate = estimate_wait(
+            self._workers.list_pools(needs), lambda fits: table.queue.ahead(frame.tenant, frame.share, fits)
+        )
+        if not table.admits(frame.tenant, estimate.accepts if estimate.pools else None):
+            return AdmissionDecision.QUEUE_FULL
+        if estimate.is_measured and estimate.wait_s > frame.queue_s:
+            return AdmissionDecision.WAIT_TOO_LONG
+        return AdmissionDecision.ACCEPT
+
+    def build_overload_refusal(self, needs: Features) -> Refusal:
+        """Return the refusal of a job that is not admitted."""
+        text = f"the leader's queue is full ({self._job_table.count_waiting()} jobs): try again later"
+        return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(needs))
+
+    def build_timeout_refusal(self, needs: Features) -> Refusal:
+        """Return the refusal of a job that has waited too long for a slot."""
+        retry_after_s = self._estimate_retry_after(needs)
+        slots = sum(pool.slots for pool in self._workers.list_pools(needs))
+        if slots:
+            text = f"all {slots} slots stayed busy: try again later"
+            return Refusal(RefusalReason.QUEUE_TIMEOUT, text, retry_after_s)
+        if self._workers.count_slots():
+            text = self._describe_unmet_needs(needs)
+        else:
+            text = "no worker can run programs now: `javacluster status` or /cluster-info shows why"
+        return Refusal(RefusalReason.NO_WORKER, text, retry_after_s)
+
+    def build_query_refusal(self, needs: Features) -> Refusal:
+        """Return the refusal of an editor's query that no worker takes at once. Queries never wait (Q2)."""
+        if self._workers.count_slots() and not self._workers.list_pools(needs):
+            return Refusal(RefusalReason.NO_WORKER, self._describe_unmet_needs(needs), RETRY_AFTER_MAX_S)
+        return Refusal(RefusalReason.OVERLOADED, "no worker has capacity for editors now: try again later")
+
+    def build_slow_gateway_refusal(self, needs: Features) -> Refusal:
+        """Return the refusal of a job whose result is evicted before its gateway has read it (W14)."""
+        text = "this gateway reads its results too slowly: try again later"
+        return Refusal(RefusalReason.OVERLOADED, text, self._estimate_retry_after(needs))
+
+    def _describe_unmet_needs(self, needs: Features) -> str:
+        unsupported = [
+            need for need in needs if not is_runtime_need(need) and not self._workers.list_pools((need,))
+        ]
+        if unsupported:
+            names = ", ".join(unsupported)
+            return f"no worker's release supports {names}: update the workers, or leave this out"
+        runtimes = " and ".join(format_need(need) for need in needs if need != RUNTIMES)
+        return f"no running worker has {runtimes}: try again later"
+
+    def _estimate_retry_after(self, needs: Features) -> float:
+        """Return the seconds until the jobs that now wait for the same workers will have been dispatched."""
+        table = self._job_table
+        estimate = estimate_wait(
+            self._workers.list_pools(needs), lambda fits: table.queue.count(fits) + len(table.held)
+        )
+        wait_s = estimate.wait_s if estimate.pools else ASSUMED_SLOT_TIME_S * table.count_waiting()
+        return min(RETRY_AFTER_MAX_S, 1.0 + wait_s)

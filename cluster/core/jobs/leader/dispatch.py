@@ -1,0 +1,102 @@
+"""A dispatch: one sending of a job to one worker, as the leader tracks it.
+
+    RUNNING  <-- park, resume -->  PARKED
+       | cancel                      | cancel
+    CANCELLED <-- park, resume --> CANCELLED_WHILE_PARKED
+
+A dispatch that a worker reports as complete begins as FINISHED, and stays so. A dispatch is removed when its
+result arrives, when its worker hands it back, or when its worker is lost.
+"""
+
+from __future__ import annotations
+
+import enum
+
+import attrs
+
+from cluster.wire.messages import DispatchKey
+
+
+class DispatchKind(enum.Enum):
+    """The kind of work in a dispatch.
+
+    Attributes:
+        PROGRAM: a client's program.
+        QUERY: an editor's request for diagnostics or completions, which needs no slot (Q2).
+        PROBE: the leader's own test of a worker, which is not in the job table (W17).
+    """
+
+    PROGRAM = enum.auto()
+    QUERY = enum.auto()
+    PROBE = enum.auto()
+
+
+class DispatchState(enum.Enum):
+    """The state of a job on its worker.
+
+    Attributes:
+        PARKED: an interactive program waits for input, and has released its slot (D6).
+        FINISHED: the worker has stored the result, and will send it.
+        CANCELLED: the result is no longer wanted. The slot stays in use until the worker confirms the stop.
+    """
+
+    RUNNING = enum.auto()
+    PARKED = enum.auto()
+    FINISHED = enum.auto()
+    CANCELLED = enum.auto()
+    CANCELLED_WHILE_PARKED = enum.auto()
+
+
+@attrs.define
+class Dispatch:
+    """A job on a worker.
+
+    Attributes:
+        key: the job, epoch and number under which the worker reports on it.
+        sent_at: when this leader sent it. None if its time in a slot is not measured.
+    """
+
+    key: DispatchKey
+    kind: DispatchKind = DispatchKind.PROGRAM
+    state: DispatchState = DispatchState.RUNNING
+    sent_at: float | None = None
+
+    @property
+    def holds_slot(self) -> bool:
+        """Whether the dispatch counts against its worker's slots."""
+        is_active = self.state is DispatchState.RUNNING or self.state is DispatchState.CANCELLED
+        return is_active and self.kind is not DispatchKind.QUERY
+
+    @property
+    def is_parked(self) -> bool:
+        """Whether the program has released its slot to wait for input."""
+        return self.state is DispatchState.PARKED or self.state is DispatchState.CANCELLED_WHILE_PARKED
+
+    @property
+    def is_cancelled(self) -> bool:
+        """Whether the leader has asked the worker to stop the job."""
+        return self.state is DispatchState.CANCELLED or self.state is DispatchState.CANCELLED_WHILE_PARKED
+
+    @property
+    def is_wanted_job(self) -> bool:
+        """Whether the job table expects a result from this dispatch."""
+        return not self.is_cancelled and self.kind is not DispatchKind.PROBE
+
+    def park(self) -> None:
+        """Release the slot of a program that waits for input."""
+        if self.state is DispatchState.RUNNING:
+            self.state = DispatchState.PARKED
+        elif self.state is DispatchState.CANCELLED:
+            self.state = DispatchState.CANCELLED_WHILE_PARKED
+
+    def resume(self) -> None:
+        """Count the slot of a parked program again."""
+        if self.state is DispatchState.PARKED:
+            self.state = DispatchState.RUNNING
+        elif self.state is DispatchState.CANCELLED_WHILE_PARKED:
+            self.state = DispatchState.CANCELLED
+
+    def cancel(self) -> None:
+        """Mark the result as unwanted. The dispatch's use of a slot does not change."""
+        assert self.state is not DispatchState.FINISHED, "a finished dispatch is removed instead"
+        self.state = DispatchState.CANCELLED_WHILE_PARKED if self.is_parked else DispatchState.CANCELLED

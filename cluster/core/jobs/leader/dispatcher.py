@@ -1,0 +1,131 @@
+"""Gives jobs to workers: queued ones by fair queuing and round robin, others to a given worker (W3, W4)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from cluster.core.effects import Level
+from cluster.core.jobs.leader.context import LeaderContext
+from cluster.core.jobs.leader.dispatch import Dispatch, DispatchKind
+from cluster.core.jobs.leader.result_delivery import ResultDelivery
+from cluster.core.jobs.leader.retry_policy import RETRY_MIN_S
+from cluster.core.jobs.leader.timer_keys import QueueTimeout, SendLocations
+from cluster.core.jobs.leader.worker import Worker
+from cluster.ids import NodeId
+from cluster.limits import measure_remaining
+from cluster.wire.features import LARGE_INPUTS
+from cluster.wire.jobs import Job, Refusal
+from cluster.wire.messages import Assign, DispatchKey, Placed, Progress, WorkerBoot
+
+LOCATIONS_S = 0.1
+"""Seconds until gateways learn which worker has a job; most jobs end before and need no message."""
+
+
+class JobDispatcher:
+    """Sends jobs to workers, and tells their gateways where they are.
+
+    A gateway passes the location on to the next leader. That leader can then count a worker that was lost
+    together with this one against the job (W6).
+    """
+
+    def __init__(self, context: LeaderContext, delivery: ResultDelivery) -> None:
+        self._epoch = context.epoch
+        self._workers = context.workers
+        self._job_table = context.job_table
+        self._timers = context.timers
+        self._outbox = context.outbox
+        self._counters = context.counters
+        self._delivery = delivery
+        self._unreported_locations: dict[str, None] = {}
+
+    def dispatch_queued_jobs(self, now: float) -> None:
+        """Give queued jobs to ready workers, each job in its tenant's turn."""
+        table = self._job_table
+        for job in tuple(table.kept_turns.values()):
+            self._dispatch_if_possible(job, now)
+        # Jobs that must wait for a certain worker, or for the end of an earlier run of them.
+        skipped = set(table.kept_turns.values())
+        while not self._workers.are_all_busy():
+            head = table.queue.head(self._workers.has_ready_worker, skipped)
+            if head is None:
+                break
+            if (worker := self._choose_worker(head, now)) is not None:
+                table.queue.count_turn(head)
+                self.dispatch(head, worker, now)
+                continue
+            skipped.add(head)
+            tenant = table.get_request(head).tenant
+            if head in table.queued_retries and tenant not in table.kept_turns:
+                # Otherwise the retry's turns might never coincide with a free slot on its worker.
+                table.queue.count_turn(head)
+                table.kept_turns[tenant] = head
+        # The slots that are still free, such as the leader's, are of no use to any other job.
+        for job in [job for job in table.queued_retries if job not in skipped]:
+            self._dispatch_if_possible(job, now)
+
+    def _dispatch_if_possible(self, job: str, now: float) -> None:
+        if (worker := self._choose_worker(job, now)) is not None:
+            self.dispatch(job, worker, now)
+
+    def _choose_worker(self, job: str, now: float) -> Worker | None:
+        """Return a free worker for a queued job. A retry may also go to the leader or an ejected worker."""
+        table = self._job_table
+        submitted = table.get_request(job).job
+        if job in table.queued_retries:
+            return self._workers.choose_for_retry(job, submitted.needs, table.jobs[job].avoided, now)
+        return self._workers.choose_round_robin(job, submitted.needs, preferred=NodeId(submitted.worker))
+
+    def choose_reserve(self, job: Job, avoided: frozenset[NodeId], remaining_s: float) -> Worker | None:
+        """Return an idle leader or ejected worker for a job that would be refused for its wait (W18)."""
+        is_tied_to_worker = job.worker >= 0 and LARGE_INPUTS in job.needs
+        if is_tied_to_worker or job.program.query is not None or remaining_s < RETRY_MIN_S:
+            return None
+        return self._workers.choose_reserve(job.id, job.needs, avoided)
+
+    def dispatch(self, job: str, worker: Worker, now: float, deferred_refusal: Refusal | None = None) -> None:
+        """Send a job to a worker. With `deferred_refusal`, that is a reserve worker."""
+        entry = self._job_table.jobs[job]
+        request = self._job_table.get_request(job)
+        self._job_table.attach_worker(job, worker.node)
+        self._timers.clear(QueueTimeout(job))
+        entry.dispatch_number += 1
+        entry.has_latest_dispatch_failed = False
+        entry.deferred_refusal = deferred_refusal
+        key = DispatchKey(job, self._epoch, entry.dispatch_number)
+        if request.is_query:
+            self._workers.add_dispatch(worker, Dispatch(key, DispatchKind.QUERY))
+        else:
+            self._workers.add_dispatch(worker, Dispatch(key, sent_at=now))
+            worker.dispatch_count += 1
+        self.schedule_location_report(job, now)
+        self._counters.assigned += 1
+        if deferred_refusal is not None:
+            self._counters.overflowed += 1
+
+        remaining_s = measure_remaining(request.deadline, now)
+        self._outbox.send(worker.channel, Assign(self._epoch, key.attempt, request.job, remaining_s))
+        if (ping := self._workers.on_job_sent(worker, request.size)) is not None:
+            self._outbox.send(worker.channel, ping)
+        if request.job.progress:  # an empty frame tells clients with live output that a run begins
+            self._delivery.forward_progress(worker, Progress(key))
+        details = f"attempt {key.attempt}, epoch {self._epoch}"
+        self._outbox.log(f"job {job[:8]} assigned to node {worker.node}, {details}", Level.VERBOSE)
+
+    def schedule_location_report(self, job: str, now: float) -> None:
+        """Tell the job's gateway soon which worker has the job."""
+        if not self._unreported_locations:
+            self._timers.set(SendLocations(), now + LOCATIONS_S)
+        self._unreported_locations[job] = None
+
+    def send_locations(self) -> None:
+        """Tell each gateway the workers of its jobs that were dispatched or reported, and still run."""
+        locations: dict[NodeId, list[tuple[str, WorkerBoot]]] = defaultdict(list)
+        for job in self._unreported_locations:
+            entry = self._job_table.jobs.get(job)
+            if entry is None or entry.request is None:
+                continue
+            for worker in self._workers.get_workers(entry.workers):
+                locations[entry.request.gateway].append((job, WorkerBoot(worker.node, worker.boot)))
+        self._unreported_locations.clear()
+        for gateway, jobs in locations.items():
+            self._delivery.send(gateway, Placed(self._epoch, tuple(jobs)))

@@ -1,0 +1,97 @@
+"""The leader's records of connected nodes. `WorkerTable` owns them."""
+
+from __future__ import annotations
+
+from math import inf
+
+import attrs
+
+from cluster.core.events import ChannelId
+from cluster.core.jobs.leader.dispatch import Dispatch
+from cluster.core.jobs.leader.pools import Pool
+from cluster.core.shared.flow_control import SendWindow
+from cluster.ids import NodeId, Role
+from cluster.wire.features import RUNTIMES
+from cluster.wire.jobs import Features
+from cluster.wire.runtimes import NO_OFFER, Offer
+
+
+@attrs.define(kw_only=True)
+class NodeConnection:
+    """The channel of a gateway or worker whose HELLO was accepted.
+
+    Attributes:
+        boot: the node's boot number, which rises with each of its restarts.
+        last_traffic_at: when the channel last showed that the node is alive.
+        pings_missed: the pings that were sent since then.
+        window: flow control of the jobs or results that are sent on the channel (W14).
+        unsent_results: jobs whose results wait until a gateway has read more, the oldest first.
+        features: what the node's release can do beyond 0.1.0.
+    """
+
+    node: NodeId
+    role: Role
+    boot: int
+    channel: ChannelId
+    last_traffic_at: float
+    window: SendWindow
+    features: Features
+    pings_missed: int = 0
+    unsent_results: dict[str, None] = attrs.Factory(dict)
+
+
+@attrs.define(kw_only=True)
+class Worker:
+    """A connected worker. Only `WorkerTable` changes the fields that decide whether it is ready.
+
+    Attributes:
+        boot, window, features: those of its `NodeConnection`.
+        offer: its JDKs and libraries.
+        pool: the workers that can run the same jobs.
+        spare_pool: only for the leader, the pool with its `work.leader_slots`.
+        dispatches: by job, the oldest first.
+        running: the number of slots in use.
+        paused: it gets no jobs for a moment, because it handed one back or waits for a probe.
+        dispatch_count: the programs that this leader has sent to it.
+        last_result_at: when its last result arrived.
+        ejected: it is out of the round robin, because it does worse than other workers (W17).
+        distrusted_until: until when retries prefer other workers, because it has failed a job (W16).
+        success_streak: the jobs that it has completed since it last failed one.
+    """
+
+    node: NodeId
+    boot: int
+    channel: ChannelId
+    draining: bool
+    window: SendWindow
+    features: Features
+    slots: int = 0
+    offer: Offer = NO_OFFER
+    pool: Pool = attrs.field(init=False)
+    spare_pool: Pool | None = None
+    dispatches: dict[str, Dispatch] = attrs.Factory(dict)
+    running: int = 0
+    paused: bool = False
+    dispatch_count: int = 0
+    last_result_at: float = -inf
+    ejected: bool = False
+    distrusted_until: float = -inf
+    success_streak: int = 0
+
+    @property
+    def usable_slots(self) -> int:
+        """Its slots, or none while it drains."""
+        return 0 if self.draining else self.slots
+
+    @property
+    def reports_jdk_only_in_hello(self) -> bool:
+        """Whether it has reported no JDK, and will do so only in a HELLO, as it is of release 0.1.0."""
+        return self.offer == NO_OFFER and RUNTIMES not in self.features
+
+    def is_ready(self) -> bool:
+        """Return whether the worker can take a job now."""
+        return not self.paused and self.has_free_slot()
+
+    def has_free_slot(self) -> bool:
+        """Return whether the worker could take a job now, if it were not paused."""
+        return self.window.open and not self.draining and self.running < self.slots
