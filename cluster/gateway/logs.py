@@ -37,6 +37,10 @@ class LogSource(Protocol):
 class Logs(LogSource, Protocol):
     """A node's logs with the job log, whose lines only their tenants may see."""
 
+    def write(self, level: Level, text: str) -> None:
+        """Add a line to the verbose log, or to that and the summary log."""
+        ...
+
     def write_job(self, text: str) -> None:
         """Add a line to the job log."""
         ...

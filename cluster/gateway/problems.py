@@ -27,13 +27,18 @@ STATUS_OF_ERROR: tuple[tuple[type[ClusterError], HTTPStatus], ...] = (
 
 @attrs.frozen
 class Reply:
-    """One HTTP response; its `Content-Length` is that of `body`, unless it is sent in `chunks`."""
+    """One HTTP response; its `Content-Length` is that of `body`, unless it is sent in `chunks`.
+
+    Attributes:
+        cause: why the request failed, for the log; empty if the body says it.
+    """
 
     status: int
     body: bytes = b""
     content_type: str = TEXT
     headers: Mapping[str, str] = attrs.field(factory=dict)
     chunks: BodyChunks | None = None
+    cause: str = attrs.field(default="", eq=False)
 
 
 def encode_reply(
@@ -95,7 +100,8 @@ def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
     """Encode an error: if `plain`, as a line of text for `/compileandrun`, else as problem JSON."""
     if plain:
         return Reply(problem.status, f"{problem.detail}\n".encode(), TEXT, problem.headers)
-    return Reply(problem.status, encode_line(problem_document(problem)), PROBLEM, problem.headers)
+    body = encode_line(problem_document(problem))
+    return Reply(problem.status, body, PROBLEM, problem.headers, cause=problem.detail)
 
 
 def problem_document(problem: HttpProblem) -> Problem:

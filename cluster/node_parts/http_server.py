@@ -57,6 +57,7 @@ class HttpServer:
             refuse_body=resource.refuse_body,
             origins=origins,
         )
+        self.site.log_reply = resource.log_reply
         self.certificate: HttpsCertificate | None = None
         if self._is_gateway and config.gateway.tls_certificate_file:
             self._enable_https(HttpsCertificate(config.gateway, unix_seconds), log)

@@ -93,6 +93,10 @@ class FakeLogs:
         self.text = {Level.SUMMARY: b"s1\ns2\ns3\n", Level.VERBOSE: b"v1\nv2\n"}
         self.callbacks: list[Callable[[bytes], None]] = []
         self.jobs: list[bytes] = []
+        self.written: list[tuple[Level, str]] = []
+
+    def write(self, level, text):
+        self.written.append((level, text))
 
     def write_job(self, text):
         self.jobs.append(f"2026-01-31T08:00:00.000Z {text}\n".encode())

@@ -48,6 +48,7 @@ from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER
 from cluster.gateway.server.requests import address_of
+from cluster.gateway.unavailable_log import UnavailableLog
 from cluster.ids import Role
 
 if TYPE_CHECKING:  # only gateways load an HTTP client
@@ -78,6 +79,7 @@ class NodeSite:
         self._context = context
         self._drain = drain.DrainRoutes(context, self.holder, peers)
         self._logs = PublicLogs(context.logs)
+        self.unavailable_log = UnavailableLog(context.logs, context.clock)
         self._followers = Quota(FOLLOWERS_MAX)
         self._outgoing = Outgoing(context.clock)
         self.klein = Klein()
@@ -259,6 +261,7 @@ class NodeSite:
         if reply.status != HTTPStatus.NO_CONTENT and reply.chunks is None:
             request.setHeader("Content-Length", str(len(reply.body)))
         self._context.observer.responded(route, reply.status)
+        self.unavailable_log.record(route, reply)
         return reply.body
 
     def _refuse(self, request: Request, path: str, reply: Reply) -> bytes:

@@ -23,10 +23,11 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.dialogue import Dialogue, check_interactive
 from cluster.gateway.parsing.connect_messages import parse_command, parse_start
 from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.problems import HttpProblem, invalid, problem_document, problem_of
+from cluster.gateway.problems import HttpProblem, invalid, problem_document, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
+from cluster.gateway.unavailable_log import UnavailableLog
 from cluster.wire.jobs import Stream, Verdict
 
 
@@ -46,6 +47,7 @@ class ConnectRoute:
         self._context = context
         self._sessions = sessions
         self._read = read
+        self._unavailable_log = UnavailableLog(context.node.logs, context.node.clock)
 
     async def connect(self, request: Request) -> None:
         """Run one program on a WebSocket."""
@@ -59,6 +61,7 @@ class ConnectRoute:
                 await _send_error(session, msgspec.structs.replace(problem, verdict=Verdict.CANCELLED.value))
             except (HttpProblem, Unavailable) as error:
                 refusal = problem_of(error)
+                self._unavailable_log.record(api.CONNECT, problem_reply(refusal, plain=False))
                 await _send_error(session, problem_document(refusal), refusal.headers.get("Retry-After"))
 
     async def _run(self, request: Request, session: SocketSession) -> JobResponse:
@@ -82,6 +85,7 @@ class ConnectRoute:
         if reply.status == HTTPStatus.OK:
             await session.socket.send(chain((b'{"type":"result","result":',), document, (b"}",)))
             return
+        self._unavailable_log.record(api.CONNECT, reply)
         retry_after = reply.headers.get("Retry-After")
         end = f',"retry_after_s":{retry_after}}}'.encode() if retry_after else b"}"
         await session.socket.send(chain((b'{"type":"error","problem":',), document, (end,)))

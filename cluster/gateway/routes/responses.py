@@ -298,13 +298,15 @@ def json_reply(response: JobResponse, view: View = None) -> Reply:
     body = encode_line(result)
     status = HTTPStatus.OK
     kind = JSON
+    cause = ""
     if isinstance(result, Problem):
+        cause = result.detail
         status = status_of(response.result)
         kind = PROBLEM
     if large is not None:
         chunks = BodyChunks(with_runs(body, large), large, outcome_bytes(large))
         return Reply(status, b"", kind, job_headers(response), chunks)
-    return Reply(status, body, kind, job_headers(response))
+    return Reply(status, body, kind, job_headers(response), cause=cause)
 
 
 def _problem(job: str, result: JobResult | Refusal) -> Problem:

@@ -19,6 +19,7 @@ from zope.interface import implementer
 
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.unavailable_log import UnavailableLog
 
 COMPILE_AND_RUN = "/compileandrun"
 
@@ -28,6 +29,8 @@ HOSTS_KEPT = 64
 
 class Endpoints(Protocol):
     """The interface of the endpoints that are served; `app.NodeSite` implements it."""
+
+    unavailable_log: UnavailableLog
 
     def failed(self, request: IRequest, failure: Failure) -> bytes:
         """Turn an error into a response."""
@@ -50,6 +53,7 @@ class RootResource(Resource, Generic[S_co]):
         site: the endpoints.
         check_early: checks a request before its body is read; for `server.site.make_site`.
         refuse_body: gives the response to a large body at a path that takes none; for the same.
+        log_reply: logs a response that the server gives by itself, if it is a 503.
     """
 
     isLeaf = True
@@ -60,6 +64,7 @@ class RootResource(Resource, Generic[S_co]):
         self._klein = klein
         self.check_early = site.check_early
         self.refuse_body = site.refuse_body
+        self.log_reply = site.unavailable_log.record
 
     def render(self, request: IRequest) -> int | bytes:
         known = cast(Request, request)

@@ -121,6 +121,7 @@ class Server(Protocol):
     settings: GatewaySettings
     reactor: IReactorTime
     count_response: CountResponse
+    log_reply: Callable[[str, Reply], None]
     check_early: CheckEarly
     refuse_body: RefuseBody
     table: ConnectionTable
@@ -688,6 +689,7 @@ class BoundedRequest(Request):
         ):
             self.setHeader(name, value)
         self._server.count_response(OTHER, reply.status)
+        self._server.log_reply(OTHER, reply)
         self.write(reply.body)
         # A client that waits for "100 Continue" will send nothing more, so there is nothing to wait for.
         waits = self.requestHeaders.hasHeader(b"Expect")

@@ -25,6 +25,7 @@ from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.proxies import Proxies
 from cluster.gateway.auth.tokens_and_rate_limits import Header
+from cluster.gateway.problems import Reply
 from cluster.gateway.server.connection import OTHER, CheckEarly, CountResponse, HttpConnection, RefuseBody
 from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.requests import from_address
@@ -60,6 +61,7 @@ class BoundedSite(Site):
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
         tls_options: returns the TLS options for a new connection; None: the port has no HTTPS.
+        log_reply: gets the route and each refusal that no endpoint has seen.
     """
 
     def __init__(
@@ -85,6 +87,7 @@ class BoundedSite(Site):
         self.table = ConnectionTable(settings.connections_max, reactor)
         self.bodies = Quota(settings.pending_bytes)
         self.tls_options: Callable[[], object] | None = None
+        self.log_reply: Callable[[str, Reply], None] = lambda _route, _reply: None
 
     @property
     def body_bytes(self) -> int:
@@ -108,6 +111,7 @@ class BoundedSite(Site):
         address = from_address(addr)
         if not self.table.evict_idle(address):
             self.count_response(OTHER, HTTPStatus.SERVICE_UNAVAILABLE)
+            self.log_reply(OTHER, Reply(HTTPStatus.SERVICE_UNAVAILABLE, _FULL_TEXT))
             refusal = b"%b%b\r\n%b" % (_FULL, self.origins.full_headers, _FULL_TEXT)
             return _Full(b"" if self.tls_options else refusal)  # a TLS client can't read plain text
         channel = HttpConnection(self, address)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import re
 import time
 from collections import Counter
 from collections.abc import Callable
@@ -13,6 +14,7 @@ from functools import partial
 import msgspec
 
 from cluster import client
+from cluster.api.schemas import Problem
 from cluster.tools import http_client
 from cluster.tools.bench import machine, markdown, submissions
 from cluster.tools.bench.ejection_watch import POLL_S, EjectionWatch
@@ -32,7 +34,7 @@ class Report(msgspec.Struct, frozen=True):
     """The results of one run.
 
     Attributes:
-        results: how often each verdict occurred, and each HTTP status of a response without one.
+        results: how often each verdict occurred, and each HTTP status and cause of a response without one.
         ejected: the nodes that status showed as ejected in one of its `readings`; it `missed` others.
     """
 
@@ -84,9 +86,18 @@ def _send_until(gateway: str, until: float, number: int) -> Counter[str]:
         if response.status == http_client.OK:
             results[json.loads(response.text)["verdict"]] += 1
         else:
-            results[f"HTTP {response.status}"] += 1
+            results[_describe_problem(response.status, response.text)] += 1
             time.sleep(RETRY_S)
     return results
+
+
+def _describe_problem(status: int, body: str) -> str:
+    """Return the status and the cause of an error, without the numbers in which equal causes differ."""
+    try:
+        detail = msgspec.json.decode(body, type=Problem).detail
+    except msgspec.DecodeError:
+        detail = body.strip()
+    return f"HTTP {status}: {re.sub(r'[0-9]+', 'N', detail)}"
 
 
 def format_page(report: Report) -> str:

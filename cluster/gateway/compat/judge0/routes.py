@@ -9,6 +9,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any
 
+import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred
@@ -65,9 +66,11 @@ class Refused(Exception):
         value: object,
         status: HTTPStatus = HTTPStatus.BAD_REQUEST,
         headers: Mapping[str, str] | None = None,
+        *,
+        cause: str = "",
     ) -> None:
         super().__init__(str(value))
-        self.reply = encode_reply(value, status, headers)
+        self.reply = attrs.evolve(encode_reply(value, status, headers), cause=cause)
 
 
 class _Note(msgspec.Struct, frozen=True, tag="judge0"):
@@ -134,8 +137,8 @@ class Judge0:
         if not wait:
             return encode_reply({"token": token}, HTTPStatus.CREATED, _headers([job]))
         await job.wait()
-        if _overloaded(job):
-            return encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE)
+        if (refusal := _find_overload(job)) is not None:
+            return attrs.evolve(encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE), cause=refusal.message)
         try:
             return await self._reply_with(job, fields, base64=encoded, status=HTTPStatus.CREATED)
         except NotText:
@@ -309,8 +312,8 @@ class Judge0:
         )
         try:
             return await (context.jobs.run if wait else context.jobs.send)(asked)
-        except Unavailable:
-            raise Refused(_FULL, HTTPStatus.SERVICE_UNAVAILABLE) from None
+        except Unavailable as error:
+            raise Refused(_FULL, HTTPStatus.SERVICE_UNAVAILABLE, cause=str(error)) from None
         except Unsupported as error:
             raise Refused({"error": str(error)}, HTTPStatus.UNPROCESSABLE_ENTITY) from None
 
@@ -451,9 +454,11 @@ def _token(job: StoredJob) -> str:
     return str(uuid.UUID(job.id))
 
 
-def _overloaded(job: StoredJob) -> bool:
+def _find_overload(job: StoredJob) -> Refusal | None:
     result = None if job.response is None else job.response.result
-    return isinstance(result, Refusal) and result.reason in {RefusalReason.OVERLOADED, RefusalReason.STOPPING}
+    if isinstance(result, Refusal) and result.reason in {RefusalReason.OVERLOADED, RefusalReason.STOPPING}:
+        return result
+    return None
 
 
 def _batch(given: object) -> list[Any]:

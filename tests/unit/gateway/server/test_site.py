@@ -36,6 +36,15 @@ def test_bodies_together_are_bounded(connect: Connect, gateway: Gateway, site: B
     assert site.body_bytes == 0
 
 
+def test_a_503_of_the_server_itself_is_logged(connect, gateway, site):
+    site.log_reply = gateway.resource.log_reply
+    whole = HEAD + b"Content-Length: 900\r\n\r\n" + b"x" * 900
+    connect().send(whole)
+    assert connect().send(whole).startswith(b"HTTP/1.1 503 ")
+    ((_level, line),) = gateway.logs.written
+    assert "memory for requests is full" in line
+
+
 def test_bodies_of_one_client_shut_out_no_other(gateway: Gateway, clock: Clock) -> None:
     """A tenant, or an address, may use half of the capacity for bodies, complete or not."""
     settings = GatewaySettings(source_bytes=1000, pending_bytes=4000)

@@ -46,6 +46,7 @@ def test_overload_is_a_full_queue_to_a_client_that_waits(gateway: Gateway) -> No
     gateway.requests._feed = refuse
     response, answer = gateway.result(post(gateway, body(), "?wait=true"))
     assert (response.code, json.loads(answer)) == (503, {"error": "queue is full"})
+    assert gateway.logs.written[-1][1].endswith("1000 wait")
     assert gateway.fetch("GET", f"/submissions/{TOKEN}")[0].code == 404
 
 
