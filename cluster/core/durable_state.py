@@ -1,7 +1,7 @@
 """Keeps apart the record that a node has decided on and the record that is already on its disk (N3, N4).
 
 Decisions read `record`, the newest value requested; everything *sent* reads `durable`. A failed write sets
-`broken`: a leader resigns, a voter stops promising (N4), and the write is tried again until one succeeds.
+`is_broken`: a leader resigns, a voter stops promising (N4), and the write is tried again until one succeeds.
 """
 
 from __future__ import annotations
@@ -26,9 +26,9 @@ class DurableState:
         """Start from a record that is on disk, with the incarnation number (`boot`) already raised (N3)."""
         self.record = record
         self.durable = record
-        self.broken = False
-        self._token = 0
-        self._asked: dict[int, Record] = {}
+        self.is_broken = False
+        self._last_token = 0
+        self._pending_writes: dict[int, Record] = {}
         self._retry_at: float | None = None
 
     def accept(self, epoch: Epoch, candidate: NodeId, boot: Boot, then: tuple[Effect, ...] = ()) -> Persist:
@@ -61,26 +61,26 @@ class DurableState:
         """Perform `then` at once if everything decided is on disk, else as soon as it is (N4)."""
         return then if self.is_durable() else (self._write(self.record, then),)
 
-    def in_turn(self, then: tuple[Effect, ...]) -> Persist:
+    def after_pending_writes(self, then: tuple[Effect, ...]) -> Persist:
         """Perform `then` after all writes requested so far, even if everything is durable already."""
         return self._write(self.record, then)
 
-    def waits(self, token: int) -> bool:
+    def is_pending(self, token: int) -> bool:
         """Whether the write with this token is still under way."""
-        return token in self._asked
+        return token in self._pending_writes
 
-    def persisted(self, token: int) -> None:
+    def on_persisted(self, token: int) -> None:
         """Note that a write is on disk."""
-        record = self._asked.pop(token)
+        record = self._pending_writes.pop(token)
         self.durable = record
-        if not self._asked:
-            self.broken = False
+        if not self._pending_writes:
+            self.is_broken = False
             self._retry_at = None
 
-    def failed(self, token: int, now: float) -> None:
+    def on_persist_failed(self, token: int, now: float) -> None:
         """Note that a write failed; the effects that were to follow it are never performed."""
-        self._asked.pop(token)
-        self.broken = True
+        self._pending_writes.pop(token)
+        self.is_broken = True
         self._retry_at = now + RETRY_S
 
     def tick(self, now: float) -> tuple[Persist, ...]:
@@ -99,10 +99,10 @@ class DurableState:
         return self.durable == self.record
 
     def _write(self, record: Record, then: tuple[Effect, ...]) -> Persist:
-        self._token += 1
+        self._last_token += 1
         self.record = record
-        self._asked[self._token] = record
-        return Persist(record, self._token, then)
+        self._pending_writes[self._last_token] = record
+        return Persist(record, self._last_token, then)
 
     def validate(self) -> None:
         """Assert the invariants I2 and I3 as far as one node can see them."""

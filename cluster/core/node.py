@@ -44,7 +44,7 @@ from cluster.core.health.monitor import HealthMonitor
 from cluster.core.health.reporter import HealthReporter
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.router import JobRouter
-from cluster.core.links.id_guard import IdGuard
+from cluster.core.links.duplicate_ids import DuplicateIdDetector
 from cluster.core.links.link_monitor import LinkMonitor, find_unreached
 from cluster.core.membership.membership import Membership
 from cluster.core.quorum import VoterSet
@@ -58,7 +58,7 @@ from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWan
 RESIGN_LINGER_PERIODS = 3
 """W10: heartbeat periods that a leader keeps running after its RESIGN, which it repeats meanwhile."""
 
-WORTH_WAITING_FOR = frozenset({Status.ALIVE, Status.SUSPECT})
+AWAITED_STATUSES = frozenset({Status.ALIVE, Status.SUSPECT})
 """W7: a new leader waits for the reports of workers with these statuses. A suspected worker may only be short
 of CPU time, and still run jobs."""
 
@@ -70,14 +70,14 @@ class NodeCore:
         self, settings: NodeSettings, record: Record, metadata: NodeMetadata, rng: random.Random, now: float
     ) -> None:
         me = settings.me
-        electorate = VoterSet.of(settings.cluster, settings.voters)
+        voter_set = VoterSet.of(settings.cluster, settings.voters)
         self._settings = settings
         self._me = me
         self._durable_state = DurableState(record)
         self.consensus = Consensus(
             settings.timing,
             me,
-            electorate,
+            voter_set,
             self._durable_state,
             settings.members,
             rng,
@@ -88,7 +88,7 @@ class NodeCore:
             settings.gossip, metadata, frozenset(settings.members), rng, now, aligned=settings.aligned
         )
         self.work = JobRouter(
-            handshake=Handshake(settings.cluster, me, settings.role, settings.timing_digest, electorate),
+            handshake=Handshake(settings.cluster, me, settings.role, settings.timing_digest, voter_set),
             durable_state=self._durable_state,
             settings=settings.work,
             gateway=settings.gateway,
@@ -98,9 +98,9 @@ class NodeCore:
         self._now = now
         self._last_leader: NodeId | None = None
         self._stopping_since: float | None = None
-        self._linger_until = self._drained_by = now
+        self._linger_until = self._drain_deadline = now
         self._stopped = False
-        self._suspects_at = self._jdks_at = now
+        self._next_worker_update_at = self._next_jdk_update_at = now
         self._published: object = None
         self.health = HealthReporter(me)
         self._health_monitor = HealthMonitor(
@@ -113,7 +113,7 @@ class NodeCore:
             now=now,
         )
         self._gateways = settings.gateways
-        self._id_guard = IdGuard(settings, self.membership, self.health)
+        self._duplicate_ids = DuplicateIdDetector(settings, self.membership, self.health)
         self._link_monitor = LinkMonitor(settings, self.membership, self.health, now)
 
     # --- entry points ---------------------------------------------------------------------------------
@@ -124,23 +124,23 @@ class NodeCore:
         steps = [Log(Level.SUMMARY, text)]
         if warning := poor_number(len(self._settings.voters)):
             steps.append(Log(Level.SUMMARY, f"{self._me}: WARNING: {warning} (N1)"))
-        return self._run(tuple(steps), now)
+        return self._process_steps(tuple(steps), now)
 
     def receive(self, event: events.Event, now: float) -> Effects:
         """Process one event at `now` (monotonic seconds, read when the event is handed in)."""
-        return self._run(self._on_event(event, now), now)
+        return self._process_steps(self._on_event(event, now), now)
 
     def tick(self, now: float) -> Effects:
         """Do what is due; called when the time of `next_deadline` has come."""
-        effects = list(self._run((*self.consensus.tick(now), *self.membership.tick(now)), now))
+        effects = list(self._process_steps((*self.consensus.tick(now), *self.membership.tick(now)), now))
         # Check the lease again here: the steps above may have ended it (L3).
-        effects += self._run(self.work.tick(now, may_act=self.consensus.may_act(now)), now)
-        self._look_for_suspects(now)
-        if steps := self._watch_links(now):
-            effects += self._run(steps, now)
+        effects += self._process_steps(self.work.tick(now, may_act=self.consensus.may_act(now)), now)
+        self._update_workers(now)
+        if steps := self._tick_links(now):
+            effects += self._process_steps(steps, now)
         if steps := self._health_monitor.tick(now):
-            effects += self._run(steps, now)
-        self._learn_jdks(now)
+            effects += self._process_steps(steps, now)
+        self._update_jdks(now)
         return tuple(effects)
 
     def next_deadline(self) -> float | None:
@@ -155,24 +155,24 @@ class NodeCore:
                 soonest = moment
         return soonest
 
-    def _run(self, steps: Steps, now: float) -> Effects:
+    def _process_steps(self, steps: Steps, now: float) -> Effects:
         """Deal with decisions, in place and in order, until only effects are left."""
         self._now = now
         effects: list[Effect] = []
-        self._absorb(steps, effects, now)
+        self._resolve_decisions(steps, effects, now)
         if self.work.holds and self.consensus.may_act(now):
-            self._absorb(self.work.release_held(now), effects, now)
-        if changed := self.consensus.settle(now):
-            self._absorb(changed, effects, now)
+            self._resolve_decisions(self.work.release_held(now), effects, now)
+        if changed := self.consensus.apply_state_change(now):
+            self._resolve_decisions(changed, effects, now)
         self._publish_metadata(now)
         if self._stopping_since is not None:
-            self._absorb(self._finish_stopping(now), effects, now)
+            self._resolve_decisions(self._finish_stopping(now), effects, now)
         return tuple(effects)
 
-    def _absorb(self, steps: Steps, effects: list[Effect], now: float) -> None:
+    def _resolve_decisions(self, steps: Steps, effects: list[Effect], now: float) -> None:
         for step in steps:
             if type(step) in DECISIONS:
-                self._absorb(self._on_decision(cast("Decision", step), now), effects, now)
+                self._resolve_decisions(self._on_decision(cast("Decision", step), now), effects, now)
             elif type(step) is Respond:
                 effects.append(self._health_monitor.add_causes(step, now))
             else:
@@ -190,25 +190,25 @@ class NodeCore:
             case events.ChannelOpened():
                 return self.work.opened(event)
             case events.IdClaimed():
-                return self._id_guard.claimed(event, now) if may_act else ()
+                return self._duplicate_ids.on_claim(event, now) if may_act else ()
             case events.PeerReached():
-                self._link_monitor.connected(event.peer)
+                self._link_monitor.on_tls_handshake(event.peer)
                 return ()
             case events.ChannelClosed():
-                self._link_monitor.channel_closed(event.channel)
+                self._link_monitor.on_channel_closed(event.channel)
                 return self.work.closed(event, now, may_act=may_act)
             case events.DialFailed():
                 self._health_monitor.channel_error = event.reason
                 text = f"{self._me}: can't connect to node {event.peer}: {event.reason}"
                 return (Log(Level.VERBOSE, text),)
             case events.Persisted():
-                return self.consensus.persisted(event.token, now)
+                return self.consensus.on_persisted(event.token, now)
             case events.PersistFailed():
-                failed = self.consensus.persist_failed(event.token, event.reason, now)
+                failed = self.consensus.on_persist_failed(event.token, event.reason, now)
                 return (*failed, *self.work.persist_failed(event.token, now))
             case events.LoopLagged():
-                self.membership.lagged(event.seconds, now)
-                self._link_monitor.lagged(event.seconds)
+                self.membership.on_loop_lag(event.seconds, now)
+                self._link_monitor.on_loop_lag(event.seconds)
                 return ()
             case events.RunnerOfferChanged():
                 libraries = tuple(library.name for library in event.offer.libraries)
@@ -227,7 +227,7 @@ class NodeCore:
             case events.DrainChanged():
                 return self._on_drain_changed(event, now, may_act=may_act)
             case events.StopRequested():
-                return self._on_stop(now, drain=event.drain)
+                return self._on_stop_requested(now, drain=event.drain)
             case _:
                 return self.work.local(event, now, may_act=may_act)
 
@@ -239,12 +239,12 @@ class NodeCore:
 
     def _on_datagram(self, event: events.DatagramArrived, now: float) -> Steps:
         message = event.message
-        self._link_monitor.heard(event.sender)
-        steps = self._id_guard.admitted(event, now)
+        self._link_monitor.on_datagram(event.sender)
+        steps = self._duplicate_ids.on_datagram(event, now)
         if isinstance(message, Gossip | FactsWanted | FactsDelta):
-            return (*steps, *self.membership.receive(event.sender, event.boot, message, now))
-        heard = self.membership.heard(event.sender, event.boot, now)
-        return (*steps, *heard, *self.consensus.receive(event, now))
+            return (*steps, *self.membership.on_gossip_datagram(event.sender, event.boot, message, now))
+        heard = self.membership.on_direct_contact(event.sender, event.boot, now)
+        return (*steps, *heard, *self.consensus.on_datagram(event, now))
 
     def _on_frame(self, event: events.FrameArrived, now: float, *, may_act: bool) -> Steps:
         frame = event.frame
@@ -258,7 +258,7 @@ class NodeCore:
             return self.membership.merge_metadata(frame.facts, now)
         steps = self.work.frame(event, now, may_act=may_act)
         if self._settings.role is Role.GATEWAY and peer == self.consensus.follower.leader:
-            return (*steps, *self._link_monitor.leader_sent(event.channel, peer, frame, now))
+            return (*steps, *self._link_monitor.on_leader_frame(event.channel, peer, frame, now))
         return steps
 
     # --- decisions ------------------------------------------------------------------------------------
@@ -266,9 +266,9 @@ class NodeCore:
     def _on_decision(self, decision: Decision, now: float) -> Steps:
         match decision:
             case ElectionDecided():
-                return self.consensus.elected(decision, now)
+                return self.consensus.on_election_decided(decision, now)
             case HandshakeFailed():
-                return self.consensus.handshake_failed(decision, now)
+                return self.consensus.on_handshake_failed(decision, now)
             case BecameLeader():
                 return self._on_became_leader(decision, now)
             case LostLeadership():
@@ -282,11 +282,11 @@ class NodeCore:
             case LeaderChannelBroke():
                 self._health_monitor.channel_error = decision.reason
                 reason = f"its channel broke ({decision.reason})"
-                return self.consensus.suspect_leader(decision.leader, reason)
+                return self.consensus.abandon_leader(decision.leader, reason)
             case HigherEpochProven():
-                return self.consensus.higher_epoch(decision.epoch)
+                return self.consensus.on_higher_epoch(decision.epoch)
             case MemberFailed():
-                lost_leader = self.consensus.suspect_leader(decision.node, "gossip declared it failed")
+                lost_leader = self.consensus.abandon_leader(decision.node, "gossip declared it failed")
                 may_act = self.consensus.may_act(now)
                 return (*lost_leader, *self.work.member_failed(decision.node, now, may_act=may_act))
             case FetchMetadata():
@@ -303,7 +303,7 @@ class NodeCore:
         boot = self.consensus.follower.leader_boot
         return (
             Log(Level.SUMMARY, text),
-            *self.consensus.leadership.cancel(),
+            *self.consensus.leadership.cancel_handshake(),
             *self.work.follow(leader, boot, epoch, now),
         )
 
@@ -314,54 +314,56 @@ class NodeCore:
         self.consensus.follower.leader = None
         awaited = frozenset(
             node
-            for node in (*self._settings.workers, *self._joined())
-            if node != replaced and self.membership.status(node) in WORTH_WAITING_FOR
+            for node in (*self._settings.workers, *self._list_joined_workers())
+            if node != replaced and self.membership.status(node) in AWAITED_STATUSES
         )
-        self._suspects_at = now  # the next tick also looks for workers that joined under the last leader
+        self._next_worker_update_at = (
+            now  # the next tick also looks for workers that joined under the last leader
+        )
         text = f"{self._me}: leading epoch {decision.epoch}"
         return (Log(Level.SUMMARY, text), *self.work.lead(decision.epoch, now, awaited))
 
-    def _watch_links(self, now: float) -> Steps:
+    def _tick_links(self, now: float) -> Steps:
         """Let a gateway check its links, and a peer act on the gateways' reports (L9); expire claims (G9)."""
         if self._settings.role is Role.GATEWAY:
             return self._link_monitor.tick(now)
         if self._settings.role is Role.PEER:
             self.consensus.set_unreached(find_unreached(self.membership, self._gateways), now)
-        return self._id_guard.tick(now)
+        return self._duplicate_ids.tick(now)
 
-    def _look_for_suspects(self, now: float) -> None:
+    def _update_workers(self, now: float) -> None:
         """Report to the scheduler which workers are suspected, as round robin skips them (W3).
 
         Also adds workers that joined to the receivers of heartbeats.
         """
-        if self.work.scheduler is None or now < self._suspects_at:
+        if self.work.scheduler is None or now < self._next_worker_update_at:
             return
-        self._suspects_at = now + self._settings.gossip.interval_s
-        joined = self._joined()
-        self.consensus.leadership.audience = (*self._settings.members, *joined)
+        self._next_worker_update_at = now + self._settings.gossip.interval_s
+        joined = self._list_joined_workers()
+        self.consensus.leadership.heartbeat_receivers = (*self._settings.members, *joined)
         workers = (*self._settings.workers, *joined)
         suspects = frozenset(n for n in workers if self.membership.status(n) is Status.SUSPECT)
         self.work.scheduler.set_suspects(suspects)
 
-    def _joined(self) -> tuple[NodeId, ...]:
+    def _list_joined_workers(self) -> tuple[NodeId, ...]:
         """Workers that are in no member list and joined by gossip: they add capacity and never vote."""
         return tuple(
             node
-            for node in self.membership.strangers()
+            for node in self.membership.list_unconfigured()
             if self.membership.status(node) is not Status.FAILED
             and (metadata := self.membership.metadata(node)) is not None
             and metadata.role is Role.WORKER
         )
 
-    def _learn_jdks(self, now: float) -> None:
+    def _update_jdks(self, now: float) -> None:
         """Give a gateway the workers' JDKs: its cache keeps the outcomes of each set apart (C1)."""
         client_requests = self.work.client_requests
-        if client_requests is None or now < self._jdks_at:
+        if client_requests is None or now < self._next_jdk_update_at:
             return
-        self._jdks_at = now + self._settings.gossip.interval_s
+        self._next_jdk_update_at = now + self._settings.gossip.interval_s
         alive = (
             self.membership.metadata(node)
-            for node in (*self._settings.workers, *self._joined())
+            for node in (*self._settings.workers, *self._list_joined_workers())
             if self.membership.status(node) is Status.ALIVE
         )
         jdks = {metadata.java for metadata in alive if metadata is not None and metadata.java}
@@ -372,7 +374,7 @@ class NodeCore:
         """Publish this node's current state and load in gossip; never LEADING without the lease (G5, I11)."""
         load = self.work.load()
         draining = self._stopping_since is not None
-        state, leader, epoch = self.consensus.shown(now)
+        state, leader, epoch = self.consensus.get_public_view(now)
         published = (state, leader, epoch, load, draining, self.health.trouble, self.health.findings)
         if published == self._published:
             return  # nothing changed, as after most events
@@ -393,14 +395,14 @@ class NodeCore:
 
     # --- stopping -------------------------------------------------------------------------------------
 
-    def _on_stop(self, now: float, *, drain: bool) -> Steps:
+    def _on_stop_requested(self, now: float, *, drain: bool) -> Steps:
         """Hand over, drain, and stop (W10)."""
         if self._stopping_since is not None:
             return ()
         self._stopping_since = self._linger_until = now
         if self.consensus.leadership.leading:
             self._linger_until += RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
-        self._drained_by = now + self._settings.work.drain_s if drain else self._linger_until
+        self._drain_deadline = now + self._settings.work.drain_s if drain else self._linger_until
         log = Log(Level.SUMMARY, f"{self._me}: stopping")
         return (log, *self.consensus.stop("stopping"), *self.work.drain(now))
 
@@ -408,12 +410,12 @@ class NodeCore:
         """The time to check again if the node can stop: after the linger, and at the end of the drain."""
         if self._stopping_since is None or self._stopped:
             return None
-        return self._drained_by if self._now >= self._linger_until else self._linger_until
+        return self._drain_deadline if self._now >= self._linger_until else self._linger_until
 
     def _finish_stopping(self, now: float) -> Steps:
         if self._stopping_since is None or self._stopped or now < self._linger_until:
             return ()
-        if not self.work.idle and now < self._drained_by:
+        if not self.work.idle and now < self._drain_deadline:
             return ()
         self._stopped = True
         return (Log(Level.SUMMARY, f"{self._me}: stopped"), *self.membership.leave(), Stopped())
@@ -427,25 +429,25 @@ class NodeCore:
 
     def is_claim(self, sender: NodeId, boot: Boot, source: events.Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address (G9). Changes nothing."""
-        return self._id_guard.is_claim(sender, boot, source, now)
+        return self._duplicate_ids.is_claim(sender, boot, source, now)
 
     def snapshot(self, now: float) -> NodeSnapshot:
         """Everything that may be shown of this node at `now`."""
         consensus = self.consensus
-        leader, epoch = consensus.vouched_leader(now)
+        leader, epoch = consensus.get_known_leader(now)
         membership = self.membership.snapshot(now)
         return NodeSnapshot(
             me=self._me,
             role=self._settings.role,
-            state=consensus.shown_state(now),
+            state=consensus.get_public_state(now),
             leader=leader,
             epoch=epoch,
             may_act=consensus.may_act(now),
-            storage_ok=not (self._durable_state.broken or self.health.has(Cause.DISK)),
-            is_record_broken=self._durable_state.broken,
+            storage_ok=not (self._durable_state.is_broken or self.health.has(Cause.DISK)),
+            is_record_broken=self._durable_state.is_broken,
             stopping=self._stopping_since is not None,
             record=self._durable_state.record,
-            other_lists=consensus.other_lists,
+            voter_list_mismatches=consensus.voter_list_mismatches,
             election=consensus.election.snapshot(),
             follower=consensus.follower.snapshot(now),
             leadership=consensus.leadership.snapshot(now),

@@ -9,7 +9,7 @@ import attrs
 from cluster.ids import NodeId, voters_hash
 
 
-def quorum_of(voters: int) -> int:
+def compute_quorum(voters: int) -> int:
     """How many of `voters` make a majority: any two such sets share a voter."""
     return voters // 2 + 1
 
@@ -32,7 +32,7 @@ class VoterSet:
     def of(cls, cluster: str, voters: Iterable[NodeId]) -> VoterSet:
         """The electorate of a cluster with these voters."""
         ordered = tuple(sorted(set(voters)))
-        return cls(ordered, quorum_of(len(ordered)), voters_hash(cluster, ordered))
+        return cls(ordered, compute_quorum(len(ordered)), voters_hash(cluster, ordered))
 
     def __contains__(self, node: int) -> bool:
         """Whether this node votes."""
@@ -46,7 +46,7 @@ class VoterSet:
         """Whether these nodes hold a majority; nodes that don't vote are not counted."""
         return len(set(nodes) & set(self.voters)) >= self.quorum
 
-    def reached_by_quorum(self, times: Iterable[float]) -> float | None:
+    def find_quorum_time(self, times: Iterable[float]) -> float | None:
         """The latest time that a quorum has reached, given one time for each voter that has any.
 
         With the sending times of acknowledged heartbeats (infinity for the leader itself), this plus L is the

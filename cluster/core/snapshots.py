@@ -102,7 +102,7 @@ class NodeSnapshot:
     is_record_broken: bool
     stopping: bool
     record: Record
-    other_lists: int
+    voter_list_mismatches: int
     election: ElectionSnapshot
     follower: FollowerSnapshot
     leadership: LeadershipSnapshot

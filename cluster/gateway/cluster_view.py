@@ -163,7 +163,7 @@ def view_of(
     for node in sorted(seen.keys() | configured.keys()):
         member = configured.get(node)
         view = seen.get(NodeId(node))
-        facts = view.facts if view is not None else None
+        facts = view.metadata if view is not None else None
         if facts is None and member is None:
             continue
         reported = facts or NodeMetadata(node, 0, 0, member.role if member else Role.WORKER)

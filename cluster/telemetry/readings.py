@@ -216,17 +216,21 @@ def _consensus(snapshot: NodeSnapshot) -> Iterator[Reading]:
         "storage_ok", "0 while the node's state or a test file can't be written.", snapshot.storage_ok
     )
     yield _counter(
-        "ballots", "Rounds of elections that ended, as this node saw them (E5).", snapshot.election.ballots
+        "ballots",
+        "Rounds of elections that ended, as this node saw them (E5).",
+        snapshot.election.decided_rounds,
     )
     text = "Election datagrams dropped because their sender has another list of peers (N1)."
-    yield _counter("other_voter_lists", text, snapshot.other_lists)
+    yield _counter("other_voter_lists", text, snapshot.voter_list_mismatches)
     yield _counter(
         "handshakes", "Handshakes that this node began in order to lead (L1).", snapshot.leadership.handshakes
     )
     yield _counter(
-        "leaderships", "Epochs that this node has led since its start.", snapshot.leadership.established
+        "leaderships", "Epochs that this node has led since its start.", snapshot.leadership.epochs_led
     )
-    yield _counter("resignations", "Epochs in which this node resigned (L5).", snapshot.leadership.resigned)
+    yield _counter(
+        "resignations", "Epochs in which this node resigned (L5).", snapshot.leadership.resignations
+    )
     yield _counter(
         "promises", "Proposals of other nodes that this node granted (L1).", snapshot.follower.promises
     )
@@ -243,7 +247,7 @@ def _membership(snapshot: NodeSnapshot) -> Iterator[Reading]:
     yield _gauge(
         "gossip_stretch",
         "Factor by which this node waits longer before it suspects others (G4).",
-        snapshot.membership.stretch,
+        snapshot.membership.timeout_multiplier,
     )
     for name, value in sorted(snapshot.membership.counters.items()):
         yield _counter(

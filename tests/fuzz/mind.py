@@ -14,7 +14,7 @@ import msgspec
 from cluster.config import CacheSettings, GatewaySettings, GossipSettings, TimingSettings, WorkSettings
 from cluster.core import effects as fx
 from cluster.core import events as ev
-from cluster.core.consensus.epoch_guard import FAR_MAX
+from cluster.core.consensus.epoch_validator import FAR_MAX
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings

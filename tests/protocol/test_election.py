@@ -22,13 +22,13 @@ from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
 VOTERS = (ME, TWO, THREE)
-ELECTORATE = VoterSet.of("c", VOTERS)
+VOTER_SET = VoterSet.of("c", VOTERS)
 OF_FIVE = VoterSet.of("c", (*VOTERS, NodeId(4), NodeId(5)))
-HASH = ELECTORATE.hash
+HASH = VOTER_SET.hash
 TIMING = TimingSettings()
 
 
-def election(voters: VoterSet = ELECTORATE, seed: int = 1, **record: object) -> Election:
+def election(voters: VoterSet = VOTER_SET, seed: int = 1, **record: object) -> Election:
     """Return voter 1 of these voters (three by default), LOOKING at time 0."""
     base = Record("c", ME, voters.hash, boot=1, may_vote=True)
     durable_state = DurableState(msgspec.structs.replace(base, **record))
@@ -91,7 +91,7 @@ def test_e1_the_vote_goes_to_the_highest_epoch_then_the_highest_id(seen: list[tu
     made = election(fence_epoch=4, accepted=4)
     newest: dict[NodeId, int] = {}
     for sequence, (epoch, voter) in enumerate(seen, start=1):
-        made.receive(voter, Boot(1), sequence, note(voter, last_epoch=epoch), 0.0)
+        made.on_notification(voter, Boot(1), sequence, note(voter, last_epoch=epoch), 0.0)
         newest[voter] = epoch
     best = max([(4, ME), *((epoch, voter) for voter, epoch in newest.items())])
     assert made.vote == best[1]
@@ -100,23 +100,23 @@ def test_e1_the_vote_goes_to_the_highest_epoch_then_the_highest_id(seen: list[tu
 def test_n4_e1_an_epoch_whose_fence_is_not_on_disk_is_neither_said_nor_weighs() -> None:
     """All voters compare the same epoch of each voter: the one that it announces."""
     durable_state = DurableState(Record("c", ME, HASH, boot=1, may_vote=True))
-    made = Election(TIMING, ME, ELECTORATE, durable_state, random.Random(1))
+    made = Election(TIMING, ME, VOTER_SET, durable_state, random.Random(1))
     fence = durable_state.fence(Epoch(9), THREE, Boot(1))
     made.start(0.0)
-    assert (made.notification().accepted, made.notification().last_epoch) == (0, 0)
-    made.receive(TWO, Boot(1), 1, note(TWO, last_epoch=5), 0.0)
+    assert (made.build_notification().accepted, made.build_notification().last_epoch) == (0, 0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, last_epoch=5), 0.0)
     assert made.vote == TWO
-    durable_state.persisted(fence.token)
+    durable_state.on_persisted(fence.token)
     made.tick(0.01)
-    assert (made.notification().accepted, made.notification().last_epoch, made.vote) == (9, 9, ME)
+    assert (made.build_notification().accepted, made.build_notification().last_epoch, made.vote) == (9, 9, ME)
 
 
 def test_e2_a_higher_round_is_adopted_and_clears_the_tally() -> None:
     """The vote then goes to the best of the candidates heard and this voter itself, not to the stale one."""
     made = election(fence_epoch=5, accepted=5)
-    made.receive(TWO, Boot(1), 1, note(TWO, last_epoch=6), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, last_epoch=6), 0.0)
     assert made.vote == TWO
-    steps = made.receive(TWO, Boot(1), 2, note(TWO, round=7, last_epoch=2), 0.01)
+    steps = made.on_notification(TWO, Boot(1), 2, note(TWO, round=7, last_epoch=2), 0.01)
     assert (made.round, made.vote) == (7, ME)
     assert {message.round for _, message in said(steps)} == {7}
 
@@ -124,40 +124,40 @@ def test_e2_a_higher_round_is_adopted_and_clears_the_tally() -> None:
 def test_e2_a_vote_of_the_round_before_carries_nobody_in_the_next_one() -> None:
     """Only two of five voters vote for 3 in the new round; the third vote is of the old round."""
     made = election(OF_FIVE)
-    made.receive(TWO, Boot(1), 1, note(THREE, voters=OF_FIVE.hash), 0.0)
-    made.receive(THREE, Boot(1), 1, note(THREE, voters=OF_FIVE.hash, round=2), 0.01)
+    made.on_notification(TWO, Boot(1), 1, note(THREE, voters=OF_FIVE.hash), 0.0)
+    made.on_notification(THREE, Boot(1), 1, note(THREE, voters=OF_FIVE.hash, round=2), 0.01)
     assert (made.round, made.vote) == (2, THREE)
     assert not decided(made.tick(0.01 + TIMING.finalize_s))
-    made.receive(TWO, Boot(1), 2, note(THREE, voters=OF_FIVE.hash, round=2), 0.1)
+    made.on_notification(TWO, Boot(1), 2, note(THREE, voters=OF_FIVE.hash, round=2), 0.1)
     assert decided(made.tick(0.1 + TIMING.finalize_s)) == [THREE]
 
 
 def test_e2_a_lower_round_is_answered_with_mine_and_not_counted() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO, round=5), 0.0)
-    steps = made.receive(THREE, Boot(1), 1, note(THREE, round=3), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, round=5), 0.0)
+    steps = made.on_notification(THREE, Boot(1), 1, note(THREE, round=3), 0.0)
     assert (THREE, 5) in [(to, message.round) for to, message in said(steps)]
-    assert THREE not in made._tally
+    assert THREE not in made._votes
 
 
 def test_e2_who_is_a_round_behind_is_answered_each_time_and_nobody_else_is() -> None:
     """The answer is sent even if nothing changes here; a change would be announced to all voters (E3)."""
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO, round=5), 0.0)
-    made.receive(THREE, Boot(1), 1, note(THREE, round=3), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, round=5), 0.0)
+    made.on_notification(THREE, Boot(1), 1, note(THREE, round=3), 0.0)
     for sequence in (2, 3):
-        steps = made.receive(THREE, Boot(1), sequence, note(THREE, round=3), 0.01)
+        steps = made.on_notification(THREE, Boot(1), sequence, note(THREE, round=3), 0.01)
         assert [(to, message.round) for to, message in said(steps)] == [(THREE, 5)]
 
 
 def test_e2_of_one_voter_only_the_newest_word_counts() -> None:
     """A reordered old vote does not overwrite a newer one: (boot, sequence) decides."""
     made = election()
-    made.receive(TWO, Boot(1), 9, note(TWO), 0.0)
-    made.receive(TWO, Boot(1), 8, note(THREE), 0.0)
-    assert made._tally[TWO] == TWO
-    made.receive(TWO, Boot(2), 1, note(THREE), 0.0)
-    assert made._tally[TWO] == THREE
+    made.on_notification(TWO, Boot(1), 9, note(TWO), 0.0)
+    made.on_notification(TWO, Boot(1), 8, note(THREE), 0.0)
+    assert made._votes[TWO] == TWO
+    made.on_notification(TWO, Boot(2), 1, note(THREE), 0.0)
+    assert made._votes[TWO] == THREE
 
 
 def test_e3_it_repeats_itself_and_slows_down_to_a_bound_while_nobody_answers() -> None:
@@ -196,7 +196,7 @@ def test_e3_any_sign_of_life_makes_it_quick_again() -> None:
     made = election()
     for moment in range(1, 20):
         made.tick(float(moment))
-    made.receive(TWO, Boot(1), 1, note(TWO), 20.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO), 20.0)
     assert due(made) - 20.0 <= TIMING.resend_s * 1.2
 
 
@@ -204,11 +204,11 @@ def test_e3_a_sign_of_life_brings_what_was_put_off_forward() -> None:
     """Even a notification that changes nothing does so: of five voters, one more heard is no quorum."""
     made = election(OF_FIVE)
     moment = 0.0
-    while made._period < TIMING.resend_max_s:
+    while made._resend_period_s < TIMING.resend_max_s:
         made.tick(moment := due(made))
     made.tick(moment := due(made))
     word = note(TWO, voters=OF_FIVE.hash, hears_quorum=False)
-    assert not said(made.receive(TWO, Boot(1), 1, word, moment))
+    assert not said(made.on_notification(TWO, Boot(1), 1, word, moment))
     assert TIMING.resend_s * 0.8 <= due(made) - moment <= TIMING.resend_s * 1.2
     assert said(made.tick(due(made)))
 
@@ -226,14 +226,14 @@ def test_e3_the_next_ballot_begins_as_quick_as_the_first() -> None:
 def test_e3_a_change_is_said_at_once() -> None:
     """Hearing a quorum is told when it happens, not at the next resend."""
     made = election()
-    steps = made.receive(TWO, Boot(1), 1, note(TWO), 0.01)
+    steps = made.on_notification(TWO, Boot(1), 1, note(TWO), 0.01)
     assert {message.hears_quorum for _, message in said(steps)} == {True}
 
 
 def test_e3_that_it_hears_a_quorum_or_none_is_said_at_once_also_when_its_vote_stays() -> None:
     """The others may vote for a node that hears a quorum, and withdraw their vote when it hears none (E4)."""
     mine = election()
-    steps = mine.receive(TWO, Boot(1), 1, note(TWO, eligible=False), 0.01)
+    steps = mine.on_notification(TWO, Boot(1), 1, note(TWO, eligible=False), 0.01)
     assert [(to, message.vote, message.hears_quorum) for to, message in said(steps)] == [
         (TWO, ME, True),
         (THREE, ME, True),
@@ -251,25 +251,25 @@ def test_e3_that_it_hears_a_quorum_or_none_is_said_at_once_also_when_its_vote_st
 def test_e3_nodes_without_a_vote_are_answered_seldom_and_never_counted() -> None:
     made = election()
     stranger = NodeId(100)
-    reply = made.notification(State.FOLLOWING, TWO, 3)
-    assert said(made.answer(stranger, note(TWO), reply, 1.0))
-    assert not said(made.answer(stranger, note(TWO), reply, 1.1))
-    made.receive(stranger, Boot(1), 1, note(TWO), 1.2)
-    assert stranger not in made._heard
+    reply = made.build_notification(State.FOLLOWING, TWO, 3)
+    assert said(made.reply_with_leader(stranger, note(TWO), reply, 1.0))
+    assert not said(made.reply_with_leader(stranger, note(TWO), reply, 1.1))
+    made.on_notification(stranger, Boot(1), 1, note(TWO), 1.2)
+    assert stranger not in made._received
 
 
 def test_e4_only_a_healthy_candidate_that_hears_a_quorum_gets_a_vote() -> None:
     for fault in ({"hears_quorum": False}, {"eligible": False}, {"state": State.FOLLOWING}):
         made = election()
-        made.receive(THREE, Boot(1), 1, note(THREE, **fault), 0.0)
+        made.on_notification(THREE, Boot(1), 1, note(THREE, **fault), 0.0)
         assert made.vote == ME, fault
 
 
 def test_e4_a_vote_is_withdrawn_in_the_same_round_when_the_candidate_falls_silent() -> None:
     """A dead candidate must not win again and again (M9)."""
     made = election()
-    made.receive(THREE, Boot(1), 1, note(THREE), 0.0)
-    made.receive(TWO, Boot(1), 1, note(THREE), 0.25)
+    made.on_notification(THREE, Boot(1), 1, note(THREE), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(THREE), 0.25)
     assert made.vote == THREE
     steps = made.tick(0.31)
     assert (made.vote, made.round) == (TWO, 1)
@@ -280,7 +280,7 @@ def test_e4_a_vote_is_withdrawn_in_the_same_round_when_the_candidate_falls_silen
 def test_e4_nobodys_word_counts_for_longer_than_the_longest_period_allows(announced: float) -> None:
     """A voter sends a notification at least once a second (E3), whatever period it announces."""
     made = election()
-    made.receive(THREE, Boot(1), 1, note(THREE, resend_s=announced), 0.0)
+    made.on_notification(THREE, Boot(1), 1, note(THREE, resend_s=announced), 0.0)
     assert made.vote == THREE
     made.tick(3 * 1.2 * TIMING.resend_max_s + 0.001)
     assert made.vote == ME
@@ -307,8 +307,8 @@ def test_e4_a_failed_handshake_cools_its_candidate_down() -> None:
 
 def test_e4_who_cools_down_says_so_until_that_is_over() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(ME, last_epoch=0, eligible=False), 0.0)
-    steps = made.cool_down(0.0)
+    made.on_notification(TWO, Boot(1), 1, note(ME, last_epoch=0, eligible=False), 0.0)
+    steps = made.start_cooldown(0.0)
     assert all(not message.eligible for _, message in said(steps))
     made.tick(0.9)
     assert not made.is_eligible()
@@ -321,80 +321,80 @@ def test_e4_no_two_candidates_cool_down_for_the_same_time() -> None:
     ends = set()
     for seed in range(20):
         made = election(seed=seed)
-        made.cool_down(0.0)
-        assert TIMING.cool_down_min_s <= made._cool_until <= TIMING.cool_down_max_s
-        ends.add(made._cool_until)
+        made.start_cooldown(0.0)
+        assert TIMING.cool_down_min_s <= made._cooldown_until <= TIMING.cool_down_max_s
+        ends.add(made._cooldown_until)
     assert len(ends) == 20
 
 
 def test_e4_who_stops_or_may_not_vote_announces_it_for_good() -> None:
     stopping = election()
     stopping.stopping = True
-    assert not stopping.notification().eligible
-    assert not election(may_vote=False).notification().eligible
+    assert not stopping.build_notification().eligible
+    assert not election(may_vote=False).build_notification().eligible
 
 
 def test_e5_a_quorum_waits_for_a_fixed_deadline_and_counts_again() -> None:
     made = election()
-    assert not decided(made.receive(TWO, Boot(1), 1, note(TWO), 0.0))
+    assert not decided(made.on_notification(TWO, Boot(1), 1, note(TWO), 0.0))
     # A steady stream of notifications does not put the decision off, and none of them is dropped.
     for sequence in range(2, 6):
-        assert not decided(made.receive(TWO, Boot(1), sequence, note(TWO), sequence * 0.009))
+        assert not decided(made.on_notification(TWO, Boot(1), sequence, note(TWO), sequence * 0.009))
     assert decided(made.tick(0.051)) == [TWO]
 
 
 def test_e5_a_better_candidate_starts_the_wait_anew() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO), 0.0)
-    made.receive(THREE, Boot(1), 1, note(THREE), 0.04)
+    made.on_notification(TWO, Boot(1), 1, note(TWO), 0.0)
+    made.on_notification(THREE, Boot(1), 1, note(THREE), 0.04)
     assert not decided(made.tick(0.06))
     assert decided(made.tick(0.091)) == [THREE]
 
 
 def test_e5_nobody_waits_for_the_handshake_of_one_that_it_no_longer_votes_for() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO), 0.0)
     assert decided(made.tick(0.051)) == [TWO]
-    made.receive(THREE, Boot(1), 1, note(THREE), 0.1)
+    made.on_notification(THREE, Boot(1), 1, note(THREE), 0.1)
     assert made.vote == THREE
     assert decided(made.tick(0.151)) == [THREE]
 
 
 def test_e5_a_quorum_that_was_gone_meanwhile_waits_anew() -> None:
     mine = election(accepted=5, fence_epoch=5)
-    mine.receive(TWO, Boot(1), 1, note(ME), 0.0)
-    mine.receive(TWO, Boot(1), 2, note(TWO), 0.02)
-    mine.receive(TWO, Boot(1), 3, note(ME), 0.04)
+    mine.on_notification(TWO, Boot(1), 1, note(ME), 0.0)
+    mine.on_notification(TWO, Boot(1), 2, note(TWO), 0.02)
+    mine.on_notification(TWO, Boot(1), 3, note(ME), 0.04)
     assert not decided(mine.tick(0.06))
     assert decided(mine.tick(0.091)) == [ME]
 
 
 def test_e5_a_quorum_that_is_gone_at_the_deadline_decides_nothing() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(ME), 0.0)
-    made.receive(TWO, Boot(1), 2, note(TWO, eligible=False), 0.04)
+    made.on_notification(TWO, Boot(1), 1, note(ME), 0.0)
+    made.on_notification(TWO, Boot(1), 2, note(TWO, eligible=False), 0.04)
     assert not decided(made.tick(0.06))
 
 
 def test_e5_the_vote_of_one_who_follows_meanwhile_counts_no_longer() -> None:
     mine = election(accepted=5, fence_epoch=5)
-    mine.receive(TWO, Boot(1), 1, note(ME), 0.0)
-    mine.receive(TWO, Boot(1), 2, note(ME, state=State.FOLLOWING), 0.01)
+    mine.on_notification(TWO, Boot(1), 1, note(ME), 0.0)
+    mine.on_notification(TWO, Boot(1), 2, note(ME, state=State.FOLLOWING), 0.01)
     assert not decided(mine.tick(TIMING.finalize_s + 0.01))
 
 
 def test_e5_the_vote_of_one_who_fell_silent_counts_no_longer() -> None:
     """The vote is dropped even if another voter is heard, so that a quorum still is (E1)."""
     mine = election(accepted=5, fence_epoch=5)
-    mine.receive(THREE, Boot(1), 1, note(THREE, eligible=False), 0.0)
-    mine.receive(TWO, Boot(1), 1, note(ME, resend_s=0.001), 0.0)
+    mine.on_notification(THREE, Boot(1), 1, note(THREE, eligible=False), 0.0)
+    mine.on_notification(TWO, Boot(1), 1, note(ME, resend_s=0.001), 0.0)
     assert not decided(mine.tick(TIMING.finalize_s + 0.01))
 
 
 def test_e5_who_is_no_candidate_is_not_decided_for_by_others_votes() -> None:
     mine = election(accepted=5, fence_epoch=5)
-    mine.cool_down(0.0)
-    mine.receive(TWO, Boot(1), 1, note(ME, round=mine.round, eligible=False), 0.0)
+    mine.start_cooldown(0.0)
+    mine.on_notification(TWO, Boot(1), 1, note(ME, round=mine.round, eligible=False), 0.0)
     moment = TIMING.finalize_s + 0.001
     assert moment < TIMING.cool_down_min_s
     assert not decided(mine.tick(moment))
@@ -408,9 +408,9 @@ def test_e4_that_it_is_no_candidate_any_longer_is_said_at_once() -> None:
 
 def test_e5_without_a_proposal_within_a_second_the_next_round_begins() -> None:
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO), 0.0)
     assert decided(made.tick(0.051)) == [TWO]
-    made.receive(TWO, Boot(1), 2, note(TWO), 1.0)
+    made.on_notification(TWO, Boot(1), 2, note(TWO), 1.0)
     made.tick(1.052)
     assert made.round == 2
 

@@ -27,7 +27,7 @@ def say(
     mine: Membership, sender: int, *entries: GossipEntry, now: float, ask: bool = False, reply: bool = False
 ) -> tuple[object, ...]:
     """`sender` gossips these rows."""
-    return mine.receive(NodeId(sender), Boot(entries[0].boot), Gossip(entries, ask, reply), now)
+    return mine.on_gossip_datagram(NodeId(sender), Boot(entries[0].boot), Gossip(entries, ask, reply), now)
 
 
 def sends(steps: tuple[object, ...]) -> list[SendDatagram]:
@@ -56,7 +56,7 @@ def keep_talking(mine: Membership, node: int, until: float, start: float = 0.5) 
         if now > until:
             return steps + run_to(mine, until)
         steps.extend(run_to(mine, now))
-        steps.extend(mine.heard(NodeId(node), BOOT, now))
+        steps.extend(mine.on_direct_contact(NodeId(node), BOOT, now))
     raise AssertionError
 
 
@@ -273,7 +273,7 @@ def test_g2_who_speaks_directly_is_alive() -> None:
     mine = member(2, (1,))
     say(mine, 1, entry(1, 5), now=0.1)
     assert mine.status(NodeId(1)) is Status.ALIVE
-    assert MemberRecovered(NodeId(4)) in mine.heard(NodeId(4), BOOT, 0.2)
+    assert MemberRecovered(NodeId(4)) in mine.on_direct_contact(NodeId(4), BOOT, 0.2)
     assert mine.status(NodeId(4)) is Status.ALIVE
 
 
@@ -298,7 +298,7 @@ def test_g2_nobodys_verdict_is_copied() -> None:
 
 def test_g3_suspect_after_six_rounds_and_asked_failed_after_ten_no_longer_passed_on() -> None:
     mine = member(2, (1, 3))
-    mine.heard(NodeId(3), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(3), BOOT, 0.0)
     steps = keep_talking(mine, 1, 5.9, start=0.0)
     assert mine.status(NodeId(3)) is Status.ALIVE
     steps = keep_talking(mine, 1, 6.0, start=6.0)
@@ -331,7 +331,7 @@ def test_g3_after_twenty_rounds_a_tombstone_is_left_that_only_more_can_lift() ->
 
 def test_g3_a_configured_member_stays_listed_as_failed() -> None:
     mine = member(2, (1, 3))
-    mine.heard(NodeId(3), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(3), BOOT, 0.0)
     keep_talking(mine, 1, 60.0)
     assert mine.snapshot(60.0).members[2].status is Status.FAILED
 
@@ -354,25 +354,25 @@ def test_g4_a_node_rises_above_whatever_is_said_of_this_incarnation_of_it() -> N
 
 def test_g4_a_late_tick_accuses_nobody() -> None:
     mine = member(2, (1, 3))
-    mine.heard(NodeId(1), BOOT, 0.0)
-    mine.heard(NodeId(3), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(1), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(3), BOOT, 0.0)
     mine.tick(0.0)
     steps = mine.tick(60.0)
     assert not [step for step in steps if isinstance(step, MemberFailed)]
     assert mine.status(NodeId(1)) is mine.status(NodeId(3)) is Status.ALIVE
-    assert mine.snapshot(60.0).stretch == 2.0
-    mine.lagged(0.7, 60.5)
-    assert mine.snapshot(60.5).stretch == 4.0
+    assert mine.snapshot(60.0).timeout_multiplier == 2.0
+    mine.on_loop_lag(0.7, 60.5)
+    assert mine.snapshot(60.5).timeout_multiplier == 4.0
 
 
 def test_g4_hearing_nobody_stretches_the_timeouts_up_to_eight_times() -> None:
     mine = member(2, (1, 3))
-    mine.heard(NodeId(1), BOOT, 0.0)
-    mine.heard(NodeId(3), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(1), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(3), BOOT, 0.0)
     assert not [step for step in run_to(mine, 40.0) if isinstance(step, MemberFailed)]
-    assert mine.snapshot(40.0).stretch == 8.0
+    assert mine.snapshot(40.0).timeout_multiplier == 8.0
     keep_talking(mine, 1, 45.0, start=40.5)
-    assert mine.snapshot(45.0).stretch == 1.0
+    assert mine.snapshot(45.0).timeout_multiplier == 1.0
     assert mine.status(NodeId(3)) is Status.ALIVE
     assert MemberFailed(NodeId(3)) in keep_talking(mine, 1, 56.0, start=45.5)
 
@@ -381,24 +381,26 @@ def test_g5_the_stale_side_asks_and_gets_the_delta() -> None:
     one, two = member(1, (2,)), member(2, (1,))
     one.update_metadata(0.0, running=3)
     (gossip,) = sends(one.tick(0.0))
-    (wanted,) = [s for s in sends(two.receive(NodeId(1), BOOT, gossip.message, 0.1)) if s.to == 1][1:]
+    (wanted,) = [s for s in sends(two.on_gossip_datagram(NodeId(1), BOOT, gossip.message, 0.1)) if s.to == 1][
+        1:
+    ]
     assert wanted.message == FactsWanted(((1, 0, 0),))
-    (delta,) = sends(one.receive(NodeId(2), BOOT, wanted.message, 0.2))
+    (delta,) = sends(one.on_gossip_datagram(NodeId(2), BOOT, wanted.message, 0.2))
     assert isinstance(delta.message, FactsDelta)
-    two.receive(NodeId(1), BOOT, delta.message, 0.3)
-    held = two.snapshot(0.3).members[0].facts
+    two.on_gossip_datagram(NodeId(1), BOOT, delta.message, 0.3)
+    held = two.snapshot(0.3).members[0].metadata
     assert held is not None
     assert (held.running, held.version) == (3, 2)
-    again = two.receive(NodeId(1), BOOT, gossip.message, 5.0)
+    again = two.on_gossip_datagram(NodeId(1), BOOT, gossip.message, 5.0)
     assert not [s for s in sends(again) if isinstance(s.message, FactsWanted)]
 
 
 def test_g5_the_version_rises_only_when_something_changed() -> None:
     mine = member(1, (2,))
     mine.update_metadata(0.0, running=0, state=State.LOOKING)
-    assert mine.snapshot(0.0).members[0].facts == metadata_of(1)
+    assert mine.snapshot(0.0).members[0].metadata == metadata_of(1)
     mine.update_metadata(0.0, running=1)
-    assert mine.snapshot(0.0).members[0].facts == metadata_of(1, running=1, version=2)
+    assert mine.snapshot(0.0).members[0].metadata == metadata_of(1, running=1, version=2)
 
 
 def test_g5_urgent_news_brings_the_next_round_forward_but_not_without_end() -> None:
@@ -430,14 +432,14 @@ def test_g5_a_gap_larger_than_a_datagram_is_fetched_over_a_channel() -> None:
 
 def test_g5_a_delta_is_cut_to_one_datagram() -> None:
     mine = member(1, range(2, 40))
-    mine.heard(NodeId(2), BOOT, 0.0)
+    mine.on_direct_contact(NodeId(2), BOOT, 0.0)
     mine.merge_metadata([metadata_of(node, host="h" * 200) for node in range(2, 40)], 0.0)
     asked = FactsWanted(tuple((node, 0, 0) for node in range(2, 40)))
-    (send,) = sends(mine.receive(NodeId(2), BOOT, asked, 0.1))
+    (send,) = sends(mine.on_gossip_datagram(NodeId(2), BOOT, asked, 0.1))
     delta = round_trip(send.message)
     assert isinstance(delta, FactsDelta)
     assert 2 <= len(delta.facts) < 10
-    assert not sends(mine.receive(NodeId(2), BOOT, asked, 0.2)), "rate limit"
+    assert not sends(mine.on_gossip_datagram(NodeId(2), BOOT, asked, 0.2)), "rate limit"
 
 
 def test_g5_older_metadata_strangers_metadata_and_claims_about_the_node_itself_are_ignored() -> None:
@@ -455,7 +457,7 @@ def test_g5_older_metadata_strangers_metadata_and_claims_about_the_node_itself_a
         ],
         0.0,
     )
-    assert [view.facts for view in mine.snapshot(0.0).members] == [metadata_of(1), new]
+    assert [view.metadata for view in mine.snapshot(0.0).members] == [metadata_of(1), new]
     assert mine.snapshot(0.0).counters["facts_ignored"] == 6
     mine.validate()
 
@@ -463,7 +465,7 @@ def test_g5_older_metadata_strangers_metadata_and_claims_about_the_node_itself_a
 def test_g5_metadata_too_long_is_trimmed_by_their_owner() -> None:
     mine = member(1, (2,))
     mine.update_metadata(0.0, host="h" * 250, java="é" * 500, software="s" * 500, sandbox="b" * 500, slots=9)
-    own = mine.snapshot(0.0).members[0].facts
+    own = mine.snapshot(0.0).members[0].metadata
     assert isinstance(own, NodeMetadata)
     assert len(msgspec.msgpack.encode(own)) <= FACTS_MAX
     assert own.host == "h" * 250
@@ -474,7 +476,7 @@ def test_g5_a_node_tells_its_jdks_and_as_many_of_its_libraries_as_fit() -> None:
     mine = member(1, (2,))
     names = tuple(f"library-with-a-long-name-{number:02}" for number in range(32))
     mine.update_metadata(0.0, jdks=("21.0.5", "17.0.15"), libraries=names, trouble="t" * 160)
-    own = mine.snapshot(0.0).members[0].facts
+    own = mine.snapshot(0.0).members[0].metadata
     assert isinstance(own, NodeMetadata)
     assert len(msgspec.msgpack.encode(own)) <= FACTS_MAX
     assert (own.jdks, own.trouble) == (("21.0.5", "17.0.15"), "t" * 160)
@@ -491,7 +493,7 @@ def test_g6_a_large_table_goes_out_in_datagrams_that_stand_alone_and_the_round_h
     seen: Counter[int] = Counter()
     price = 0
     for beat in range(1, 11):
-        mine.heard(NodeId(2), Boot(1_790_000_000), float(beat))
+        mine.on_direct_contact(NodeId(2), Boot(1_790_000_000), float(beat))
         for send in sends(mine.tick(float(beat))):
             message = round_trip(send.message)
             assert isinstance(message, Gossip)
@@ -518,8 +520,8 @@ def test_g6_nothing_grows_beyond_the_table() -> None:
 def test_g6_a_message_that_is_not_the_senders_own_is_not_merged_s41() -> None:
     mine = member(2, (1, 3))
     for message in (Gossip(()), Gossip((entry(3, 9),)), Gossip((entry(1, 9, boot=5000), entry(3, 9)))):
-        mine.receive(NodeId(1), BOOT, message, 0.1)
-    mine.receive(NodeId(2), BOOT, Gossip((entry(2, 9),)), 0.1)
+        mine.on_gossip_datagram(NodeId(1), BOOT, message, 0.1)
+    mine.on_gossip_datagram(NodeId(2), BOOT, Gossip((entry(2, 9),)), 0.1)
     assert mine.snapshot(0.1).members[2].heartbeat == 0
     assert mine.snapshot(0.1).counters["not_own_entry_first"] == 3
 

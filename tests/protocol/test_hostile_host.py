@@ -11,7 +11,7 @@ from tests.support.world import World
 
 def trouble_of(world: World, of: NodeId, seen_by: NodeId) -> str:
     members = world.core(seen_by).snapshot(world.now).membership.members
-    facts = next(view.facts for view in members if view.node == of)
+    facts = next(view.metadata for view in members if view.node == of)
     assert facts is not None
     return facts.trouble
 

@@ -14,7 +14,7 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import Log, Persist, SendDatagram
 from cluster.core.events import DatagramArrived
 from cluster.core.jobs.handshake import Handshake, Peer
-from cluster.core.quorum import VoterSet, quorum_of
+from cluster.core.quorum import VoterSet, compute_quorum
 from cluster.core.record import Record
 from cluster.errors import ConfigError
 from cluster.ids import Boot, Epoch, NodeId, Role, Round, State, Status, voters_hash
@@ -53,7 +53,7 @@ def record(**changes: object) -> Record:
 
 @pytest.mark.parametrize(("voters", "quorum"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3), (7, 4)])
 def test_n1_quorum_is_a_strict_majority_of_the_configured_voters(voters: int, quorum: int) -> None:
-    assert quorum_of(voters) == quorum
+    assert compute_quorum(voters) == quorum
     assert 2 * quorum > voters
 
 
@@ -65,9 +65,9 @@ def test_n1_an_even_number_or_fewer_than_three_works_and_is_warned_about(voters:
 
 
 def test_n1_nodes_that_do_not_vote_are_never_counted() -> None:
-    electorate = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
-    assert not electorate.is_quorum([NodeId(1), NodeId(100), NodeId(101)])
-    assert electorate.is_quorum([NodeId(1), NodeId(3)])
+    voter_set = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
+    assert not voter_set.is_quorum([NodeId(1), NodeId(100), NodeId(101)])
+    assert voter_set.is_quorum([NodeId(1), NodeId(3)])
 
 
 def test_n1_gossip_changes_neither_the_voters_nor_the_quorum() -> None:
@@ -107,7 +107,7 @@ def test_n1_a_voter_with_another_list_is_not_heard() -> None:
     """The voter's election datagrams are dropped, so it neither votes nor is voted for."""
     world = World(3)
     stranger = world.core(NodeId(3)).consensus
-    stranger.election._electorate = VoterSet.of("world", [NodeId(2), NodeId(3), NodeId(4)])
+    stranger.election._voter_set = VoterSet.of("world", [NodeId(2), NodeId(3), NodeId(4)])
     assert world.run_until(world.has_leader, 5)
     assert world.leader() == NodeId(2)
 
@@ -116,17 +116,17 @@ def test_n1_a_voter_with_another_list_is_not_heard() -> None:
 def test_n1_a_word_of_another_list_is_neither_counted_nor_answered(looking: bool) -> None:
     """The notification is dropped whether this node looks for a leader or has one."""
     voters = [NodeId(1), NodeId(2), NodeId(3)]
-    electorate = VoterSet.of("c", voters)
-    durable_state = DurableState(Record("c", NodeId(1), electorate.hash, boot=1, may_vote=True))
-    election = Election(TimingSettings(), NodeId(1), electorate, durable_state, random.Random(1))
+    voter_set = VoterSet.of("c", voters)
+    durable_state = DurableState(Record("c", NodeId(1), voter_set.hash, boot=1, may_vote=True))
+    election = Election(TimingSettings(), NodeId(1), voter_set, durable_state, random.Random(1))
     election.start(0.0)
-    mine = election.notification()
+    mine = election.build_notification()
     theirs = replace(mine, voters=VoterSet.of("c", [*voters, NodeId(4)]).hash)
     if looking:
-        assert election.receive(NodeId(2), Boot(1), 1, theirs, 0.0) == ()
+        assert election.on_notification(NodeId(2), Boot(1), 1, theirs, 0.0) == ()
     else:
         election.stop()
-        assert election.answer(NodeId(2), theirs, mine, 0.0) == ()
+        assert election.reply_with_leader(NodeId(2), theirs, mine, 0.0) == ()
     assert not election.hears_quorum()
 
 
@@ -135,7 +135,7 @@ OF_ANOTHER_LIST: list[Datagram] = [
     Promise(1, 1, "another"),
     Probe(1, "another"),
     ProbeReply(1, 0, 0, "another"),
-    replace(Voter().core.election.notification(), voters="another"),
+    replace(Voter().core.election.build_notification(), voters="another"),
 ]
 
 
@@ -145,7 +145,7 @@ def test_n1_a_datagram_of_another_list_is_counted_and_reported_once(message: Dat
     voter = Voter()
     for _ in range(3):
         voter.hear(TWO, message)
-    assert voter.core.other_lists == 3
+    assert voter.core.voter_list_mismatches == 3
     told = [effect.text for effect in voter.effects if isinstance(effect, Log) and "votes" in effect.text]
     assert len(told) == 1
     assert f"the votes of node {TWO} do not count" in told[0]
@@ -156,7 +156,7 @@ def test_n1_another_list_is_told_of_again_in_the_next_incarnation_of_its_node() 
     voter = Voter()
     for boot in (1, 1, 2, 2):
         arrived = DatagramArrived(TWO, Boot(boot), 1, OF_ANOTHER_LIST[0])
-        voter.perform(voter.core.receive(arrived, voter.now))
+        voter.perform(voter.core.on_datagram(arrived, voter.now))
     assert len([e for e in voter.effects if isinstance(e, Log) and "do not count" in e.text]) == 2
 
 
@@ -164,7 +164,7 @@ def test_n1_a_datagram_of_the_same_list_is_not_shown_as_of_another() -> None:
     voter = Voter()
     for message in OF_ANOTHER_LIST:
         voter.hear(TWO, replace(message, voters=VOTERS.hash))
-    assert voter.core.other_lists == 0
+    assert voter.core.voter_list_mismatches == 0
 
 
 def test_n1_a_single_voter_leads_and_works() -> None:
@@ -217,7 +217,7 @@ def test_n4_what_depends_on_a_record_waits_for_the_disk() -> None:
     assert isinstance(write, Persist)
     assert write.then == (promise,)
     assert durable_state.durable.accepted == 0
-    durable_state.persisted(write.token)
+    durable_state.on_persisted(write.token)
     assert durable_state.durable.accepted == 1
 
 
@@ -369,12 +369,12 @@ def test_v5_the_digest_of_a_profile_is_that_of_every_release() -> None:
 
 
 def test_g7_a_node_with_other_intervals_is_not_taken_on() -> None:
-    electorate = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
-    leader = Handshake("c", NodeId(1), Role.PEER, "lan", electorate)
+    voter_set = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
+    leader = Handshake("c", NodeId(1), Role.PEER, "lan", voter_set)
     peer = Peer(NodeId(2), Role.PEER, dialled=False)
 
     def says(timing: str) -> Hello:
-        handshake = Handshake("c", NodeId(2), Role.PEER, timing, electorate)
+        handshake = Handshake("c", NodeId(2), Role.PEER, timing, voter_set)
         return handshake.hello(
             boot=1, epoch=Epoch(1), slots=1, java="17", running=(), kept=(), draining=False
         )

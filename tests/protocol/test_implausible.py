@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from cluster.config import PROFILES, TimingSettings, WorkSettings
 from cluster.core.consensus.election import JITTER
-from cluster.core.consensus.epoch_guard import FAR_MAX, GAP_SHARE, EpochGuard
+from cluster.core.consensus.epoch_validator import EPOCH_DISTANCE_MAX, GAP_SHARE, EpochValidator
 from cluster.core.durable_state import DurableState
 from cluster.ids import EPOCH_STEP, MAX_EPOCH_JUMP, Epoch, NodeId, State
 from cluster.wire.jobs import JobResult, Refusal, Verdict
@@ -25,7 +25,7 @@ HUGE = 2**60
 
 def word_of(world: World, voter: NodeId) -> Notification:
     """Return the notification that this voter would send in a ballot now."""
-    said = world.core(voter).consensus.election.notification(State.LOOKING)
+    said = world.core(voter).consensus.election.build_notification(State.LOOKING)
     return replace(said, state=State.LOOKING, leader=-1, epoch=0)
 
 
@@ -104,40 +104,45 @@ def test_n6_l5_a_record_that_is_out_of_reach_disturbs_nobody(ahead: int) -> None
     assert is_served(world)
 
 
-def believing() -> EpochGuard:
+def believing() -> EpochValidator:
     """Return the epoch guard of a voter that has accepted nothing."""
     world, acting = settled(3)
-    return EpochGuard(10.0, DurableState(replace(world.disks[acting].record, accepted=Epoch(0))))
+    return EpochValidator(10.0, DurableState(replace(world.disks[acting].record, accepted=Epoch(0))))
 
 
 def test_n6_no_epoch_is_believed_from_which_64_bits_let_nobody_go_on() -> None:
-    epoch_guard = believing()
+    epoch_validator = believing()
     for moment in range(100):
-        for voter, epoch in ((2, 2**64 - 1), (3, 2**62), (4, FAR_MAX + 1), (5, FAR_MAX)):
-            believed = epoch_guard(NodeId(voter), epoch, float(moment))
+        for voter, epoch in (
+            (2, 2**64 - 1),
+            (3, 2**62),
+            (4, EPOCH_DISTANCE_MAX + 1),
+            (5, EPOCH_DISTANCE_MAX),
+        ):
+            believed = epoch_validator.admit(NodeId(voter), epoch, float(moment))
             assert believed == (voter == 5 and moment >= 10)
 
 
 def test_n6_words_before_and_after_a_silence_do_not_belong_together() -> None:
-    epoch_guard = believing()
+    epoch_validator = believing()
     for moment in (0.0, 3.0, 6.0, 10.5, 13.0, 16.0, 19.0):
-        assert not epoch_guard(NodeId(2), HUGE // 2**20, moment)
-    assert epoch_guard(NodeId(2), HUGE // 2**20, 20.5)
+        assert not epoch_validator.admit(NodeId(2), HUGE // 2**20, moment)
+    assert epoch_validator.admit(NodeId(2), HUGE // 2**20, 20.5)
 
 
 def test_n6_what_two_voters_say_one_after_the_other_is_no_word_of_one() -> None:
-    epoch_guard = believing()
+    epoch_validator = believing()
     for moment in range(20):
-        assert not epoch_guard(NodeId(2 + moment // 9), HUGE // 2**20, float(moment))
+        assert not epoch_validator.admit(NodeId(2 + moment // 9), HUGE // 2**20, float(moment))
 
 
 def test_n6_a_nearer_word_in_between_takes_back_what_was_said_before_it() -> None:
     """Only that voter's earlier claims are void; another voter's long-standing claim is believed."""
-    epoch_guard, far = believing(), HUGE // 2**20
+    epoch_validator, far = believing(), HUGE // 2**20
     for moment in range(20):
         for voter in (2, 3):
             near = (voter, moment) == (2, 8)
-            believed = epoch_guard(NodeId(voter), 1 if near else far, float(moment))
+            believed = epoch_validator.admit(NodeId(voter), 1 if near else far, float(moment))
             assert believed == (near or moment >= (19 if voter == 2 else 10))
 
 
@@ -217,8 +222,8 @@ def test_n6_l5_a_resign_of_an_epoch_far_above_keeps_nobody_from_being_followed()
     for epoch in range(first + 1, first + 100):
         world.forge(acting, one, Resign(epoch))
     world.run(1)
-    assert NodeId(500) not in world.core(one).consensus.follower._voided
-    assert all(len(kept) < 10 for kept in world.core(one).consensus.follower._voided.values())
+    assert NodeId(500) not in world.core(one).consensus.follower._resigned_epochs
+    assert all(len(kept) < 10 for kept in world.core(one).consensus.follower._resigned_epochs.values())
 
 
 @pytest.mark.parametrize("above", [MAX_EPOCH_JUMP - 1, MAX_EPOCH_JUMP, 3 * MAX_EPOCH_JUMP])
@@ -270,7 +275,7 @@ def test_n6_a_round_rises_by_no_more_than_a_step_and_so_far_only_once_a_second()
     first = ballot.round
 
     def hears(number: int) -> int:
-        word = replace(ballot.notification(State.LOOKING), round=number, vote=TWO)
+        word = replace(ballot.build_notification(State.LOOKING), round=number, vote=TWO)
         voter.hear(TWO, word)
         return ballot.round - first
 

@@ -9,7 +9,7 @@ import pytest
 
 from cluster.config import TimingSettings
 from cluster.core.consensus.follower import Follower
-from cluster.core.consensus.leadership import Leadership, Phase
+from cluster.core.consensus.leadership import Leadership, LeadershipPhase
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import BecameLeader, HandshakeFailed, LostLeadership, Persist, SendDatagram, Steps
 from cluster.core.jobs.handshake import Handshake
@@ -31,33 +31,33 @@ from tests.support.scenarios import epoch_of, followers_of, leader_of, said_by, 
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
+VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 LONG_UP = 100.0
 """A moment at which the hold-off after the start (at 0) is long over."""
 
 
 def durable_state(**changes: object) -> DurableState:
-    base = Record("c", ME, ELECTORATE.hash, boot=1, may_vote=True)
+    base = Record("c", ME, VOTER_SET.hash, boot=1, may_vote=True)
     return DurableState(msgspec.structs.replace(base, **changes))
 
 
 def voter(**record: object) -> Follower:
     """Voter 1, started at time 0."""
-    return Follower(TIMING, ME, ELECTORATE, durable_state(**record), 0.0)
+    return Follower(TIMING, ME, VOTER_SET, durable_state(**record), 0.0)
 
 
 def heartbeat(
     made: Follower, sender: NodeId, epoch: int, now: float, lease_s: float = TIMING.lease_s
 ) -> Steps:
-    steps = made.heartbeat(sender, Boot(1), Heartbeat(epoch, 1, lease_s), now)
+    steps = made.on_heartbeat(sender, Boot(1), Heartbeat(epoch, 1, lease_s), now)
     _write(made._durable_state, steps)
     return steps
 
 
 def propose(made: Follower, sender: NodeId, epoch: int, now: float, boot: int = 1) -> list[object]:
     """Return the messages that reach the proposer when the disk writes at once."""
-    steps = made.proposed(sender, Boot(boot), Propose(epoch, 77, ELECTORATE.hash), now)
+    steps = made.on_propose(sender, Boot(boot), Propose(epoch, 77, VOTER_SET.hash), now)
     return _sent(_write(made._durable_state, steps))
 
 
@@ -65,7 +65,7 @@ def _write(state: DurableState, steps: Steps) -> Steps:
     done: list[object] = []
     for step in steps:
         if isinstance(step, Persist):
-            state.persisted(step.token)
+            state.on_persisted(step.token)
             done.extend(step.then)
         else:
             done.append(step)
@@ -80,12 +80,12 @@ def candidate(now: float = LONG_UP, *, aligned: bool = False, **record: object) 
     """Voter 1 in its handshake: its own promise is durable, its proposals are out."""
     state = durable_state(**record)
     made = Leadership(
-        TIMING, ME, ELECTORATE, state, (TWO, THREE, NodeId(100)), random.Random(1), aligned=aligned
+        TIMING, ME, VOTER_SET, state, (TWO, THREE, NodeId(100)), random.Random(1), aligned=aligned
     )
-    (write,) = made.open(now, now)
+    (write,) = made.start_handshake(now, now)
     assert isinstance(write, Persist)
-    state.persisted(write.token)
-    proposals = [m for m in _sent(made.persisted(write.token, now)) if isinstance(m, Propose)]
+    state.on_persisted(write.token)
+    proposals = [m for m in _sent(made.on_persisted(write.token, now)) if isinstance(m, Propose)]
     assert len(proposals) == 2
     return made, proposals[0]
 
@@ -93,7 +93,7 @@ def candidate(now: float = LONG_UP, *, aligned: bool = False, **record: object) 
 def leader(now: float = LONG_UP) -> Leadership:
     """Voter 1, established in epoch 1 at `now`, with no heartbeat acknowledged yet."""
     made, proposal = candidate(now)
-    steps = made.promised(TWO, Promise(1, proposal.nonce, ELECTORATE.hash), now)
+    steps = made.on_promise(TWO, Promise(1, proposal.nonce, VOTER_SET.hash), now)
     assert any(isinstance(step, BecameLeader) for step in steps)
     return made
 
@@ -103,38 +103,38 @@ def leader(now: float = LONG_UP) -> Leadership:
 
 def test_l1_the_epoch_is_above_everything_accepted_or_heard() -> None:
     """The epoch is also above one that was only heard of and never accepted here."""
-    made = Leadership(TIMING, ME, ELECTORATE, durable_state(accepted=4), (TWO, THREE), random.Random(1))
-    made.saw_epoch(9)
-    (write,) = made.open(LONG_UP, LONG_UP)
+    made = Leadership(TIMING, ME, VOTER_SET, durable_state(accepted=4), (TWO, THREE), random.Random(1))
+    made.observe_epoch(9)
+    (write,) = made.start_handshake(LONG_UP, LONG_UP)
     assert isinstance(write, Persist)
     assert (write.record.accepted, write.record.promised_node) == (10, ME)
 
 
 def test_l1_nothing_is_proposed_before_the_own_promise_is_durable() -> None:
-    made = Leadership(TIMING, ME, ELECTORATE, durable_state(), (TWO, THREE), random.Random(1))
-    steps = made.open(LONG_UP, LONG_UP)
+    made = Leadership(TIMING, ME, VOTER_SET, durable_state(), (TWO, THREE), random.Random(1))
+    steps = made.start_handshake(LONG_UP, LONG_UP)
     assert [type(step) for step in steps] == [Persist]
-    assert made.phase is Phase.WRITING
+    assert made.phase is LeadershipPhase.PERSISTING
 
 
 def test_l1_the_end_of_an_earlier_write_is_not_taken_for_the_own_promise() -> None:
     """N4: an earlier write may be on disk long before the promise."""
     state = durable_state()
-    made = Leadership(TIMING, ME, ELECTORATE, state, (TWO, THREE), random.Random(1))
-    earlier = state.in_turn(())
-    (write,) = made.open(LONG_UP, LONG_UP)
+    made = Leadership(TIMING, ME, VOTER_SET, state, (TWO, THREE), random.Random(1))
+    earlier = state.after_pending_writes(())
+    (write,) = made.start_handshake(LONG_UP, LONG_UP)
     assert isinstance(write, Persist)
-    state.persisted(earlier.token)
-    assert made.persisted(earlier.token, LONG_UP) == ()
-    state.persisted(write.token)
-    assert len(_sent(made.persisted(write.token, LONG_UP))) == 2
+    state.on_persisted(earlier.token)
+    assert made.on_persisted(earlier.token, LONG_UP) == ()
+    state.on_persisted(write.token)
+    assert len(_sent(made.on_persisted(write.token, LONG_UP))) == 2
 
 
 def test_n4_whose_disk_is_broken_does_not_promise_itself_anything() -> None:
     state = durable_state()
-    made = Leadership(TIMING, ME, ELECTORATE, state, (TWO, THREE), random.Random(1))
-    state.failed(state.in_turn(()).token, LONG_UP)
-    assert made.open(LONG_UP, LONG_UP) == ()
+    made = Leadership(TIMING, ME, VOTER_SET, state, (TWO, THREE), random.Random(1))
+    state.on_persist_failed(state.after_pending_writes(()).token, LONG_UP)
+    assert made.start_handshake(LONG_UP, LONG_UP) == ()
     assert not made.in_handshake
     assert state.record.accepted == 0
 
@@ -144,34 +144,34 @@ def test_l1_each_handshake_has_a_nonce_of_its_own() -> None:
     made, first = candidate()
     over = LONG_UP + TIMING.handshake_s
     assert [type(step) for step in made.tick(over)] == [HandshakeFailed]
-    (write,) = made.open(over, over)
+    (write,) = made.start_handshake(over, over)
     assert isinstance(write, Persist)
-    made._durable_state.persisted(write.token)
-    (second, _) = _sent(made.persisted(write.token, over))
+    made._durable_state.on_persisted(write.token)
+    (second, _) = _sent(made.on_persisted(write.token, over))
     assert isinstance(second, Propose)
     assert second.nonce != first.nonce
 
 
 def test_l1_the_winner_waits_for_its_own_guard() -> None:
     """M3: a restarted candidate's promise to itself counts like any other."""
-    made = Leadership(TIMING, ME, ELECTORATE, durable_state(), (TWO, THREE), random.Random(1))
-    assert made.open(1.0, guard_until=1.4) == ()
+    made = Leadership(TIMING, ME, VOTER_SET, durable_state(), (TWO, THREE), random.Random(1))
+    assert made.start_handshake(1.0, guard_until=1.4) == ()
     assert made.tick(1.39) == ()
     assert any(isinstance(step, Persist) for step in made.tick(1.4))
 
 
 def test_l1_a_voter_grants_a_higher_epoch_once_it_is_durable() -> None:
     made = voter(accepted=3)
-    steps = made.proposed(TWO, Boot(1), Propose(4, 77, ELECTORATE.hash), LONG_UP)
+    steps = made.on_propose(TWO, Boot(1), Propose(4, 77, VOTER_SET.hash), LONG_UP)
     assert _sent(steps) == [], "the promise waits inside the write (N4)"
-    assert _sent(_write(made._durable_state, steps)) == [Promise(4, 77, ELECTORATE.hash)]
+    assert _sent(_write(made._durable_state, steps)) == [Promise(4, 77, VOTER_SET.hash)]
 
 
 def test_l1_a_retransmission_is_granted_again_to_the_same_incarnation_only() -> None:
     """A lost answer costs no epoch; another incarnation of the same node gets no promise."""
     made = voter()
-    assert propose(made, TWO, 4, LONG_UP) == [Promise(4, 77, ELECTORATE.hash)]
-    assert propose(made, TWO, 4, LONG_UP) == [Promise(4, 77, ELECTORATE.hash)]
+    assert propose(made, TWO, 4, LONG_UP) == [Promise(4, 77, VOTER_SET.hash)]
+    assert propose(made, TWO, 4, LONG_UP) == [Promise(4, 77, VOTER_SET.hash)]
     assert isinstance(propose(made, TWO, 4, LONG_UP, boot=2)[0], Refuse)
     assert isinstance(propose(made, THREE, 4, LONG_UP)[0], Refuse)
 
@@ -185,8 +185,8 @@ def test_l1_a_refusal_tells_what_is_accepted_and_who_is_heard() -> None:
 def test_l1_refusals_do_not_end_the_handshake_but_its_deadline_does() -> None:
     """M10: only the deadline cools a candidate down."""
     made, proposal = candidate()
-    made.refused(TWO, Refuse(1, proposal.nonce, 0, -1, 0))
-    made.refused(TWO, Refuse(1, proposal.nonce, 0, -1, 0))
+    made.on_refuse(TWO, Refuse(1, proposal.nonce, 0, -1, 0))
+    made.on_refuse(TWO, Refuse(1, proposal.nonce, 0, -1, 0))
     assert made.in_handshake
     assert _sent(made.tick(LONG_UP + 0.05)), "it proposes again each 50 ms"
     assert made.tick(LONG_UP + 1.0) == (HandshakeFailed(),)
@@ -196,10 +196,10 @@ def test_l1_refusals_do_not_end_the_handshake_but_its_deadline_does() -> None:
 def test_l1_a_ballot_won_again_meanwhile_begins_no_other_handshake() -> None:
     """The promises that are under way count, and the deadline stays."""
     made, proposal = candidate()
-    assert made.open(LONG_UP + 0.5, LONG_UP + 0.5) == ()
+    assert made.start_handshake(LONG_UP + 0.5, LONG_UP + 0.5) == ()
     assert made._durable_state.record.accepted == proposal.epoch
     assert made.next_deadline() == pytest.approx(LONG_UP + TIMING.propose_every_s)
-    steps = made.promised(TWO, Promise(proposal.epoch, proposal.nonce, ELECTORATE.hash), LONG_UP + 0.6)
+    steps = made.on_promise(TWO, Promise(proposal.epoch, proposal.nonce, VOTER_SET.hash), LONG_UP + 0.6)
     assert any(isinstance(step, BecameLeader) for step in steps)
 
 
@@ -207,19 +207,19 @@ def test_l1_a_ballot_won_again_meanwhile_begins_no_other_handshake() -> None:
 def test_l1_a_ballot_won_again_before_the_proposal_is_out_puts_it_off_no_further(guard_s: float) -> None:
     """The node may be waiting for its own guard, or for its own promise to be written."""
     state = durable_state()
-    made = Leadership(TIMING, ME, ELECTORATE, state, (TWO, THREE), random.Random(1))
-    steps = made.open(LONG_UP, LONG_UP + guard_s)
-    assert made.open(LONG_UP + 0.1, LONG_UP + 0.9) == ()
+    made = Leadership(TIMING, ME, VOTER_SET, state, (TWO, THREE), random.Random(1))
+    steps = made.start_handshake(LONG_UP, LONG_UP + guard_s)
+    assert made.start_handshake(LONG_UP + 0.1, LONG_UP + 0.9) == ()
     (write,) = steps or made.tick(LONG_UP + guard_s)
     assert isinstance(write, Persist)
-    state.persisted(write.token)
-    assert len(_sent(made.persisted(write.token, LONG_UP + 0.5))) == 2
+    state.on_persisted(write.token)
+    assert len(_sent(made.on_persisted(write.token, LONG_UP + 0.5))) == 2
 
 
 def test_l1_promising_another_ends_my_handshake() -> None:
     made, proposal = candidate()
-    made.cancel()
-    assert made.promised(TWO, Promise(1, proposal.nonce, ELECTORATE.hash), LONG_UP + 0.01) == ()
+    made.cancel_handshake()
+    assert made.on_promise(TWO, Promise(1, proposal.nonce, VOTER_SET.hash), LONG_UP + 0.01) == ()
 
 
 def test_l1_a_leader_with_its_lease_grants_nothing() -> None:
@@ -242,32 +242,32 @@ def test_l1_a_leader_with_its_lease_grants_nothing() -> None:
 def test_l2_a_quorum_of_fresh_promises_establishes_and_nothing_less() -> None:
     made, proposal = candidate()
     wrong = (
-        (TWO, Promise(1, proposal.nonce + 1, ELECTORATE.hash)),  # another question's answer (X4)
-        (TWO, Promise(2, proposal.nonce, ELECTORATE.hash)),
-        (NodeId(100), Promise(1, proposal.nonce, ELECTORATE.hash)),  # not a voter
+        (TWO, Promise(1, proposal.nonce + 1, VOTER_SET.hash)),  # another question's answer (X4)
+        (TWO, Promise(2, proposal.nonce, VOTER_SET.hash)),
+        (NodeId(100), Promise(1, proposal.nonce, VOTER_SET.hash)),  # not a voter
         (TWO, Promise(1, proposal.nonce, "other voters")),
     )
     for sender, promise in wrong:
-        assert made.promised(sender, promise, LONG_UP) == ()
-    assert made.promised(TWO, Promise(1, proposal.nonce, ELECTORATE.hash), LONG_UP) != ()
-    assert made.phase is Phase.LEADING
+        assert made.on_promise(sender, promise, LONG_UP) == ()
+    assert made.on_promise(TWO, Promise(1, proposal.nonce, VOTER_SET.hash), LONG_UP) != ()
+    assert made.phase is LeadershipPhase.LEADING
 
 
 def test_l2_a_promise_after_the_deadline_is_not_counted() -> None:
     """The handshake's age is checked whenever a promise is counted."""
     made, proposal = candidate()
-    assert made.promised(TWO, Promise(1, proposal.nonce, ELECTORATE.hash), LONG_UP + 1.0) == ()
-    assert made.phase is not Phase.LEADING
+    assert made.on_promise(TWO, Promise(1, proposal.nonce, VOTER_SET.hash), LONG_UP + 1.0) == ()
+    assert made.phase is not LeadershipPhase.LEADING
 
 
 def test_l1_the_handshake_lasts_its_second_however_long_the_own_promise_took_to_write() -> None:
     state = durable_state()
-    made = Leadership(TIMING, ME, ELECTORATE, state, (TWO, THREE), random.Random(1))
-    (write,) = made.open(LONG_UP, LONG_UP)
+    made = Leadership(TIMING, ME, VOTER_SET, state, (TWO, THREE), random.Random(1))
+    (write,) = made.start_handshake(LONG_UP, LONG_UP)
     assert isinstance(write, Persist)
     written = LONG_UP + 0.9 * TIMING.handshake_s
-    state.persisted(write.token)
-    made.persisted(write.token, written)
+    state.on_persisted(write.token)
+    made.on_persisted(write.token, written)
     assert _sent(made.tick(written + 0.5 * TIMING.handshake_s))
     assert [type(step) for step in made.tick(written + TIMING.handshake_s)] == [HandshakeFailed]
 
@@ -293,9 +293,9 @@ def test_l2_a_voter_that_promised_a_higher_epoch_acknowledges_no_lower_one() -> 
 
 def test_l2_observers_follow_and_acknowledge_nothing() -> None:
     gateway = NodeId(100)
-    state = DurableState(Record("c", gateway, ELECTORATE.hash, boot=1))
-    made = Follower(TIMING, gateway, ELECTORATE, state, 0.0)
-    steps = made.heartbeat(TWO, Boot(1), Heartbeat(3, 1, 0.4), LONG_UP)
+    state = DurableState(Record("c", gateway, VOTER_SET.hash, boot=1))
+    made = Follower(TIMING, gateway, VOTER_SET, state, 0.0)
+    steps = made.on_heartbeat(TWO, Boot(1), Heartbeat(3, 1, 0.4), LONG_UP)
     assert made.leader == TWO
     assert _sent(_write(state, steps)) == []
 
@@ -309,31 +309,31 @@ def test_l3_without_an_acknowledged_heartbeat_nothing_may_be_done() -> None:
 
 def test_l3_the_lease_counts_from_the_sending_of_the_acknowledged_heartbeat() -> None:
     made = leader()
-    made.acknowledged(TWO, HeartbeatAck(1, 1))  # sent at LONG_UP, whenever it is acknowledged
+    made.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))  # sent at LONG_UP, whenever it is acknowledged
     assert made.may_act(LONG_UP + 0.39)
     assert not made.may_act(LONG_UP + 0.4)
 
 
 def test_l3_only_voters_and_only_this_epoch_extend_it() -> None:
     made = leader()
-    made.acknowledged(NodeId(100), HeartbeatAck(1, 1))
-    made.acknowledged(TWO, HeartbeatAck(2, 1))
-    made.acknowledged(TWO, HeartbeatAck(1, 999))
+    made.on_heartbeat_ack(NodeId(100), HeartbeatAck(1, 1))
+    made.on_heartbeat_ack(TWO, HeartbeatAck(2, 1))
+    made.on_heartbeat_ack(TWO, HeartbeatAck(1, 999))
     assert not made.may_act(LONG_UP + 0.01)
 
 
 def test_l3_the_leader_itself_counts_once() -> None:
     """An acknowledgement in the leader's own name does not turn it into a quorum."""
     made = leader()
-    made.acknowledged(ME, HeartbeatAck(1, 1))
+    made.on_heartbeat_ack(ME, HeartbeatAck(1, 1))
     assert not made.may_act(LONG_UP + 0.01)
 
 
 def test_l3_an_acknowledgement_that_was_overtaken_takes_nothing_away() -> None:
     made = leader()
     made.tick(LONG_UP + TIMING.heartbeat_s)
-    made.acknowledged(TWO, HeartbeatAck(1, 2))
-    made.acknowledged(TWO, HeartbeatAck(1, 1))
+    made.on_heartbeat_ack(TWO, HeartbeatAck(1, 2))
+    made.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))
     assert made.lease_until() == pytest.approx(LONG_UP + TIMING.heartbeat_s + TIMING.lease_s)
 
 
@@ -378,10 +378,10 @@ def test_l3_a_paused_leader_does_nothing_stale_when_it_wakes() -> None:
 def test_l4_nothing_is_promised_for_g_after_the_last_acknowledgement() -> None:
     made = voter()
     heartbeat(made, THREE, 5, LONG_UP)
-    made.abandon("its channel broke")
+    made.abandon_leader("its channel broke")
     assert propose(made, TWO, 6, LONG_UP + 0.42) == []
     steps = made.tick(LONG_UP + TIMING.guard_s)
-    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, ELECTORATE.hash)]
+    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, VOTER_SET.hash)]
 
 
 @pytest.mark.parametrize("follows", [False, True])
@@ -393,18 +393,18 @@ def test_l4_a_proposal_that_came_early_is_due_when_g_ends(follows: bool) -> None
     assert propose(made, TWO, 6, 0.1) == []
     assert made.next_deadline() == made.guard_until
     steps = made.tick(made.guard_until)
-    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, ELECTORATE.hash)]
+    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, VOTER_SET.hash)]
 
 
 def test_l4_g_counts_from_the_l_that_the_heartbeat_carries() -> None:
     """A voter waits for as long as a leader with a longer lease may act by a slower clock."""
     made = voter()
     heartbeat(made, THREE, 5, LONG_UP, lease_s=0.5)
-    made.abandon("its channel broke")
+    made.abandon_leader("its channel broke")
     end = LONG_UP + 0.5 * (1 + TIMING.drift) / (1 - TIMING.drift)
     assert propose(made, TWO, 6, end - 0.001) == []
     steps = made.tick(end)
-    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, ELECTORATE.hash)]
+    assert _sent(_write(made._durable_state, steps)) == [Promise(6, 77, VOTER_SET.hash)]
 
 
 def test_l4_a_shorter_lease_of_the_next_leader_shortens_no_guard() -> None:
@@ -427,7 +427,7 @@ def test_l4_a_following_voter_refuses_every_proposal_but_its_own_leaders() -> No
     made = voter()
     heartbeat(made, THREE, 5, LONG_UP)
     assert isinstance(propose(made, TWO, 6, LONG_UP + 0.01)[0], Refuse)
-    assert propose(made, THREE, 6, LONG_UP + 0.01) == [Promise(6, 77, ELECTORATE.hash)]
+    assert propose(made, THREE, 6, LONG_UP + 0.01) == [Promise(6, 77, VOTER_SET.hash)]
 
 
 def test_l4_a_broken_channel_never_shortens_the_guard() -> None:
@@ -462,7 +462,7 @@ def test_l4_the_leader_timer_starts_on_entering_following() -> None:
 
 def test_l5_a_lease_lost_for_longer_than_f_ends_leadership() -> None:
     made = leader()
-    made.acknowledged(TWO, HeartbeatAck(1, 1))
+    made.on_heartbeat_ack(TWO, HeartbeatAck(1, 1))
     end = LONG_UP + TIMING.lease_s + TIMING.follower_timeout_s
     assert not any(isinstance(step, LostLeadership) for step in made.tick(end - 0.01))
     steps = made.tick(end + 0.01)
@@ -473,7 +473,7 @@ def test_l5_a_lease_lost_for_longer_than_f_ends_leadership() -> None:
 def test_l5_resign_voids_every_heartbeat_of_its_epoch_whenever_it_arrives() -> None:
     """M8: RESIGN overtakes the last heartbeat."""
     made = voter()
-    made.resigned(THREE, Resign(5), LONG_UP)
+    made.on_resign(THREE, Resign(5), LONG_UP)
     assert heartbeat(made, THREE, 5, LONG_UP + 0.01) == ()
     assert made.leader is None
     heartbeat(made, THREE, 6, LONG_UP + 0.02)
@@ -483,25 +483,25 @@ def test_l5_resign_voids_every_heartbeat_of_its_epoch_whenever_it_arrives() -> N
 def test_l5_resign_ends_the_guard_for_exactly_that_leader_and_epoch() -> None:
     made = voter()
     heartbeat(made, THREE, 5, LONG_UP)
-    made.resigned(TWO, Resign(5), LONG_UP + 0.01)
-    made.resigned(THREE, Resign(4), LONG_UP + 0.01)
+    made.on_resign(TWO, Resign(5), LONG_UP + 0.01)
+    made.on_resign(THREE, Resign(4), LONG_UP + 0.01)
     assert made.guard_until > LONG_UP + 0.4
-    made.resigned(THREE, Resign(5), LONG_UP + 0.02)
-    assert propose(made, TWO, 6, LONG_UP + 0.03) == [Promise(6, 77, ELECTORATE.hash)]
+    made.on_resign(THREE, Resign(5), LONG_UP + 0.02)
+    assert propose(made, TWO, 6, LONG_UP + 0.03) == [Promise(6, 77, VOTER_SET.hash)]
 
 
 def test_l5_a_resignation_that_comes_late_ends_no_following_of_the_next_epoch() -> None:
     """The same node leads again."""
     made = voter()
     heartbeat(made, TWO, 2, LONG_UP)
-    assert made.resigned(TWO, Resign(1), LONG_UP + 0.01) == ()
+    assert made.on_resign(TWO, Resign(1), LONG_UP + 0.01) == ()
     assert (made.leader, made.epoch) == (TWO, 2)
 
 
 def test_l5_not_even_resign_ends_the_hold_off_after_a_start() -> None:
     made = voter()
     heartbeat(made, THREE, 5, 0.1)
-    made.resigned(THREE, Resign(5), 0.2)
+    made.on_resign(THREE, Resign(5), 0.2)
     assert propose(made, TWO, 6, 0.3) == []
 
 
@@ -557,8 +557,8 @@ def claims_an_epoch(world: World, node: NodeId, claim: str, epoch: int) -> None:
     """Let the node tell the leader on its channel that this epoch is established, whether true or not."""
     channel = world.core(node).work.channel_to(leader_of(world))
     assert channel is not None
-    electorate = VoterSet.of(world.cluster, world.peers)
-    handshake = Handshake(world.cluster, node, world.role(node), "same", electorate)
+    voter_set = VoterSet.of(world.cluster, world.peers)
+    handshake = Handshake(world.cluster, node, world.role(node), "same", voter_set)
     hello = handshake.hello(
         boot=world.incarnations[node].boot, epoch=epoch, slots=2, java="", running=(), kept=(), draining=False
     )
@@ -607,7 +607,7 @@ def test_l5_what_those_who_do_not_vote_say_of_epochs_deposes_no_leader(role: str
 def test_l6_of_one_epoch_only_one_leader_is_ever_followed() -> None:
     made = voter()
     heartbeat(made, THREE, 5, LONG_UP)
-    made.abandon("test")
+    made.abandon_leader("test")
     assert heartbeat(made, TWO, 5, LONG_UP + 0.01) == ()
     assert made.leader is None
 
@@ -725,7 +725,7 @@ def test_aligned_heartbeats_are_due_at_multiples_of_their_period_also_after_a_la
     period_s = TIMING.heartbeat_s
     now = 1000.5 * period_s
     made, proposal = candidate(now, aligned=True)
-    made.promised(TWO, Promise(1, proposal.nonce, ELECTORATE.hash), now)
+    made.on_promise(TWO, Promise(1, proposal.nonce, VOTER_SET.hash), now)
     assert made.next_deadline() == 1001 * period_s
     assert _sent(made.tick(1001.3 * period_s))
     assert made.next_deadline() == 1002 * period_s

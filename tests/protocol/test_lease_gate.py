@@ -91,7 +91,7 @@ def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
     write = durable_state.fence(Epoch(9), THREE, Boot(1))
     asked = FrameArrived(CHANNEL, hello(TWO))
     assert frames(made.on_frame(asked, 0.0, may_act=False)) == [Fenced(EPOCH)]
-    durable_state.persisted(write.token)
+    durable_state.on_persisted(write.token)
     steps = made.on_frame(asked, 0.0, may_act=False)
     assert frames(steps) == [Fenced(9)]
     assert [step.channel for step in steps if isinstance(step, CloseChannel)] == [CHANNEL]

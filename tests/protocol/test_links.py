@@ -103,8 +103,8 @@ def measure_handover_delay(handover, start):
     for delay_s in range(1000):
         now = start + delay_s
         handover.set_unreached(frozenset({1}), now)
-        handover.acknowledged(2, Priority.NORMAL, now)
-        if handover.reason_to_resign(now):
+        handover.on_heartbeat_ack(2, Priority.NORMAL, now)
+        if handover.decide_resignation(now):
             handover.set_unreached(frozenset(), now)
             return delay_s
     raise AssertionError("the leader never resigned")

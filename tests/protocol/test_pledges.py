@@ -50,7 +50,7 @@ def regain(voter: Voter, leader: NodeId = TWO, epoch: int = 5, higher: int = 5) 
     """
     (other,) = {TWO, THREE} - {leader}
     seq = 1000
-    while voter.core.rejoin.needed:
+    while voter.core.rejoin.lacks_vote:
         assert voter.now < 2 * TIMING.rejoin_s
         seq += 1
         voter.hear(leader, beat(epoch, seq))
@@ -91,7 +91,7 @@ def test_n4_who_comes_back_to_its_leader_acknowledges_nothing_before_the_fence_i
     voter = free()
     voter.disk = "waits"
     voter.hear(TWO, beat(1))
-    voter.perform(voter.core.suspect_leader(TWO, "its channel broke"))
+    voter.perform(voter.core.abandon_leader(TWO, "its channel broke"))
     voter.hear(TWO, beat(1, 2))
     assert voter.core.follower.leader == TWO
     assert not voter.sayings(HeartbeatAck)
@@ -124,7 +124,7 @@ def test_n5_the_epoch_with_which_a_vote_is_gained_is_promised_to_nobody() -> Non
     voter = free(may_vote=False)
     regain(voter, epoch=5, higher=9)
     assert (voter.durable_state.record.may_vote, voter.durable_state.record.accepted) == (True, 9)
-    voter.perform(voter.core.suspect_leader(TWO, "its channel broke"))
+    voter.perform(voter.core.abandon_leader(TWO, "its channel broke"))
     voter.hear(TWO, proposal(9))
     voter.until(voter.now + 2 * TIMING.guard_s)
     assert not voter.sayings(Promise)
@@ -245,7 +245,7 @@ def test_n5_a_vote_is_not_gained_while_the_disk_is_broken() -> None:
     voter = free(may_vote=False)
     voter.disk = "fails"
     voter.hear(TWO, beat(1))
-    assert voter.durable_state.broken
+    assert voter.durable_state.is_broken
     voter.until(voter.now + 2 * TIMING.resend_s)
     asked = voter.sayings(Probe)[-1]
     assert isinstance(asked, Probe)
@@ -273,11 +273,11 @@ def test_n4_a_probe_is_answered_with_what_is_on_disk() -> None:
 def test_n4_a_disk_is_mended_when_the_last_write_asked_for_is_there() -> None:
     durable_state = DurableState(Record("c", ME, VOTERS.hash, boot=1, may_vote=True))
     lost, first, last = (durable_state.accept(Epoch(number), TWO, Boot(1)) for number in (1, 2, 3))
-    durable_state.failed(lost.token, 0.0)
-    durable_state.persisted(first.token)
-    assert durable_state.broken
-    durable_state.persisted(last.token)
-    assert not durable_state.broken
+    durable_state.on_persist_failed(lost.token, 0.0)
+    durable_state.on_persisted(first.token)
+    assert durable_state.is_broken
+    durable_state.on_persisted(last.token)
+    assert not durable_state.is_broken
 
 
 def test_l1_what_a_node_without_a_vote_refuses_raises_no_epoch() -> None:
@@ -303,7 +303,7 @@ def test_n4_a_proposal_that_comes_again_is_not_promised_before_the_disk_is_done(
 def test_l7_what_is_said_of_another_than_its_leader_ends_no_following() -> None:
     voter = free()
     voter.hear(TWO, beat(1))
-    voter.perform(voter.core.suspect_leader(THREE, "its channel broke"))
+    voter.perform(voter.core.abandon_leader(THREE, "its channel broke"))
     assert voter.core.follower.leader == TWO
-    voter.perform(voter.core.suspect_leader(TWO, "its channel broke"))
+    voter.perform(voter.core.abandon_leader(TWO, "its channel broke"))
     assert voter.core.follower.leader is None

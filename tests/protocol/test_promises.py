@@ -62,7 +62,7 @@ def test_l5_a_leader_that_renews_itself_does_not_act_meanwhile() -> None:
     voter.note(accepted=voter.core.leadership.epoch + 3)
     assert voter.core.leadership.leading
     assert not voter.core.may_act(voter.now)
-    assert voter.core.vouched_leader(voter.now)[0] is None
+    assert voter.core.get_known_leader(voter.now)[0] is None
 
 
 def test_i11_e6_a_leader_that_renews_itself_names_no_leader_in_a_ballot() -> None:
@@ -128,7 +128,7 @@ def test_n1_l5_what_who_has_no_vote_has_accepted_disturbs_no_leader() -> None:
     voter = Voter()
     voter.establish()
     epoch = voter.core.leadership.epoch
-    word = voter.core.election.notification(State.LOOKING)
+    word = voter.core.election.build_notification(State.LOOKING)
     voter.hear(NodeId(100), replace(word, accepted=epoch + 3))
     assert voter.core.may_act(voter.now)
     assert voter.core.leadership.epoch == voter.durable_state.record.accepted == epoch
@@ -157,8 +157,8 @@ def test_n1_who_is_no_voter_any_longer_does_not_vote_whatever_its_record_says() 
     old = Record("c", NodeId(100), VOTERS.hash, boot=1, may_vote=True)
     core = Consensus(TIMING, NodeId(100), VOTERS, DurableState(old), (), random.Random(1), 0.0)
     beat = DatagramArrived(TWO, Boot(1), 1, Heartbeat(1, 1, TIMING.lease_s))
-    assert core.settle(10.0) == ()
-    steps = core.receive(beat, 10.0)
+    assert core.apply_state_change(10.0) == ()
+    steps = core.on_datagram(beat, 10.0)
     assert core.follower.leader == TWO
     assert core.state is State.OBSERVING
     writes = [step for step in steps if isinstance(step, Persist)]
@@ -253,9 +253,9 @@ def test_l5_each_of_the_epochs_that_a_node_resigned_is_void() -> None:
 def test_l7_a_leader_below_the_accepted_epoch_is_told_of_only_while_it_is_heard() -> None:
     voter = Voter(accepted=9)
     voter.hear(TWO, Heartbeat(5, 1, TIMING.lease_s))
-    assert voter.core.follower.lower_leader(voter.now) == (TWO, 5)
+    assert voter.core.follower.find_stale_leader(voter.now) == (TWO, 5)
     voter.until(TIMING.follower_timeout_s + 0.1)
-    assert voter.core.follower.lower_leader(voter.now) is None
+    assert voter.core.follower.find_stale_leader(voter.now) is None
 
 
 def test_n6_one_heartbeat_far_above_ends_no_leadership() -> None:
@@ -282,8 +282,8 @@ def test_l1_who_promises_another_as_its_leader_resigns_proposes_itself_no_more()
     voter = Voter()
     voter.until(5)
     voter.hear(TWO, Heartbeat(1, 1, TIMING.lease_s))
-    voter.perform(voter.core.suspect_leader(TWO, "its channel broke"))
-    voter.perform(voter.core.settle(voter.now))
+    voter.perform(voter.core.abandon_leader(TWO, "its channel broke"))
+    voter.perform(voter.core.apply_state_change(voter.now))
     while not voter.core.leadership.in_handshake:
         voter.note()
         voter.until(voter.now + 0.01)
@@ -335,7 +335,7 @@ def test_n5_the_vote_is_gained_with_the_highest_epoch_heard(told: int, kept: int
                 answer = ProbeReply(
                     step.message.nonce, told if higher else 5, 0 if higher else 5, VOTERS.hash
                 )
-                core.answered(step.to, answer, now)
+                core.on_probe_reply(step.to, answer, now)
     assert (durable_state.record.accepted, durable_state.record.may_vote) == (kept, True)
     assert now >= 10
 

@@ -50,7 +50,7 @@ def votes_at(
             now, steps = due, core.tick(due)
         elif coming:
             now, answer = coming.pop(0)
-            steps = core.answered(sender, answer, now)
+            steps = core.on_probe_reply(sender, answer, now)
         else:
             break
         for step in steps:
@@ -135,19 +135,19 @@ def test_n5_the_highest_epoch_heard_is_no_lower_for_an_answer_that_was_overtaken
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
     core = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
     asked: list[int] = []
-    while core.needed:
+    while core.lacks_vote:
         now = core.next_deadline()
         assert now is not None
         assert now < LONG_S
         for step in core.tick(now):
             if isinstance(step, SendDatagram) and isinstance(step.message, Probe):
                 if step.to == LEADER:
-                    core.answered(LEADER, ProbeReply(step.message.nonce, 5, 5, VOTERS.hash), now)
+                    core.on_probe_reply(LEADER, ProbeReply(step.message.nonce, 5, 5, VOTERS.hash), now)
                     continue
                 asked.append(step.message.nonce)
                 if len(asked) == 2:
-                    core.answered(step.to, ProbeReply(asked[1], 9, 0, VOTERS.hash), now)
-                    core.answered(step.to, ProbeReply(asked[0], 7, 0, VOTERS.hash), now)
+                    core.on_probe_reply(step.to, ProbeReply(asked[1], 9, 0, VOTERS.hash), now)
+                    core.on_probe_reply(step.to, ProbeReply(asked[0], 7, 0, VOTERS.hash), now)
     assert (durable_state.record.may_vote, durable_state.record.accepted) == (True, 9)
 
 
@@ -163,7 +163,7 @@ def test_n5_n1_that_every_voter_is_new_is_believed_of_those_of_the_same_list(vot
     for step in core.tick(0.0):
         assert isinstance(step, SendDatagram)
         assert isinstance(step.message, Probe)
-        core.answered(step.to, ProbeReply(step.message.nonce, 0, 0, voters), 0.001)
+        core.on_probe_reply(step.to, ProbeReply(step.message.nonce, 0, 0, voters), 0.001)
     assert durable_state.record.may_vote == (voters == VOTERS.hash)
 
 
@@ -181,7 +181,7 @@ def test_m6_who_heard_the_old_leader_once_and_then_nobody_promises_nothing_twice
     world.run(1.2)
     world.cut_datagrams |= between((2, 3), (4, 5))
     world.run(0.9)
-    beats = world.core(five).consensus.leadership._acked
+    beats = world.core(five).consensus.leadership._acked_sent_at
     acknowledged = beats[NodeId(1)]
     assert world.run_until(lambda: beats[NodeId(1)] > acknowledged, 0.2)
     world.cut_datagrams |= between((1,), (4, 5))

@@ -28,14 +28,14 @@ from tests.support.scenarios import (
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
+VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
 def voter() -> Follower:
     """Voter 1 of three, started at time 0."""
-    record = Record("c", ME, ELECTORATE.hash, boot=1, may_vote=True)
-    return Follower(TIMING, ME, ELECTORATE, DurableState(record), 0.0)
+    record = Record("c", ME, VOTER_SET.hash, boot=1, may_vote=True)
+    return Follower(TIMING, ME, VOTER_SET, DurableState(record), 0.0)
 
 
 def test_m1_a_leader_without_lease_that_promises_another_has_resigned() -> None:
@@ -175,12 +175,12 @@ def test_m7_a_voter_above_the_leaders_epoch_does_not_look_for_ever() -> None:
 def test_m8_a_resignation_voids_the_heartbeat_that_it_overtook() -> None:
     """Otherwise the voters follow the resigned leader for another F."""
     made = voter()
-    made.heartbeat(THREE, Boot(1), Heartbeat(5, 1, TIMING.lease_s), 10.0)
-    made.resigned(THREE, Resign(5), 10.1)
+    made.on_heartbeat(THREE, Boot(1), Heartbeat(5, 1, TIMING.lease_s), 10.0)
+    made.on_resign(THREE, Resign(5), 10.1)
     assert made.leader is None
-    assert made.heartbeat(THREE, Boot(1), Heartbeat(5, 2, TIMING.lease_s), 10.2) == ()
+    assert made.on_heartbeat(THREE, Boot(1), Heartbeat(5, 2, TIMING.lease_s), 10.2) == ()
     assert made.leader is None
-    assert made.heartbeat(THREE, Boot(1), Heartbeat(6, 3, TIMING.lease_s), 10.3) != ()
+    assert made.on_heartbeat(THREE, Boot(1), Heartbeat(6, 3, TIMING.lease_s), 10.3) != ()
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -210,7 +210,7 @@ def test_m10_refusals_cool_no_candidate_down() -> None:
         world.forge(voter_of_it, candidate, Refuse(2, nonce, 1, -1, 0))
     assert world.run_until(world.has_leader, 0.6)
     assert leader_of(world) == candidate
-    assert not world.core(candidate).consensus.election.snapshot().cooling
+    assert not world.core(candidate).consensus.election.snapshot().in_cooldown
 
 
 def test_m11_results_that_come_while_the_lease_is_lost_are_held_not_dropped() -> None:

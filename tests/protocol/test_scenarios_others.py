@@ -164,7 +164,9 @@ def test_s38_gossip_goes_on_whatever_comes_in() -> None:
             )
             for _ in range(draw.randint(0, 3))
         )
-        node.receive(NodeId(draw.randint(1, 4)), Boot(draw.randint(0, 2**50)), Gossip(entries), now)
+        node.on_gossip_datagram(
+            NodeId(draw.randint(1, 4)), Boot(draw.randint(0, 2**50)), Gossip(entries), now
+        )
         if now >= node.next_deadline():
             node.tick(now)
         node.validate()
@@ -204,7 +206,7 @@ def test_s41_absurd_numbers_and_long_messages_change_nothing() -> None:
     net = GossipNet(4, seed=41)
     net.run(5 * T)
     rows = (GossipEntry(1, 1000, 50, 0), GossipEntry(2, 2**62, 2**62, 0), GossipEntry(3, 1000, 2**61, 0))
-    net.nodes[0].receive(NodeId(1), Boot(1000), Gossip(rows), net.now)
+    net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), Gossip(rows), net.now)
     net.run(5 * T)
     assert net.all_alive()
     world, acting = settled(3)
@@ -226,7 +228,7 @@ def test_s42_a_replayed_first_heartbeat_does_not_make_the_dead_alive() -> None:
         """Return the status that node 0 gives node 2 after node 1 has sent it these rows once more."""
         for row in rows:
             told = Gossip((GossipEntry(1, 1000, 500, 0), row))
-            steps = net.nodes[0].receive(NodeId(1), Boot(1000), told, net.now)
+            steps = net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), told, net.now)
             assert not any(isinstance(step, MemberRecovered) and step.node == 2 for step in steps)
         return net.statuses(0).get(2)
 

@@ -11,7 +11,7 @@ import pytest
 
 from cluster.config import TimingSettings
 from cluster.core.consensus.election import Election
-from cluster.core.consensus.leadership import Leadership, Phase
+from cluster.core.consensus.leadership import Leadership, LeadershipPhase
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import ElectionDecided, Persist
 from cluster.core.quorum import VoterSet
@@ -39,14 +39,14 @@ from tests.support.scenarios import (
 from tests.support.world import World
 
 ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
-ELECTORATE = VoterSet.of("c", (ME, TWO, THREE))
+VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
 def election(fence: int = 0) -> Election:
     """Voter 1 of three, LOOKING since time 0."""
-    record = Record("c", ME, ELECTORATE.hash, boot=1, may_vote=True, accepted=fence, fence_epoch=fence)
-    made = Election(TIMING, ME, ELECTORATE, DurableState(record), random.Random(1))
+    record = Record("c", ME, VOTER_SET.hash, boot=1, may_vote=True, accepted=fence, fence_epoch=fence)
+    made = Election(TIMING, ME, VOTER_SET, DurableState(record), random.Random(1))
     made.start(0.0)
     return made
 
@@ -64,7 +64,7 @@ def note(vote: int, **more: object) -> Notification:
         "leader": -1,
         "epoch": 0,
         "resend_s": 0.1,
-        "voters": ELECTORATE.hash,
+        "voters": VOTER_SET.hash,
     }
     return Notification(**(words | more))
 
@@ -72,10 +72,10 @@ def note(vote: int, **more: object) -> Notification:
 def test_s01_after_a_higher_round_the_proposal_is_the_best_of_what_is_heard_and_myself() -> None:
     """ZOOKEEPER-275: the own vote was proposed again without comparing."""
     made = election(fence=5)
-    made.receive(TWO, Boot(1), 1, note(TWO, last_epoch=9), 0.0)
-    made.receive(THREE, Boot(1), 1, note(THREE, round=4, last_epoch=2), 0.01)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, last_epoch=9), 0.0)
+    made.on_notification(THREE, Boot(1), 1, note(THREE, round=4, last_epoch=2), 0.01)
     assert (made.round, made.vote) == (4, TWO)
-    made.receive(TWO, Boot(1), 2, note(TWO, round=9, last_epoch=1), 0.02)
+    made.on_notification(TWO, Boot(1), 2, note(TWO, round=9, last_epoch=1), 0.02)
     assert (made.round, made.vote) == (9, ME)
 
 
@@ -90,7 +90,7 @@ def test_s02_the_order_of_votes_is_total_so_five_nodes_agree_in_one_round() -> N
             )
             world.disks[node].record = durable_state.record
         assert world.run_until(world.has_leader, 2)
-        assert world.core(leader_of(world)).consensus.election.ballots == 1
+        assert world.core(leader_of(world)).consensus.election.decided_rounds == 1
 
 
 def test_s03_a_leader_is_followed_only_for_its_own_word() -> None:
@@ -100,7 +100,7 @@ def test_s03_a_leader_is_followed_only_for_its_own_word() -> None:
     for sequence in range(1, 4):
         for voter in (TWO, THREE):
             told = note(THREE, state=State.FOLLOWING, leader=THREE, epoch=7)
-            steps += made.receive(voter, Boot(1), sequence, told, 0.01 * sequence)
+            steps += made.on_notification(voter, Boot(1), sequence, told, 0.01 * sequence)
     steps += made.tick(1.0)
     assert made.looking
     assert not any(isinstance(step, ElectionDecided) for step in steps)
@@ -122,11 +122,12 @@ def test_s04_a_joiner_never_leads_while_a_majority_follows_another(seed: int) ->
 def test_s05_a_round_never_goes_back_and_nobody_is_crowned_by_old_words() -> None:
     """ZOOKEEPER-1514: stale followers of an earlier incarnation made a node leader and set its round back."""
     made = election()
-    made.receive(TWO, Boot(1), 1, note(TWO, round=20), 0.0)
+    made.on_notification(TWO, Boot(1), 1, note(TWO, round=20), 0.0)
     for sequence, voter in enumerate((TWO, THREE), start=2):
         stale = note(ME, round=3, state=State.FOLLOWING, leader=ME, epoch=1)
         assert not any(
-            isinstance(step, ElectionDecided) for step in made.receive(voter, Boot(1), sequence, stale, 0.01)
+            isinstance(step, ElectionDecided)
+            for step in made.on_notification(voter, Boot(1), sequence, stale, 0.01)
         )
     assert made.round == 20
 
@@ -162,19 +163,21 @@ def test_s07_a_handshake_that_nobody_answers_ends_in_a_second_and_another_tries(
 
 def test_s08_a_leader_counts_itself_and_waits_for_each_phase_by_its_own_condition() -> None:
     """ZOOKEEPER-1270, 1192: the leader was not in its own quorum."""
-    record = Record("c", ME, ELECTORATE.hash, boot=1, may_vote=True)
+    record = Record("c", ME, VOTER_SET.hash, boot=1, may_vote=True)
     durable_state = DurableState(record)
-    made = Leadership(TIMING, ME, ELECTORATE, durable_state, (TWO, THREE), random.Random(1))
-    (write,) = made.open(9.0, 9.0)
+    made = Leadership(TIMING, ME, VOTER_SET, durable_state, (TWO, THREE), random.Random(1))
+    (write,) = made.start_handshake(9.0, 9.0)
     assert isinstance(write, Persist)
     phases = [made.phase]
-    durable_state.persisted(write.token)
-    made.persisted(write.token, 9.0)
+    durable_state.on_persisted(write.token)
+    made.on_persisted(write.token, 9.0)
     phases.append(made.phase)
     assert made._promises == {ME}
-    made.promised(TWO, Promise(1, made._nonce, ELECTORATE.hash), 9.1)
+    made.on_promise(TWO, Promise(1, made._nonce, VOTER_SET.hash), 9.1)
     phases.append(made.phase)
-    assert phases == [Phase.WRITING, Phase.PROPOSING, Phase.LEADING], "two of three, itself included"
+    assert phases == [LeadershipPhase.PERSISTING, LeadershipPhase.PROPOSING, LeadershipPhase.LEADING], (
+        "two of three, itself included"
+    )
     assert not made.may_act(9.1), "that a quorum acknowledges is another condition (L3)"
 
 
@@ -201,7 +204,7 @@ def test_s10_nothing_is_announced_before_it_is_on_disk() -> None:
 
 def test_s11_a_crash_in_a_write_leaves_a_record_that_a_start_accepts() -> None:
     """ZOOKEEPER-2307, 1427, 1387, 4269. The crash may come before any system call, also as a power cut."""
-    hashed = ELECTORATE.hash
+    hashed = VOTER_SET.hash
     for draw in range(60):
         disk = SimulatedDisk(Record("c", 1, hashed, 0, may_vote=True), Chance(draw).stream("torn"))
         first = disk.start(1000)
@@ -245,15 +248,15 @@ def test_s13_observers_are_in_no_quorum_and_are_answered_seldom() -> None:
     assert world.leader() is None
     made = election()
     words = note(ME)
-    answers = sum(len(made.answer(NodeId(101), words, note(ME), 0.01 * i)) for i in range(200))
+    answers = sum(len(made.reply_with_leader(NodeId(101), words, note(ME), 0.01 * i)) for i in range(200))
     assert answers <= 3, "at most one a second"
 
 
 def test_s14_only_configured_voters_can_be_elected() -> None:
     """ZOOKEEPER-498, 491: servers without weight were considered, and elections never ended."""
     made = election()
-    assert made.receive(TWO, Boot(1), 1, note(77), 0.0) == ()
-    assert made.receive(NodeId(77), Boot(1), 1, note(77), 0.0) == ()
+    assert made.on_notification(TWO, Boot(1), 1, note(77), 0.0) == ()
+    assert made.on_notification(NodeId(77), Boot(1), 1, note(77), 0.0) == ()
     assert made.dropped == 2
     assert made.vote == ME
 
@@ -295,7 +298,7 @@ def test_s17_a_lonely_voter_is_never_slower_than_a_second_and_is_back_at_once() 
     lonely = followers_of(world)[0]
     cut_both(world, lonely, *everybody_but(world, lonely))
     world.run(12)
-    assert world.core(lonely).consensus.election._period <= TIMING.resend_max_s
+    assert world.core(lonely).consensus.election._resend_period_s <= TIMING.resend_max_s
     world.heal()
     assert world.run_until(world.settled, 1.3)
 

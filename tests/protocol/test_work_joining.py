@@ -73,7 +73,7 @@ def test_its_death_moves_its_jobs_and_leaves_no_trace_for_ever() -> None:
     assert leader is not None
     core = world.core(leader)
     assert core.membership.status(NEW) in {Status.UNKNOWN, Status.FAILED}
-    assert NEW not in core.consensus.leadership.audience
+    assert NEW not in core.consensus.leadership.heartbeat_receivers
 
 
 def test_silent_loss_of_a_worker_is_noticed_by_gossip_within_3_5_s() -> None:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 
 from cluster.core import effects as fx
-from cluster.core.consensus.leadership import Phase
+from cluster.core.consensus.leadership import LeadershipPhase
 from cluster.core.record import Record
 from cluster.ids import Boot, State
 from cluster.wire.messages import (
@@ -129,16 +129,16 @@ class Checks:
         self._boots[host.id] = incarnation.boot
         untouched = all(other.disk.durable.accepted <= 0 for other in self._cluster.hosts.values())
         self._new[host.id] = untouched
-        self._gossip.born(host.id)
+        self._gossip.on_start(host.id)
         self.durable(host)
         self._rounds[host.id] = (incarnation.boot, 0)
 
     def ended(self, host: Host, incarnation: Incarnation) -> None:
         """An incarnation ended; if it was a gateway's, its clients are gone too."""
         self._leading.pop(host.id, None)
-        self._gossip.died(host.id, self._cluster.now)
+        self._gossip.on_death(host.id, self._cluster.now)
         phase = incarnation.core.consensus.leadership.phase
-        if phase in (Phase.WRITING, Phase.PROPOSING):
+        if phase in (LeadershipPhase.PERSISTING, LeadershipPhase.PROPOSING):
             self.probes["candidate died in its handshake"] += 1
         self.clients.ended(host, incarnation)
 
@@ -175,7 +175,7 @@ class Checks:
         if host.id in self._wiped and record.may_vote:
             self._wiped.discard(host.id)
             # N5 (a): if no node had accepted an epoch when this one started, it has forgotten no promise.
-            heard = host.incarnation.witness.heard_s if host.incarnation else 0.0
+            heard = host.incarnation.rejoin_watch.stable_leader_s if host.incarnation else 0.0
             new = self._new[host.id] or heard > WITNESS_S
             demand(new, f"I8 node {host.id} votes without its disk, and heard a leader for {heard:.3f} s")
         if record.promised_node >= 0 and record.accepted > before[1] and record.promised_node != host.id:
@@ -234,7 +234,7 @@ class Checks:
         self, host: Host, incarnation: Incarnation, _to: int, message: HeartbeatAck
     ) -> None:
         disk = host.disk.durable
-        incarnation.lease.acknowledges(host, message.epoch)
+        incarnation.lease.check_ack(host, message.epoch)
         if disk.fence_epoch < message.epoch:
             raise Violation(f"I2 node {host.id} acknowledges epoch {message.epoch}")
         if not disk.may_vote:
@@ -243,8 +243,8 @@ class Checks:
     def _sent_heartbeat(self, host: Host, incarnation: Incarnation, _to: int, message: Heartbeat) -> None:
         if host.disk.durable.accepted < message.epoch:
             raise Violation(f"I2 node {host.id} leads epoch {message.epoch}")
-        incarnation.lease.leads(host, message.epoch)
-        incarnation.lease.sent(message, host.now(self._cluster.now))
+        incarnation.lease.check_leadership(host, message.epoch)
+        incarnation.lease.on_heartbeat_sent(message, host.now(self._cluster.now))
 
     def _sent_notification(
         self, host: Host, incarnation: Incarnation, _to: int, message: Notification
@@ -258,7 +258,7 @@ class Checks:
             demand(consensus.may_act(host.now(self._cluster.now)), f"I11 node {me} claims to lead")
 
     def _sent_probe(self, host: Host, incarnation: Incarnation, _to: int, message: Probe) -> None:
-        incarnation.witness.sent(message, host.now(self._cluster.now))
+        incarnation.rejoin_watch.on_probe_sent(message, host.now(self._cluster.now))
 
     def _sent_probe_reply(self, host: Host, _incarnation: Incarnation, _to: int, message: ProbeReply) -> None:
         told = message.accepted
@@ -367,7 +367,7 @@ class Checks:
         """Check I1, I4, I6 and I9; with `deep` also I11, I12 and the core's own invariants."""
         consensus = incarnation.core.consensus
         leadership = consensus.leadership
-        if leadership.phase is Phase.LEADING:
+        if leadership.phase is LeadershipPhase.LEADING:
             if host.id not in self._leading or self.led.get(leadership.epoch) != (host.id, incarnation.boot):
                 self._established(host, incarnation, leadership.epoch)
         elif host.id in self._leading and not leadership.leading:
@@ -386,12 +386,12 @@ class Checks:
             self._rounds[host.id] = (incarnation.boot, election.round)
             mine = (election._rank(), int(host.id)) if election._is_candidate() else None
             now = host.now(self._cluster.now)
-            incarnation.ballot.votes(host.id, election.round, election.vote, mine, now)
+            incarnation.vote_watch.check_vote(host.id, election.round, election.vote, mine, now)
         if deep:
             now = host.now(self._cluster.now)
-            shown = consensus.shown_state(now)
+            shown = consensus.get_public_state(now)
             demand(shown is not State.LEADING or consensus.may_act(now), f"I11 node {host.id} shows LEADING")
-            self._gossip.look(host.id, incarnation.core.membership.snapshot(now), self._cluster.now)
+            self._gossip.check(host.id, incarnation.core.membership.snapshot(now), self._cluster.now)
             incarnation.core.validate()
             self._cluster.degraded.check_ejections(incarnation)
 
@@ -422,7 +422,7 @@ class Checks:
         if not incarnation.core.consensus.may_act(host.now(at)):
             self._lease_lost.add(host.id)
             return
-        incarnation.lease.demand(host, self._cluster.voters, self._cluster.timing.lease_s, host.now(at))
+        incarnation.lease.check_lease(host, self._cluster.voters, self._cluster.timing.lease_s, host.now(at))
         if host.id in self._lease_lost:
             self._lease_lost.discard(host.id)
             self.probes["lost lease came back"] += 1

@@ -34,10 +34,10 @@ from tests.simulation.dialogues import FIRST_REQUEST, Dialogues
 from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import LAG_S, SPIN_MAX, SPIN_NS, Host, Incarnation, Run
 from tests.simulation.network import Network, Packet, Path
-from tests.simulation.patience import Patience
-from tests.simulation.regained import Regained
+from tests.simulation.regained_votes import RegainedVotes
 from tests.simulation.releases import without_findings
 from tests.simulation.request import by_chance
+from tests.simulation.response_watch import ResponseWatch
 from tests.simulation.runtimes import USUAL, offer_of
 from tests.simulation.schedule import Has, Schedule
 from tests.simulation.violation import Violation
@@ -87,8 +87,8 @@ class Cluster:
             retries_max=schedule.knobs.retries_max,
             ejected_percent_max=schedule.knobs.ejected_percent_max,
         )
-        self.patience = Patience(self.work, self.probes)
-        self.regained = Regained(self)
+        self.response_watch = ResponseWatch(self.work, self.probes)
+        self.regained_votes = RegainedVotes(self)
         self.degraded = DegradedHosts(self)
         self.dialogues = Dialogues(self, SLOTS)
         self._validate_every = validate_every
@@ -251,16 +251,16 @@ class Cluster:
     def _step(self, host: Host, incarnation: Incarnation, event: ev.Event) -> None:
         if type(event) is ev.DatagramArrived:
             if type(event.message) is HeartbeatAck:
-                incarnation.lease.acknowledged(event.sender, event.message)
+                incarnation.lease.on_heartbeat_ack(event.sender, event.message)
             elif type(event.message) is ProbeReply:
-                incarnation.witness.answered(event.sender, event.message, host.now(self.now))
+                incarnation.rejoin_watch.on_probe_reply(event.sender, event.message, host.now(self.now))
             elif type(event.message) is Notification:
                 order = (event.boot, event.sequence)
-                incarnation.ballot.heard(event.sender, order, event.message, host.now(self.now))
+                incarnation.vote_watch.on_notification(event.sender, order, event.message, host.now(self.now))
         elif type(event) is ev.FrameArrived and type(event.frame) is Assign:
             self.checks.ordered(host, incarnation, event.channel, event.frame)
         elif type(event) is ev.RequestArrived:
-            self.patience.asked(event.request, host.now(self.now))
+            self.response_watch.on_request(event.request, host.now(self.now))
         elif type(event) is ev.InputArrived:
             self.dialogues.arrived(event)
         elif type(event) is ev.ChannelOpened:
@@ -349,7 +349,7 @@ class Cluster:
                 self._send(host, incarnation, effect)  # type: ignore[arg-type]
             elif kind is fx.Log:
                 self.checks.logged(host, effect)  # type: ignore[arg-type]
-                self.regained.logged(host.id, effect)  # type: ignore[arg-type]
+                self.regained_votes.on_log(host.id, effect)  # type: ignore[arg-type]
             elif not incarnation.is_over() and not self._perform_dialogue(host, incarnation, effect):
                 self._perform_other(host, incarnation, effect)
 
@@ -397,7 +397,7 @@ class Cluster:
             case fx.Respond():
                 self.checks.answered(host, effect)
                 still_s = (self.now - incarnation.still_until) / SECOND
-                self.patience.answered(effect, host.now(self.now), still_s)
+                self.response_watch.check_response(effect, host.now(self.now), still_s)
             case fx.StreamProgress():
                 self.checks.shown(host, effect)
             case fx.Stopped():
@@ -445,7 +445,7 @@ class Cluster:
         low, high = self.schedule.knobs.disk_us
         delay = host.disk_draw.between(low, high) * 1000
         incarnation.on_disk = effect.record
-        incarnation.written_at = self.now + (delay * 100 if host.disk.trouble == "slow" else delay)
+        incarnation.written_at = self.now + (delay * 100 if host.disk.fault == "slow" else delay)
         self.at(incarnation.written_at, self._written, host, incarnation, incarnation.written_at)
 
     def hasten_write(self, host: Host, incarnation: Incarnation) -> None:
@@ -556,7 +556,7 @@ class Cluster:
             host.disk.format(self.fresh_record(host.id, new=True))
             host.wall_offset_s += NEW_DISK_S
             self.checks.wiped(host)
-            self.regained.wiped(host.id)
+            self.regained_votes.on_disk_lost(host.id)
         self.wires.died(host, incarnation, power=power)
 
     def kill_in_start(self, host: Host, *, power: bool) -> None:

@@ -153,7 +153,7 @@ class DegradedHosts:
             delay_ms, outcome = WALL_LIMIT_MS, STARVED
         elif isinstance(fault, DamagedJdk):
             delay_ms, outcome = 1, DAMAGED
-        elif host.disk.trouble == "full" and zlib.crc32(job.id.encode()) % 2:
+        elif host.disk.fault == "full" and zlib.crc32(job.id.encode()) % 2:
             delay_ms, outcome = 1, DISK_FULL
             self._ever_degraded.add(host.id)
         elif not job.interactive and (words[0] == STARVING or self._draw_starvation()):

@@ -33,11 +33,11 @@ class PowerCut(BaseException):
 class Inode:
     """One file's content: as processes see it, and as it is certain to survive a power cut."""
 
-    seen: bytes = b""
-    safe: bytes = b""
+    visible: bytes = b""
+    synced: bytes = b""
 
 
-class Files(Disk):
+class SimulatedFiles(Disk):
     """The system calls, on two views of a directory: as processes see it, and as it survives a power cut.
 
     Attributes:
@@ -47,73 +47,73 @@ class Files(Disk):
     """
 
     def __init__(self) -> None:
-        self.seen: dict[str, Inode] = {}
-        self.safe: dict[str, Inode] = {}
+        self.visible: dict[str, Inode] = {}
+        self.synced: dict[str, Inode] = {}
         self.calls = 0
-        self.budget: int | None = None
-        self.fails_by: BaseException = PowerCut()
+        self.calls_until_failure: int | None = None
+        self.error: BaseException = PowerCut()
         self._open: dict[int, Inode] = {}
         self._next = 3
 
-    def _step(self) -> None:
+    def _count_call(self) -> None:
         self.calls += 1
-        if self.budget is not None:
-            if self.budget == 0:
-                raise self.fails_by
-            self.budget -= 1
+        if self.calls_until_failure is not None:
+            if self.calls_until_failure == 0:
+                raise self.error
+            self.calls_until_failure -= 1
 
     def remove(self, path: Path) -> None:
-        self._step()
-        self.seen.pop(path.name, None)
+        self._count_call()
+        self.visible.pop(path.name, None)
 
     def create(self, path: Path, mode: int) -> int:
-        self._step()
+        self._count_call()
         del mode
-        assert path.name not in self.seen, "a left-over was not removed (N3)"
+        assert path.name not in self.visible, "a left-over was not removed (N3)"
         self._next += 1
-        self.seen[path.name] = self._open[self._next] = Inode()
+        self.visible[path.name] = self._open[self._next] = Inode()
         return self._next
 
     def write(self, fd: int, data: bytes) -> int:
-        self._step()
-        self._open[fd].seen += data
+        self._count_call()
+        self._open[fd].visible += data
         return len(data)
 
     def sync(self, fd: int) -> None:
-        self._step()
-        self._open[fd].safe = self._open[fd].seen
+        self._count_call()
+        self._open[fd].synced = self._open[fd].visible
 
     def close(self, fd: int) -> None:
         del self._open[fd]  # a crash closes it too
 
     def rename(self, source: Path, target: Path) -> None:
-        self._step()
-        self.seen[target.name] = self.seen.pop(source.name)
+        self._count_call()
+        self.visible[target.name] = self.visible.pop(source.name)
 
     def sync_directory(self, path: Path) -> None:
         del path
-        self._step()
-        self.safe = dict(self.seen)
+        self._count_call()
+        self.synced = dict(self.visible)
 
     @property
     def unsynced(self) -> str:
         """Return what a power cut now may lose: some `content`, the record's `name`, or nothing (empty)."""
-        if any(inode.seen != inode.safe for inode in self.seen.values()):
+        if any(inode.visible != inode.synced for inode in self.visible.values()):
             return "content"
-        return "name" if self.seen.get(RECORD) is not self.safe.get(RECORD) else ""
+        return "name" if self.visible.get(RECORD) is not self.synced.get(RECORD) else ""
 
     def lose_power(self, draw: Stream) -> None:
         """Cut the power: everything that was not synchronised is kept, lost or torn, each at random."""
-        names = dict(self.seen if draw.is_lucky(0.5) else self.safe)
+        names = dict(self.visible if draw.is_lucky(0.5) else self.synced)
         for name in sorted(names):
             inode = names[name]
             fate = draw.between(0, 2)
-            if inode.seen != inode.safe and fate:
-                torn = inode.seen[: draw.between(0, len(inode.seen))]
-                inode.seen = inode.safe if fate == 1 else torn
-            inode.safe = inode.seen
-        self.seen = names
-        self.safe = dict(names)
+            if inode.visible != inode.synced and fate:
+                torn = inode.visible[: draw.between(0, len(inode.visible))]
+                inode.visible = inode.synced if fate == 1 else torn
+            inode.synced = inode.visible
+        self.visible = names
+        self.synced = dict(names)
 
 
 class SimulatedDisk:
@@ -132,8 +132,8 @@ class SimulatedDisk:
 
     def format(self, record: Record) -> None:
         """Begin with an empty disk without trouble, and the record that `javacluster init` makes."""
-        self.trouble = ""
-        self.files = Files()
+        self.fault = ""
+        self.files = SimulatedFiles()
         self.store = RecordStore(_HOME, disk=self.files)
         self.store._replace(record)
         self.steps = self.files.calls
@@ -144,72 +144,72 @@ class SimulatedDisk:
 
         Return None when that write fails: the process ends, and its systemd unit starts another.
         """
-        begin, begun = self._reading(), list[Record]()
-        return begun[0] if self._is_done(lambda: begun.append(begin(utc_seconds))) else None
+        begin, begun = self._read_record(), list[Record]()
+        return begun[0] if self._try_write(lambda: begun.append(begin(utc_seconds))) else None
 
     def write(self, record: Record) -> bool:
         """Write a record; return False when that fails, at any step."""
-        return self._is_done(partial(self.store._replace, record))
+        return self._try_write(partial(self.store._replace, record))
 
     def crash(self, pending: Record | None, *, power: bool) -> list[str]:
         """Let the process die, while it writes `pending` if given; return the coverage probes reached."""
         write = partial(self.store._replace, pending) if pending is not None else None
-        return self._die(write, power=power)
+        return self._crash_during(write, power=power)
 
     def crash_in_start(self, utc_seconds: int, *, power: bool) -> list[str]:
         """A process that has only just begun dies in the middle of its first write."""
-        return self._die(partial(self._reading(), utc_seconds), power=power)
+        return self._crash_during(partial(self._read_record(), utc_seconds), power=power)
 
-    def _reading(self) -> Callable[[int], Record]:
+    def _read_record(self) -> Callable[[int], Record]:
         """Read the record as a new process does; return the function that begins the incarnation."""
         self.store = RecordStore(_HOME, disk=self.files)
-        found = self.store._decode(self.files.seen[RECORD].seen)
+        found = self.store._decode(self.files.visible[RECORD].visible)
         self.store._latest = found
         return partial(self.store.begin_boot, found)
 
-    def _is_done(self, write: Callable[[], object]) -> bool:
+    def _try_write(self, write: Callable[[], object]) -> bool:
         """Run a write, and return whether it succeeded; only a disk in trouble may fail it."""
-        if self.trouble == "full":
+        if self.fault == "full":
             self._fail_at(2, OSError(errno.ENOSPC, "No space left on device"))
-        elif self.trouble == "error":
+        elif self.fault == "error":
             self._fail_at(self._draw.between(0, self.steps - 1), OSError(errno.EIO, "Input/output error"))
         try:
             write()
         except StorageError:
-            if self.files.budget is None:
+            if self.files.calls_until_failure is None:
                 raise
             return False
         finally:
-            self._settle()
+            self._clear_failure()
         return True
 
-    def _die(self, write: Callable[[], object] | None, *, power: bool) -> list[str]:
-        rare = []
+    def _crash_during(self, write: Callable[[], object] | None, *, power: bool) -> list[str]:
+        probes = []
         if write is not None:
             step = self._draw.between(0, self.steps)
             self._fail_at(step, PowerCut())
             try:
                 write()
             except PowerCut:
-                rare.append(f"crash at write step {step}")
+                probes.append(f"crash at write step {step}")
             else:
-                rare.append("crash after the last write step")
+                probes.append("crash after the last write step")
         if power:
             if unsynced := self.files.unsynced:
-                rare.append(f"power cut before the {unsynced} was synchronised")
+                probes.append(f"power cut before the {unsynced} was synchronised")
             self.files.lose_power(self._draw)
-        self._settle()
-        return rare
+        self._clear_failure()
+        return probes
 
-    def _fail_at(self, step: int, how: BaseException) -> None:
-        self.files.budget = step
-        self.files.fails_by = how
+    def _fail_at(self, step: int, error: BaseException) -> None:
+        self.files.calls_until_failure = step
+        self.files.error = error
 
-    def _settle(self) -> None:
+    def _clear_failure(self) -> None:
         """Let the calls work again, and read which record is durable now."""
-        self.files.budget = None
-        inode = self.files.safe.get(RECORD)
-        if inode is None or not inode.safe:
+        self.files.calls_until_failure = None
+        inode = self.files.synced.get(RECORD)
+        if inode is None or not inode.synced:
             self.durable = msgspec.structs.replace(self.durable, accepted=-1, fence_epoch=-1)
         else:
-            self.durable = self.store._decode(inode.safe)
+            self.durable = self.store._decode(inode.synced)

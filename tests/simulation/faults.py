@@ -103,7 +103,7 @@ class Faults:
                     cluster.wires.break_off(link, "reset")
             case BadDisk():
                 host = self._host(fault.node)
-                host.disk.trouble, self._bad[host.id] = fault.kind, fault
+                host.disk.fault, self._bad[host.id] = fault.kind, fault
                 cluster.at(cluster.now + fault.for_ms * MS, self._mend, host, fault)
             case RandomStarvation():
                 self._cluster.degraded.starve_at_random(fault)
@@ -176,7 +176,7 @@ class Faults:
     def _mend(self, host: Host, fault: BadDisk) -> None:
         """End a disk's fault, unless another one has come since."""
         if self._bad.get(host.id) is fault:
-            host.disk.trouble = ""
+            host.disk.fault = ""
 
     # --- clients ----------------------------------------------------------------------------------------
 
@@ -246,7 +246,7 @@ class Faults:
         for host in cluster.hosts.values():
             if host.id in cluster.broken:
                 continue
-            host.disk.trouble = ""
+            host.disk.fault = ""
             host.event_ns = 0
             if host.restart is not None:  # the node is still stopping: end it now
                 host.restart = None

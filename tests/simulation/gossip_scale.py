@@ -54,7 +54,7 @@ HOUR_COLUMNS = (
 )
 
 
-class Row(msgspec.Struct, frozen=True):
+class Measurement(msgspec.Struct, frozen=True):
     """Results of one size and loss rate; detection in rounds, -1 where some nodes did not notice in time."""
 
     nodes: int
@@ -95,7 +95,7 @@ class Meter:
         return sum(member.sent_bytes for member in self.world.members.values())
 
 
-def measure(nodes: int, loss: float, seed: int, *, whole: bool) -> Row:
+def measure(nodes: int, loss: float, seed: int, *, whole: bool) -> Measurement:
     """Measure one cluster; `whole`: also a join, a leave and a healed partition (takes as long again)."""
     ids = list(range(1, nodes + 1))
     world = GossipWorld(seed, settings=SETTINGS, loss=loss, seeds=ids)
@@ -105,16 +105,18 @@ def measure(nodes: int, loss: float, seed: int, *, whole: bool) -> Row:
     meter.start()
     world.run(SETTLED_S)
     start_bytes_s, _ = meter.read()
-    world.verdicts.clear()
+    world.status_changes.clear()
     meter.start()
     world.run(QUIET_S)
     bytes_s, cpu = meter.read()
     victim = world.chance.stream("victim").pick(tuple(ids))
     seen = _kill(world, victim)
     complete = len(seen) >= nodes - 1
-    false = _false(world, victim)
-    joined, leaving, healed = _joins_and_heals(world, ids, victim) if whole else (-1.0, -1.0, -1.0)
-    return Row(
+    false = _count_false_failures(world, victim)
+    joined, leaving, healed = (
+        _measure_join_leave_and_heal(world, ids, victim) if whole else (-1.0, -1.0, -1.0)
+    )
+    return Measurement(
         nodes,
         loss,
         seen[0] if seen else -1.0,
@@ -131,30 +133,32 @@ def measure(nodes: int, loss: float, seed: int, *, whole: bool) -> Row:
     )
 
 
-def _joins_and_heals(world: GossipWorld, ids: list[int], victim: int) -> tuple[float, float, float]:
+def _measure_join_leave_and_heal(
+    world: GossipWorld, ids: list[int], victim: int
+) -> tuple[float, float, float]:
     """Return three times, in rounds.
 
     They are those until a returned node's metadata is known everywhere, until it is known everywhere that the
     node drains, and until all nodes are ALIVE to each other again after a partition.
     """
     world.start(victim, boot=1_700_000_100, configured=ids)
-    joined = _rounds_until(world, 80, lambda: _facts_everywhere(world, victim))
+    joined = _count_rounds_until(world, 80, lambda: _is_metadata_known(world, victim))
     world.members[victim].core.update_metadata(world.now / SECOND, draining=True)
-    leaving = _rounds_until(world, 80, lambda: _facts_everywhere(world, victim, draining=True))
+    leaving = _count_rounds_until(world, 80, lambda: _is_metadata_known(world, victim, draining=True))
     half = set(ids[: len(ids) // 2])
     world.cut = lambda sender, to: (sender in half) != (to in half)
     world.run(14 * T)
     world.cut = lambda _sender, _to: False
-    return joined, leaving, _rounds_until(world, 40, world.knows_all)
+    return joined, leaving, _count_rounds_until(world, 40, world.knows_all)
 
 
-def _facts_everywhere(world: GossipWorld, node: int, *, draining: bool = False) -> bool:
+def _is_metadata_known(world: GossipWorld, node: int, *, draining: bool = False) -> bool:
     boot = world.members[node].boot
-    facts = (member.core.metadata(NodeId(node)) for member in world.members.values())
-    return all(fact is not None and fact.boot == boot and fact.draining == draining for fact in facts)
+    metadata = (member.core.metadata(NodeId(node)) for member in world.members.values())
+    return all(held is not None and held.boot == boot and held.draining == draining for held in metadata)
 
 
-class Endured(msgspec.Struct, frozen=True):
+class EnduranceResult(msgspec.Struct, frozen=True):
     """Results of a long simulation in which now and then a node is killed, and comes back.
 
     Attributes:
@@ -173,7 +177,7 @@ class Endured(msgspec.Struct, frozen=True):
     everybody: list[float]
 
 
-def endure(nodes: int, loss: float, minutes: float, seed: int) -> Endured:
+def endure(nodes: int, loss: float, minutes: float, seed: int) -> EnduranceResult:
     """Simulate one cluster for so many minutes; each kill with its recovery takes half a minute."""
     ids = list(range(1, nodes + 1))
     world = GossipWorld(seed, settings=SETTINGS, loss=loss, seeds=ids)
@@ -184,18 +188,18 @@ def endure(nodes: int, loss: float, minutes: float, seed: int) -> Endured:
     turns = round(minutes * 60 / TURN_S)
     false, heard, everybody, victim = 0, Counter[int](), [], 0
     for turn in range(1, turns + 1):
-        world.verdicts.clear()
+        world.status_changes.clear()
         victim = next_victim(victims, ids, victim)
         seen = _kill(world, victim)
         world.start(victim, boot=1_700_000_000 + 100 * turn, configured=ids)
         world.run(TURN_S - DETECT_S)
-        false += _false(world, victim)
+        false += _count_false_failures(world, victim)
         heard.update(math.ceil(10 * rounds) for rounds in seen)
         everybody.append(round(seen[-1], 2) if len(seen) == nodes - 1 else -1.0)
-        told = f"all after {everybody[-1]:.1f}, {false} false"
-        say(f"{nodes} nodes, {loss:.0%} loss, seed {seed}, turn {turn} of {turns}: {told}")
+        progress = f"all after {everybody[-1]:.1f}, {false} false"
+        say(f"{nodes} nodes, {loss:.0%} loss, seed {seed}, turn {turn} of {turns}: {progress}")
     chances = int(turns * TURN_S / T) * nodes * (nodes - 1)
-    return Endured(nodes, loss, seed, turns * TURN_S / 60, chances, false, dict(heard), everybody)
+    return EnduranceResult(nodes, loss, seed, turns * TURN_S / 60, chances, false, dict(heard), everybody)
 
 
 def next_victim(victims: Stream, ids: Sequence[int], last: int) -> int:
@@ -211,21 +215,21 @@ def next_victim(victims: Stream, ids: Sequence[int], last: int) -> int:
 def _kill(world: GossipWorld, victim: int) -> list[float]:
     """Kill a node; return after how many rounds each of the others showed it as FAILED, sorted."""
     world.kill(victim)
-    killed, before = world.now, len(world.verdicts)
+    killed, before = world.now, len(world.status_changes)
     world.run(DETECT_S)
     return sorted(
         (at - killed) / SECOND / T
-        for at, by, of, status in world.verdicts[before:]
+        for at, by, of, status in world.status_changes[before:]
         if of == victim and status is Status.FAILED and by in world.members
     )
 
 
-def _false(world: GossipWorld, victim: int) -> int:
+def _count_false_failures(world: GossipWorld, victim: int) -> int:
     """Count how often a node that lives was shown as FAILED."""
-    return sum(status is Status.FAILED and of != victim for _, _, of, status in world.verdicts)
+    return sum(status is Status.FAILED and of != victim for _, _, of, status in world.status_changes)
 
 
-def _rounds_until(world: GossipWorld, most: int, done: object) -> float:
+def _count_rounds_until(world: GossipWorld, most: int, done: object) -> float:
     assert callable(done)
     began = world.now
     for _ in range(2 * most):
@@ -241,7 +245,7 @@ def pauses(nodes: int, seed: int) -> tuple[int, int]:
     for node in range(1, nodes + 1):
         world.start(node)
     world.run(SETTLED_S)
-    world.verdicts.clear()
+    world.status_changes.clear()
     draw = world.chance.stream("pauses")
     count = 0
     for _ in range(6):
@@ -249,13 +253,13 @@ def pauses(nodes: int, seed: int) -> tuple[int, int]:
             world.pause(node, 3 * T)
             count += 1
         world.run(5 * T)
-    return count, sum(status is Status.FAILED for _, _, _, status in world.verdicts)
+    return count, sum(status is Status.FAILED for _, _, _, status in world.status_changes)
 
 
-def as_text(rows: list[Row], stood: list[tuple[int, int, int]]) -> str:
+def format_page(rows: list[Measurement], pause_results: list[tuple[int, int, int]]) -> str:
     """The page, in Markdown."""
     false, checks = sum(row.false for row in rows), sum(row.pair_rounds for row in rows)
-    paused, wrong = sum(count for _, count, _ in stood), sum(false for _, _, false in stood)
+    paused, wrong = sum(count for _, count, _ in pause_results), sum(false for _, _, false in pause_results)
     lines = [
         "# Gossip at scale",
         "",
@@ -287,7 +291,7 @@ def as_text(rows: list[Row], stood: list[tuple[int, int, int]]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def as_hours(nodes: int, parts: list[Endured]) -> str:
+def format_endurance_page(nodes: int, parts: list[EnduranceResult]) -> str:
     """The results of the long simulations, a row for each loss rate, in Markdown."""
     minutes: Counter[float] = Counter()
     for part in parts:
@@ -325,7 +329,7 @@ def _quantile(ordered: list[float], share: float) -> float:
     return ordered[math.ceil(share * len(ordered)) - 1]
 
 
-def as_svg(rows: list[Row]) -> str:
+def plot_detection(rows: list[Measurement]) -> str:
     """Plot the rounds until all nodes detect a failure over the cluster size, one line for each loss rate."""
     width, height, left, bottom = 640, 360, 60, 320
     colours = {0.0: "#1b6ca8", 0.2: "#c8731a", 0.5: "#a32a4e"}
@@ -358,24 +362,26 @@ def as_svg(rows: list[Row]) -> str:
     return "\n".join([*parts, "</svg>"]) + "\n"
 
 
-def _job(nodes: int, loss: float | None, whole: int) -> Row | tuple[int, int, int]:
+def _job(nodes: int, loss: float | None, whole: int) -> Measurement | tuple[int, int, int]:
     """Measure a row of the table; without a loss rate, the row about pauses."""
     if loss is None:
         return nodes, *pauses(nodes, seed=nodes)
     return measure(nodes, loss, seed=nodes, whole=nodes <= whole)
 
 
-def _hours(nodes: int, each: list[tuple[float, float]], processes: int, into: Path) -> int:
+def _run_endurance(nodes: int, durations: list[tuple[float, float]], processes: int, into: Path) -> int:
     """Run the long simulations in parts, and write their table; return 1 if a verdict was false or missing.
 
     Each part that is done is kept in `gossip-hour.jsonl`, so that the rest may be run another day.
     """
     kept = into / "gossip-hour.jsonl"
     lines = kept.read_bytes().splitlines() if kept.exists() else []
-    parts = [msgspec.json.decode(line, type=Endured) for line in lines]
+    parts = [msgspec.json.decode(line, type=EnduranceResult) for line in lines]
     done = {(part.nodes, part.loss, part.seed) for part in parts}
     jobs = [
-        (nodes, loss, PART_MIN, nodes + n) for loss, minutes in each for n in range(round(minutes / PART_MIN))
+        (nodes, loss, PART_MIN, nodes + n)
+        for loss, minutes in durations
+        for n in range(round(minutes / PART_MIN))
     ]
     todo = [
         (size, loss, minutes, seed) for size, loss, minutes, seed in jobs if (size, loss, seed) not in done
@@ -385,11 +391,11 @@ def _hours(nodes: int, each: list[tuple[float, float]], processes: int, into: Pa
             parts.append(future.result())
             with kept.open("ab") as file:
                 file.write(msgspec.json.encode(parts[-1]) + b"\n")
-            (into / "gossip-hour.md").write_text(as_hours(nodes, parts), encoding="utf-8")
+            (into / "gossip-hour.md").write_text(format_endurance_page(nodes, parts), encoding="utf-8")
     return int(any(part.false or -1.0 in part.everybody for part in parts))
 
 
-def _loss_and_minutes(text: str) -> tuple[float, float]:
+def _parse_loss_and_minutes(text: str) -> tuple[float, float]:
     loss, _, minutes = text.partition(":")
     try:
         given = float(loss), float(minutes)
@@ -408,7 +414,7 @@ def main() -> int:
     parser.add_argument("--whole", type=int, default=max(SIZES), help="joins and heals up to this size")
     parser.add_argument(
         "--endure",
-        type=_loss_and_minutes,
+        type=_parse_loss_and_minutes,
         nargs="+",
         metavar="LOSS:MINUTES",
         help="only this: so long a time with a kill each half minute; writes gossip-hour.md",
@@ -423,19 +429,19 @@ def main() -> int:
     if given.processes < 1 or given.most < min(SIZES):
         parser.error(f"--processes: at least 1; --most: at least {min(SIZES)} nodes")
     if given.endure:
-        return _hours(given.most, given.endure, given.processes, given.into)
-    rows: list[Row] = []
-    stood: list[tuple[int, int, int]] = []
+        return _run_endurance(given.most, given.endure, given.processes, given.into)
+    rows: list[Measurement] = []
+    pause_results: list[tuple[int, int, int]] = []
     jobs = [(n, loss, given.whole) for n in SIZES if n <= given.most for loss in (*LOSSES, None)]
     with ProcessPoolExecutor(given.processes) as pool:
         for result in pool.map(_job, *zip(*jobs, strict=True)):
             say(str(result))
-            if isinstance(result, Row):
+            if isinstance(result, Measurement):
                 rows.append(result)
             else:
-                stood.append(result)
-            (given.into / "gossip.md").write_text(as_text(rows, stood), encoding="utf-8")
-            (given.into / "gossip.svg").write_text(as_svg(rows), encoding="utf-8")
+                pause_results.append(result)
+            (given.into / "gossip.md").write_text(format_page(rows, pause_results), encoding="utf-8")
+            (given.into / "gossip.svg").write_text(plot_detection(rows), encoding="utf-8")
     return 0
 
 

@@ -19,8 +19,8 @@ SETTINGS = GossipSettings(interval_s=T)
 FAILED_ROUNDS = 20
 """Rounds after which a dead node is FAILED everywhere: `fail_rounds` after the last news of it has spread."""
 
-BACK_ROUNDS = 24
-LIVES_S = 8.0
+RECOVERY_ROUNDS = 24
+STARTUP_S = 8.0
 
 Message = Gossip | FactsWanted | FactsDelta
 
@@ -34,10 +34,10 @@ class GossipRun:
         loss = (0.0, 0.1, 0.2)[draw.between(0, 2)]
         self.world = GossipWorld(seed, settings=SETTINGS, loss=loss, seeds=(1, 2))
         self.ids = list(range(1, count + 1))
-        self.heard: list[tuple[int, Message, int]] = []
-        self.floors: dict[tuple[int, int], tuple[int, int]] = {}
-        self.born: dict[int, int] = {}
-        self.died: dict[int, int] = {}
+        self.recorded: list[tuple[int, Message, int]] = []
+        self.highest_keys: dict[tuple[int, int], tuple[int, int]] = {}
+        self.started_at: dict[int, int] = {}
+        self.died_at: dict[int, int] = {}
         self.boots = dict.fromkeys(self.ids, 1_700_000_000)
         self.world.tap = self._tap
         self._stride = draw.between(3, 40)
@@ -47,66 +47,68 @@ class GossipRun:
         world, draw = self.world, self.draw
         for node in self.ids:
             self._start(node)
-        world.run(LIVES_S)
-        self._look()
-        accused = [v for v in world.verdicts if v[3] is Status.FAILED]
-        demand(not accused or world.loss, f"G3 accused without a fault: {accused[:3]}")
+        world.run(STARTUP_S)
+        self._check_views()
+        false_failures = [v for v in world.status_changes if v[3] is Status.FAILED]
+        demand(not false_failures or world.loss, f"G3 accused without a fault: {false_failures[:3]}")
         demand(world.knows_all(), "G2 not everybody is known after a quiet start")
-        dead, back = draw.some(tuple(self.ids[2:]), 2)
+        dead, returning = draw.some(tuple(self.ids[2:]), 2)
         self._kill(dead)
-        self._kill(back)
-        self._run_looking(FAILED_ROUNDS * T)
+        self._kill(returning)
+        self._run_checked(FAILED_ROUNDS * T)
         for node in world.members:
-            seen = world.status(node, dead)
-            demand(seen not in (Status.ALIVE, Status.SUSPECT), f"G3 node {node} still shows {dead} as {seen}")
+            status = world.status(node, dead)
+            demand(
+                status not in (Status.ALIVE, Status.SUSPECT), f"G3 node {node} still shows {dead} as {status}"
+            )
         self._replay_old(dead)
         late = len(self.ids) + 1
         self.boots[late] = 1_700_000_000
         self._start(late)
-        self.boots[back] += 9
-        self._start(back)
+        self.boots[returning] += 9
+        self._start(returning)
         self._replay_old(dead)
         self._replay_to(late, dead)
-        self._run_looking(BACK_ROUNDS * T)
+        self._run_checked(RECOVERY_ROUNDS * T)
         for node in world.members:
             for other in world.members:
                 ok = node == other or world.status(node, other) is Status.ALIVE
                 demand(ok, f"G2 node {node} shows {other} as {world.status(node, other)}")
-            seen = world.status(node, dead)
-            demand(seen is not Status.ALIVE, f"I12 node {node} shows the dead {dead} as {seen}")
-        self._run_looking(30 * T)
+            status = world.status(node, dead)
+            demand(status is not Status.ALIVE, f"I12 node {node} shows the dead {dead} as {status}")
+        self._run_checked(30 * T)
 
     def _start(self, node: int) -> None:
         self.world.start(node, boot=self.boots[node])
-        self.born[node] = self.world.now
-        self.died.pop(node, None)
-        self.floors = {pair: floor for pair, floor in self.floors.items() if pair[0] != node}
+        self.started_at[node] = self.world.now
+        self.died_at.pop(node, None)
+        self.highest_keys = {pair: highest for pair, highest in self.highest_keys.items() if pair[0] != node}
 
     def _kill(self, node: int) -> None:
         self.world.kill(node)
-        self.died[node] = self.world.now
+        self.died_at[node] = self.world.now
 
     def _tap(self, sender: int, to: int, message: Message) -> None:
         del to
-        if len(self.heard) < 4000:
-            self.heard.append((sender, message, self.boots[sender]))
+        if len(self.recorded) < 4000:
+            self.recorded.append((sender, message, self.boots[sender]))
 
     def _replay_old(self, dead: int) -> None:
         """Replay old rows about a dead node, from nodes that still live to nodes that knew it while it lived.
 
         (A node that started later can't tell old rows from new ones; sealing protects it.)
         """
-        for sender, message, boot in self.heard[:: self._stride]:
+        for sender, message, boot in self.recorded[:: self._stride]:
             if sender in self.world.members and self.boots[sender] == boot and sender != dead:
                 for to in list(self.world.members):
-                    if to != sender and self.born[to] < self.died[dead]:
+                    if to != sender and self.started_at[to] < self.died_at[dead]:
                         self.world.replay(sender, to, boot, message, self.draw.between(0, 4000))
 
     def _replay_to(self, late: int, dead: int) -> None:
         """Replay one old row about a dead node, once, to a node that joined later and never heard of it."""
         old = [
             (sender, message, boot)
-            for sender, message, boot in self.heard
+            for sender, message, boot in self.recorded
             if isinstance(message, Gossip)
             and sender not in (dead, late)
             and boot == self.boots[sender]
@@ -115,12 +117,12 @@ class GossipRun:
         for sender, message, boot in old[-1:]:
             self.world.replay(sender, late, boot, message, 20)
 
-    def _run_looking(self, seconds: float) -> None:
+    def _run_checked(self, seconds: float) -> None:
         for _ in range(int(seconds / T)):
             self.world.run(T)
-            self._look()
+            self._check_views()
 
-    def _look(self) -> None:
+    def _check_views(self) -> None:
         """Check that no row goes back, and that dead nodes stay dead."""
         for node, member in self.world.members.items():
             member.core.validate()
@@ -128,16 +130,17 @@ class GossipRun:
                 if view.node == node:
                     continue
                 pair, key = (node, int(view.node)), (int(view.boot), view.heartbeat)
-                floor = self.floors.get(pair, (0, 0))
+                highest = self.highest_keys.get(pair, (0, 0))
                 demand(
-                    key >= floor or key == (0, 0), f"I12 node {node} shows {view.node} at {key}: was {floor}"
+                    key >= highest or key == (0, 0),
+                    f"I12 node {node} shows {view.node} at {key}: was {highest}",
                 )
-                revived = key == floor and view.status is Status.ALIVE and self._long_dead(view.node)
+                revived = key == highest and view.status is Status.ALIVE and self._is_long_dead(view.node)
                 demand(not revived, f"I12 node {node} shows the dead {view.node} as alive again")
-                self.floors[pair] = max(key, floor)
+                self.highest_keys[pair] = max(key, highest)
 
-    def _long_dead(self, node: NodeId) -> bool:
-        died = self.died.get(int(node))
+    def _is_long_dead(self, node: NodeId) -> bool:
+        died = self.died_at.get(int(node))
         return died is not None and self.world.now - died > FAILED_ROUNDS * int(T * 1000) * MS
 
 

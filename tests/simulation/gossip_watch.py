@@ -17,34 +17,34 @@ BURIED_NS = 5 * SECOND
 class GossipWatch:
     """Checks I12 for all pairs of an observer and another node."""
 
-    _died: dict[int, int] = attrs.Factory(dict)
-    _shown: dict[tuple[int, int], tuple[tuple[int, int], Status]] = attrs.Factory(dict)
+    _died_at: dict[int, int] = attrs.Factory(dict)
+    _last_views: dict[tuple[int, int], tuple[tuple[int, int], Status]] = attrs.Factory(dict)
 
-    def born(self, node: int) -> None:
+    def on_start(self, node: int) -> None:
         """A node starts: it knows nothing of the others yet."""
-        self._died.pop(node, None)
-        for pair in [pair for pair in self._shown if pair[0] == node]:
-            del self._shown[pair]
+        self._died_at.pop(node, None)
+        for pair in [pair for pair in self._last_views if pair[0] == node]:
+            del self._last_views[pair]
 
-    def died(self, node: int, now: int) -> None:
+    def on_death(self, node: int, now: int) -> None:
         """A node died, at this true time."""
-        self._died[node] = now
+        self._died_at[node] = now
 
-    def look(self, observer: int, snapshot: MembershipSnapshot, now: int) -> None:
+    def check(self, observer: int, snapshot: MembershipSnapshot, now: int) -> None:
         """Check what the observer shows at this true time."""
         for view in snapshot.members:
-            of = int(view.node)
-            if of == observer:
+            node = int(view.node)
+            if node == observer:
                 continue
             key = (int(view.boot), view.heartbeat)
-            before, status = self._shown.get((observer, of), ((0, 0), Status.UNKNOWN))
+            before, status = self._last_views.get((observer, node), ((0, 0), Status.UNKNOWN))
             if key == (0, 0):
                 continue  # removed, but for its tombstone
             if key < before:
-                raise Violation(f"I12 node {observer} shows {of} at {key}: was {before}")
-            died = self._died.get(of)
-            revived = view.status is Status.ALIVE and status is not Status.ALIVE
-            buried = died is not None and now - died > BURIED_NS
-            if revived and buried:
-                raise Violation(f"I12 node {observer} shows the dead {of} as alive again")
-            self._shown[observer, of] = (key, view.status)
+                raise Violation(f"I12 node {observer} shows {node} at {key}: was {before}")
+            died_at = self._died_at.get(node)
+            is_revived = view.status is Status.ALIVE and status is not Status.ALIVE
+            is_long_dead = died_at is not None and now - died_at > BURIED_NS
+            if is_revived and is_long_dead:
+                raise Violation(f"I12 node {observer} shows the dead {node} as alive again")
+            self._last_views[observer, node] = (key, view.status)

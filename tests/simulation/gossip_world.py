@@ -28,20 +28,20 @@ OVERHEAD = DATAGRAM_MAX - DATAGRAM_PAYLOAD_MAX + 28
 """Bytes around a payload: our header and tag, UDP and IPv4."""
 
 LAG_S = 0.05
-BUFFER = 1000
+INBOX_MAX = 1000
 """Datagrams that wait for a node that stands still."""
 
 Message = Gossip | FactsWanted | FactsDelta
 
 
 @attrs.define(eq=False)
-class Member:
+class SimulatedMember:
     """One node."""
 
     core: Membership
     boot: Boot
     wake_at: int = -1
-    still_until: int = 0
+    paused_until: int = 0
     inbox: list[tuple[int, Boot, bytes]] = attrs.Factory(list)
     sent_bytes: int = 0
     sent: int = 0
@@ -71,8 +71,8 @@ class GossipWorld:
         self.delay_us = delay_us
         self.seeds = tuple(seeds)
         self.now = 0
-        self.members: dict[int, Member] = {}
-        self.verdicts: list[tuple[int, int, int, Status]] = []
+        self.members: dict[int, SimulatedMember] = {}
+        self.status_changes: list[tuple[int, int, int, Status]] = []
         self.cut: Callable[[int, int], bool] = lambda _sender, _to: False
         self.tap: Callable[[int, int, Message], None] | None = None
         self._net = self.chance.stream("gossip")
@@ -97,12 +97,14 @@ class GossipWorld:
     def start(self, node: int, *, boot: int = 1_700_000_000, configured: Iterable[int] | None = None) -> None:
         """Start a node, at a random moment within a round."""
         known = self.seeds if configured is None else configured
-        facts = NodeMetadata(node, boot, 1, Role.WORKER, host="192.0.2.1", udp=7000, tcp=7001, java="17.0.12")
+        metadata = NodeMetadata(
+            node, boot, 1, Role.WORKER, host="192.0.2.1", udp=7000, tcp=7001, java="17.0.12"
+        )
         rng = random.Random(self.chance.stream("core", node, boot).bits())
         begin = self.now + self.chance.stream("phase", node, boot).between(0, self._interval)
         others = frozenset(NodeId(n) for n in known if n != node)
-        core = Membership(self.settings, facts, others, rng, begin / SECOND)
-        self.members[node] = member = Member(core, Boot(boot))
+        core = Membership(self.settings, metadata, others, rng, begin / SECOND)
+        self.members[node] = member = SimulatedMember(core, Boot(boot))
         self._arm(node, member)
 
     def kill(self, node: int) -> None:
@@ -110,35 +112,35 @@ class GossipWorld:
         del self.members[node]
 
     def pause(self, node: int, seconds: float) -> None:
-        """Let a node stand still; datagrams that arrive wait, up to `BUFFER` of them."""
+        """Let a node stand still; datagrams that arrive wait, up to `INBOX_MAX` of them."""
         member = self.members[node]
-        member.still_until = self.now + int(seconds * SECOND)
-        self.at(member.still_until, self._resume, node, member)
+        member.paused_until = self.now + int(seconds * SECOND)
+        self.at(member.paused_until, self._resume, node, member)
 
     @property
     def _interval(self) -> int:
         return int(self.settings.interval_s * SECOND)
 
-    def _resume(self, node: int, member: Member) -> None:
+    def _resume(self, node: int, member: SimulatedMember) -> None:
         if self.members.get(node) is not member:
             return
         late = self.now / SECOND - member.core.next_deadline()
         if late > LAG_S:
-            member.core.lagged(late, self.now / SECOND)
+            member.core.on_loop_lag(late, self.now / SECOND)
         waiting, member.inbox = member.inbox, []
         for sender, boot, payload in waiting:
             self._deliver(sender, node, boot, payload)
         self._wake(node, member, member.wake_at)
 
-    def _wake(self, node: int, member: Member, moment: int) -> None:
-        if self.members.get(node) is not member or member.wake_at != moment or self.now < member.still_until:
+    def _wake(self, node: int, member: SimulatedMember, moment: int) -> None:
+        if self.members.get(node) is not member or member.wake_at != moment or self.now < member.paused_until:
             return
         now = self.now / SECOND
         if now >= member.core.next_deadline():
             self._perform(node, member, member.core.tick(now))
         self._arm(node, member)
 
-    def _arm(self, node: int, member: Member) -> None:
+    def _arm(self, node: int, member: SimulatedMember) -> None:
         due = member.core.next_deadline()
         moment = int(due * SECOND)
         while moment / SECOND < due:
@@ -150,18 +152,18 @@ class GossipWorld:
 
     # --- datagrams --------------------------------------------------------------------------------------
 
-    def _perform(self, node: int, member: Member, steps: Iterable[object]) -> None:
+    def _perform(self, node: int, member: SimulatedMember, steps: Iterable[object]) -> None:
         for step in steps:
             if isinstance(step, SendDatagram):
                 self._send(node, member, step)
             elif isinstance(step, MemberFailed):
-                self.verdicts.append((self.now, node, step.node, Status.FAILED))
+                self.status_changes.append((self.now, node, step.node, Status.FAILED))
             elif isinstance(step, MemberRecovered):
-                self.verdicts.append((self.now, node, step.node, Status.ALIVE))
+                self.status_changes.append((self.now, node, step.node, Status.ALIVE))
             else:
                 assert isinstance(step, Log) or step is not None
 
-    def _send(self, node: int, member: Member, step: SendDatagram) -> None:
+    def _send(self, node: int, member: SimulatedMember, step: SendDatagram) -> None:
         payload = encode_datagram(step.message)
         assert len(payload) <= DATAGRAM_PAYLOAD_MAX, "a payload is at most 1,200 bytes (G6)"
         member.sent += 1
@@ -177,15 +179,17 @@ class GossipWorld:
         member = self.members.get(to)
         if member is None:
             return
-        if self.now < member.still_until:
-            if len(member.inbox) < BUFFER:
+        if self.now < member.paused_until:
+            if len(member.inbox) < INBOX_MAX:
                 member.inbox.append((sender, boot, payload))
             return
         message = decode_datagram(payload)
         assert isinstance(message, Gossip | FactsWanted | FactsDelta)
         if self.tap is not None:
             self.tap(sender, to, message)
-        self._perform(to, member, member.core.receive(NodeId(sender), boot, message, self.now / SECOND))
+        self._perform(
+            to, member, member.core.on_gossip_datagram(NodeId(sender), boot, message, self.now / SECOND)
+        )
         self._arm(to, member)
 
     def replay(self, sender: int, to: int, boot: int, message: Message, after_ms: int) -> None:

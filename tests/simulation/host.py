@@ -19,14 +19,14 @@ from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, Role
 from cluster.net.disk.state_file import GroupCommit
 from cluster.wire.sealing import ReplayFilter
-from tests.simulation.ballot import BallotWatch
 from tests.simulation.chance import Stream
 from tests.simulation.clock import MS, Clock
 from tests.simulation.disk import SimulatedDisk
-from tests.simulation.lease import LeaseWatch
+from tests.simulation.lease_watch import LeaseWatch
+from tests.simulation.rejoin_watch import RejoinWatch
 from tests.simulation.runtimes import USUAL
 from tests.simulation.schedule import Has
-from tests.simulation.witness import Witness
+from tests.simulation.vote_watch import VoteWatch
 
 LAG_S = 0.05
 """As in the driver: a timer that is later than this makes the node doubt itself (G4)."""
@@ -67,8 +67,8 @@ class Incarnation:
         on_disk: the record that is being written, until true time `written_at`.
         orders: by job and epoch, the attempt that arrived last, and the leader that sent it.
         lease: checks from the messages whether the node may act.
-        witness: measures from the messages how long a leader was heard.
-        ballot: checks from the messages which candidates may be voted for.
+        rejoin_watch: measures from the messages how long a leader was heard.
+        vote_watch: checks from the messages which candidates may be voted for.
     """
 
     core: NodeCore
@@ -96,8 +96,8 @@ class Incarnation:
     orders: dict[tuple[str, int], tuple[int, int]] = attrs.Factory(dict)
 
     lease: LeaseWatch = attrs.Factory(LeaseWatch)
-    witness: Witness = attrs.Factory(lambda: Witness(TIMING.follower_timeout_s))
-    ballot: BallotWatch = attrs.Factory(BallotWatch)
+    rejoin_watch: RejoinWatch = attrs.Factory(lambda: RejoinWatch(TIMING.follower_timeout_s))
+    vote_watch: VoteWatch = attrs.Factory(VoteWatch)
     _over: bool = False
 
     def end(self) -> None:

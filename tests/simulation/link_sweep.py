@@ -23,9 +23,9 @@ QUIET_S = 5
 """Longer than two link checks: one that began before the healing may fail after it."""
 
 
-def _break(draw, at_ms, one, others):
+def _break(draw, at_ms, node, others):
     """Break the links of one node to some others, all in the same way."""
-    pairs = both_ways((one,), others)
+    pairs = both_ways((node,), others)
     protocol = draw.pick(("all", "tcp", "udp"))
     directions = draw.pick((pairs, pairs[::2], pairs[1::2]))
     return Cut(at_ms, BROKEN_MS, directions, protocol == "udp", protocol == "tcp")
@@ -84,8 +84,8 @@ def _last_of_two_gateways(draw, shape, at_ms):
 
 
 def _other_link(draw, shape, at_ms):
-    one, other = draw.pick(((1, LEADER), (WORKER, LEADER), (1, 2), (GATEWAY, 1)))
-    cut = _break(draw, at_ms, one, (other,))
+    node, other = draw.pick(((1, LEADER), (WORKER, LEADER), (1, 2), (GATEWAY, 1)))
+    cut = _break(draw, at_ms, node, (other,))
     return replace(shape, workers=1, faults=(cut,), link_rules=LinkRules((GATEWAY,), 0))
 
 

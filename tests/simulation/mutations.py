@@ -11,7 +11,7 @@ from cluster.config import TimingSettings, WorkSettings
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.consensus.election import Election
 from cluster.core.consensus.follower import Follower
-from cluster.core.consensus.leadership import Leadership, Phase
+from cluster.core.consensus.leadership import Leadership, LeadershipPhase
 from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
@@ -25,9 +25,9 @@ from cluster.core.jobs.leader.worker import Worker
 from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.jobs.worker.executor import Executor
 from cluster.core.membership.failure_detector import FailureDetector
-from cluster.core.membership.gossip_table import HeartbeatUpdate, Row, Table
+from cluster.core.membership.member_table import HeartbeatUpdate, Member, MemberTable
 from cluster.core.node import NodeCore
-from cluster.core.quorum import VoterSet, quorum_of
+from cluster.core.quorum import VoterSet, compute_quorum
 from cluster.core.shared.fair_queue import FairQueue
 from cluster.ids import Boot, Epoch, NodeId, Round, State, Status, voters_hash
 from cluster.net.disk.state_file import GroupCommit
@@ -73,18 +73,18 @@ def _promise_before_durable(
     return tuple(loose)
 
 
-_real_proposed = Follower.proposed
+_real_proposed = Follower.on_propose
 
 
 def _proposal_before_durable(self: Leadership, now: float) -> Steps:
     """The candidate asks the others while its own promise is still on its way to the disk."""
     steps = _real_propose_myself(self, now)
-    if self.phase is not Phase.WRITING:
+    if self.phase is not LeadershipPhase.PERSISTING:
         return steps
-    return (*steps, *self.persisted(self._token, now))
+    return (*steps, *self.on_persisted(self._write_token, now))
 
 
-_real_propose_myself = Leadership._propose_myself
+_real_propose_myself = Leadership._persist_own_promise
 
 
 def _refusal_before_durable(self: Follower, sender: NodeId, message: Propose) -> Steps:
@@ -106,7 +106,7 @@ def _refusal_names_promised(self: Follower, sender: NodeId, message: Propose) ->
 
 def _electorate_one_less(_cls: type[VoterSet], cluster: str, voters: Any) -> VoterSet:
     ordered = tuple(sorted(set(voters)))
-    return VoterSet(ordered, max(1, quorum_of(len(ordered)) - 1), voters_hash(cluster, ordered))
+    return VoterSet(ordered, max(1, compute_quorum(len(ordered)) - 1), voters_hash(cluster, ordered))
 
 
 _real_tick = NodeCore.tick
@@ -114,9 +114,9 @@ _real_tick = NodeCore.tick
 
 def _quorum_from_gossip(self: NodeCore, now: float) -> Effects:
     """The quorum is a majority of the voters that gossip takes for alive."""
-    electorate = self.consensus._electorate
-    alive = sum(self.membership.status(voter) is not Status.FAILED for voter in electorate.voters)
-    object.__setattr__(electorate, "quorum", quorum_of(alive))
+    voter_set = self.consensus._voter_set
+    alive = sum(self.membership.status(voter) is not Status.FAILED for voter in voter_set.voters)
+    object.__setattr__(voter_set, "quorum", compute_quorum(alive))
     return _real_tick(self, now)
 
 
@@ -126,38 +126,38 @@ def _quorum_from_gossip(self: NodeCore, now: float) -> Effects:
 def _lease_by_timer(self: Leadership, now: float) -> bool:
     """The lease is checked when a heartbeat is sent, not when the lease is used."""
     del now
-    at = self._heartbeat_at - self._settings.heartbeat_s
+    at = self._next_heartbeat_at - self._settings.heartbeat_s
     return at < self.lease_until()
 
 
 def _lease_from_receipt(self: Leadership, sender: NodeId, message: HeartbeatAck) -> None:
     """Any acknowledgement counts as one of the newest heartbeat."""
-    if self.phase is Phase.LEADING and message.epoch == self.epoch and sender in self._electorate:
-        self._acked[sender] = max(self._sent.values(), default=-math.inf)
-        self._reckon_lease()
+    if self.phase is LeadershipPhase.LEADING and message.epoch == self.epoch and sender in self._voter_set:
+        self._acked_sent_at[sender] = max(self._heartbeat_sent_at.values(), default=-math.inf)
+        self._update_lease()
 
 
 def _no_stickiness(self: Follower, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
     """A voter that follows a leader promises another candidate all the same, at once."""
     leader, self.leader = self.leader, None
-    self._guard_until = self._hold_off_until
+    self._guard_until = self._startup_guard_until
     steps = _real_proposed(self, sender, boot, message, now)
     self.leader = leader
     return steps
 
 
 def _guard_ignored(self: Follower, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
-    self._guard_until = max(self._hold_off_until, min(self._guard_until, now))
+    self._guard_until = max(self._startup_guard_until, min(self._guard_until, now))
     return _real_proposed(self, sender, boot, message, now)
 
 
-_real_abandon = Follower.abandon
+_real_abandon = Follower.abandon_leader
 
 
 def _hint_lifts_guard(self: Follower, reason: str) -> Steps:
     """M4: a broken channel ends the guard too."""
     if "channel" in reason:
-        self._guard_until = self._hold_off_until
+        self._guard_until = self._startup_guard_until
     return _real_abandon(self, reason)
 
 
@@ -168,15 +168,15 @@ def _no_hold_off(
     self: Follower,
     settings: TimingSettings,
     me: NodeId,
-    electorate: VoterSet,
+    voter_set: VoterSet,
     durable_state: DurableState,
     now: float,
 ) -> None:
-    _real_follower_init(self, settings, me, electorate, durable_state, now)
-    self._hold_off_until = self._guard_until = now
+    _real_follower_init(self, settings, me, voter_set, durable_state, now)
+    self._startup_guard_until = self._guard_until = now
 
 
-_real_open = Leadership.open
+_real_open = Leadership.start_handshake
 
 
 def _own_promise_in_guard(self: Leadership, now: float, _guard_until: float) -> Steps:
@@ -185,7 +185,7 @@ def _own_promise_in_guard(self: Leadership, now: float, _guard_until: float) -> 
 
 def _ack_after_promise(self: Follower, sender: NodeId, message: Any, _now: float) -> bool:
     """M2: an epoch below the promised one is still followed."""
-    if sender not in self._electorate or message.epoch in self._voided.get(sender, ()):
+    if sender not in self._voter_set or message.epoch in self._resigned_epochs.get(sender, ()):
         return False
     record = self._durable_state.record
     return message.epoch > record.fence_epoch or (
@@ -207,14 +207,14 @@ def _fence_below_accepted(
 
 def _leader_grants(self: Any, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
     """M1: a leader without its lease promises another candidate and goes on leading."""
-    if sender not in self._electorate or self.may_act(now):
+    if sender not in self._voter_set or self.may_act(now):
         return ()
-    return self.follower.proposed(sender, boot, message, now)  # type: ignore[no-any-return]
+    return self.follower.on_propose(sender, boot, message, now)  # type: ignore[no-any-return]
 
 
 # --- election ---------------------------------------------------------------------------------------
 
-_real_receive = Election.receive
+_real_receive = Election.on_notification
 
 
 def _wait_for_silence(
@@ -230,9 +230,9 @@ def _wait_for_silence(
 def _vote_never_withdrawn(self: Election) -> NodeId:
     """M9: a vote only ever goes up."""
     ranked = [
-        (heard.note.last_epoch, voter)
-        for voter, heard in self._heard.items()
-        if heard.note.state is State.LOOKING
+        (heard.notification.last_epoch, voter)
+        for voter, heard in self._received.items()
+        if heard.notification.state is State.LOOKING
     ]
     ranked.append((self._durable_state.durable.fence_epoch, self._me))
     return max(max(ranked)[1], self.vote)
@@ -244,7 +244,7 @@ def _vote_falls_back(self: Election) -> NodeId:
     return self._me if self.__dict__["asked"] % 5 == 0 else _real_best(self)
 
 
-_real_best = Election._best_candidate
+_real_best = Election._choose_candidate
 
 
 def _never_outrun(_self: Leadership, _accepted: int, _now: float) -> Steps:
@@ -270,7 +270,7 @@ def _leading_shown_without_lease(self: Consensus, now: float) -> tuple[State, No
     return _real_shown(self, now)
 
 
-_real_shown = Consensus.shown
+_real_shown = Consensus.get_public_view
 
 # --- gaining the vote -------------------------------------------------------------------------------
 
@@ -278,14 +278,14 @@ _real_rejoin_init = Rejoin.__init__
 
 
 def _amnesiac_votes(
-    self: Rejoin, settings: Any, me: NodeId, electorate: Any, durable_state: DurableState, *rest: Any
+    self: Rejoin, settings: Any, me: NodeId, voter_set: Any, durable_state: DurableState, *rest: Any
 ) -> None:
     """M6: a voter with an empty disk may vote at once."""
-    if me in electorate:
+    if me in voter_set:
         durable_state.record = durable_state.durable = msgspec.structs.replace(
             durable_state.record, may_vote=True
         )
-    _real_rejoin_init(self, settings, me, electorate, durable_state, *rest)
+    _real_rejoin_init(self, settings, me, voter_set, durable_state, *rest)
 
 
 _real_rejoin_tick = Rejoin.tick
@@ -294,7 +294,7 @@ _real_rejoin_tick = Rejoin.tick
 def _silence_counts(self: Rejoin, now: float) -> Steps:
     """A leader that was heard once counts as heard until another one is (N5 b)."""
     if self._leader is not None:
-        self._last = max(self._last, now)
+        self._stable_until = max(self._stable_until, now)
     return _real_rejoin_tick(self, now)
 
 
@@ -472,30 +472,30 @@ def _forget_to_requeue(self: Scheduler, channel: int, reason: str, now: float) -
 
 # --- gossip -----------------------------------------------------------------------------------------
 
-_real_merge = Table.merge
+_real_merge = MemberTable.merge
 
 
 def _first_sight_is_alive(
-    self: Table, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
+    self: MemberTable, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
 ) -> HeartbeatUpdate | None:
     rise = _real_merge(self, node, key, now, detector)
     if rise is not None:
-        self._revive(rise.row)
+        self._set_alive(rise.member)
     return rise
 
 
-def _tombstone_forgotten(self: Table, row: Row) -> None:
-    del self.rows[row.node]
+def _tombstone_forgotten(self: MemberTable, row: Member) -> None:
+    del self.members[row.node]
 
 
 def _verdict_copied(
-    self: Table, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
+    self: MemberTable, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
 ) -> HeartbeatUpdate | None:
     """Every row about a node counts as a sign of life, whether its heartbeat has risen or not."""
     rise = _real_merge(self, node, key, now, detector)
-    row = self.rows.get(node)
+    row = self.members.get(node)
     if row is not None:
-        row.since = now
+        row.last_seen_at = now
     return rise
 
 
@@ -537,7 +537,7 @@ def _one_after_the_other(self: FairQueue, fits: Any = None, but: Any = ()) -> st
 _head = FairQueue.head
 
 
-def _all_is_news(_self: Table, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
+def _all_is_news(_self: MemberTable, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
     """No row counts as known, so that `_verdict_copied` gets those that have not risen too."""
     return False
 
@@ -560,8 +560,8 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     **mutations_disk.MUTATIONS,
     **mutations_links.MUTATIONS,
     "boots ignored": ("N6", ((ReplayFilter, "find_drop_reason", _boots_ignored),)),
-    "promise not durable": ("N4, L1", ((Follower, "proposed", _promise_before_durable),)),
-    "proposal not durable": ("N4, L1", ((Leadership, "_propose_myself", _proposal_before_durable),)),
+    "promise not durable": ("N4, L1", ((Follower, "on_propose", _promise_before_durable),)),
+    "proposal not durable": ("N4, L1", ((Leadership, "_persist_own_promise", _proposal_before_durable),)),
     "refusal not durable": ("N4, L1", ((Follower, "refuse", _refusal_before_durable),)),
     "refusal names the promised": ("E6, L1", ((Follower, "refuse", _refusal_names_promised),)),
     "oldest of a batch written": ("N4", ((GroupCommit, "_begin", _oldest_written),)),
@@ -576,23 +576,23 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     ),
     "work before the fence is durable": ("L6, N4", ((DurableState, "when_durable", _fence_not_durable),)),
     "lease by timer": ("L3", ((Leadership, "may_act", _lease_by_timer),)),
-    "lease from receipt": ("L3", ((Leadership, "acknowledged", _lease_from_receipt),)),
-    "no stickiness": ("L4", ((Follower, "proposed", _no_stickiness),)),
-    "promise inside the guard": ("L4", ((Follower, "proposed", _guard_ignored),)),
-    "hint lifts the guard": ("L4, L7", ((Follower, "abandon", _hint_lifts_guard),)),
+    "lease from receipt": ("L3", ((Leadership, "on_heartbeat_ack", _lease_from_receipt),)),
+    "no stickiness": ("L4", ((Follower, "on_propose", _no_stickiness),)),
+    "promise inside the guard": ("L4", ((Follower, "on_propose", _guard_ignored),)),
+    "hint lifts the guard": ("L4, L7", ((Follower, "abandon_leader", _hint_lifts_guard),)),
     "no hold-off after start": ("L4", ((Follower, "__init__", _no_hold_off),)),
-    "own promise inside the guard": ("L1, L4", ((Leadership, "open", _own_promise_in_guard),)),
+    "own promise inside the guard": ("L1, L4", ((Leadership, "start_handshake", _own_promise_in_guard),)),
     "acknowledgement after a promise": (
         "L2",
         ((Follower, "_is_followable", _ack_after_promise), (DurableState, "fence", _fence_below_accepted)),
     ),
     "leader grants": ("L1", ((Consensus, "_on_propose", _leader_grants),)),
-    "wait for silence": ("E5", ((Election, "receive", _wait_for_silence),)),
-    "vote never withdrawn": ("E4", ((Election, "_best_candidate", _vote_never_withdrawn),)),
-    "vote falls back": ("E2", ((Election, "_best_candidate", _vote_falls_back),)),
+    "wait for silence": ("E5", ((Election, "on_notification", _wait_for_silence),)),
+    "vote never withdrawn": ("E4", ((Election, "_choose_candidate", _vote_never_withdrawn),)),
+    "vote falls back": ("E2", ((Election, "_choose_candidate", _vote_falls_back),)),
     "round forgotten": ("E1, N2", ((Election, "start", _round_forgotten),)),
-    "never outrun": ("L5", ((Leadership, "outrun", _never_outrun),)),
-    "leading shown without lease": ("L3", ((Consensus, "shown", _leading_shown_without_lease),)),
+    "never outrun": ("L5", ((Leadership, "renew_epoch_if_surpassed", _never_outrun),)),
+    "leading shown without lease": ("L3", ((Consensus, "get_public_view", _leading_shown_without_lease),)),
     "acts without lease": ("L3", ((LeaseGate, "on_frame", _acts_without_lease),)),
     "frames dropped without lease": ("L3", ((LeaseGate, "on_frame", _dropped_without_lease),)),
     "read without lease": ("L3, W14", ((LeaseGate, "on_frame", _read_without_lease),)),
@@ -620,7 +620,10 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
         ),
     ),
     HELD_UP: ("W15", ((FairQueue, "head", _one_after_the_other),)),
-    "first sight is alive": ("G2", ((Table, "merge", _first_sight_is_alive),)),
-    "tombstone forgotten": ("G3", ((Table, "remove", _tombstone_forgotten),)),
-    "hearsay keeps alive": ("G2", ((Table, "merge", _verdict_copied), (Table, "knows", _all_is_news))),
+    "first sight is alive": ("G2", ((MemberTable, "merge", _first_sight_is_alive),)),
+    "tombstone forgotten": ("G3", ((MemberTable, "remove", _tombstone_forgotten),)),
+    "hearsay keeps alive": (
+        "G2",
+        ((MemberTable, "merge", _verdict_copied), (MemberTable, "is_up_to_date", _all_is_news)),
+    ),
 }

@@ -51,9 +51,9 @@ def _only_the_leader_reported(self, unreached):
 
 
 MUTATIONS = {
-    "no handover": ("L8", ((Handover, "reason_to_resign", _never_resigns),)),
+    "no handover": ("L8", ((Handover, "decide_resignation", _never_resigns),)),
     "handover without a successor": ("L8", ((Handover, "_has_successor", _any_follower_succeeds),)),
-    "priority ignored": ("E7", ((Election, "_rank", _priority_ignored),)),
+    "priority ignored": ("E7", ((Election, "_compute_rank", _priority_ignored),)),
     "one gateway deposes": ("L9", ((node, "find_unreached", _one_gateway_suffices),)),
     "dead gateway keeps the leader": ("L9", ((node, "find_unreached", _dead_gateway_reaches_all),)),
     "TCP not checked": ("L9", ((LinkMonitor, "_finish_check", _tcp_ignored),)),

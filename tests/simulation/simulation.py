@@ -8,7 +8,7 @@ import traceback
 import msgspec
 
 from cluster.core.consensus.handover import Priority
-from cluster.core.consensus.leadership import Phase
+from cluster.core.consensus.leadership import LeadershipPhase
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.simulation import link_watch
 from tests.simulation.clock import MS, SECOND
@@ -140,7 +140,7 @@ class Simulation:
             host = self.cluster.hosts[node]
             if host.incarnation is None:
                 return False
-            if host.incarnation.core.consensus.vouched_leader(host.now(at)) != leader:
+            if host.incarnation.core.consensus.get_known_leader(host.now(at)) != leader:
                 return False
             if host.incarnation.core.consensus.handover.priority is Priority.UNREACHED:
                 return False
@@ -241,7 +241,10 @@ class Simulation:
                 kept = {key.job for key in executor._results.keys()} - probes  # noqa: SIM118 (it is no mapping)
                 demand(not running, f"liveness: node {node} still runs {running}")
                 demand(not kept, f"W5 node {node} still keeps {len(kept)} results")
-            if scheduler is not None and incarnation.core.consensus.leadership.phase is Phase.LEADING:
+            if (
+                scheduler is not None
+                and incarnation.core.consensus.leadership.phase is LeadershipPhase.LEADING
+            ):
                 view = scheduler.snapshot()
                 demand(not (view.queued or view.running), f"liveness: the leader still holds {view}")
 
@@ -253,7 +256,7 @@ class Simulation:
                 found.append(f"{node} down")
                 continue
             consensus = host.incarnation.core.consensus
-            leader, epoch = consensus.vouched_leader(host.now(self.cluster.now))
+            leader, epoch = consensus.get_known_leader(host.now(self.cluster.now))
             accepted = host.incarnation.core._durable_state.record.accepted
             found.append(f"{node} {consensus.state} of {leader}@{epoch} accepted {accepted}")
         return ", ".join(found)

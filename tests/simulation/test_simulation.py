@@ -36,8 +36,8 @@ from tests.simulation.generate import generate
 from tests.simulation.gossip_scale import next_victim
 from tests.simulation.gossip_watch import BURIED_NS, GossipWatch
 from tests.simulation.long_chaos import LONG_MS
-from tests.simulation.patience import Patience
 from tests.simulation.request import Request
+from tests.simulation.response_watch import ResponseWatch
 from tests.simulation.schedule import BadDisk, Crash, Cut, Fault, Reset, Schedule, dump, load
 from tests.simulation.shrink import ddmin, shrink
 from tests.simulation.simulation import run
@@ -232,12 +232,12 @@ def test_a_bad_disk_takes_no_write_and_lets_no_node_start(kind: str) -> None:
     """The disk's fault lasts until its time is over; a start does not end it."""
     for draw in range(60):
         disk = _disk(draw)
-        disk.trouble = kind
+        disk.fault = kind
         assert not disk.write(_accepted(1))
         assert disk.start(1000) is None
         disk.crash(None, power=draw % 2 == 0)
         assert disk.start(1000) is None
-        disk.trouble = ""
+        disk.fault = ""
         begun = disk.start(2000)
         assert begun is not None
         assert begun.boot == disk.durable.boot == 2000
@@ -255,7 +255,7 @@ def test_only_a_bad_disk_refuses_a_write(monkeypatch: pytest.MonkeyPatch) -> Non
         patch.setattr(disk.files, "sync_directory", fails)
         with pytest.raises(StorageError, match="can't be written"):
             disk.write(_accepted(1))
-    disk.files.seen[RECORD].seen = b"torn"
+    disk.files.visible[RECORD].visible = b"torn"
     with pytest.raises(StorageError, match="damaged"):
         disk.start(1000)
 
@@ -290,9 +290,9 @@ def test_a_client_waits_for_as_long_as_it_was_promised() -> None:
     """Clients are neither given up early (W11) nor answered late (W4)."""
 
     def told(result: JobResult | Refusal, waited: float, still_s: float = 1.0) -> None:
-        patience = Patience(WorkSettings(deadline_s=12), Counter())
-        patience.asked(1, 100.0)
-        patience.answered(fx.Respond(1, "job", result), 100.0 + waited, still_s)
+        watch = ResponseWatch(WorkSettings(deadline_s=12), Counter())
+        watch.on_request(1, 100.0)
+        watch.check_response(fx.Respond(1, "job", result), 100.0 + waited, still_s)
 
     in_vain, expired = Refusal(RefusalReason.NO_LEADER, "none"), JobResult(Verdict.EXPIRED, "no outcome")
     told(in_vain, 10.0)
@@ -401,19 +401,19 @@ def test_the_watch_over_gossip_sees_what_goes_back_and_who_rises_from_the_dead()
 
     def shown(heartbeat: int, status: Status) -> MembershipSnapshot:
         view = MemberView(NodeId(2), status, Boot(7), heartbeat, 0.0, None)
-        return MembershipSnapshot(members=(view,), stretch=1.0, counters={})
+        return MembershipSnapshot(members=(view,), timeout_multiplier=1.0, counters={})
 
     watch = GossipWatch()
-    watch.look(1, shown(5, Status.ALIVE), 0)
-    watch.look(1, shown(6, Status.FAILED), SECOND)
+    watch.check(1, shown(5, Status.ALIVE), 0)
+    watch.check(1, shown(6, Status.FAILED), SECOND)
     with pytest.raises(Violation, match="shows 2 at"):
-        watch.look(1, shown(5, Status.FAILED), SECOND)
-    watch.died(2, 2 * SECOND)
-    watch.look(1, shown(6, Status.SUSPECT), 3 * SECOND)
+        watch.check(1, shown(5, Status.FAILED), SECOND)
+    watch.on_death(2, 2 * SECOND)
+    watch.check(1, shown(6, Status.SUSPECT), 3 * SECOND)
     with pytest.raises(Violation, match="the dead 2 as alive"):
-        watch.look(1, shown(6, Status.ALIVE), 2 * SECOND + BURIED_NS + 1)
-    watch.born(1)
-    watch.look(1, shown(3, Status.UNKNOWN), 9 * SECOND)
+        watch.check(1, shown(6, Status.ALIVE), 2 * SECOND + BURIED_NS + 1)
+    watch.on_start(1)
+    watch.check(1, shown(3, Status.UNKNOWN), 9 * SECOND)
 
 
 @pytest.mark.parametrize("seed", range(8))

@@ -155,7 +155,7 @@ class GossipNet:
 
     def _deliver(self, sender: int, node: int, message: Message) -> None:
         boot = Boot(self.boots[sender])
-        self._perform(node, self.nodes[node].receive(NodeId(sender), boot, message, self.now))
+        self._perform(node, self.nodes[node].on_gossip_datagram(NodeId(sender), boot, message, self.now))
 
     def _perform(self, node: int, steps: Iterable[object]) -> None:
         for step in steps:

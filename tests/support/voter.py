@@ -34,13 +34,13 @@ class Voter:
         self.writes: list[Persist] = []
         self.disk = "works"
         self._sequence = 0
-        self.perform(self.core.settle(0.0))
+        self.perform(self.core.apply_state_change(0.0))
 
     def perform(self, steps: Steps) -> None:
         for step in steps:
             self.effects.append(step)
             if isinstance(step, ElectionDecided):
-                self.perform(self.core.elected(step, self.now))
+                self.perform(self.core.on_election_decided(step, self.now))
             elif isinstance(step, SendDatagram):
                 self.said.append(step.message)
             elif isinstance(step, Persist):
@@ -48,32 +48,32 @@ class Voter:
 
     def write(self, step: Persist) -> None:
         if self.disk == "works":
-            self.perform(self.core.persisted(step.token, self.now))
+            self.perform(self.core.on_persisted(step.token, self.now))
             self.perform(step.then)
         elif self.disk == "fails":
-            self.perform(self.core.persist_failed(step.token, "no space", self.now))
+            self.perform(self.core.on_persist_failed(step.token, "no space", self.now))
         else:
             self.writes.append(step)
 
     def hear(self, sender: NodeId, message: Datagram) -> None:
         self._sequence += 1
         arrived = DatagramArrived(sender, Boot(1), self._sequence, message)
-        self.perform(self.core.receive(arrived, self.now))
-        self.perform(self.core.settle(self.now))
+        self.perform(self.core.on_datagram(arrived, self.now))
+        self.perform(self.core.apply_state_change(self.now))
 
     def until(self, moment: float) -> None:
         """Let time pass until `moment`, in steps so short that nothing is due twice in one."""
         while self.now < moment:
             self.now = min(moment, self.now + 0.01)
             self.perform(self.core.tick(self.now))
-            self.perform(self.core.settle(self.now))
+            self.perform(self.core.apply_state_change(self.now))
 
     def sayings(self, kind: type) -> list[Datagram]:
         return [message for message in self.said if isinstance(message, kind)]
 
     def note(self, **changes: object) -> None:
         """Receive notifications of both other voters, which vote for this one and hear a quorum."""
-        said = self.core.election.notification(State.LOOKING)
+        said = self.core.election.build_notification(State.LOOKING)
         word = replace(said, vote=ME, hears_quorum=True, eligible=True, state=State.LOOKING)
         for voter in (TWO, THREE):
             self.hear(voter, replace(word, **changes))

@@ -460,7 +460,7 @@ class World:
             return False
         epoch = self.core(leader).consensus.leadership.epoch
         return all(
-            incarnation.core.consensus.vouched_leader(self.now) == (leader, epoch)
+            incarnation.core.consensus.get_known_leader(self.now) == (leader, epoch)
             for incarnation in self.incarnations.values()
         )
 

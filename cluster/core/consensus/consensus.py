@@ -37,7 +37,7 @@ from cluster.wire.messages import (
 
 P = ParamSpec("P")
 
-OF_A_LIST = (Notification, Propose, Promise, Probe, ProbeReply)
+MESSAGES_WITH_VOTER_HASH = (Notification, Propose, Promise, Probe, ProbeReply)
 """Datagrams that carry the hash of their sender's voter list (N1)."""
 
 
@@ -48,26 +48,28 @@ class Consensus:
         self,
         timing: TimingSettings,
         me: NodeId,
-        electorate: VoterSet,
+        voter_set: VoterSet,
         durable_state: DurableState,
-        audience: tuple[NodeId, ...],
+        heartbeat_receivers: tuple[NodeId, ...],
         rng: random.Random,
         now: float,
         *,
         aligned: bool = False,
     ) -> None:
         self._me = me
-        self._electorate = electorate
+        self._voter_set = voter_set
         self._durable_state = durable_state
-        self.election = Election(timing, me, electorate, durable_state, rng)
-        self.follower = Follower(timing, me, electorate, durable_state, now)
-        self.leadership = Leadership(timing, me, electorate, durable_state, audience, rng, aligned=aligned)
+        self.election = Election(timing, me, voter_set, durable_state, rng)
+        self.follower = Follower(timing, me, voter_set, durable_state, now)
+        self.leadership = Leadership(
+            timing, me, voter_set, durable_state, heartbeat_receivers, rng, aligned=aligned
+        )
         self.handover = Handover(timing, me)
-        self.rejoin = Rejoin(timing, me, electorate, durable_state, rng, now)
+        self.rejoin = Rejoin(timing, me, voter_set, durable_state, rng, now)
         self._parts = (self._durable_state, self.follower, self.leadership, self.rejoin, self.election)
         self._state = State.OBSERVING
-        self.other_lists = 0
-        self._warned_of: dict[NodeId, Boot] = {}
+        self.voter_list_mismatches = 0
+        self._warned_boots: dict[NodeId, Boot] = {}
 
     # --- current state --------------------------------------------------------------------------------
 
@@ -84,26 +86,26 @@ class Consensus:
         """Whether this node may act as the leader at this instant (L3)."""
         return self.leadership.may_act(now)
 
-    def shown(self, now: float) -> tuple[State, NodeId | None, Epoch]:
-        """The state, leader and epoch to report to others: `shown_state` and `vouched_leader` in one call."""
+    def get_public_view(self, now: float) -> tuple[State, NodeId | None, Epoch]:
+        """The state, leader and epoch to report to others: `get_public_state` and `get_known_leader` in one call."""
         if self.leadership.may_act(now):
             return State.LEADING, self._me, self.leadership.epoch
         state = State.LOOKING if self.leadership.leading else self.state
         leader = self.follower.leader
         return (state, None, NO_EPOCH) if leader is None else (state, leader, self.follower.epoch)
 
-    def shown_state(self, now: float) -> State:
+    def get_public_state(self, now: float) -> State:
         """The state to show to others: never LEADING without the lease (I11)."""
-        return self.shown(now)[0]
+        return self.get_public_view(now)[0]
 
-    def vouched_leader(self, now: float) -> tuple[NodeId | None, Epoch]:
+    def get_known_leader(self, now: float) -> tuple[NodeId | None, Epoch]:
         """The leader known at first hand, and its epoch: this node while it may act, else the followed one.
 
         Statuses name no other leader (I11).
         """
-        return self.shown(now)[1:]
+        return self.get_public_view(now)[1:]
 
-    def settle(self, now: float) -> Steps:
+    def apply_state_change(self, now: float) -> Steps:
         """After each event: log a change of the state, and start or end the ballot."""
         old = self._state
         new = self.state
@@ -123,22 +125,22 @@ class Consensus:
 
     # --- datagrams ------------------------------------------------------------------------------------
 
-    def receive(self, event: DatagramArrived, now: float) -> Steps:
+    def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
         """Process an election or leadership datagram; report one with another voter list (N1).
 
         The parts themselves drop datagrams with another voter list.
         """
         message = event.message
-        if isinstance(message, OF_A_LIST) and message.voters != self._electorate.hash:
-            return (*self._show_other_list(event.sender, event.boot), *self._dispatch(event, now))
+        if isinstance(message, MESSAGES_WITH_VOTER_HASH) and message.voters != self._voter_set.hash:
+            return (*self._report_voter_list_mismatch(event.sender, event.boot), *self._dispatch(event, now))
         return self._dispatch(event, now)
 
-    def _show_other_list(self, sender: NodeId, boot: Boot) -> Steps:
+    def _report_voter_list_mismatch(self, sender: NodeId, boot: Boot) -> Steps:
         """Count a datagram with another voter list, and log it once for each incarnation of the sender."""
-        self.other_lists += 1
-        if self._warned_of.get(sender) == boot:
+        self.voter_list_mismatches += 1
+        if self._warned_boots.get(sender) == boot:
             return ()
-        self._warned_of[sender] = boot
+        self._warned_boots[sender] = boot
         text = f"the votes of node {sender} do not count: give it the same `members` as the other nodes"
         return (Log(Level.SUMMARY, f"{self._me}: WARNING: {text} (N1)"),)
 
@@ -152,108 +154,110 @@ class Consensus:
             case Propose():
                 return self._on_propose(sender, boot, message, now)
             case Promise():
-                return self.leadership.promised(sender, message, now)
+                return self.leadership.on_promise(sender, message, now)
             case Refuse():
-                self.leadership.refused(sender, message)
+                self.leadership.on_refuse(sender, message)
             case Heartbeat():
                 return self._on_heartbeat(sender, boot, message, now)
             case HeartbeatAck():
-                self._on_acknowledgement(sender, message, now)
+                self._on_heartbeat_ack(sender, message, now)
             case Resign():
-                return self._as_voter(self.follower.resigned, sender, message, now)
+                return self._run_follower_step(self.follower.on_resign, sender, message, now)
             case Probe():
                 leading = self.leadership.epoch if self.may_act(now) else NO_EPOCH
-                return self.rejoin.reply(sender, message, leading)
+                return self.rejoin.on_probe(sender, message, leading)
             case ProbeReply():
-                return self.rejoin.answered(sender, message, now)
+                return self.rejoin.on_probe_reply(sender, message, now)
             case _:
                 pass
         return ()
 
     def _on_notification(
-        self, sender: NodeId, boot: Boot, sequence: int, note: Notification, now: float
+        self, sender: NodeId, boot: Boot, sequence: int, notification: Notification, now: float
     ) -> Steps:
         """Process a notification: part of a ballot, or a LOOKING voter asking for the leader (E2, E6, L5)."""
         if not self.follower.may_vote:
             return ()
-        steps = self.election.receive(sender, boot, sequence, note, now)
-        votes = sender in self._electorate
-        if votes and note.voters != self._electorate.hash:
+        steps = self.election.on_notification(sender, boot, sequence, notification, now)
+        is_voter = sender in self._voter_set
+        if is_voter and notification.voters != self._voter_set.hash:
             return steps
-        if votes:
-            self.follower.believes(sender, note.accepted, now)
-            self.leadership.saw_epoch(note.accepted)
+        if is_voter:
+            self.follower.epoch_validator.admit(sender, notification.accepted, now)
+            self.leadership.observe_epoch(notification.accepted)
         if self.state is State.LOOKING:
             return steps
-        if votes and note.state is State.LOOKING:
-            steps = (*steps, *self.leadership.outrun(note.accepted, now))
+        if is_voter and notification.state is State.LOOKING:
+            steps = (*steps, *self.leadership.renew_epoch_if_surpassed(notification.accepted, now))
         if self.follower.leader is None and not self.leadership.leading:
-            return steps  # this node resigned just now; its ballot begins in `settle`
+            return steps  # this node resigned just now; its ballot begins in `apply_state_change`
         # Read only here: a leader that has just begun to renew itself no longer claims to lead (I11).
-        leader, epoch = self.vouched_leader(now)
-        reply = self.election.notification(self.state, leader, epoch)
-        return (*steps, *self.election.answer(sender, note, reply, now))
+        leader, epoch = self.get_known_leader(now)
+        reply = self.election.build_notification(self.state, leader, epoch)
+        return (*steps, *self.election.reply_with_leader(sender, notification, reply, now))
 
     def _on_propose(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
         """Process a proposal. A leader with its lease grants nothing; one without it resigns first (L1)."""
-        if sender not in self._electorate or message.voters != self._electorate.hash:
+        if sender not in self._voter_set or message.voters != self._voter_set.hash:
             return ()
         if self.may_act(now):
             return self.follower.refuse(sender, message)
         steps: Steps = ()
         if self.leadership.leading and message.epoch > self._durable_state.record.accepted:
             steps = self.leadership.resign(f"node {sender} proposes epoch {message.epoch}")
-        return (*steps, *self._as_voter(self.follower.proposed, sender, boot, message, now))
+        return (*steps, *self._run_follower_step(self.follower.on_propose, sender, boot, message, now))
 
-    def _as_voter(self, step: Callable[P, Steps], *args: P.args, **kwargs: P.kwargs) -> Steps:
+    def _run_follower_step(self, step: Callable[P, Steps], *args: P.args, **kwargs: P.kwargs) -> Steps:
         """Run a step of the voter's side; end this node's own handshake if the step promised another (L1)."""
         accepted = self._durable_state.record.accepted
         steps = step(*args, **kwargs)
         return (
-            (*self.leadership.cancel(), *steps) if self._durable_state.record.accepted > accepted else steps
+            (*self.leadership.cancel_handshake(), *steps)
+            if self._durable_state.record.accepted > accepted
+            else steps
         )
 
     def _on_heartbeat(self, sender: NodeId, boot: Boot, message: Heartbeat, now: float) -> Steps:
         """Process a heartbeat: a higher epoch ends this node's leadership (L5), a lower one is ignored."""
-        priority = int(self.election.priority_as_successor(now))
+        priority = int(self.election.get_successor_priority(now))
         if not self.leadership.leading:
-            return self.follower.heartbeat(sender, boot, message, now, priority)
+            return self.follower.on_heartbeat(sender, boot, message, now, priority)
         epoch = self.leadership.epoch
-        if sender not in self._electorate or message.epoch <= epoch:
+        if sender not in self._voter_set or message.epoch <= epoch:
             return ()
-        if not self.follower.believes(sender, message.epoch, now):
+        if not self.follower.epoch_validator.admit(sender, message.epoch, now):
             return ()
         steps = self.leadership.resign(f"node {sender} leads epoch {message.epoch}")
-        return (*steps, *self.follower.heartbeat(sender, boot, message, now, priority))
+        return (*steps, *self.follower.on_heartbeat(sender, boot, message, now, priority))
 
-    def _on_acknowledgement(self, sender: NodeId, message: HeartbeatAck, now: float) -> None:
-        self.leadership.acknowledged(sender, message)
-        if sender in self._electorate and message.epoch == self.leadership.epoch:
-            self.handover.acknowledged(sender, message.priority, now)
+    def _on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck, now: float) -> None:
+        self.leadership.on_heartbeat_ack(sender, message)
+        if sender in self._voter_set and message.epoch == self.leadership.epoch:
+            self.handover.on_heartbeat_ack(sender, message.priority, now)
 
     # --- decisions of the parts, and findings of the rest of the node ---------------------------------
 
-    def elected(self, decision: ElectionDecided, now: float) -> Steps:
+    def on_election_decided(self, decision: ElectionDecided, now: float) -> Steps:
         """The ballot is over: open the handshake if it chose this node (E5, L1)."""
         if decision.candidate != self._me:
             return ()
-        return self.leadership.open(now, self.follower.guard_until)
+        return self.leadership.start_handshake(now, self.follower.guard_until)
 
-    def handshake_failed(self, _decision: HandshakeFailed, now: float) -> Steps:
+    def on_handshake_failed(self, _decision: HandshakeFailed, now: float) -> Steps:
         """Let other candidates try first after a failed handshake (E4)."""
-        return self.election.cool_down(now)
+        return self.election.start_cooldown(now)
 
-    def higher_epoch(self, epoch: Epoch) -> Steps:
+    def on_higher_epoch(self, epoch: Epoch) -> Steps:
         """A channel frame proved a higher established epoch: resign (L5, L6)."""
-        self.leadership.saw_epoch(epoch)
+        self.leadership.observe_epoch(epoch)
         return self.leadership.resign(f"epoch {epoch} is established")
 
-    def suspect_leader(self, leader: NodeId, reason: str) -> Steps:
+    def abandon_leader(self, leader: NodeId, reason: str) -> Steps:
         """The leader's channel broke, or gossip declared it failed: LOOKING at once.
 
         The guard still holds (L7, L4).
         """
-        return self.follower.abandon(reason) if self.follower.leader == leader else ()
+        return self.follower.abandon_leader(reason) if self.follower.leader == leader else ()
 
     def set_drained(self, *, drained: bool) -> None:
         """While drained, rank behind the other peers, and hand over to one that can lead (E7, L8)."""
@@ -270,20 +274,20 @@ class Consensus:
         self.election.stopping = True
         return self.leadership.resign(reason)
 
-    def persisted(self, token: int, now: float) -> Steps:
+    def on_persisted(self, token: int, now: float) -> Steps:
         """The record is durable: continue a handshake that waited for it."""
-        was_broken = self._durable_state.broken
-        self._durable_state.persisted(token)
-        steps = self.leadership.persisted(token, now)
-        if was_broken and not self._durable_state.broken:
+        was_broken = self._durable_state.is_broken
+        self._durable_state.on_persisted(token)
+        steps = self.leadership.on_persisted(token, now)
+        if was_broken and not self._durable_state.is_broken:
             return (Log(Level.SUMMARY, f"{self._me}: the node's state is written again"), *steps)
         return steps
 
-    def persist_failed(self, token: int, reason: str, now: float) -> Steps:
+    def on_persist_failed(self, token: int, reason: str, now: float) -> Steps:
         """The write failed: resign and grant no promises (N4)."""
-        was_broken = self._durable_state.broken
-        self._durable_state.failed(token, now)
-        steps = self.leadership.storage_failed()
+        was_broken = self._durable_state.is_broken
+        self._durable_state.on_persist_failed(token, now)
+        steps = self.leadership.on_persist_failed()
         if was_broken:  # a line for each retry would push other events out of the log
             return steps
         return (Log(Level.SUMMARY, f"{self._me}: the node's state can't be written: {reason}"), *steps)
@@ -294,7 +298,7 @@ class Consensus:
         """Let every part do what is due."""
         return (
             *self._durable_state.tick(now),
-            *self._as_voter(self.follower.tick, now),
+            *self._run_follower_step(self.follower.tick, now),
             *self._hand_over(now),
             *self.leadership.tick(now),
             *self.rejoin.tick(now),
@@ -303,7 +307,7 @@ class Consensus:
 
     def _hand_over(self, now: float) -> Steps:
         """Resign for a successor (L8). A leader ticks for each heartbeat, so this needs no deadline."""
-        reason = self.handover.reason_to_resign(now) if self.leadership.leading else ""
+        reason = self.handover.decide_resignation(now) if self.leadership.leading else ""
         return self.leadership.resign(reason) if reason else ()
 
     def next_deadline(self) -> float | None:

@@ -16,14 +16,14 @@ from __future__ import annotations
 import attrs
 
 from cluster.config import TimingSettings
-from cluster.core.consensus.epoch_guard import EpochGuard
+from cluster.core.consensus.epoch_validator import EpochValidator
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import BecameFollower, Level, Log, LostLeader, SendDatagram, Steps
 from cluster.core.quorum import VoterSet
 from cluster.ids import NO_EPOCH, Boot, Epoch, NodeId
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
 
-VOIDED_KEPT = 4
+RESIGNED_EPOCHS_KEPT = 4
 """Number of epochs remembered that a voter resigned and whose heartbeats may still be under way."""
 
 
@@ -34,16 +34,16 @@ class PendingProposal:
     sender: NodeId
     boot: Boot
     message: Propose
-    until: float
+    expires_at: float
 
 
 @attrs.frozen
 class FollowerSnapshot:
-    """The voter's side for status, metrics and logs; `heard_age_s` is None when no leader is followed."""
+    """The voter's side for status, metrics and logs; `heartbeat_age_s` is None when no leader is followed."""
 
     leader: NodeId | None
     epoch: Epoch
-    heard_age_s: float | None
+    heartbeat_age_s: float | None
     guard_s: float
     promises: int
     refusals: int
@@ -56,49 +56,49 @@ class Follower:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: VoterSet,
+        voter_set: VoterSet,
         durable_state: DurableState,
         now: float,
     ) -> None:
         self._settings = settings
         self._me = me
-        self._electorate = electorate
-        self._votes = me in electorate
+        self._voter_set = voter_set
+        self._is_voter = me in voter_set
         self._durable_state = durable_state
-        self.believes = EpochGuard(settings.rejoin_s, durable_state)
+        self.epoch_validator = EpochValidator(settings.rejoin_s, durable_state)
         self.leader: NodeId | None = None
         self.leader_boot = Boot(0)
         self.epoch = NO_EPOCH
         self.promises = 0
         self.refusals = 0
-        self._heard_at = 0.0
-        self._hold_off_until = now + settings.guard_s
-        self._guard_until = self._hold_off_until
-        self._guard_for: tuple[NodeId, int] | None = None
-        self._voided: dict[NodeId, tuple[int, ...]] = {}
-        self._pending: PendingProposal | None = None
-        self._lower: tuple[NodeId, int, float] | None = None
+        self._last_heartbeat_at = 0.0
+        self._startup_guard_until = now + settings.guard_s
+        self._guard_until = self._startup_guard_until
+        self._guarded_leader: tuple[NodeId, int] | None = None
+        self._resigned_epochs: dict[NodeId, tuple[int, ...]] = {}
+        self._pending_proposal: PendingProposal | None = None
+        self._stale_leader: tuple[NodeId, int, float] | None = None
 
     @property
     def may_vote(self) -> bool:
         """Whether this node is a voter and its durable record lets it vote (N5)."""
-        return self._votes and self._durable_state.durable.may_vote
+        return self._is_voter and self._durable_state.durable.may_vote
 
     @property
     def guard_until(self) -> float:
         """The time until which nothing may be promised (L4), not even to this node itself (L1)."""
         return self._guard_until
 
-    def lower_leader(self, now: float) -> tuple[NodeId, int] | None:
+    def find_stale_leader(self, now: float) -> tuple[NodeId, int] | None:
         """A leader heard within F whose epoch is below the one accepted here, and that epoch; else None."""
-        heard = self._lower
+        heard = self._stale_leader
         if heard is None or now - heard[2] > self._settings.follower_timeout_s:
             return None
         return heard[:2]
 
     # --- following ------------------------------------------------------------------------------------
 
-    def heartbeat(
+    def on_heartbeat(
         self, sender: NodeId, boot: Boot, message: Heartbeat, now: float, priority: int = 0
     ) -> Steps:
         """Process a leader's own heartbeat: follow the leader, acknowledge with `priority` (E6, L2, L8)."""
@@ -122,43 +122,43 @@ class Follower:
         elif self._durable_state.durable.fence_epoch == epoch:
             steps = ack  # else the acknowledgement of the first heartbeat still waits for the disk (N4)
         self.leader_boot = boot
-        self._heard_at = now
+        self._last_heartbeat_at = now
         if ack:
             drift = self._settings.drift
             guard = max(self._settings.guard_s, message.lease_s * (1 + drift) / (1 - drift))
             self._guard_until = max(self._guard_until, now + guard)
-            self._guard_for = (sender, message.epoch)
+            self._guarded_leader = (sender, message.epoch)
         return steps
 
     def _is_followable(self, sender: NodeId, message: Heartbeat, now: float) -> bool:
         record = self._durable_state.record
-        if sender not in self._electorate or message.epoch in self._voided.get(sender, ()):
+        if sender not in self._voter_set or message.epoch in self._resigned_epochs.get(sender, ()):
             return False
         if message.epoch < record.accepted:
-            self._lower = sender, message.epoch, now
+            self._stale_leader = sender, message.epoch, now
             return False
-        if not self.believes(sender, message.epoch, now):
+        if not self.epoch_validator.admit(sender, message.epoch, now):
             return False
         if not 0 < message.lease_s <= self._settings.follower_timeout_s:
             return False
         # One leader per epoch: a second one is never followed, whatever it sends (L6).
         return message.epoch != record.fence_epoch or record.fence_leader == sender
 
-    def resigned(self, sender: NodeId, message: Resign, now: float) -> Steps:
+    def on_resign(self, sender: NodeId, message: Resign, now: float) -> Steps:
         """Process a RESIGN: void all heartbeats of its epoch, and end G and FOLLOWING for it alone (L5)."""
-        if sender not in self._electorate:
+        if sender not in self._voter_set:
             return ()
-        others = [epoch for epoch in self._voided.get(sender, ()) if epoch != message.epoch]
-        self._voided[sender] = (*others, message.epoch)[-VOIDED_KEPT:]
-        if self._guard_for == (sender, message.epoch):
-            self._guard_until = min(self._guard_until, max(now, self._hold_off_until))
-            self._guard_for = None
+        others = [epoch for epoch in self._resigned_epochs.get(sender, ()) if epoch != message.epoch]
+        self._resigned_epochs[sender] = (*others, message.epoch)[-RESIGNED_EPOCHS_KEPT:]
+        if self._guarded_leader == (sender, message.epoch):
+            self._guard_until = min(self._guard_until, max(now, self._startup_guard_until))
+            self._guarded_leader = None
         steps: Steps = ()
         if (self.leader, self.epoch) == (sender, message.epoch):
-            steps = self.abandon("it resigned")
-        return (*steps, *self._answer_pending(now))
+            steps = self.abandon_leader("it resigned")
+        return (*steps, *self._process_pending_proposal(now))
 
-    def abandon(self, reason: str) -> Steps:
+    def abandon_leader(self, reason: str) -> Steps:
         """Stop following the leader; the guard stays as it is (L4, L7)."""
         if self.leader is None:
             return ()
@@ -168,28 +168,28 @@ class Follower:
 
     # --- promising ------------------------------------------------------------------------------------
 
-    def proposed(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
+    def on_propose(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
         """Process a proposal: grant it, refuse it, or respond when the guard ends (L1, L4)."""
         record = self._durable_state.record
-        if sender not in self._electorate or message.voters != self._electorate.hash or not self.may_vote:
+        if sender not in self._voter_set or message.voters != self._voter_set.hash or not self.may_vote:
             return ()
-        if not self.believes(sender, message.epoch, now):
+        if not self.epoch_validator.admit(sender, message.epoch, now):
             return ()
         if (message.epoch, sender, boot) == (record.accepted, record.promised_node, record.promised_boot):
             # A retransmission; if the first response still waits for the disk, that response is enough.
-            return (self._promise(sender, message),) if self._durable_state.is_durable() else ()
-        sticky = self.leader is not None and self.leader != sender
-        if message.epoch <= record.accepted or sticky or self._durable_state.broken:
+            return (self._build_promise(sender, message),) if self._durable_state.is_durable() else ()
+        follows_another = self.leader is not None and self.leader != sender
+        if message.epoch <= record.accepted or follows_another or self._durable_state.is_broken:
             return self.refuse(sender, message)
-        if self._guard_for is not None and self._guard_for[0] == sender:
-            self._guard_until = min(self._guard_until, max(now, self._hold_off_until))
-            self._guard_for = None
+        if self._guarded_leader is not None and self._guarded_leader[0] == sender:
+            self._guard_until = min(self._guard_until, max(now, self._startup_guard_until))
+            self._guarded_leader = None
         if now < self._guard_until:
-            self._pending = PendingProposal(sender, boot, message, now + self._settings.handshake_s)
+            self._pending_proposal = PendingProposal(sender, boot, message, now + self._settings.handshake_s)
             return ()
         self.promises += 1
         text = f"{self._me}: promising epoch {message.epoch} to node {sender}"
-        promise = self._promise(sender, message)
+        promise = self._build_promise(sender, message)
         return (
             Log(Level.VERBOSE, text),
             self._durable_state.accept(Epoch(message.epoch), sender, boot, (promise,)),
@@ -203,35 +203,35 @@ class Follower:
         epoch = 0 if self.leader is None else self.epoch
         return (SendDatagram(sender, Refuse(message.epoch, message.nonce, accepted, leader, epoch)),)
 
-    def _promise(self, sender: NodeId, message: Propose) -> SendDatagram:
-        return SendDatagram(sender, Promise(message.epoch, message.nonce, self._electorate.hash))
+    def _build_promise(self, sender: NodeId, message: Propose) -> SendDatagram:
+        return SendDatagram(sender, Promise(message.epoch, message.nonce, self._voter_set.hash))
 
     def forget_proposal(self) -> None:
         """Drop the proposal that waits for the guard: a leader grants none (L1), and candidates repeat it."""
-        self._pending = None
+        self._pending_proposal = None
 
-    def _answer_pending(self, now: float) -> Steps:
-        pending = self._pending
+    def _process_pending_proposal(self, now: float) -> Steps:
+        pending = self._pending_proposal
         if pending is None or now < self._guard_until:
             return ()
-        self._pending = None
-        if now >= pending.until:
+        self._pending_proposal = None
+        if now >= pending.expires_at:
             return ()
-        return self.proposed(pending.sender, pending.boot, pending.message, now)
+        return self.on_propose(pending.sender, pending.boot, pending.message, now)
 
     # --- time -----------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Steps:
         """Stop following after F without a heartbeat (L7); handle a waiting proposal after the guard (L4)."""
-        steps = self._answer_pending(now)
-        if self.leader is not None and now >= self._heard_at + self._settings.follower_timeout_s:
-            steps = (*self.abandon("no heartbeat"), *steps)
+        steps = self._process_pending_proposal(now)
+        if self.leader is not None and now >= self._last_heartbeat_at + self._settings.follower_timeout_s:
+            steps = (*self.abandon_leader("no heartbeat"), *steps)
         return steps
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` next has something to do."""
-        timeout = None if self.leader is None else self._heard_at + self._settings.follower_timeout_s
-        if self._pending is None:
+        timeout = None if self.leader is None else self._last_heartbeat_at + self._settings.follower_timeout_s
+        if self._pending_proposal is None:
             return timeout
         return self._guard_until if timeout is None else min(timeout, self._guard_until)
 
@@ -241,7 +241,7 @@ class Follower:
         return FollowerSnapshot(
             self.leader,
             self.epoch if following else NO_EPOCH,
-            now - self._heard_at if following else None,
+            now - self._last_heartbeat_at if following else None,
             max(0.0, self._guard_until - now),
             self.promises,
             self.refusals,
@@ -250,6 +250,6 @@ class Follower:
     def validate(self) -> None:
         """Assert what must hold between events."""
         record = self._durable_state.record
-        assert self.leader is None or self.leader in self._electorate
+        assert self.leader is None or self.leader in self._voter_set
         assert self.epoch <= record.fence_epoch, "nobody is followed unfenced (L6)"
-        assert self._guard_until >= self._hold_off_until
+        assert self._guard_until >= self._startup_guard_until

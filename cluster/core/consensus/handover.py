@@ -91,7 +91,7 @@ class Handover:
             self.priority = priority
             self._successor_since = None
 
-    def acknowledged(self, follower: NodeId, priority: int, now: float) -> None:
+    def on_heartbeat_ack(self, follower: NodeId, priority: int, now: float) -> None:
         """Note the priority that a follower reported with its acknowledgement of a heartbeat."""
         self._followers[follower] = (priority, now)
         if follower in self._unreached:
@@ -102,14 +102,14 @@ class Handover:
         self._followers.clear()
         self._successor_since = None
 
-    def reason_to_resign(self, now: float) -> str:
+    def decide_resignation(self, now: float) -> str:
         """Return why this leader resigns now, and start the backoff; empty if it continues to lead."""
         if self.priority is Priority.NORMAL or not self._has_successor(now):
             self._successor_since = None
             return ""
         if self._successor_since is None:
             self._successor_since = now
-        if now < self._successor_since + self._delay_s():
+        if now < self._successor_since + self._compute_delay_s():
             return ""
         self._backoff_s[self.priority] = increase_backoff(
             self._backoff_s[self.priority], min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S, factor=BACKOFF_FACTOR
@@ -119,7 +119,7 @@ class Handover:
             return "it is drained"
         return "no gateway reaches it, and one reaches another peer"
 
-    def _delay_s(self) -> float:
+    def _compute_delay_s(self) -> float:
         backoff_s = self._backoff_s[self.priority]
         if self.priority is Priority.DRAINED:
             return backoff_s
@@ -131,6 +131,6 @@ class Handover:
             priority > self.priority
             and follower not in self._unreached
             and (self.priority is Priority.UNREACHED or now >= self._flapping_until.get(follower, now))
-            and now - heard_at < self._settings.follower_timeout_s
-            for follower, (priority, heard_at) in self._followers.items()
+            and now - acked_at < self._settings.follower_timeout_s
+            for follower, (priority, acked_at) in self._followers.items()
         )

@@ -36,7 +36,7 @@ class RejoinSnapshot:
     """Progress for status and logs: the voters still missing for (a), and how long (b) has been true."""
 
     waiting_for: tuple[NodeId, ...]
-    heard_s: float
+    stable_leader_s: float
 
 
 class Rejoin:
@@ -46,107 +46,112 @@ class Rejoin:
         self,
         settings: TimingSettings,
         me: NodeId,
-        electorate: VoterSet,
+        voter_set: VoterSet,
         durable_state: DurableState,
         rng: random.Random,
         now: float,
     ) -> None:
         self._settings = settings
         self._me = me
-        self._electorate = electorate
+        self._voter_set = voter_set
         self._durable_state = durable_state
         self._rng = rng
-        self.needed = me in electorate and not durable_state.record.may_vote
+        self.lacks_vote = me in voter_set and not durable_state.record.may_vote
         self._new_voters: set[NodeId] = set()
         self._accepted: dict[NodeId, int] = {}
-        self._asked: dict[int, float] = {}
-        self._ask_at = now
-        self._told_at = now + settings.follower_timeout_s
+        self._probe_sent_at: dict[int, float] = {}
+        self._next_probe_at = now
+        self._log_missing_vote_at = now + settings.follower_timeout_s
         self._leader: tuple[NodeId, int] | None = None
-        self._since = self._last = now
+        self._stable_since = self._stable_until = now
 
-    def reply(self, sender: NodeId, message: Probe, leading_epoch: Epoch) -> Steps:
+    def on_probe(self, sender: NodeId, message: Probe, leading_epoch: Epoch) -> Steps:
         """Respond to another voter's probe; only durable numbers leave (N4).
 
         `leading_epoch` is the epoch that this node leads with a lease, or 0.
         """
-        if sender not in self._electorate or message.voters != self._electorate.hash:
+        if sender not in self._voter_set or message.voters != self._voter_set.hash:
             return ()
         accepted = self._durable_state.durable.accepted
         return (
-            SendDatagram(sender, ProbeReply(message.nonce, accepted, leading_epoch, self._electorate.hash)),
+            SendDatagram(sender, ProbeReply(message.nonce, accepted, leading_epoch, self._voter_set.hash)),
         )
 
-    def answered(self, sender: NodeId, message: ProbeReply, now: float) -> Steps:
+    def on_probe_reply(self, sender: NodeId, message: ProbeReply, now: float) -> Steps:
         """Process a response to one of this node's nonces (X4)."""
-        if not self.needed or sender not in self._electorate or message.nonce not in self._asked:
+        if not self.lacks_vote or sender not in self._voter_set or message.nonce not in self._probe_sent_at:
             return ()
-        if message.voters != self._electorate.hash:
+        if message.voters != self._voter_set.hash:
             return ()
         self._accepted[sender] = max(message.accepted, self._accepted.get(sender, 0))
         if message.accepted == 0:
             self._new_voters.add(sender)
         if message.leading_epoch:
-            self._heard_leader(sender, message.leading_epoch, self._asked[message.nonce], now)
-        return self._conclude()
+            self._record_leader_reply(sender, message.leading_epoch, self._probe_sent_at[message.nonce], now)
+        return self._gain_vote_if_safe()
 
-    def _heard_leader(self, sender: NodeId, epoch: int, asked: float, now: float) -> None:
+    def _record_leader_reply(self, sender: NodeId, epoch: int, asked: float, now: float) -> None:
         """Note that `sender` led `epoch` at some moment from `asked` to `now`, and assume no more."""
-        gap = asked - self._last >= self._settings.follower_timeout_s
+        gap = asked - self._stable_until >= self._settings.follower_timeout_s
         if self._leader != (sender, epoch) or gap:
             self._leader = (sender, epoch)
-            self._since = self._last = now
-        self._last = max(self._last, asked)
+            self._stable_since = self._stable_until = now
+        self._stable_until = max(self._stable_until, asked)
 
-    def _conclude(self) -> Steps:
-        new_cluster = self._new_voters.issuperset(self._electorate.others(self._me))
-        if not (new_cluster or self._heard_s() >= self._settings.rejoin_s) or self._durable_state.broken:
+    def _gain_vote_if_safe(self) -> Steps:
+        new_cluster = self._new_voters.issuperset(self._voter_set.others(self._me))
+        if (
+            not (new_cluster or self._measure_stable_leader_s() >= self._settings.rejoin_s)
+            or self._durable_state.is_broken
+        ):
             return ()
-        self.needed = False
-        why = "every voter is new" if new_cluster else f"a leader was heard for {self._heard_s():.1f} s"
+        self.lacks_vote = False
+        why = (
+            "every voter is new"
+            if new_cluster
+            else f"a leader was heard for {self._measure_stable_leader_s():.1f} s"
+        )
         text = f"{self._me}: gains the vote: {why}"
-        return (Log(Level.SUMMARY, text), self._durable_state.gain_vote(self._highest()))
+        return (Log(Level.SUMMARY, text), self._durable_state.gain_vote(self._find_highest_epoch()))
 
-    def _highest(self) -> Epoch:
+    def _find_highest_epoch(self) -> Epoch:
         """The highest epoch heard, except those further above the leader's epoch than N6 allows."""
         epoch = 0 if self._leader is None else self._leader[1]
         heard = (accepted for accepted in self._accepted.values() if accepted <= epoch + MAX_EPOCH_JUMP)
         return Epoch(max(epoch, *heard, 0))
 
-    def _heard_s(self) -> float:
+    def _measure_stable_leader_s(self) -> float:
         """For how long the same leader has responded without a gap."""
-        return 0.0 if self._leader is None else self._last - self._since
+        return 0.0 if self._leader is None else self._stable_until - self._stable_since
 
     def tick(self, now: float) -> Steps:
         """Ask the other voters again; a single voter has none to ask, and gains the vote at once."""
-        if not self.needed or now < self._ask_at:
+        if not self.lacks_vote or now < self._next_probe_at:
             return ()
-        self._ask_at = now + self._settings.resend_s
+        self._next_probe_at = now + self._settings.resend_s
         nonce = self._rng.getrandbits(NONCE_BITS)
-        self._asked[nonce] = now
-        if len(self._asked) > NONCES_KEPT:
-            del self._asked[next(iter(self._asked))]
-        question = Probe(nonce, self._electorate.hash)
-        asked: tuple[Effect, ...] = tuple(
-            SendDatagram(v, question) for v in self._electorate.others(self._me)
-        )
-        return (*asked, *self._tell(now), *self._conclude())
+        self._probe_sent_at[nonce] = now
+        if len(self._probe_sent_at) > NONCES_KEPT:
+            del self._probe_sent_at[next(iter(self._probe_sent_at))]
+        probe = Probe(nonce, self._voter_set.hash)
+        asked: tuple[Effect, ...] = tuple(SendDatagram(v, probe) for v in self._voter_set.others(self._me))
+        return (*asked, *self._log_missing_vote(now), *self._gain_vote_if_safe())
 
-    def _tell(self, now: float) -> Steps:
+    def _log_missing_vote(self, now: float) -> Steps:
         """Log once that the vote is missing, unless this node gains it soon, as in a new cluster."""
-        if now < self._told_at:
+        if now < self._log_missing_vote_at:
             return ()
-        self._told_at = math.inf
+        self._log_missing_vote_at = math.inf
         wait = f"it gains one after it has heard a leader for {self._settings.rejoin_s:g} s"
         return (Log(Level.SUMMARY, f"{self._me}: has no vote yet, as its state file is new: {wait}"),)
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` next has something to do."""
-        return self._ask_at if self.needed else None
+        return self._next_probe_at if self.lacks_vote else None
 
     def snapshot(self) -> RejoinSnapshot | None:
         """The state for status and logs while the vote is missing; else None."""
-        if not self.needed:
+        if not self.lacks_vote:
             return None
-        missing = tuple(v for v in self._electorate.others(self._me) if v not in self._new_voters)
-        return RejoinSnapshot(missing, self._heard_s())
+        missing = tuple(v for v in self._voter_set.others(self._me) if v not in self._new_voters)
+        return RejoinSnapshot(missing, self._measure_stable_leader_s())

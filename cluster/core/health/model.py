@@ -11,7 +11,7 @@ import attrs
 
 from cluster.core.health.faults import Fault, decode_trouble, sort_faults
 from cluster.core.membership.snapshot import MemberView
-from cluster.core.quorum import quorum_of
+from cluster.core.quorum import compute_quorum
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Cause, Condition
 from cluster.wire.runtimes import Offer, feature_release
@@ -113,7 +113,7 @@ def assess_nodes(seen: Observation) -> dict[NodeId, NodeHealth]:
     nodes: dict[NodeId, NodeHealth] = {}
     leader_slots = 0
     for member in seen.members:
-        facts = member.facts
+        facts = member.metadata
         role = seen.roles.get(member.node) or (facts.role if facts else None)
         if role is None:
             continue
@@ -133,9 +133,9 @@ def _collect_findings(seen: Observation) -> dict[NodeId, dict[Cause, Fault]]:
     """Return the faults that live nodes have found in others. Ejections end with the leader's epoch."""
     found: dict[NodeId, dict[Cause, Fault]] = {}
     for member in seen.members:
-        if member.facts is None or member.status not in LIVE:
+        if member.metadata is None or member.status not in LIVE:
             continue
-        for finding in member.facts.findings or ():
+        for finding in member.metadata.findings or ():
             cause = _CAUSES.get(finding.cause, Cause.HOST)
             if cause is not Cause.EJECTED or member.node == seen.leader:
                 fault = Fault(cause, finding.detail or f"the log of node {member.node} shows why")
@@ -144,7 +144,7 @@ def _collect_findings(seen: Observation) -> dict[NodeId, dict[Cause, Fault]]:
 
 
 def _find_faults(seen: Observation, member: MemberView, role: Role, found: Iterable[Fault]) -> list[Fault]:
-    facts = member.facts
+    facts = member.metadata
     if facts is not None and facts.draining and facts.boot == member.boot:
         return [Fault(Cause.STOPPED, "it is stopping" if member.status is Status.ALIVE else "it has left")]
     if member.status not in LIVE and member.node != seen.leader:
@@ -166,7 +166,7 @@ def has_replacement(seen: Observation, offer: Offer) -> bool:
     releases = set(map(feature_release, offer.java))
     libraries = {library.name for library in offer.libraries}
     for member in seen.members:
-        facts = member.facts
+        facts = member.metadata
         if facts is None or member.node == seen.me or (member.node == seen.leader and facts.findings is None):
             continue
         node = nodes[member.node]
@@ -179,7 +179,7 @@ def has_replacement(seen: Observation, offer: Offer) -> bool:
 def count_tolerated_failures(nodes: Collection[NodeHealth]) -> int:
     """Return how many nodes may fail while a quorum and one node with slots remain."""
     peers = sum(node.role is Role.PEER for node in nodes)
-    spare_votes = sum(node.votes for node in nodes) - quorum_of(peers)
+    spare_votes = sum(node.votes for node in nodes) - compute_quorum(peers)
     spare_workers = sum(node.offered_slots > 0 for node in nodes) - 1
     return max(0, min(spare_votes, spare_workers))
 
@@ -217,7 +217,7 @@ def explain_missing_leader(seen: Observation) -> str:
     if seen.leader is not None:
         return f"this {seen.roles[seen.me]} is not connected to leader {seen.leader} yet"
     peers = [node for node in assess_nodes(seen).values() if node.role is Role.PEER]
-    quorum = quorum_of(len(peers))
+    quorum = compute_quorum(len(peers))
     reached = [peer for peer in peers if not peer.causes & {Cause.FAILED, Cause.STOPPED}]
     votes = sum(peer.votes for peer in peers)
     if votes >= quorum:

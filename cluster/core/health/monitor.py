@@ -175,13 +175,13 @@ class HealthMonitor:
 
     def _observe(self, members: tuple[MemberView, ...], now: float) -> Observation:
         stale_record = ""
-        if lower := self._consensus.follower.lower_leader(now):
+        if lower := self._consensus.follower.find_stale_leader(now):
             stale_record = (
                 f"node {lower[0]} leads epoch {lower[1]}, and this node has accepted "
                 f"{self._durable_state.record.accepted}: if the cluster was installed again, move "
                 "`record.json` out of this node's state_directory, and run `javacluster init --record-only`"
             )
-        leader, _epoch = self._consensus.vouched_leader(now)
+        leader, _epoch = self._consensus.get_known_leader(now)
         return Observation(
             self._settings.me, leader, self._roles, members, self._reporter.faults, stale_record
         )

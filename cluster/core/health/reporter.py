@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from cluster.core.effects import Level, Log, Steps
 from cluster.core.health.faults import Fault, encode_trouble, sort_faults
-from cluster.core.membership.node_metadata import encoded_size, fitting
+from cluster.core.membership.node_metadata import encoded_size, take_fitting
 from cluster.ids import NodeId
 from cluster.wire.health import Cause
 from cluster.wire.messages import ObservedFault
@@ -73,4 +73,4 @@ class HealthReporter:
         ]
         if encoded_size(findings) > FINDINGS_BYTES_MAX:
             findings = [ObservedFault(finding.node, finding.cause) for finding in findings]
-        self.findings = fitting(findings, FINDINGS_BYTES_MAX)
+        self.findings = take_fitting(findings, FINDINGS_BYTES_MAX)

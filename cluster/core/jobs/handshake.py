@@ -35,7 +35,7 @@ class Handshake:
     me: NodeId
     role: Role
     timing: str
-    electorate: VoterSet
+    voter_set: VoterSet
 
     def hello(
         self,
@@ -57,7 +57,7 @@ class Handshake:
             boot=boot,
             role=self.role,
             epoch=epoch,
-            voters=self.electorate.hash,
+            voters=self.voter_set.hash,
             timing=self.timing,
             slots=slots,
             java=java,
@@ -77,10 +77,10 @@ class Handshake:
             return f"it belongs to cluster {hello.cluster}, and this node to {self.cluster}"
         if (hello.node, hello.role) != (peer.node, peer.role):
             return f"its certificate is that of {peer.role} {peer.node}"
-        if hello.voters != self.electorate.hash:
+        if hello.voters != self.voter_set.hash:
             return "its list of peers differs: give all nodes the same `members` (N1)"
         if hello.timing != self.timing:
             return "its settings `timing` or `gossip` differ: give all nodes the same values (G7)"
-        if (hello.role is Role.PEER) != (hello.node in self.electorate):
+        if (hello.role is Role.PEER) != (hello.node in self.voter_set):
             return "its role differs from that in the list of peers: give all nodes the same `members`"
         return ""

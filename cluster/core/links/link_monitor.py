@@ -39,15 +39,15 @@ def find_unreached(membership: Membership, gateways: tuple[NodeId, ...]) -> froz
     for gateway in gateways:
         if membership.status(gateway) is Status.FAILED:
             continue
-        facts = membership.metadata(gateway)
-        if facts is None or not facts.findings:
+        metadata = membership.metadata(gateway)
+        if metadata is None or not metadata.findings:
             return frozenset()
-        reports.append(frozenset(NodeId(f.node) for f in facts.findings if f.cause == Cause.UNREACHED))
+        reports.append(frozenset(NodeId(f.node) for f in metadata.findings if f.cause == Cause.UNREACHED))
     return frozenset.intersection(*reports) if reports else frozenset()
 
 
 @attrs.define
-class _Check:
+class _LinkCheck:
     """One check of several peers, and those from which a TLS handshake or a datagram is still missing."""
 
     started_at: float
@@ -84,42 +84,42 @@ class LinkMonitor:
         self._check_s = CHECK_TIMEOUTS * settings.timing.follower_timeout_s
         self._channel: _LeaderChannel | None = None
         self._responded_at = now
-        self._ping_at = now
-        self._routine_at = now + self._silence_s
-        self._vigilant_until = -math.inf
+        self._next_ping_at = now
+        self._next_routine_check_at = now + self._silence_s
+        self._check_continuously_until = -math.inf
         self._outage_noticed_at = -math.inf
-        self._check: _Check | None = None
+        self._check: _LinkCheck | None = None
         self._unreached: dict[NodeId, str] = {}
 
-    def leader_sent(self, channel: ChannelId, peer: NodeId, frame: Frame, now: float) -> Steps:
+    def on_leader_frame(self, channel: ChannelId, peer: NodeId, frame: Frame, now: float) -> Steps:
         """Note a frame of the leader whose heartbeats arrive. Only a response proves both ways of TCP."""
         if not isinstance(frame, Welcome | Pong):
             return ()
         if isinstance(frame, Welcome):
             self._channel = _LeaderChannel(channel, peer, LINK_CHECKS in frame.features)
         self._responded_at = now
-        self.connected(peer)
-        self.heard(peer)
+        self.on_tls_handshake(peer)
+        self.on_datagram(peer)
         if peer not in self._unreached:
             return ()
         return self._report({node: detail for node, detail in self._unreached.items() if node != peer})
 
-    def channel_closed(self, channel: ChannelId) -> None:
+    def on_channel_closed(self, channel: ChannelId) -> None:
         """Stop pinging on a channel that has ended."""
         if self._channel is not None and self._channel.channel == channel:
             self._channel = None
 
-    def connected(self, peer: NodeId) -> None:
+    def on_tls_handshake(self, peer: NodeId) -> None:
         """Note a completed TLS handshake with a peer."""
         if self._check is not None:
             self._check.without_tcp.discard(peer)
 
-    def heard(self, peer: NodeId) -> None:
+    def on_datagram(self, peer: NodeId) -> None:
         """Note a datagram that came directly from a node."""
         if self._check is not None:
             self._check.without_udp.discard(peer)
 
-    def lagged(self, seconds: float) -> None:
+    def on_loop_lag(self, seconds: float) -> None:
         """Extend the check by the lag of this gateway's event loop (G4)."""
         if self._check is not None:
             self._check.started_at += seconds
@@ -127,35 +127,39 @@ class LinkMonitor:
     def tick(self, now: float) -> Steps:
         """Ping, and end or start a check. Gossip ticks often enough, so this needs no deadline."""
         steps: list[Effect] = []
-        if self._channel is not None and now >= self._ping_at:
-            self._ping_at = now + self._ping_s
+        if self._channel is not None and now >= self._next_ping_at:
+            self._next_ping_at = now + self._ping_s
             steps.append(SendFrame(self._channel.channel, Ping(0)))
         if self._check is not None and now >= self._check.started_at + self._check_s:
             steps += self._finish_check(self._check)
         if self._unreached:
-            self._vigilant_until = now + FLAPPING_S
-        is_served = now < self._responded_at + self._silence_s
-        if not is_served and self._outage_noticed_at < self._responded_at:
+            self._check_continuously_until = now + FLAPPING_S
+        is_leader_responsive = now < self._responded_at + self._silence_s
+        if not is_leader_responsive and self._outage_noticed_at < self._responded_at:
             self._outage_noticed_at = now
             self._check = None  # a routine check omits the leader
-        if self._check is None and (not is_served or now < self._vigilant_until or now >= self._routine_at):
-            steps += self._start_check(now, is_served=is_served)
+        if self._check is None and (
+            not is_leader_responsive
+            or now < self._check_continuously_until
+            or now >= self._next_routine_check_at
+        ):
+            steps += self._start_check(now, is_leader_responsive=is_leader_responsive)
         if self._check is not None:
             for peer in sorted(self._check.without_udp):
-                steps += self._membership.ask(peer, now)
+                steps += self._membership.probe(peer, now)
         return tuple(steps)
 
-    def _start_check(self, now: float, *, is_served: bool) -> list[Effect]:
+    def _start_check(self, now: float, *, is_leader_responsive: bool) -> list[Effect]:
         peers = {peer for peer in self._peers if self._membership.status(peer) in LIVE}
-        if self._channel is not None and (is_served or not self._channel.survives_checks):
+        if self._channel is not None and (is_leader_responsive or not self._channel.survives_checks):
             peers.discard(self._channel.leader)
-        self._routine_at = now + ROUTINE_CHECKS * self._check_s
-        self._check = _Check(
+        self._next_routine_check_at = now + ROUTINE_CHECKS * self._check_s
+        self._check = _LinkCheck(
             now, {peer: self._membership.boot_of(peer) for peer in peers}, set(peers), set(peers)
         )
         return [CheckLink(peer) for peer in sorted(peers)]
 
-    def _finish_check(self, check: _Check) -> tuple[Log, ...]:
+    def _finish_check(self, check: _LinkCheck) -> tuple[Log, ...]:
         """Report the peers that failed the check, unless the cause may be their end or restart."""
         self._check = None
         unreached = {}

@@ -44,23 +44,23 @@ class PeerCycle:
         return tuple(chosen)
 
 
-class RowWindow:
+class DatagramWindow:
     """Selects the part of a large table's datagrams for each peer: one begins where the last one ended."""
 
     def __init__(self) -> None:
         """Begin with the first datagram."""
         self._start = 0
 
-    def share(self, whole: Sequence[Gossip], most: int) -> Sequence[Gossip]:
-        """At most `most` of a whole table's datagrams, in turn, so that every row is sent equally often."""
-        if len(whole) <= most:
-            return whole
-        start = self._start % len(whole)
-        self._start = start + most
-        return [whole[at % len(whole)] for at in range(start, start + most)]
+    def take_next(self, datagrams: Sequence[Gossip], count_max: int) -> Sequence[Gossip]:
+        """At most `count_max` of a whole table's datagrams, in turn, so that every row is sent equally often."""
+        if len(datagrams) <= count_max:
+            return datagrams
+        start = self._start % len(datagrams)
+        self._start = start + count_max
+        return [datagrams[at % len(datagrams)] for at in range(start, start + count_max)]
 
 
-def datagrams(
+def build_datagrams(
     own: GossipEntry,
     rows: Sequence[GossipEntry],
     interval_s: float,

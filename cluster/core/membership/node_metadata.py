@@ -14,10 +14,10 @@ from cluster.ids import NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX, FACTS_MAX
 from cluster.wire.messages import FactsDelta, FactsWanted, NodeMetadata
 
-Known = tuple[int, int, int]
+MetadataVersion = tuple[int, int, int]
 """(node, boot, version) of metadata held; boot and version are 0 for none."""
 
-TRIMMED = ("libraries", "jdks", "trouble", "sandbox", "software", "java", "host")
+TRIMMED_FIELDS = ("libraries", "jdks", "trouble", "sandbox", "software", "java", "host")
 """Texts and lists that are shortened when metadata is too long, those that people miss least first."""
 
 PREPARING = "preparing: "
@@ -36,13 +36,13 @@ def encoded_size(value: object) -> int:
 
 def trim(metadata: NodeMetadata) -> NodeMetadata:
     """Shorten texts until the metadata fits `FACTS_MAX`; numbers are never touched."""
-    for name in TRIMMED:
+    for name in TRIMMED_FIELDS:
         while encoded_size(metadata) > FACTS_MAX and (text := getattr(metadata, name)):
             metadata = msgspec.structs.replace(metadata, **{name: text[: len(text) // 2]})
     return metadata
 
 
-def fitting(items: Iterable[Any], room: int = DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX) -> tuple[Any, ...]:
+def take_fitting(items: Iterable[Any], room: int = DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX) -> tuple[Any, ...]:
     """The first of these items, as many as fit one datagram together (G6)."""
     taken = []
     for item in items:
@@ -109,35 +109,41 @@ class MetadataStore:
         """Drop the metadata of a node whose row is gone."""
         self._others.pop(node, None)
 
-    def known(self, nodes: Iterable[NodeId]) -> tuple[Known, ...]:
+    def list_versions(self, nodes: Iterable[NodeId]) -> tuple[MetadataVersion, ...]:
         """The versions of the metadata held about these nodes."""
         held = ((node, self.get(node)) for node in nodes)
-        return tuple((node, f.boot, f.version) if f else (node, 0, 0) for node, f in held)
+        return tuple(
+            (node, metadata.boot, metadata.version) if metadata else (node, 0, 0) for node, metadata in held
+        )
 
-    def newer_than(self, known: Iterable[Known]) -> tuple[NodeMetadata, ...]:
+    def find_newer(self, known: Iterable[MetadataVersion]) -> tuple[NodeMetadata, ...]:
         """All metadata held that is newer than these versions; nodes not listed count as unknown."""
         theirs = {node: (boot, version) for node, boot, version in known}
         everything = (self.own, *self._others.values())
-        return tuple(f for f in everything if (f.boot, f.version) > theirs.get(f.node, (0, 0)))
+        return tuple(
+            metadata
+            for metadata in everything
+            if (metadata.boot, metadata.version) > theirs.get(metadata.node, (0, 0))
+        )
 
-    def wanted(self, nodes: Sequence[NodeId]) -> tuple[FactsWanted, bool]:
+    def build_request(self, nodes: Sequence[NodeId]) -> tuple[FactsWanted, bool]:
         """Ask for as many of these nodes as one response datagram can hold, unknown ones first.
 
         Also returns whether that leaves any. The metadata of all nodes is much alike, so the size of this
         node's own serves as an estimate for the others'.
         """
-        ordered = sorted(self.known(nodes), key=lambda held: held[1:] != (0, 0))
-        most = max(1, (DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX) // encoded_size(self.own))
-        return FactsWanted(fitting(ordered[:most])), len(ordered) > most
+        ordered = sorted(self.list_versions(nodes), key=lambda held: held[1:] != (0, 0))
+        count_max = max(1, (DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX) // encoded_size(self.own))
+        return FactsWanted(take_fitting(ordered[:count_max])), len(ordered) > count_max
 
-    def delta(self, wanted: FactsWanted) -> FactsDelta | None:
+    def build_delta(self, wanted: FactsWanted) -> FactsDelta | None:
         """Respond with as much as fits one datagram, and only about the nodes asked for."""
         found = []
         for node, boot, version in wanted.known:
             metadata = self.get(NodeId(node))
             if metadata is not None and (metadata.boot, metadata.version) > (boot, version):
                 found.append(metadata)
-        return FactsDelta(fitting(found)) if found else None
+        return FactsDelta(take_fitting(found)) if found else None
 
     def validate(self, nodes: Iterable[NodeId]) -> None:
         """Assert the bounds: metadata only of nodes with a row, and this node's own within its limit."""

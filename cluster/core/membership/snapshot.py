@@ -18,7 +18,7 @@ class MemberView(msgspec.Struct, frozen=True):
     boot: Boot
     heartbeat: int
     heartbeat_age_s: float
-    facts: NodeMetadata | None
+    metadata: NodeMetadata | None
 
 
 class MembershipSnapshot(msgspec.Struct, frozen=True):
@@ -31,7 +31,7 @@ class MembershipSnapshot(msgspec.Struct, frozen=True):
     """
 
     members: tuple[MemberView, ...]
-    stretch: float
+    timeout_multiplier: float
     counters: Mapping[str, int]
     crashed: tuple[MemberView, ...] = ()
 

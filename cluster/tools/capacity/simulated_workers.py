@@ -21,8 +21,8 @@ from typing import Any
 from cluster.config import NodeConfig
 from cluster.core.events import ChannelOpened, DatagramArrived, Event, FrameArrived
 from cluster.core.jobs.handshake import Handshake
-from cluster.core.membership.gossip_round import RowWindow, datagrams
-from cluster.core.membership.membership import PUSHED_MAX, PUSHED_ROUNDS
+from cluster.core.membership.gossip_round import DatagramWindow, build_datagrams
+from cluster.core.membership.membership import PUSH_DATAGRAMS_MAX, PUSH_ONLY_ROUNDS
 from cluster.core.membership.node_metadata import MetadataStore
 from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSettings
@@ -63,7 +63,7 @@ class WorkerGroup:
         self._outside = [NodeId(m.id) for m in configs[0].members if m.id not in self._by_node]
         self._heard: dict[NodeId, GossipEntry] = {}
         self._heartbeat = 0
-        self._window = RowWindow()
+        self._window = DatagramWindow()
         self._turns = itertools.cycle(self.members)
         self.facts = MetadataStore(self.members[0].facts)
         for member in self.members[1:]:
@@ -90,17 +90,19 @@ class WorkerGroup:
         """Return one gossip round of `member` to one node, as many datagrams as a real node would send."""
         rows = [*(self.row(other) for other in self.members if other is not member), *self._heard.values()]
         rows.sort(key=lambda row: row.node)
-        whole = datagrams(self.row(member), rows, self._gossip.interval_s, ask=ask)
-        return self._window.share(whole, max(1, PUSHED_MAX // self._gossip.fanout))
+        whole = build_datagrams(self.row(member), rows, self._gossip.interval_s, ask=ask)
+        return self._window.take_next(whole, max(1, PUSH_DATAGRAMS_MAX // self._gossip.fanout))
 
     def reply(self, member: SimulatedWorker, entries: Sequence[GossipEntry]) -> Sequence[Gossip]:
         """Return `member`'s reply to a node outside: the rows that are newer than in its `entries` (G1)."""
         others = len(self.members) - 1 + len(self._heard)
-        if others <= PUSHED_ROUNDS * self._gossip.fanout:
+        if others <= PUSH_ONLY_ROUNDS * self._gossip.fanout:
             return ()
         rows = [row for entry in entries if (row := self._newer(entry)) and row.node != member.me]
         rows.sort(key=lambda row: row.node)
-        return datagrams(self.row(member), rows, self._gossip.interval_s, reply=True)[:1] if rows else ()
+        return (
+            build_datagrams(self.row(member), rows, self._gossip.interval_s, reply=True)[:1] if rows else ()
+        )
 
     def _newer(self, entry: GossipEntry) -> GossipEntry | None:
         known = self._by_node.get(entry.node)
@@ -132,8 +134,8 @@ class SimulatedWorker:
         self.facts = NodeMetadata(
             node=self.me, boot=self.boot, version=1, role=Role.WORKER, slots=self._slots, java="stand-in"
         )
-        electorate = VoterSet.of(config.cluster, settings.voters)
-        self._terms = Handshake(config.cluster, self.me, Role.WORKER, settings.timing_digest, electorate)
+        voter_set = VoterSet.of(config.cluster, settings.voters)
+        self._terms = Handshake(config.cluster, self.me, Role.WORKER, settings.timing_digest, voter_set)
         self._epoch = NO_EPOCH
         self._datagrams = self._make_datagrams(reactor)
         self._channels = Channels(
@@ -196,7 +198,7 @@ class SimulatedWorker:
                 elif not reply:
                     for part in self._group.reply(self, entries):
                         self._datagrams.send(sender, part)
-            case FactsWanted() if (delta := self._group.facts.delta(message)) is not None:
+            case FactsWanted() if (delta := self._group.facts.build_delta(message)) is not None:
                 self._datagrams.send(sender, delta)
             case _:
                 pass

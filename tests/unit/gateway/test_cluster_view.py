@@ -24,7 +24,7 @@ def test_a_member_is_where_it_is_configured_whatever_its_facts_say() -> None:
     world.run(3.0)
     gateway = world.gateways[0]
     core = world.core(gateway)
-    seen = {view.node: view.facts for view in core.snapshot(world.now).membership.members}
+    seen = {view.node: view.metadata for view in core.snapshot(world.now).membership.members}
     true = seen[NodeId(2)]
     assert true is not None
     lie = msgspec.structs.replace(

@@ -64,7 +64,7 @@ class LeaseGate:
     def start_leading(self, epoch: Epoch, now: float, awaited: frozenset[NodeId], own_hello: Hello) -> None:
         """Start leading; this node's own HELLO is the first to be counted, once the lease holds (W7)."""
         self.epoch = epoch
-        is_only_voter = len(self._handshake.electorate.voters) == 1
+        is_only_voter = len(self._handshake.voter_set.voters) == 1
         self.scheduler = Scheduler(
             self._settings, self._handshake.me, epoch, now, awaited=awaited, is_only_voter=is_only_voter
         )

@@ -488,9 +488,9 @@ class Executor:
     def _stop(self, job: str) -> Effects:
         """Stop a run, but never before its start, which may still wait for the disk: writes are in order."""
         run = self._runs[job]
-        if run.token is None or not self._durable_state.waits(run.token):
+        if run.token is None or not self._durable_state.is_pending(run.token):
             return (StopRun(job),)
-        write = self._durable_state.in_turn((StopRun(job),))
+        write = self._durable_state.after_pending_writes((StopRun(job),))
         run.stop = write.token
         return (write,)
 

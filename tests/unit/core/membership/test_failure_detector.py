@@ -30,7 +30,7 @@ def detector(now: float = 0.0) -> FailureDetector:
 def test_silence_turns_into_suspicion_and_then_failure_g3(
     status: Status, silent: float, expected: Status
 ) -> None:
-    assert detector().judge(status, 0.0, silent) is expected
+    assert detector().compute_status(status, 0.0, silent) is expected
 
 
 @pytest.mark.parametrize("since", [0.1, 22.424508864209844, 1e6 / 3, 123456.789])
@@ -38,54 +38,54 @@ def test_silence_turns_into_suspicion_and_then_failure_g3(
 def test_a_verdict_falls_exactly_at_its_announced_time(status: Status, since: float) -> None:
     """A rounding error here makes a timer that fires and finds nothing to do, again and again."""
     mine = detector()
-    assert mine.judge(status, since, mine.next_change(status, since)) is not status
+    assert mine.compute_status(status, since, mine.compute_next_change(status, since)) is not status
 
 
 def test_only_a_failed_row_is_removed_g3() -> None:
     mine = detector()
-    assert not mine.to_be_removed(19.9)
-    assert mine.to_be_removed(20.0)
-    assert not mine.to_be_asked(Status.FAILED, 30.0)
+    assert not mine.should_remove(19.9)
+    assert mine.should_remove(20.0)
+    assert not mine.should_probe(Status.FAILED, 30.0)
 
 
 def test_a_lagging_loop_doubts_itself_and_accuses_nobody_g4() -> None:
     mine = detector()
-    mine.lagged(0.6, 5.0)
-    assert mine.stretch == 2.0
-    assert not mine.may_accuse()
+    mine.on_loop_lag(0.6, 5.0)
+    assert mine.timeout_multiplier == 2.0
+    assert not mine.is_locally_healthy()
 
 
 def test_a_loop_late_by_half_a_round_is_on_time_g4() -> None:
     mine = detector()
-    assert mine.lagged(0.5, 5.0) == 5.0
-    assert mine.stretch == 1.0
-    assert mine.may_accuse()
+    assert mine.on_loop_lag(0.5, 5.0) == 5.0
+    assert mine.timeout_multiplier == 1.0
+    assert mine.is_locally_healthy()
 
 
 def test_doubt_is_bounded_and_fades_with_good_rounds_g4() -> None:
     mine = detector()
     for now in range(1, 20):
-        mine.lagged(1.0, float(now))
-        mine.heard(float(now))
+        mine.on_loop_lag(1.0, float(now))
+        mine.on_direct_contact(float(now))
         mine.end_round(float(now))
-    assert mine.stretch == 8.0
+    assert mine.timeout_multiplier == 8.0
     for now in range(20, 23):
-        mine.heard(float(now))
+        mine.on_direct_contact(float(now))
         mine.end_round(float(now))
-    assert mine.stretch == 1.0
+    assert mine.timeout_multiplier == 1.0
 
 
 def test_the_same_pause_is_excused_once_g4() -> None:
     mine = detector()
-    assert mine.lagged(30.0, 40.0) == 10.0
-    assert mine.lagged(30.0, 41.0) == 40.0
+    assert mine.on_loop_lag(30.0, 40.0) == 10.0
+    assert mine.on_loop_lag(30.0, 41.0) == 40.0
 
 
 def test_time_in_which_nobody_was_heard_is_excused_when_somebody_speaks_g4() -> None:
     mine = detector()
-    mine.heard(10.0)
-    assert mine.heard(12.9) == 12.9
-    assert mine.heard(20.0) == 12.9
+    mine.on_direct_contact(10.0)
+    assert mine.on_direct_contact(12.9) == 12.9
+    assert mine.on_direct_contact(20.0) == 12.9
 
 
 def test_a_deaf_node_accuses_nobody_until_its_doubt_is_largest_g4() -> None:
@@ -93,21 +93,21 @@ def test_a_deaf_node_accuses_nobody_until_its_doubt_is_largest_g4() -> None:
     verdicts = []
     for now in range(1, 9):
         mine.end_round(float(now))
-        verdicts.append(mine.may_accuse())
+        verdicts.append(mine.is_locally_healthy())
     assert verdicts == [True, True, True, False, False, True, True, True]
-    assert mine.stretch == 8.0
-    assert mine.judge(Status.ALIVE, 0.0, 79.0) is Status.SUSPECT
-    assert mine.judge(Status.ALIVE, 0.0, 80.0) is Status.FAILED
+    assert mine.timeout_multiplier == 8.0
+    assert mine.compute_status(Status.ALIVE, 0.0, 79.0) is Status.SUSPECT
+    assert mine.compute_status(Status.ALIVE, 0.0, 80.0) is Status.FAILED
 
 
 def test_who_doubts_itself_buries_nobody_sooner_g3_g4() -> None:
     mine = detector()
-    assert mine.to_be_removed(20.0)
-    mine.stretch = 2.0
-    assert not mine.to_be_removed(39.9)
-    assert mine.to_be_removed(40.0)
+    assert mine.should_remove(20.0)
+    mine.timeout_multiplier = 2.0
+    assert not mine.should_remove(39.9)
+    assert mine.should_remove(40.0)
 
 
 def test_two_signs_of_life_support_each_other_within_ten_rounds_g2() -> None:
-    assert detector().believes_in_a_return(9.9)
-    assert not detector().believes_in_a_return(10.0)
+    assert detector().is_recent(9.9)
+    assert not detector().is_recent(10.0)

@@ -21,7 +21,7 @@ def test_everybody_meets_everybody_and_learns_their_metadata(count: int, loss: f
     assert net.all_alive()
     assert not net.failed
     for node in net.nodes.values():
-        assert all(view.facts is not None for view in node.snapshot(net.now).members)
+        assert all(view.metadata is not None for view in node.snapshot(net.now).members)
 
 
 def test_two_configured_neighbours_are_enough_to_meet_all() -> None:
@@ -57,8 +57,8 @@ def test_a_restarted_node_is_alive_again_with_its_higher_boot() -> None:
     assert "1: node 3 is ALIVE again" in [log.text for log in net.logs if log.level is Level.SUMMARY]
     view = next(view for view in net.nodes[1].snapshot(net.now).members if view.node == 3)
     assert view.boot == 2000
-    assert view.facts is not None
-    assert view.facts.boot == 2000
+    assert view.metadata is not None
+    assert view.metadata.boot == 2000
 
 
 def test_a_quick_restart_is_no_failure() -> None:
@@ -173,8 +173,8 @@ def test_what_stood_still_holds_that_time_against_nobody_g4() -> None:
     other = NodeId(2)
     facts = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
     mine = Membership(GossipSettings(interval_s=1.0), facts, frozenset({other}), random.Random(1), 0.0)
-    mine.heard(other, Boot(1), 1.0)
-    mine.lagged(60.0, 61.0)
+    mine.on_direct_contact(other, Boot(1), 1.0)
+    mine.on_loop_lag(60.0, 61.0)
     now = 61.0
     while now < 65.0:
         now = max(now, mine.next_deadline())

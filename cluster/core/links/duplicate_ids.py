@@ -36,7 +36,7 @@ class _Holder:
 
     boot: Boot
     source: Address
-    heard_at: float
+    last_seen_at: float
 
 
 @attrs.define
@@ -48,17 +48,17 @@ class _Claim:
     holder: Address | None = None
 
 
-def _format(address: Address) -> str:
+def _format_address(address: Address) -> str:
     host, port = address
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
-class IdGuard:
+class DuplicateIdDetector:
     """Recognises claims, refuses duplicates as the leader, and obeys a refusal as a worker."""
 
     def __init__(self, settings: NodeSettings, membership: Membership, reporter: HealthReporter) -> None:
         self._me = settings.me
-        self._others = frozenset((*settings.voters, *settings.gateways))
+        self._non_workers = frozenset((*settings.voters, *settings.gateways))
         self._is_worker = settings.role is Role.WORKER
         self._gossip = settings.gossip
         self._membership = membership
@@ -70,34 +70,34 @@ class IdGuard:
     def is_claim(self, node: NodeId, boot: Boot, source: Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address. Changes nothing."""
         holder = self._holders.get(node)
-        if node in self._others or (holder is not None and holder.source == source):
+        if node in self._non_workers or (holder is not None and holder.source == source):
             return False
         known_boot = self._membership.boot_of(node)
         if not known_boot:
             return self._membership.is_starting  # the others may know a holder
-        facts = self._membership.metadata(node)
-        is_stopping = facts is not None and facts.boot == known_boot and facts.draining
+        metadata = self._membership.metadata(node)
+        is_stopping = metadata is not None and metadata.boot == known_boot and metadata.draining
         if is_stopping or self._membership.status(node) is Status.FAILED:
             return False
         if boot != known_boot:
             return True
         # The boots are equal if the worker got a new address, or if its clone started in the same second.
         silence_s = self._gossip.suspect_rounds * self._gossip.interval_s
-        return holder is not None and holder.boot == boot and now < holder.heard_at + silence_s
+        return holder is not None and holder.boot == boot and now < holder.last_seen_at + silence_s
 
-    def admitted(self, event: DatagramArrived, now: float) -> Steps:
+    def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
         """Note a datagram that is no claim: the source of a worker, or a leader's verdict on this node."""
-        if event.sender not in self._others and event.source is not None:
+        if event.sender not in self._non_workers and event.source is not None:
             self._holders[event.sender] = _Holder(event.boot, event.source, now)
         elif isinstance(event.message, IdInUse) and self._is_worker:
-            return self._obey_refusal(event.sender, event.message, now)
+            return self._on_refusal(event.sender, event.message, now)
         elif event.sender == self._membership.only_contact:
             return self._end_refusal()
         return ()
 
     # --- the leader's side ----------------------------------------------------------------------------
 
-    def claimed(self, event: IdClaimed, now: float) -> Steps:
+    def on_claim(self, event: IdClaimed, now: float) -> Steps:
         """Request a heartbeat from the holder, and refuse the claimant if one has arrived."""
         node = event.sender
         holder = self._holders.get(node)
@@ -106,10 +106,10 @@ class IdGuard:
             return ()
         claim = self._claims.setdefault(key, _Claim(now, now))
         claim.last_at = now
-        steps: list[Effect] = list(self._membership.ask(node, now))
-        if holder.heard_at < claim.first_at + PROOF_ROUNDS * self._gossip.interval_s:
+        steps: list[Effect] = list(self._membership.probe(node, now))
+        if holder.last_seen_at < claim.first_at + PROOF_ROUNDS * self._gossip.interval_s:
             return tuple(steps)
-        refusal = IdInUse(_format(holder.source), _format(event.source))
+        refusal = IdInUse(_format_address(holder.source), _format_address(event.source))
         if claim.holder is None:
             text = f"refusing worker {node} at {refusal.claimant}: its id is in use at {refusal.holder}"
             steps.append(Log(Level.SUMMARY, f"{self._me}: WARNING: {text}; {REMEDY} (G9)"))
@@ -119,7 +119,7 @@ class IdGuard:
 
     def _report_duplicates(self) -> None:
         details = {
-            node: f"{_format(source)} is refused, as {_format(claim.holder)} has this id"
+            node: f"{_format_address(source)} is refused, as {_format_address(claim.holder)} has this id"
             for (node, source), claim in self._claims.items()
             if claim.holder is not None
         }
@@ -127,7 +127,7 @@ class IdGuard:
 
     # --- the refused worker's side --------------------------------------------------------------------
 
-    def _obey_refusal(self, leader: NodeId, refusal: IdInUse, now: float) -> Steps:
+    def _on_refusal(self, leader: NodeId, refusal: IdInUse, now: float) -> Steps:
         """Gossip only with the leader from now on: a node that has never heard the holder admits this one."""
         is_new = self._membership.only_contact is None
         self._membership.only_contact = leader

@@ -1,0 +1,45 @@
+"""Checks how long each client waited, by its gateway's clock (W4, W11); `clients` checks the reasons."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import attrs
+
+from cluster.config import WorkSettings
+from cluster.core import effects as fx
+from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
+from tests.simulation.violation import demand
+
+LATE_S = 0.2
+"""Longest delay of an answer after the client's deadline, unless the gateway stood still."""
+
+
+@attrs.define(eq=False)
+class ResponseWatch:
+    """Checks the waiting times of all clients of a cluster."""
+
+    work: WorkSettings
+    probes: Counter[str]
+    _requested_at: dict[int, float] = attrs.Factory(dict)
+
+    def on_request(self, request: int, now: float) -> None:
+        """A client's request reached its gateway."""
+        self._requested_at[request] = now
+
+    def check_response(self, effect: fx.Respond, now: float, since_pause_s: float) -> None:
+        """Check when a client is answered; `since_pause_s`: how long ago the gateway last stood still."""
+        waited_s, deadline = now - self._requested_at.pop(effect.request, now), self.work.deadline_s
+        result = effect.result
+        in_time = waited_s <= deadline + LATE_S or since_pause_s < LATE_S
+        demand(in_time, f"W4 request {effect.request} is answered after {waited_s:.3f} s of {deadline:g} s")
+        if isinstance(result, Refusal) and result.reason is RefusalReason.NO_LEADER:
+            min_wait_s = self.work.queue_timeout_s
+            demand(
+                waited_s >= min_wait_s - 1e-6,
+                f"W11 request {effect.request} was given up after {waited_s:.3f} s",
+            )
+            self.probes["client gave up for want of a leader"] += 1
+        elif isinstance(result, JobResult) and result.verdict is Verdict.EXPIRED:
+            stopped = result.message.startswith("stopped")
+            self.probes["run stopped at its deadline" if stopped else "client's deadline passed"] += 1
