@@ -1,7 +1,7 @@
 """Keeps apart the record that a node has decided on and the record that is already on its disk (N3, N4).
 
 Decisions read `record`, the newest value requested; everything *sent* reads `durable`. A failed write sets
-`is_broken`: a leader resigns, a voter stops promising (N4), and the write is tried again until one succeeds.
+`is_broken`: a leader resigns, a voter stops promising (N4), and the write is retried until one succeeds.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ class DurableState:
     """
 
     def __init__(self, record: Record) -> None:
-        """Start from a record that is on disk, with the incarnation number (`boot`) already raised (N3)."""
+        """Start from a record that is on disk, with its `boot` already raised (N3)."""
         self.record = record
         self.durable = record
         self.is_broken = False
@@ -32,17 +32,17 @@ class DurableState:
         self._retry_at: float | None = None
 
     def accept(self, epoch: Epoch, candidate: NodeId, boot: Boot, then: tuple[Effect, ...] = ()) -> Persist:
-        """Promise `epoch` to this incarnation of a candidate; perform `then` once that is durable (L1)."""
+        """Promise `epoch` to this boot of a candidate; perform `then` once that is durable (L1)."""
         assert epoch > self.record.accepted, "a promise never goes backwards (I3)"
-        return self._write(
-            msgspec.structs.replace(self.record, accepted=epoch, promised_node=candidate, promised_boot=boot),
-            then,
+        record = msgspec.structs.replace(
+            self.record, accepted=epoch, promised_node=candidate, promised_boot=boot
         )
+        return self._write(record, then)
 
     def fence(self, epoch: Epoch, leader: NodeId, boot: Boot, then: tuple[Effect, ...] = ()) -> Persist:
         """Record that this node follows, leads or works for this leader's epoch (L6).
 
-        Also raises `accepted` to that epoch if it is lower.
+        Lower epochs are refused from then on. Also raises `accepted` to that epoch if it is lower.
         """
         assert epoch > self.record.fence_epoch, "the fence never goes backwards (I3)"
         record = msgspec.structs.replace(self.record, fence_epoch=epoch, fence_leader=leader)
@@ -51,7 +51,7 @@ class DurableState:
         return self._write(record, then)
 
     def gain_vote(self, accepted: Epoch) -> Persist:
-        """Let this node vote from now on (N5), and raise `accepted` to the highest epoch heard."""
+        """Let this node vote from now on (N5), and raise `accepted` to the highest reported epoch."""
         record = msgspec.structs.replace(self.record, may_vote=True)
         if accepted > record.accepted:
             record = msgspec.structs.replace(record, accepted=accepted, promised_node=-1, promised_boot=0)
@@ -84,7 +84,7 @@ class DurableState:
         self._retry_at = now + RETRY_S
 
     def tick(self, now: float) -> tuple[Persist, ...]:
-        """Try a failed write again."""
+        """Retry a failed write."""
         if self._retry_at is None or now < self._retry_at:
             return ()
         self._retry_at = None
@@ -105,7 +105,7 @@ class DurableState:
         return Persist(record, self._last_token, then)
 
     def validate(self) -> None:
-        """Assert the invariants I2 and I3 as far as one node can see them."""
+        """Assert that the disk is not ahead of `record`, nor the fence of the accepted epoch (I2, I3)."""
         assert self.durable.accepted <= self.record.accepted
         assert self.durable.fence_epoch <= self.record.fence_epoch
         assert self.record.fence_epoch <= self.record.accepted

@@ -187,7 +187,7 @@ Effect = (
 
 
 class ElectionDecided(msgspec.Struct, frozen=True):
-    """The ballot is over (E5): `candidate` should lead. It opens the handshake; the others wait for it."""
+    """A quorum votes for `candidate`, which now starts its handshake; the others wait for it (E5)."""
 
     candidate: NodeId
 
@@ -206,7 +206,7 @@ class LostLeadership(msgspec.Struct, frozen=True):
 
 
 class BecameFollower(msgspec.Struct, frozen=True):
-    """This node follows a leader's own heartbeat (E6)."""
+    """This node has received a heartbeat of a new leader or epoch, and follows it (E6)."""
 
     leader: NodeId
     epoch: Epoch
@@ -221,7 +221,7 @@ class LostLeader(msgspec.Struct, frozen=True):
 
 
 class MemberFailed(msgspec.Struct, frozen=True):
-    """Gossip declared a node failed, judged by this node's own clock (G3)."""
+    """A member has been silent for too long, by this node's own clock (G3)."""
 
     node: NodeId
 
@@ -240,11 +240,11 @@ class FetchMetadata(msgspec.Struct, frozen=True):
 
 
 class HandshakeFailed(msgspec.Struct, frozen=True):
-    """The handshake reached its deadline: the election cools this candidate down (E4)."""
+    """No quorum promised before the handshake's deadline: this candidate starts a cooldown (E4)."""
 
 
 class HigherEpochProven(msgspec.Struct, frozen=True):
-    """A channel frame proved a higher established epoch (L5, L6)."""
+    """A voter's frame has shown that a higher epoch has a leader (L5, L6)."""
 
     epoch: Epoch
 
@@ -274,7 +274,8 @@ DECISIONS = frozenset(typing.get_args(Decision))
 """The types of all decisions. Every step is looked up here: much faster than `isinstance` with the union."""
 
 Effects = tuple[Effect, ...]
-Steps = tuple[Effect | Decision, ...]
+Step = Effect | Decision
+Steps = tuple[Step, ...]
 """The result of a part of the core: effects for the driver and decisions for the node."""
 
 

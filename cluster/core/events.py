@@ -21,7 +21,7 @@ Address = tuple[str, int]
 
 
 class DatagramArrived(msgspec.Struct, frozen=True):
-    """An authentic, fresh datagram (N6: older incarnations and repeated sequences are already dropped)."""
+    """An authentic datagram. The adapter has dropped those of older boots and repeated sequences (N6)."""
 
     sender: NodeId
     boot: Boot
@@ -31,7 +31,7 @@ class DatagramArrived(msgspec.Struct, frozen=True):
 
 
 class IdClaimed(msgspec.Struct, frozen=True):
-    """An authentic datagram was dropped, as `NodeCore.is_claim` was true of it (G9)."""
+    """A datagram was dropped, as it used the id of a live worker from another address (G9)."""
 
     sender: NodeId
     source: Address
@@ -65,7 +65,7 @@ class ChannelClosed(msgspec.Struct, frozen=True):
 
 
 class DialFailed(msgspec.Struct, frozen=True):
-    """A connection that `Dial` asked for could not be made; the adapter tries again by itself."""
+    """A connection that `Dial` asked for could not be made; the adapter retries by itself."""
 
     peer: NodeId
     reason: str
@@ -225,7 +225,7 @@ class RequestAbandoned(msgspec.Struct, frozen=True):
 
 
 class LoopLagged(msgspec.Struct, frozen=True):
-    """The event loop was late by `seconds`: the node doubts itself before it accuses others (G4)."""
+    """The event loop was late by `seconds`: that time does not count as silence of others (G4)."""
 
     seconds: float
 

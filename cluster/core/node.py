@@ -2,7 +2,7 @@
 
 It composes three parts that know nothing of each other: who leads (`consensus/`), who is alive
 (`membership/`), and the jobs (`jobs/`). Events come in, and each part returns *steps*. The effects among
-them go out to the driver in order; the decisions are dealt with here, in the one place that knows what a new
+them go out to the driver in order; the decisions are handled here, in the one place that knows what a new
 leader or a failed member means for the other parts.
 
 No Twisted, no clock, no I/O: a whole cluster of these runs in one process under a simulated network.
@@ -56,11 +56,11 @@ from cluster.wire.jobs import Program
 from cluster.wire.messages import FactsDelta, FactsReply, FactsRequest, FactsWanted, Gossip, NodeMetadata
 
 RESIGN_LINGER_PERIODS = 3
-"""W10: heartbeat periods that a leader keeps running after its RESIGN, which it repeats meanwhile."""
+"""Heartbeat periods for which a stopping leader keeps running, in order to repeat its RESIGN (W10)."""
 
 AWAITED_STATUSES = frozenset({Status.ALIVE, Status.SUSPECT})
-"""W7: a new leader waits for the reports of workers with these statuses. A suspected worker may only be short
-of CPU time, and still run jobs."""
+"""A new leader waits for the reports of workers with these statuses (W7). A suspected worker may only be
+short of CPU time, and still run jobs."""
 
 
 class NodeCore:
@@ -75,13 +75,13 @@ class NodeCore:
         self._me = me
         self._durable_state = DurableState(record)
         self.consensus = Consensus(
-            settings.timing,
-            me,
-            voter_set,
-            self._durable_state,
-            settings.members,
-            rng,
-            now,
+            timing=settings.timing,
+            me=me,
+            voter_set=voter_set,
+            durable_state=self._durable_state,
+            heartbeat_receivers=settings.members,
+            rng=rng,
+            now=now,
             aligned=settings.aligned,
         )
         self.membership = Membership(
@@ -98,9 +98,11 @@ class NodeCore:
         self._now = now
         self._last_leader: NodeId | None = None
         self._stopping_since: float | None = None
-        self._linger_until = self._drain_deadline = now
+        self._linger_until = now
+        self._drain_deadline = now
         self._stopped = False
-        self._next_worker_update_at = self._next_jdk_update_at = now
+        self._next_worker_update_at = now
+        self._next_jdk_update_at = now
         self._published: object = None
         self.health = HealthReporter(me)
         self._health_monitor = HealthMonitor(
@@ -145,18 +147,18 @@ class NodeCore:
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` must be called next, if no event arrives before."""
-        soonest = self.membership.next_deadline()
-        for moment in (
+        earliest = self.membership.next_deadline()
+        for deadline in (
             self.consensus.next_deadline(),
             self.work.next_deadline(may_act=self.consensus.may_act(self._now)),
-            None if self._stopping_since is None else self._stop_deadline(),
+            None if self._stopping_since is None else self._get_stop_deadline(),
         ):
-            if moment is not None and moment < soonest:
-                soonest = moment
-        return soonest
+            if deadline is not None and deadline < earliest:
+                earliest = deadline
+        return earliest
 
     def _process_steps(self, steps: Steps, now: float) -> Effects:
-        """Deal with decisions, in place and in order, until only effects are left."""
+        """Replace each decision by its consequences, in order, until only effects are left."""
         self._now = now
         effects: list[Effect] = []
         self._resolve_decisions(steps, effects, now)
@@ -211,10 +213,7 @@ class NodeCore:
                 self._link_monitor.on_loop_lag(event.seconds)
                 return ()
             case events.RunnerOfferChanged():
-                libraries = tuple(library.name for library in event.offer.libraries)
-                told = {"java": event.java, "sandbox": event.sandbox, "jdks": event.offer.java}
-                metadata = self.membership.update_metadata(now, **told, libraries=libraries)
-                return (*metadata, *self.work.local(event, now, may_act=may_act))
+                return self._on_offer_changed(event, now, may_act=may_act)
             case events.HostFaultChanged():
                 return self.health.set_fault(Cause.HOST, event.detail)
             case events.RunnerPreparing():
@@ -231,6 +230,17 @@ class NodeCore:
             case _:
                 return self.work.local(event, now, may_act=may_act)
 
+    def _on_offer_changed(self, event: events.RunnerOfferChanged, now: float, *, may_act: bool) -> Steps:
+        """Publish this worker's JDKs and libraries in gossip, and report them to the leader (G5, W2)."""
+        steps = self.membership.update_metadata(
+            now,
+            java=event.java,
+            sandbox=event.sandbox,
+            jdks=event.offer.java,
+            libraries=tuple(library.name for library in event.offer.libraries),
+        )
+        return (*steps, *self.work.local(event, now, may_act=may_act))
+
     def _on_drain_changed(self, event: events.DrainChanged, now: float, *, may_act: bool) -> Steps:
         """Take no new jobs and avoid leadership (E7, L8), or do both again; the node votes as before."""
         self.consensus.set_drained(drained=event.drained)
@@ -243,8 +253,8 @@ class NodeCore:
         steps = self._duplicate_ids.on_datagram(event, now)
         if isinstance(message, Gossip | FactsWanted | FactsDelta):
             return (*steps, *self.membership.on_gossip_datagram(event.sender, event.boot, message, now))
-        heard = self.membership.on_direct_contact(event.sender, event.boot, now)
-        return (*steps, *heard, *self.consensus.on_datagram(event, now))
+        membership_steps = self.membership.on_direct_contact(event.sender, event.boot, now)
+        return (*steps, *membership_steps, *self.consensus.on_datagram(event, now))
 
     def _on_frame(self, event: events.FrameArrived, now: float, *, may_act: bool) -> Steps:
         frame = event.frame
@@ -309,13 +319,13 @@ class NodeCore:
 
     def _on_became_leader(self, decision: BecameLeader, now: float) -> Steps:
         """Stop following, and start to collect which worker has which jobs (W7)."""
-        replaced = self._last_leader
+        previous_leader = self._last_leader
         self._last_leader = self._me
         self.consensus.follower.leader = None
         awaited = frozenset(
             node
             for node in (*self._settings.workers, *self._list_joined_workers())
-            if node != replaced and self.membership.status(node) in AWAITED_STATUSES
+            if node != previous_leader and self.membership.status(node) in AWAITED_STATUSES
         )
         self._next_worker_update_at = (
             now  # the next tick also looks for workers that joined under the last leader
@@ -342,11 +352,11 @@ class NodeCore:
         joined = self._list_joined_workers()
         self.consensus.leadership.heartbeat_receivers = (*self._settings.members, *joined)
         workers = (*self._settings.workers, *joined)
-        suspects = frozenset(n for n in workers if self.membership.status(n) is Status.SUSPECT)
+        suspects = frozenset(node for node in workers if self.membership.status(node) is Status.SUSPECT)
         self.work.scheduler.set_suspects(suspects)
 
     def _list_joined_workers(self) -> tuple[NodeId, ...]:
-        """Workers that are in no member list and joined by gossip: they add capacity and never vote."""
+        """Return the live workers that joined by gossip alone: they add capacity and never vote."""
         return tuple(
             node
             for node in self.membership.list_unconfigured()
@@ -396,17 +406,18 @@ class NodeCore:
     # --- stopping -------------------------------------------------------------------------------------
 
     def _on_stop_requested(self, now: float, *, drain: bool) -> Steps:
-        """Hand over, drain, and stop (W10)."""
+        """Resign, finish or hand back the jobs, and stop (W10)."""
         if self._stopping_since is not None:
             return ()
-        self._stopping_since = self._linger_until = now
+        self._stopping_since = now
+        self._linger_until = now
         if self.consensus.leadership.leading:
             self._linger_until += RESIGN_LINGER_PERIODS * self._settings.timing.heartbeat_s
         self._drain_deadline = now + self._settings.work.drain_s if drain else self._linger_until
         log = Log(Level.SUMMARY, f"{self._me}: stopping")
         return (log, *self.consensus.stop("stopping"), *self.work.drain(now))
 
-    def _stop_deadline(self) -> float | None:
+    def _get_stop_deadline(self) -> float | None:
         """The time to check again if the node can stop: after the linger, and at the end of the drain."""
         if self._stopping_since is None or self._stopped:
             return None

@@ -10,7 +10,7 @@ from cluster.ids import NodeId, voters_hash
 
 
 def compute_quorum(voters: int) -> int:
-    """How many of `voters` make a majority: any two such sets share a voter."""
+    """Return how many of `voters` make a majority: any two such sets share a voter."""
     return voters // 2 + 1
 
 
@@ -30,7 +30,7 @@ class VoterSet:
 
     @classmethod
     def of(cls, cluster: str, voters: Iterable[NodeId]) -> VoterSet:
-        """The electorate of a cluster with these voters."""
+        """The voter set of a cluster with these voters."""
         ordered = tuple(sorted(set(voters)))
         return cls(ordered, compute_quorum(len(ordered)), voters_hash(cluster, ordered))
 
@@ -47,10 +47,10 @@ class VoterSet:
         return len(set(nodes) & set(self.voters)) >= self.quorum
 
     def find_quorum_time(self, times: Iterable[float]) -> float | None:
-        """The latest time that a quorum has reached, given one time for each voter that has any.
+        """Return the latest time that a quorum has reached, given one time for each voter that has any.
 
-        With the sending times of acknowledged heartbeats (infinity for the leader itself), this plus L is the
-        end of the lease (L3). None while fewer than a quorum have a time.
+        With the sending times of acknowledged heartbeats (infinity for the leader itself), the lease counts
+        from this time (L3). None while fewer than a quorum have a time.
         """
         ordered = sorted(times, reverse=True)
         return ordered[self.quorum - 1] if len(ordered) >= self.quorum else None

@@ -15,11 +15,12 @@ class Record(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     Attributes:
         cluster, node: the owner of the record; a node configured differently refuses to start.
         voters: hash of the voter list (N1).
-        boot: number of this node's current incarnation: max(stored + 1, UTC seconds).
-        may_vote: false until N5 is satisfied.
+        boot: numbers this node's starts (its incarnation): max(stored + 1, UTC seconds).
+        may_vote: false in a new record, until no forgotten promise can matter (`consensus/rejoin.py`, N5).
         accepted: highest epoch promised or followed.
-        promised_node, promised_boot: node and incarnation that `accepted` was promised to; -1 and 0 for none.
-        fence_epoch, fence_leader: the highest epoch followed, led or worked for, and its leader (L6).
+        promised_node, promised_boot: node and boot that `accepted` was promised to; -1 and 0 for none.
+        fence_epoch, fence_leader: the highest epoch followed, led or worked for, and its leader. The node
+            refuses jobs of lower epochs (L6).
     """
 
     cluster: str

@@ -1,4 +1,4 @@
-"""Frozen values around a node's core: the settings that it starts with, and what others may see of it."""
+"""The settings that a node's core starts with, and the snapshot that others may see of it."""
 
 from __future__ import annotations
 
@@ -60,14 +60,15 @@ class NodeSettings:
     @classmethod
     def of(cls, config: NodeConfig) -> NodeSettings:
         """Take the core's part out of a whole configuration."""
-        others = sorted((m for m in config.members if m.id != config.node), key=lambda m: m.id)
+        others = [member for member in config.members if member.id != config.node]
+        others.sort(key=lambda member: member.id)
         return cls(
             cluster=config.cluster,
             me=NodeId(config.node),
             role=config.me.role,
             voters=config.voters,
-            members=tuple(NodeId(m.id) for m in others),
-            workers=tuple(NodeId(m.id) for m in others if m.role is not Role.GATEWAY),
+            members=tuple(NodeId(member.id) for member in others),
+            workers=tuple(NodeId(member.id) for member in others if member.role is not Role.GATEWAY),
             timing=config.timing,
             gossip=config.gossip,
             work=config.work,
@@ -84,12 +85,12 @@ class NodeSnapshot:
 
     Attributes:
         state: never LEADING without the lease (I11).
-        leader: the leader known at first hand: the node itself while it may act, or the one that it follows.
+        leader: the node itself while it may act, or the one that it follows.
         epoch: the leader's epoch; 0 without a leader.
         may_act: whether this node may act as leader right now (L3).
         storage_ok: false while `is_record_broken`, or while the check of the disk fails.
         is_record_broken: the durable record can't be written (N4).
-        other_lists: election datagrams of another voter list, dropped since the start (N1).
+        voter_list_mismatches: election datagrams of another voter list, dropped since the start (N1).
     """
 
     me: NodeId
@@ -113,7 +114,7 @@ class NodeSnapshot:
 
 
 def initial_metadata(config: NodeConfig, boot: int) -> NodeMetadata:
-    """Build the metadata that a node publishes at the start of an incarnation (G5)."""
+    """Build the metadata that a node publishes at its start (G5)."""
     me = config.me
     return NodeMetadata(
         node=me.id,

@@ -13,7 +13,7 @@ _real_report = LinkMonitor._report
 
 
 def _never_resigns(_self, _now):
-    return ""
+    return None
 
 
 def _any_follower_succeeds(_self, _now):

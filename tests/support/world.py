@@ -22,6 +22,7 @@ import msgspec
 from cluster.config import CacheSettings, GatewaySettings, GossipSettings, TimingSettings, WorkSettings
 from cluster.core import effects as fx
 from cluster.core import events as ev
+from cluster.core.consensus.leadership import LeadershipPhase
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings
@@ -467,7 +468,7 @@ class World:
     def _check(self, node: NodeId, incarnation: Incarnation) -> None:
         incarnation.core.validate()
         leadership = incarnation.core.consensus.leadership
-        if leadership.phase.value == "leading":
+        if leadership.phase is LeadershipPhase.LEADING:
             holder = self.led.setdefault(leadership.epoch, (node, incarnation.boot))
             assert holder == (node, incarnation.boot), f"epoch {leadership.epoch} has two leaders (I1)"
         self.leader()

@@ -1,9 +1,8 @@
-"""One node's part in consensus: ballot, promises, lease, and the right to vote (N, E and L rules).
+"""One node's part in consensus: routes events to the parts that the package's docstring describes.
 
-Composes `election.py`, `follower.py`, `leadership.py`, `handover.py` and `rejoin.py` around one
-`DurableState`, and deals with what crosses between them: a ballot won opens a handshake, a promise to another
-node ends this node's own handshake, a higher epoch ends its leadership. No part stores the state (LOOKING,
-FOLLOWING, LEADING, OBSERVING): it is derived from the followed leader and the epoch that the node leads.
+This module has the rules that involve several parts: winning an election starts a handshake, a promise to
+another node ends this node's own handshake, and a higher epoch ends its leadership. The state (LOOKING,
+FOLLOWING, LEADING, OBSERVING) is derived from the parts.
 """
 
 from __future__ import annotations
@@ -42,7 +41,12 @@ MESSAGES_WITH_VOTER_HASH = (Notification, Propose, Promise, Probe, ProbeReply)
 
 
 class Consensus:
-    """One node's part in deciding who leads."""
+    """One node's part in deciding who leads.
+
+    Args:
+        heartbeat_receivers: all other nodes, with or without a vote.
+        aligned: heartbeats are due at multiples of their period, so that they share wake-ups with gossip.
+    """
 
     def __init__(
         self,
@@ -67,7 +71,7 @@ class Consensus:
         self.handover = Handover(timing, me)
         self.rejoin = Rejoin(timing, me, voter_set, durable_state, rng, now)
         self._parts = (self._durable_state, self.follower, self.leadership, self.rejoin, self.election)
-        self._state = State.OBSERVING
+        self._applied_state = State.OBSERVING
         self.voter_list_mismatches = 0
         self._warned_boots: dict[NodeId, Boot] = {}
 
@@ -75,7 +79,7 @@ class Consensus:
 
     @property
     def state(self) -> State:
-        """The current state of this node, derived from its parts."""
+        """The current state of this node, derived from its parts. OBSERVING: the node has no vote."""
         if self.leadership.leading:
             return State.LEADING
         if not self.follower.may_vote:
@@ -83,60 +87,58 @@ class Consensus:
         return State.LOOKING if self.follower.leader is None else State.FOLLOWING
 
     def may_act(self, now: float) -> bool:
-        """Whether this node may act as the leader at this instant (L3)."""
+        """Whether this node leads and holds the lease at this instant (L3)."""
         return self.leadership.may_act(now)
 
     def get_public_view(self, now: float) -> tuple[State, NodeId | None, Epoch]:
-        """The state, leader and epoch to report to others: `get_public_state` and `get_known_leader` in one call."""
+        """Return the state, leader and epoch to report to others; a leader without its lease is LOOKING."""
         if self.leadership.may_act(now):
             return State.LEADING, self._me, self.leadership.epoch
         state = State.LOOKING if self.leadership.leading else self.state
         leader = self.follower.leader
-        return (state, None, NO_EPOCH) if leader is None else (state, leader, self.follower.epoch)
+        if leader is None:
+            return state, None, NO_EPOCH
+        return state, leader, self.follower.epoch
 
     def get_public_state(self, now: float) -> State:
-        """The state to show to others: never LEADING without the lease (I11)."""
-        return self.get_public_view(now)[0]
+        """Return the state to report to others: never LEADING without the lease (I11)."""
+        state, _leader, _epoch = self.get_public_view(now)
+        return state
 
     def get_known_leader(self, now: float) -> tuple[NodeId | None, Epoch]:
-        """The leader known at first hand, and its epoch: this node while it may act, else the followed one.
-
-        Statuses name no other leader (I11).
-        """
-        return self.get_public_view(now)[1:]
+        """Return the leader and its epoch: this node while it may act, else the one that it follows (I11)."""
+        _state, leader, epoch = self.get_public_view(now)
+        return leader, epoch
 
     def apply_state_change(self, now: float) -> Steps:
-        """After each event: log a change of the state, and start or end the ballot."""
-        old = self._state
-        new = self.state
-        if old is new:
+        """Log a change of the state, and start or stop the election. Call this after each event."""
+        old_state = self._applied_state
+        new_state = self.state
+        if old_state is new_state:
             return ()
-        self._state = new
-        self.handover.reset()
-        log = Log(Level.SUMMARY, f"{self._me}: switching from {old} to {new}")
-        if new is State.LOOKING:
+        self._applied_state = new_state
+        self.handover.forget_followers()
+        log = Log(Level.SUMMARY, f"{self._me}: switching from {old_state} to {new_state}")
+        if new_state is State.LOOKING:
             return (log, *self.election.start(now))
         self.election.stop()
         self.handover.end_election()
         self.election.priority = self.handover.election_priority
-        if new is State.LEADING:
+        if new_state is State.LEADING:
             self.follower.forget_proposal()
         return (log,)
 
     # --- datagrams ------------------------------------------------------------------------------------
 
     def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
-        """Process an election or leadership datagram; report one with another voter list (N1).
-
-        The parts themselves drop datagrams with another voter list.
-        """
+        """Route a datagram to its part. One with another voter list is reported here, and dropped there."""
         message = event.message
         if isinstance(message, MESSAGES_WITH_VOTER_HASH) and message.voters != self._voter_set.hash:
-            return (*self._report_voter_list_mismatch(event.sender, event.boot), *self._dispatch(event, now))
-        return self._dispatch(event, now)
+            return (*self._report_voter_list_mismatch(event.sender, event.boot), *self._route(event, now))
+        return self._route(event, now)
 
     def _report_voter_list_mismatch(self, sender: NodeId, boot: Boot) -> Steps:
-        """Count a datagram with another voter list, and log it once for each incarnation of the sender."""
+        """Count a datagram with another voter list, and log it once for each boot of the sender (N1)."""
         self.voter_list_mismatches += 1
         if self._warned_boots.get(sender) == boot:
             return ()
@@ -144,28 +146,27 @@ class Consensus:
         text = f"the votes of node {sender} do not count: give it the same `members` as the other nodes"
         return (Log(Level.SUMMARY, f"{self._me}: WARNING: {text} (N1)"),)
 
-    def _dispatch(self, event: DatagramArrived, now: float) -> Steps:
+    def _route(self, event: DatagramArrived, now: float) -> Steps:
         sender = event.sender
-        boot = event.boot
         message = event.message
         match message:
             case Notification():
-                return self._on_notification(sender, boot, event.sequence, message, now)
+                return self._on_notification(sender, event.boot, event.sequence, message, now)
             case Propose():
-                return self._on_propose(sender, boot, message, now)
+                return self._on_propose(sender, event.boot, message, now)
             case Promise():
                 return self.leadership.on_promise(sender, message, now)
             case Refuse():
                 self.leadership.on_refuse(sender, message)
             case Heartbeat():
-                return self._on_heartbeat(sender, boot, message, now)
+                return self._on_heartbeat(sender, event.boot, message, now)
             case HeartbeatAck():
                 self._on_heartbeat_ack(sender, message, now)
             case Resign():
                 return self._run_follower_step(self.follower.on_resign, sender, message, now)
             case Probe():
-                leading = self.leadership.epoch if self.may_act(now) else NO_EPOCH
-                return self.rejoin.on_probe(sender, message, leading)
+                leading_epoch = self.leadership.epoch if self.may_act(now) else NO_EPOCH
+                return self.rejoin.on_probe(sender, message, leading_epoch)
             case ProbeReply():
                 return self.rejoin.on_probe_reply(sender, message, now)
             case _:
@@ -175,7 +176,7 @@ class Consensus:
     def _on_notification(
         self, sender: NodeId, boot: Boot, sequence: int, notification: Notification, now: float
     ) -> Steps:
-        """Process a notification: part of a ballot, or a LOOKING voter asking for the leader (E2, E6, L5)."""
+        """Count a vote while this node is LOOKING; otherwise tell the sender who leads (E2, E6, L5)."""
         if not self.follower.may_vote:
             return ()
         steps = self.election.on_notification(sender, boot, sequence, notification, now)
@@ -183,6 +184,7 @@ class Consensus:
         if is_voter and notification.voters != self._voter_set.hash:
             return steps
         if is_voter:
+            # Only recorded: a voter that reports a very high epoch for long enough may then lead it.
             self.follower.epoch_validator.admit(sender, notification.accepted, now)
             self.leadership.observe_epoch(notification.accepted)
         if self.state is State.LOOKING:
@@ -190,14 +192,14 @@ class Consensus:
         if is_voter and notification.state is State.LOOKING:
             steps = (*steps, *self.leadership.renew_epoch_if_surpassed(notification.accepted, now))
         if self.follower.leader is None and not self.leadership.leading:
-            return steps  # this node resigned just now; its ballot begins in `apply_state_change`
-        # Read only here: a leader that has just begun to renew itself no longer claims to lead (I11).
+            return steps  # this node resigned just now; `apply_state_change` starts its election
+        # Read only here: a leader that has just begun to renew its epoch no longer claims to lead (I11).
         leader, epoch = self.get_known_leader(now)
         reply = self.election.build_notification(self.state, leader, epoch)
         return (*steps, *self.election.reply_with_leader(sender, notification, reply, now))
 
     def _on_propose(self, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
-        """Process a proposal. A leader with its lease grants nothing; one without it resigns first (L1)."""
+        """A leader with its lease refuses a proposal; one without it resigns before it promises (L1)."""
         if sender not in self._voter_set or message.voters != self._voter_set.hash:
             return ()
         if self.may_act(now):
@@ -208,22 +210,20 @@ class Consensus:
         return (*steps, *self._run_follower_step(self.follower.on_propose, sender, boot, message, now))
 
     def _run_follower_step(self, step: Callable[P, Steps], *args: P.args, **kwargs: P.kwargs) -> Steps:
-        """Run a step of the voter's side; end this node's own handshake if the step promised another (L1)."""
-        accepted = self._durable_state.record.accepted
+        """Call a method of the follower; cancel this node's own handshake if it made a promise (L1)."""
+        accepted_before = self._durable_state.record.accepted
         steps = step(*args, **kwargs)
-        return (
-            (*self.leadership.cancel_handshake(), *steps)
-            if self._durable_state.record.accepted > accepted
-            else steps
-        )
+        has_promised = self._durable_state.record.accepted > accepted_before
+        if has_promised:
+            return (*self.leadership.cancel_handshake(), *steps)
+        return steps
 
     def _on_heartbeat(self, sender: NodeId, boot: Boot, message: Heartbeat, now: float) -> Steps:
-        """Process a heartbeat: a higher epoch ends this node's leadership (L5), a lower one is ignored."""
+        """Follow the sender. A leader does so only for a higher epoch, and resigns first (L5)."""
         priority = int(self.election.get_successor_priority(now))
         if not self.leadership.leading:
             return self.follower.on_heartbeat(sender, boot, message, now, priority)
-        epoch = self.leadership.epoch
-        if sender not in self._voter_set or message.epoch <= epoch:
+        if sender not in self._voter_set or message.epoch <= self.leadership.epoch:
             return ()
         if not self.follower.epoch_validator.admit(sender, message.epoch, now):
             return ()
@@ -235,27 +235,27 @@ class Consensus:
         if sender in self._voter_set and message.epoch == self.leadership.epoch:
             self.handover.on_heartbeat_ack(sender, message.priority, now)
 
-    # --- decisions of the parts, and findings of the rest of the node ---------------------------------
+    # --- decisions of the parts, and calls from the rest of the node ----------------------------------
 
     def on_election_decided(self, decision: ElectionDecided, now: float) -> Steps:
-        """The ballot is over: open the handshake if it chose this node (E5, L1)."""
+        """Start the handshake if this node has won the election (E5, L1)."""
         if decision.candidate != self._me:
             return ()
         return self.leadership.start_handshake(now, self.follower.guard_until)
 
     def on_handshake_failed(self, _decision: HandshakeFailed, now: float) -> Steps:
-        """Let other candidates try first after a failed handshake (E4)."""
+        """Let other candidates try first (E4)."""
         return self.election.start_cooldown(now)
 
     def on_higher_epoch(self, epoch: Epoch) -> Steps:
-        """A channel frame proved a higher established epoch: resign (L5, L6)."""
+        """Resign, as a voter's frame has shown that a higher epoch has a leader (L5, L6)."""
         self.leadership.observe_epoch(epoch)
         return self.leadership.resign(f"epoch {epoch} is established")
 
     def abandon_leader(self, leader: NodeId, reason: str) -> Steps:
-        """The leader's channel broke, or gossip declared it failed: LOOKING at once.
+        """Stop following this node, whose channel broke or which gossip declared failed (L7).
 
-        The guard still holds (L7, L4).
+        The guard continues, because the leader may be alive and hold its lease (L4).
         """
         return self.follower.abandon_leader(reason) if self.follower.leader == leader else ()
 
@@ -275,7 +275,7 @@ class Consensus:
         return self.leadership.resign(reason)
 
     def on_persisted(self, token: int, now: float) -> Steps:
-        """The record is durable: continue a handshake that waited for it."""
+        """Continue a handshake that waited for this write."""
         was_broken = self._durable_state.is_broken
         self._durable_state.on_persisted(token)
         steps = self.leadership.on_persisted(token, now)
@@ -284,7 +284,7 @@ class Consensus:
         return steps
 
     def on_persist_failed(self, token: int, reason: str, now: float) -> Steps:
-        """The write failed: resign and grant no promises (N4)."""
+        """Resign, and promise nothing until a write succeeds (N4)."""
         was_broken = self._durable_state.is_broken
         self._durable_state.on_persist_failed(token, now)
         steps = self.leadership.on_persist_failed()
@@ -299,29 +299,31 @@ class Consensus:
         return (
             *self._durable_state.tick(now),
             *self._run_follower_step(self.follower.tick, now),
-            *self._hand_over(now),
+            *self._hand_over_if_due(now),
             *self.leadership.tick(now),
             *self.rejoin.tick(now),
             *self.election.tick(now),
         )
 
-    def _hand_over(self, now: float) -> Steps:
-        """Resign for a successor (L8). A leader ticks for each heartbeat, so this needs no deadline."""
-        reason = self.handover.decide_resignation(now) if self.leadership.leading else ""
-        return self.leadership.resign(reason) if reason else ()
+    def _hand_over_if_due(self, now: float) -> Steps:
+        """Resign for a better peer (L8). A leader ticks for each heartbeat, so this needs no deadline."""
+        if not self.leadership.leading:
+            return ()
+        reason = self.handover.decide_resignation(now)
+        return () if reason is None else self.leadership.resign(reason)
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` next has something to do."""
-        soonest = None
+        earliest = None
         for part in self._parts:
-            moment = part.next_deadline()
-            if moment is not None and (soonest is None or moment < soonest):
-                soonest = moment
-        return soonest
+            deadline = part.next_deadline()
+            if deadline is not None and (earliest is None or deadline < earliest):
+                earliest = deadline
+        return earliest
 
     def validate(self) -> None:
         """Assert every part's invariants, and those between them."""
         for part in (self._durable_state, self.election, self.follower, self.leadership):
             part.validate()
         assert not (self.leadership.leading and self.follower.leader is not None), "leads and follows"
-        assert self.election.looking == (self._state is State.LOOKING)
+        assert self.election.looking == (self._applied_state is State.LOOKING)

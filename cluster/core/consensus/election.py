@@ -1,14 +1,12 @@
-"""The election of a candidate: ZooKeeper's fast leader election, made safe for UDP (E1-E5).
+"""The election of a candidate: ZooKeeper's fast leader election, adapted to UDP (E1-E5).
 
-An election gives no authority. A ballot only chooses the one candidate that opens the handshake of
-`leadership.py`; safety is ensured there. Votes depend on what is heard *now*: a vote may go only to a
-candidate whose own notifications arrived lately and that hears a quorum itself, and is withdrawn when that
-ceases (E4), so that neither failed nor half-connected nodes win again and again.
+An election gives no authority. It only chooses the candidate that starts the handshake of `leadership.py`,
+which ensures safety. A vote goes only to a candidate whose own notifications arrived recently and that hears
+a quorum itself. The vote is withdrawn when that ends, so failed or half-connected nodes do not keep winning.
 
-Theory of operation: while LOOKING, every voter repeats one `Notification` to all others. Each one that
-arrives updates `_received` (the newest notification of each voter) and `_votes` (its vote, if it is of this
-round). After each change `_update_vote` recomputes the vote from what is heard, sends it if it changed, and
-starts, keeps or drops the fixed deadline of E5. The time is an argument; randomness is a `random.Random`.
+A LOOKING voter repeats its `Notification` to all other voters. Each one that arrives updates `_received` and,
+if it is of the current round, `_votes`. Then `_update_vote` chooses the best candidate and broadcasts any
+change, and `_count_votes` decides the round once a quorum has agreed for `finalize_s`.
 """
 
 from __future__ import annotations
@@ -27,32 +25,31 @@ from cluster.ids import Boot, NodeId, Round, State
 from cluster.wire.messages import Notification
 
 EXPIRY_PERIODS = 3
-"""E4: a voter's notification counts for this many of its own resend periods."""
+"""A notification expires after this many of its sender's resend periods (E4)."""
 
 ROUND_STEP = 2**20
-"""One notification raises the round by at most this much (N6). Rounds are kept in memory only, so a voter
-that has just started may have far to go."""
+"""One notification raises the round by at most this much, so a wrong number can't use up 64 bits (N6). Rounds
+are kept in memory only, so a voter that has just started may need several steps."""
 
 ROUND_STEP_INTERVAL_S = 1.0
-"""Seconds between two raises by `ROUND_STEP`: a new round empties the tally, and E5 needs a while without
-one."""
+"""Seconds between two raises by `ROUND_STEP`: a new round discards the votes, so a decision needs a pause."""
 
 JITTER = 0.2
-"""E3: resend periods vary by this fraction, so that voters do not all send at the same moments."""
+"""Resend periods vary by this fraction, so that voters do not all send at the same moments (E3)."""
 
 RESEND_BACKOFF_FACTOR = 1.5
-"""E3: factor by which the resend period grows while no voter is heard."""
+"""The resend period grows by this factor while no notification arrives (E3)."""
 
 NON_VOTER_REPLY_INTERVAL_S = 1.0
-"""E3: minimum seconds between two responses to the same node that does not vote."""
+"""Minimum seconds between two replies to the same node that is no voter (E3)."""
 
 NON_VOTERS_MAX = 256
-"""Maximum number of nodes without a vote that are remembered for that limit."""
+"""Maximum number of nodes that are remembered for that rate limit."""
 
 
 @attrs.frozen
 class ReceivedNotification:
-    """The newest notification of one voter, and until when it counts."""
+    """The newest notification of one voter; `boot` and `sequence` order its datagrams."""
 
     boot: Boot
     sequence: int
@@ -78,7 +75,13 @@ class ElectionSnapshot:
 
 
 class Election:
-    """One voter's part in the ballot."""
+    """One voter's part in the election.
+
+    Attributes:
+        looking: this node has no leader, and takes part in the election.
+        stopping: this node shuts down, and is no candidate.
+        vote: the candidate that this node votes for.
+    """
 
     def __init__(
         self,
@@ -101,35 +104,34 @@ class Election:
         self.decided_rounds = 0
         self.dropped = 0
         self._received: dict[NodeId, ReceivedNotification] = {}
-        self._votes: dict[NodeId, NodeId] = {}
+        self._votes: dict[NodeId, NodeId] = {}  # voter -> candidate, in this round
         self._last_broadcast: tuple[NodeId, bool, bool] | None = None
         self._resend_period_s = settings.resend_s
         self._resend_at = 0.0
-        self._cooldown_until = 0.0
-        self._finalize_at: float | None = None
-        self._winner_deadline: float | None = None
+        self._cooldown_until: float | None = None
+        self._finalize_at: float | None = None  # set while a quorum agrees: the round is decided then
+        self._winner_deadline: float | None = None  # set once it is decided: the winner must lead by then
         self._next_round_step_at = -math.inf
         self._next_reply_at: dict[NodeId, float] = {}
 
     # --- calls from the node --------------------------------------------------------------------------
 
     def start(self, now: float) -> Steps:
-        """Become LOOKING: start a new round and vote for this node itself (E1)."""
+        """Become LOOKING, and start a new round (E1)."""
         self.looking = True
         self._resend_period_s = self._settings.resend_s
         return self._start_round(Round(self.round + 1), now)
 
     def stop(self) -> None:
-        """End the ballot for this node, as a leader was found."""
+        """Leave the election, as this node now follows or leads."""
         self.looking = False
         self._votes.clear()
-        self._finalize_at = self._winner_deadline = None
+        self._reset_decision()
 
     def start_cooldown(self, now: float) -> Steps:
-        """This node's handshake reached its deadline: let other candidates try first (E4)."""
-        low = self._settings.cool_down_min_s
-        high = self._settings.cool_down_max_s
-        self._cooldown_until = now + self._rng.uniform(low, high)
+        """Be no candidate for a random time, so that others try first after a failed handshake (E4)."""
+        cooldown_s = self._rng.uniform(self._settings.cool_down_min_s, self._settings.cool_down_max_s)
+        self._cooldown_until = now + cooldown_s
         return self._start_round(Round(self.round + 1), now) if self.looking else ()
 
     # --- notifications from others --------------------------------------------------------------------
@@ -137,18 +139,14 @@ class Election:
     def on_notification(
         self, sender: NodeId, boot: Boot, sequence: int, notification: Notification, now: float
     ) -> Steps:
-        """Process a notification from a voter (E2).
-
-        A node that is not LOOKING only remembers it here, and replies through `reply_with_leader`.
-        """
+        """Store a voter's notification and, while LOOKING, count its vote (E2)."""
         if notification.voters != self._voter_set.hash:
             return ()  # another voter list: `Consensus.on_datagram` counts and logs it (N1)
         if not self._is_valid_and_new(sender, boot, sequence, notification):
             self.dropped += 1
             return ()
-        expires_at = now + EXPIRY_PERIODS * min(
-            notification.resend_s, self._settings.resend_max_s * (1 + JITTER)
-        )
+        period_s = min(notification.resend_s, self._settings.resend_max_s * (1 + JITTER))
+        expires_at = now + EXPIRY_PERIODS * period_s
         self._received[sender] = ReceivedNotification(boot, sequence, expires_at, notification)
         if not self.looking:
             return ()
@@ -158,12 +156,9 @@ class Election:
             return self._update_vote(now)
         if notification.round < self.round:
             return (SendDatagram(sender, self.build_notification()), *self._update_vote(now))
-        steps: Steps = ()
         if notification.round > self.round + ROUND_STEP:
-            if now < self._next_round_step_at:
-                return ()  # between two steps, voters whose rounds are near can finish their ballot
-            self._next_round_step_at = now + ROUND_STEP_INTERVAL_S
-            return self._start_round(Round(self.round + ROUND_STEP), now)
+            return self._step_towards_far_round(now)
+        steps: Steps = ()
         if notification.round > self.round:
             steps = self._start_round(Round(notification.round), now)
         self._votes[sender] = NodeId(notification.vote)
@@ -172,7 +167,7 @@ class Election:
     def reply_with_leader(
         self, sender: NodeId, notification: Notification, reply: Notification, now: float
     ) -> Steps:
-        """FOLLOWING and LEADING nodes respond to a LOOKING one with what they follow (E6, E3)."""
+        """Send a LOOKING node `reply`, which names this node's leader. Non-voters are rate-limited (E3)."""
         if notification.state is not State.LOOKING:
             return ()
         if notification.voters != self._voter_set.hash:
@@ -193,94 +188,114 @@ class Election:
             return False
         if not notification.resend_s > 0:  # also NaN
             return False
-        known = self._received.get(sender)
-        return known is None or (boot, sequence) > (known.boot, known.sequence)
+        previous = self._received.get(sender)
+        return previous is None or (boot, sequence) > (previous.boot, previous.sequence)
 
     def _reset_resend_backoff(self, now: float) -> None:
-        """Another voter was heard: send the next notification soon, even if it was put off (E3)."""
+        """Return to the shortest resend period, as another voter is reachable (E3)."""
         self._resend_period_s = self._settings.resend_s
         if self._resend_at > now + self._resend_period_s * (1 + JITTER):
             self._resend_at = self._draw_resend_time(now)
 
+    def _step_towards_far_round(self, now: float) -> Steps:
+        if now < self._next_round_step_at:
+            return ()  # between two steps, voters whose rounds are near can finish their election
+        self._next_round_step_at = now + ROUND_STEP_INTERVAL_S
+        return self._start_round(Round(self.round + ROUND_STEP), now)
+
     # --- time -----------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Steps:
-        """Do what is due: resend, forget old notifications, finalize, or stop waiting for the winner."""
+        """Do what is due: stop waiting for the winner, expire notifications, decide the round, or resend."""
         if not self.looking:
             return ()
         if self._winner_deadline is not None and now >= self._winner_deadline:
             return self._start_round(Round(self.round + 1), now)
         steps = self._update_vote(now)
-        if self.looking and now >= self._resend_at:
+        if now >= self._resend_at:
             steps = (*steps, *self._broadcast(now))
-            self._resend_period_s = min(
-                self._resend_period_s * RESEND_BACKOFF_FACTOR, self._settings.resend_max_s
-            )
+            longer_period_s = self._resend_period_s * RESEND_BACKOFF_FACTOR
+            self._resend_period_s = min(longer_period_s, self._settings.resend_max_s)
         return steps
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` next has something to do."""
         if not self.looking:
             return None
-        moments = [self._resend_at, *(received.expires_at for received in self._received.values())]
-        moments += [m for m in (self._finalize_at, self._winner_deadline) if m is not None]
-        if self._cooldown_until:
-            moments.append(self._cooldown_until)
-        return min(moments)
+        deadlines = [received.expires_at for received in self._received.values()]
+        deadlines.append(self._resend_at)
+        for deadline in (self._finalize_at, self._winner_deadline, self._cooldown_until):
+            if deadline is not None:
+                deadlines.append(deadline)
+        return min(deadlines)
 
-    # --- the ballot -----------------------------------------------------------------------------------
+    # --- voting ---------------------------------------------------------------------------------------
 
     def _start_round(self, number: Round, now: float) -> Steps:
         self.round = number
         self.vote = self._me
         self._votes.clear()
-        self._finalize_at = self._winner_deadline = None
+        self._reset_decision()
         self._last_broadcast = None
         return self._update_vote(now)
 
+    def _reset_decision(self) -> None:
+        self._finalize_at = None
+        self._winner_deadline = None
+
     def _update_vote(self, now: float) -> Steps:
-        """Recompute everything that follows from what is heard; send changes, and check for a decision."""
-        for voter in [v for v, received in self._received.items() if received.expires_at <= now]:
-            del self._received[voter]
-            self._votes.pop(voter, None)
-        if self._cooldown_until and now >= self._cooldown_until:
-            self._cooldown_until = 0.0
+        """Vote for the candidate that is best now, broadcast any change, and count the votes."""
+        self._expire_notifications(now)
+        if self._cooldown_until is not None and now >= self._cooldown_until:
+            self._cooldown_until = None
         best = self._choose_candidate()
         if best != self.vote:
             self.vote = best
-            self._finalize_at = self._winner_deadline = None
+            self._reset_decision()
         steps: Steps = ()
-        if self._last_broadcast != (self.vote, self.hears_quorum(), self.is_eligible()):
+        if self._last_broadcast != self._get_broadcast_state():
             steps = self._broadcast(now)
         return (*steps, *self._count_votes(now))
 
+    def _expire_notifications(self, now: float) -> None:
+        expired = [voter for voter, received in self._received.items() if received.expires_at <= now]
+        for voter in expired:
+            del self._received[voter]
+            self._votes.pop(voter, None)
+
     def _choose_candidate(self) -> NodeId:
-        """The best eligible candidate, by (rank, node id); else this node (E1, E4, E7)."""
-        ranked = [
-            (received.notification.last_epoch, voter)
-            for voter, received in self._received.items()
-            if received.notification.state is State.LOOKING
-            and received.notification.hears_quorum
-            and received.notification.eligible
-        ]
+        """Return the candidate of the highest rank, then of the highest id; without any, this node (E1)."""
+        candidates = []
+        for voter, received in self._received.items():
+            notification = received.notification
+            if notification.state is State.LOOKING and notification.hears_quorum and notification.eligible:
+                candidates.append((notification.last_epoch, voter))  # `last_epoch` carries the rank
         if self._is_candidate():
-            ranked.append((self._compute_rank(), self._me))
-        return max(ranked)[1] if ranked else self._me
+            candidates.append((self._compute_rank(), self._me))
+        if not candidates:
+            return self._me
+        _rank, best = max(candidates)
+        return best
 
     def _compute_rank(self) -> int:
-        """The epoch last followed or led (E1), or a lower priority, which is below all epochs (E7)."""
+        """Return the epoch last followed or led (E1), or a reduced priority, which is negative (E7)."""
         if self.priority is Priority.NORMAL:
             return self._durable_state.durable.fence_epoch
         return int(self.priority)
 
     def _count_votes(self, now: float) -> Steps:
-        """E5: once a quorum votes as this node does, wait until a fixed deadline and count again."""
+        """Decide the round once a quorum has voted as this node does for `finalize_s` (E5).
+
+        The wait gives a better candidate time to appear.
+        """
         supporters = [voter for voter, vote in self._votes.items() if vote == self.vote]
         has_quorum = self._voter_set.is_quorum([*supporters, self._me])
-        if not has_quorum or (self.vote == self._me and not self._is_candidate()):
+        has_candidate = self.vote != self._me or self._is_candidate()
+        if not (has_quorum and has_candidate):
             self._finalize_at = None
             return ()
-        if self._winner_deadline is not None:
+        is_decided = self._winner_deadline is not None
+        if is_decided:
             return ()
         if self._finalize_at is None:
             self._finalize_at = now + self._settings.finalize_s
@@ -293,11 +308,15 @@ class Election:
         return (Log(Level.VERBOSE, text), ElectionDecided(self.vote))
 
     def _broadcast(self, now: float) -> Steps:
-        """Send the notification to all other voters, and set the time to repeat it (E3)."""
-        self._last_broadcast = (self.vote, self.hears_quorum(), self.is_eligible())
+        """Send the notification to all other voters, and set the time to resend it (E3)."""
+        self._last_broadcast = self._get_broadcast_state()
         self._resend_at = self._draw_resend_time(now)
         notification = self.build_notification()
         return tuple(SendDatagram(voter, notification) for voter in self._voter_set.others(self._me))
+
+    def _get_broadcast_state(self) -> tuple[NodeId, bool, bool]:
+        """Return the fields of the notification whose change is broadcast at once."""
+        return self.vote, self.hears_quorum(), self.is_eligible()
 
     def _draw_resend_time(self, now: float) -> float:
         return now + self._resend_period_s * self._rng.uniform(1 - JITTER, 1 + JITTER)
@@ -305,13 +324,12 @@ class Election:
     def build_notification(
         self, state: State = State.LOOKING, leader: NodeId | None = None, epoch: int = 0
     ) -> Notification:
-        """Build this node's notification; only durable numbers leave the node (N4)."""
-        durable = self._durable_state.durable
+        """Build this node's notification, only from epochs that are already on disk (N4)."""
         return Notification(
             round=self.round,
             vote=self.vote,
             state=state,
-            accepted=durable.accepted,
+            accepted=self._durable_state.durable.accepted,
             last_epoch=self._compute_rank(),
             hears_quorum=self.hears_quorum(),
             eligible=self.is_eligible(),
@@ -322,22 +340,19 @@ class Election:
         )
 
     def hears_quorum(self) -> bool:
-        """Whether the voters heard lately, together with this node, are a quorum (E1)."""
+        """Whether this node and the voters with unexpired notifications are a quorum (E1)."""
         return self._voter_set.is_quorum([*self._received, self._me])
 
     def is_eligible(self) -> bool:
         """Whether others may vote for this node (E4)."""
-        durable_state = self._durable_state
-        return not (
-            self._cooldown_until
-            or self.stopping
-            or durable_state.is_broken
-            or not durable_state.durable.may_vote
-        )
+        if self._cooldown_until is not None or self.stopping:
+            return False
+        return self._durable_state.durable.may_vote and not self._durable_state.is_broken
 
     def get_successor_priority(self, now: float) -> Priority:
-        """The priority to report to the leader, which must not resign for an ineligible peer (L8)."""
-        if self.stopping or self._durable_state.is_broken or now < self._cooldown_until:
+        """Return the priority to report to the leader, which must not resign for an ineligible peer (L8)."""
+        in_cooldown = self._cooldown_until is not None and now < self._cooldown_until
+        if self.stopping or self._durable_state.is_broken or in_cooldown:
             return Priority.INELIGIBLE
         return self.priority
 
@@ -347,13 +362,13 @@ class Election:
     def snapshot(self) -> ElectionSnapshot:
         """The state for status, metrics and logs."""
         return ElectionSnapshot(
-            self.looking,
-            self.round,
-            self.vote,
-            self.hears_quorum(),
-            bool(self._cooldown_until),
-            self.decided_rounds,
-            self.dropped,
+            looking=self.looking,
+            round=self.round,
+            vote=self.vote,
+            hears_quorum=self.hears_quorum(),
+            in_cooldown=self._cooldown_until is not None,
+            decided_rounds=self.decided_rounds,
+            dropped=self.dropped,
         )
 
     def validate(self) -> None:

@@ -1,5 +1,7 @@
 """The priority of a peer, and the decision of a leader to hand over to a peer of a higher one (E7, L8).
 
+A peer is *drained* by an operator, or *unreached* if no gateway can connect to it (`core/links`).
+
 A priority only orders candidates: it takes no vote from a peer and makes none ineligible, so it can't leave a
 cluster without a leader. A leader resigns only for a *higher* priority, so leadership does not return when
 the cause ends.
@@ -9,21 +11,23 @@ from __future__ import annotations
 
 import enum
 
+import attrs
+
 from cluster.backoff import increase_backoff
 from cluster.config import TimingSettings
 from cluster.ids import NodeId
 
 UNREACHED_DELAYS = 4
-"""L8: an unreached leader waits this multiple of F, in which the gateways check their links once more."""
+"""An unreached leader waits for this many follower timeouts, while the gateways check their links again."""
 
 BACKOFF_FACTOR = 4.0
-"""L8: each handover multiplies the delay of the next one for the same cause by this."""
+"""Each handover multiplies the delay of the next one for the same cause by this."""
 
 BACKOFF_MIN_S = 4.0
 BACKOFF_MAX_S = 600.0
 
 FLAPPING_S = 60.0
-"""L8: the link of a peer that was unreached this recently may flap. The peer keeps its backoff, and a drained
+"""The link of a peer that was unreached this recently may flap. The peer keeps its backoff, and a drained
 leader does not resign for it."""
 
 
@@ -40,8 +44,16 @@ class Priority(enum.IntEnum):
     INELIGIBLE = -3
 
 
+@attrs.frozen
+class _FollowerReport:
+    """The priority in a follower's last acknowledgement. One of an earlier release always reports NORMAL."""
+
+    priority: int
+    received_at: float
+
+
 class Handover:
-    """Knows this peer's priority and those of its followers, and says when to resign for one of them."""
+    """Knows this peer's priority and those of its followers, and decides when to resign for one of them."""
 
     def __init__(self, settings: TimingSettings, me: NodeId) -> None:
         self._settings = settings
@@ -49,7 +61,7 @@ class Handover:
         self.priority = Priority.NORMAL
         self._drained = False
         self._unreached: frozenset[NodeId] = frozenset()
-        self._followers: dict[NodeId, tuple[int, float]] = {}
+        self._followers: dict[NodeId, _FollowerReport] = {}
         self._flapping_until: dict[NodeId, float] = {}
         self._successor_since: float | None = None
         self._backoff_s = {Priority.DRAINED: 0.0, Priority.UNREACHED: 0.0}
@@ -77,7 +89,7 @@ class Handover:
     def set_unreached(self, peers: frozenset[NodeId], now: float) -> None:
         """Note the peers that no live gateway reaches; called at each tick."""
         if self._me in peers:
-            if now >= self._flapping_until.get(self._me, now):
+            if not self._may_flap(self._me, now):
                 self._backoff_s[Priority.UNREACHED] = 0.0
             self._flapping_until[self._me] = now + FLAPPING_S
         self._unreached = peers
@@ -93,24 +105,24 @@ class Handover:
 
     def on_heartbeat_ack(self, follower: NodeId, priority: int, now: float) -> None:
         """Note the priority that a follower reported with its acknowledgement of a heartbeat."""
-        self._followers[follower] = (priority, now)
+        self._followers[follower] = _FollowerReport(priority, now)
         if follower in self._unreached:
             self._flapping_until[follower] = now + FLAPPING_S
 
-    def reset(self) -> None:
+    def forget_followers(self) -> None:
         """Forget the followers, as this peer no longer leads."""
         self._followers.clear()
         self._successor_since = None
 
-    def decide_resignation(self, now: float) -> str:
-        """Return why this leader resigns now, and start the backoff; empty if it continues to lead."""
+    def decide_resignation(self, now: float) -> str | None:
+        """Return why this leader resigns now, and start the backoff; None if it continues to lead."""
         if self.priority is Priority.NORMAL or not self._has_successor(now):
             self._successor_since = None
-            return ""
+            return None
         if self._successor_since is None:
             self._successor_since = now
         if now < self._successor_since + self._compute_delay_s():
-            return ""
+            return None
         self._backoff_s[self.priority] = increase_backoff(
             self._backoff_s[self.priority], min_s=BACKOFF_MIN_S, max_s=BACKOFF_MAX_S, factor=BACKOFF_FACTOR
         )
@@ -126,11 +138,14 @@ class Handover:
         return max(backoff_s, UNREACHED_DELAYS * self._settings.follower_timeout_s)
 
     def _has_successor(self, now: float) -> bool:
-        """Whether a peer of a higher priority follows. One of an earlier release always reports NORMAL."""
-        return any(
-            priority > self.priority
-            and follower not in self._unreached
-            and (self.priority is Priority.UNREACHED or now >= self._flapping_until.get(follower, now))
-            and now - acked_at < self._settings.follower_timeout_s
-            for follower, (priority, acked_at) in self._followers.items()
-        )
+        """Whether a peer of a higher priority follows this leader."""
+        for follower, report in self._followers.items():
+            is_following = now - report.received_at < self._settings.follower_timeout_s
+            is_better = report.priority > self.priority and follower not in self._unreached
+            is_stable_enough = self.priority is Priority.UNREACHED or not self._may_flap(follower, now)
+            if is_following and is_better and is_stable_enough:
+                return True
+        return False
+
+    def _may_flap(self, peer: NodeId, now: float) -> bool:
+        return now < self._flapping_until.get(peer, now)

@@ -1,14 +1,18 @@
-"""The candidate's and the leader's side of leadership (L1-L3, L5).
+"""The candidate's and the leader's side of leadership: handshake, lease and resignation (L1-L3, L5).
 
-    IDLE --elected--> GUARDED --own guard over--> WRITING --durable--> PROPOSING --quorum--> LEADING
-                                                                                   |          |
-    IDLE <--promised another, or deadline (cool-down)------------------------------+          |
-    IDLE <--resigned: lease lost for F, storage error, higher epoch, stop---------------------+
-                         LEADING --a voter accepted a higher epoch--> WRITING, and so on (renewal)
+    IDLE -> AWAITING_GUARD         this node has won the election
+         -> PERSISTING             its own guard has ended, so it writes its promise to itself
+         -> PROPOSING              that promise is on disk, so it asks the other voters for theirs
+         -> LEADING                a quorum has promised the epoch
 
-LEADING says that a quorum promised the epoch to this very incarnation of this node, the only one that ever
-leads it. Whether the node may *act* is another question, answered by `may_act(now)` at each use: only while a
-quorum has acknowledged a heartbeat that was **sent** less than L, the length of the lease, ago.
+    handshake -> IDLE              it promised or follows another node, or the handshake timed out
+    LEADING -> IDLE                it resigned: lost lease, storage error, higher epoch, handover or stop
+    LEADING -> PERSISTING          epoch renewal: a voter has accepted a higher epoch, and can't follow
+
+LEADING means that a quorum promised the epoch to this boot of this node, the only one that ever leads it. To
+*act*, the leader also needs the lease, which `may_act(now)` checks at each use: a quorum has acknowledged a
+heartbeat that was **sent** less than `lease_s` ago. The sending time counts because each voter's guard starts
+later, when the heartbeat arrives.
 """
 
 from __future__ import annotations
@@ -23,7 +27,7 @@ from cluster.config import TimingSettings
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import (
     BecameLeader,
-    Effect,
+    Effects,
     HandshakeFailed,
     Level,
     Log,
@@ -37,10 +41,10 @@ from cluster.ids import EPOCH_STEP, MAX_EPOCH_JUMP, NO_EPOCH, Boot, Epoch, NodeI
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
 
 FAR_RENEWAL_WAITS = 2
-"""Time between two renewals for an epoch far above, as a multiple of `rejoin_s`, which N5 and N6 wait for."""
+"""Time between two renewals towards an epoch far above, as a multiple of `rejoin_s`."""
 
 HEARTBEATS_KEPT = 256
-"""Heartbeats whose sending time is remembered; an acknowledgement of an older one is worthless anyway."""
+"""Heartbeats whose sending time is remembered; an acknowledgement of an older one can't extend the lease."""
 
 RESIGN_REPEATS = 3
 """RESIGN is a datagram, which may be lost: it is sent this many times, a heartbeat period apart."""
@@ -51,11 +55,20 @@ NONCE_BITS = 63
 class LeadershipPhase(enum.Enum):
     """The phase of the handshake, or of leading after it."""
 
-    IDLE = "idle"
-    AWAITING_GUARD = "guarded"
-    PERSISTING = "writing"
-    PROPOSING = "proposing"
-    LEADING = "leading"
+    IDLE = enum.auto()
+    AWAITING_GUARD = enum.auto()
+    PERSISTING = enum.auto()
+    PROPOSING = enum.auto()
+    LEADING = enum.auto()
+
+
+@attrs.frozen
+class PendingResign:
+    """A RESIGN that is still to be repeated."""
+
+    epoch: Epoch
+    repeats_left: int
+    send_at: float
 
 
 @attrs.frozen
@@ -71,7 +84,7 @@ class LeadershipSnapshot:
 
 
 class Leadership:
-    """Opens handshakes, holds the lease, resigns."""
+    """Runs handshakes, holds the lease, and resigns."""
 
     def __init__(
         self,
@@ -93,7 +106,9 @@ class Leadership:
         self.heartbeat_receivers = heartbeat_receivers
         self.phase = LeadershipPhase.IDLE
         self.epoch = NO_EPOCH
-        self.handshakes = self.epochs_led = self.resignations = 0
+        self.handshakes = 0
+        self.epochs_led = 0
+        self.resignations = 0
         self._highest_seen_epoch = NO_EPOCH
         # the handshake
         self._proposed_epoch = NO_EPOCH
@@ -108,48 +123,48 @@ class Leadership:
         # the lease
         self._leading_since = 0.0
         self._heartbeat_seq = 0
-        self._heartbeat_sent_at: dict[int, float] = {}
-        self._acked_sent_at: dict[NodeId, float] = {}
+        self._heartbeat_sent_at: dict[int, float] = {}  # by sequence number
+        self._acked_sent_at: dict[NodeId, float] = {}  # by voter: when its last acknowledged one was sent
         self._lease_end = -math.inf
         self._next_heartbeat_at = 0.0
-        self._pending_resign: tuple[Epoch, int, float] | None = None
+        self._pending_resign: PendingResign | None = None
 
     @property
     def leading(self) -> bool:
-        """Whether a quorum promised `epoch` and this node has not resigned it; a renewal counts (L5)."""
+        """Whether a quorum promised `epoch` and this node has not resigned; also during an epoch renewal."""
         return self.phase is LeadershipPhase.LEADING or self._is_renewing_epoch
 
     @property
     def in_handshake(self) -> bool:
         """Whether a handshake is under way."""
-        return self.phase in {
-            LeadershipPhase.AWAITING_GUARD,
-            LeadershipPhase.PERSISTING,
-            LeadershipPhase.PROPOSING,
-        }
+        return self.phase is not LeadershipPhase.IDLE and self.phase is not LeadershipPhase.LEADING
 
     def lease_until(self) -> float:
         """The time at which the lease ends, counted from the sending of acknowledged heartbeats (L3)."""
         return self._lease_end if self.phase is LeadershipPhase.LEADING else -math.inf
 
     def may_act(self, now: float) -> bool:
-        """Whether this node may act as the leader at this instant (L3). Called several times per event."""
+        """Whether this node leads and holds the lease at this instant (L3)."""
         return self.phase is LeadershipPhase.LEADING and now < self._lease_end
 
     def _update_lease(self) -> None:
-        """Compute when the lease ends: only when acknowledgements change, as it is read far more often."""
-        reached = self._voter_set.find_quorum_time([math.inf, *self._acked_sent_at.values()])
-        self._lease_end = -math.inf if reached is None else reached + self._settings.lease_s
+        """Compute the end of the lease. The result is stored, as `may_act` runs several times per event."""
+        own_ack = math.inf  # the leader counts for the quorum, and has all of its own heartbeats
+        sent_at = self._voter_set.find_quorum_time([own_ack, *self._acked_sent_at.values()])
+        self._lease_end = -math.inf if sent_at is None else sent_at + self._settings.lease_s
 
     def observe_epoch(self, epoch: int) -> None:
-        """Note a reported accepted epoch; the next proposal must be above all of them (L1), in steps (N6)."""
-        near = min(epoch, self._durable_state.record.accepted + EPOCH_STEP)
-        self._highest_seen_epoch = Epoch(max(self._highest_seen_epoch, near))
+        """Note another voter's accepted epoch, so that the next proposal is above it (L1).
+
+        An epoch far above is approached in limited steps, as it may be a wrong number (N6).
+        """
+        limited = min(epoch, self._durable_state.record.accepted + EPOCH_STEP)
+        self._highest_seen_epoch = Epoch(max(self._highest_seen_epoch, limited))
 
     # --- the handshake --------------------------------------------------------------------------------
 
     def start_handshake(self, now: float, guard_until: float) -> Steps:
-        """The ballot chose this node: open the handshake as soon as its own guard is over (L1)."""
+        """Start the handshake. The promise to itself must wait for this node's guard, like any other (L1)."""
         if self.phase is not LeadershipPhase.IDLE:
             return ()
         self.handshakes += 1
@@ -158,28 +173,28 @@ class Leadership:
         return self.tick(now)
 
     def cancel_handshake(self) -> Steps:
-        """End the handshake without a cool-down, as this node promised or follows another node (L1)."""
+        """End the handshake without a cooldown, as this node promised or follows another node (L1)."""
         if self._is_renewing_epoch:
-            return self._resign("promised another")
+            return self._step_down("promised another")
         if self.in_handshake:
             self.phase = LeadershipPhase.IDLE
         return ()
 
     def _persist_own_promise(self, now: float) -> Steps:
-        """Pick the epoch, and write this node's own promise to disk first (N4)."""
+        """Pick an epoch above all known ones, and write this node's promise to itself (N4)."""
         if self._durable_state.is_broken:
             self.phase = LeadershipPhase.IDLE
             return ()
-        epoch = Epoch(max(self._durable_state.record.accepted, self._highest_seen_epoch) + 1)
+        record = self._durable_state.record
         self.phase = LeadershipPhase.PERSISTING
-        self._proposed_epoch = epoch
+        self._proposed_epoch = Epoch(max(record.accepted, self._highest_seen_epoch) + 1)
         self._handshake_deadline = now + self._settings.handshake_s
-        persist = self._durable_state.accept(epoch, self._me, Boot(self._durable_state.record.boot))
+        persist = self._durable_state.accept(self._proposed_epoch, self._me, Boot(record.boot))
         self._write_token = persist.token
         return (persist,)
 
     def on_persisted(self, token: int, now: float) -> Steps:
-        """This node's own promise is durable: ask the other voters."""
+        """Propose the epoch to the other voters, once this node's own promise is on disk."""
         if self.phase is not LeadershipPhase.PERSISTING or token != self._write_token:
             return ()
         self.phase = LeadershipPhase.PROPOSING
@@ -189,20 +204,18 @@ class Leadership:
         return (*self._send_proposals(now), *self._become_leader_if_quorum(now))
 
     def on_promise(self, sender: NodeId, message: Promise, now: float) -> Steps:
-        """Count a voter's durable promise, but only before the handshake's deadline (L2)."""
-        expected = (self._proposed_epoch, self._nonce, self._voter_set.hash)
-        if (
-            self.phase is not LeadershipPhase.PROPOSING
-            or (message.epoch, message.nonce, message.voters) != expected
-        ):
+        """Count a voter's promise, but only before the handshake's deadline (L2)."""
+        if self.phase is not LeadershipPhase.PROPOSING or now >= self._handshake_deadline:
             return ()
-        if now >= self._handshake_deadline or sender not in self._voter_set:
+        is_for_this_proposal = message.epoch == self._proposed_epoch and message.nonce == self._nonce
+        is_from_voter = sender in self._voter_set and message.voters == self._voter_set.hash
+        if not (is_for_this_proposal and is_from_voter):
             return ()
         self._promises.add(sender)
         return self._become_leader_if_quorum(now)
 
     def on_refuse(self, sender: NodeId, message: Refuse) -> None:
-        """Note the accepted epoch in a voter's refusal, which does not end the handshake (L1)."""
+        """Note the voter's accepted epoch. The handshake continues, as the others may be a quorum (L1)."""
         if sender in self._voter_set:
             self.observe_epoch(message.accepted)
 
@@ -224,12 +237,12 @@ class Leadership:
     def _send_proposals(self, now: float) -> Steps:
         self._next_proposal_at = now + self._settings.propose_every_s
         message = Propose(self._proposed_epoch, self._nonce, self._voter_set.hash)
-        waiting = (v for v in self._voter_set.others(self._me) if v not in self._promises)
-        return tuple(SendDatagram(voter, message) for voter in waiting)
+        missing = [voter for voter in self._voter_set.others(self._me) if voter not in self._promises]
+        return tuple(SendDatagram(voter, message) for voter in missing)
 
     # --- leading --------------------------------------------------------------------------------------
 
-    def _send_heartbeats(self, now: float) -> tuple[Effect, ...]:
+    def _send_heartbeats(self, now: float) -> Effects:
         period_s = self._settings.heartbeat_s
         self._next_heartbeat_at = next_multiple(now, period_s) if self._aligned else now + period_s
         self._heartbeat_seq += 1
@@ -240,16 +253,13 @@ class Leadership:
         return tuple(SendDatagram(node, message) for node in self.heartbeat_receivers)
 
     def on_heartbeat_ack(self, sender: NodeId, message: HeartbeatAck) -> None:
-        """A voter acknowledged a heartbeat: the heartbeat's *sending* time counts for the lease (L3)."""
-        sent = self._heartbeat_sent_at.get(message.seq)
-        if self.phase is not LeadershipPhase.LEADING or message.epoch != self.epoch or sent is None:
+        """Extend the lease, from the time at which the acknowledged heartbeat was *sent* (L3)."""
+        sent_at = self._heartbeat_sent_at.get(message.seq)
+        if self.phase is not LeadershipPhase.LEADING or message.epoch != self.epoch or sent_at is None:
             return
-        if (
-            sender in self._voter_set
-            and sender != self._me
-            and sent > self._acked_sent_at.get(sender, -math.inf)
-        ):
-            self._acked_sent_at[sender] = sent
+        is_other_voter = sender in self._voter_set and sender != self._me
+        if is_other_voter and sent_at > self.acknowledged_at(sender):
+            self._acked_sent_at[sender] = sent_at
             self._update_lease()
 
     def acknowledged_at(self, voter: NodeId) -> float:
@@ -257,11 +267,11 @@ class Leadership:
         return self._acked_sent_at.get(voter, -math.inf)
 
     def renew_epoch_if_surpassed(self, accepted: int, now: float) -> Steps:
-        """Renew leadership, as a LOOKING voter has accepted a higher epoch; without the lease, resign (L5).
+        """Propose a new epoch if a LOOKING voter has `accepted` a higher one; without the lease, resign (L5).
 
-        An epoch far above (N6) is approached in steps, and so rarely that the other voters have time to
-        follow, and that a voter which lost its disk sees one epoch for long enough (N5): the epoch in the
-        LOOKING voter's record may be out of reach for ever.
+        That voter could otherwise never follow this leader. An epoch far above may be out of reach for ever,
+        so it is approached in rare steps (N6). Between them, the other voters have time to follow, and a
+        voter that lost its disk sees one epoch for long enough to regain its vote (N5).
         """
         self.observe_epoch(accepted)
         if self.phase is not LeadershipPhase.LEADING or accepted <= self.epoch:
@@ -271,38 +281,37 @@ class Leadership:
                 return ()
             self._next_far_renewal_at = now + FAR_RENEWAL_WAITS * self._settings.rejoin_s
         if not self.may_act(now):
-            return self._resign(f"epoch {accepted} was accepted elsewhere")
+            return self._step_down(f"epoch {accepted} was accepted elsewhere")
         self._is_renewing_epoch = True
         self.handshakes += 1
         text = f"{self._me}: renewing: a voter has accepted epoch {accepted}, above {self.epoch}"
         return (Log(Level.SUMMARY, text), *self._persist_own_promise(now))
 
     def resign(self, reason: str) -> Steps:
-        """Stop leading, and announce it once this node no longer acts as leader (L5)."""
+        """Stop leading and announce it (L5); a candidate cancels its handshake."""
         if self.leading:
-            return self._resign(reason)
+            return self._step_down(reason)
         return self.cancel_handshake()
 
-    def _resign(self, reason: str) -> Steps:
-        epoch = self.epoch
+    def _step_down(self, reason: str) -> Steps:
         self.phase = LeadershipPhase.IDLE
         self._is_renewing_epoch = False
         self.resignations += 1
-        self._pending_resign = (epoch, RESIGN_REPEATS - 1, self._next_heartbeat_at)
-        # LostLeadership comes first: the node stops acting before any other node hears of it.
-        return (LostLeadership(epoch, reason), *self._send_resign(epoch))
+        self._pending_resign = PendingResign(self.epoch, RESIGN_REPEATS - 1, self._next_heartbeat_at)
+        # LostLeadership comes first: this node must stop acting before RESIGN ends the voters' guards.
+        return (LostLeadership(self.epoch, reason), *self._send_resign(self.epoch))
 
-    def _send_resign(self, epoch: Epoch) -> tuple[Effect, ...]:
+    def _send_resign(self, epoch: Epoch) -> Effects:
         return tuple(SendDatagram(node, Resign(epoch)) for node in self.heartbeat_receivers)
 
     def on_persist_failed(self) -> Steps:
-        """After a failed write a leader resigns, and a candidate gives up (N4, L5)."""
+        """Resign, or cancel the handshake (N4, L5)."""
         return self.resign("storage error")
 
     # --- time -----------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Steps:
-        """Do what is due: guard over, repeated proposals, deadline, heartbeats, lease, repeated RESIGN."""
+        """Do what is due in the current phase."""
         match self.phase:
             case LeadershipPhase.AWAITING_GUARD if now >= self._guard_until:
                 return self._persist_own_promise(now)
@@ -317,27 +326,32 @@ class Leadership:
 
     def _on_handshake_timeout(self) -> Steps:
         if self._is_renewing_epoch:
-            return self._resign("the renewal was not promised in time")
+            return self._step_down("the renewal was not promised in time")
         self.phase = LeadershipPhase.IDLE
         return (HandshakeFailed(),)
 
     def _tick_leading(self, now: float) -> Steps:
-        if now - max(self.lease_until(), self._leading_since) > self._settings.follower_timeout_s:
-            return self._resign("lease lost")
+        without_lease_s = now - max(self.lease_until(), self._leading_since)
+        if without_lease_s > self._settings.follower_timeout_s:
+            return self._step_down("lease lost")
         return self._send_heartbeats(now) if now >= self._next_heartbeat_at else ()
 
     def _repeat_resign(self, now: float) -> Steps:
-        if self._pending_resign is None or now < self._pending_resign[2]:
+        pending = self._pending_resign
+        if pending is None or now < pending.send_at:
             return ()
-        epoch, left, _ = self._pending_resign
-        self._pending_resign = (epoch, left - 1, now + self._settings.heartbeat_s) if left > 1 else None
-        return self._send_resign(epoch)
+        if pending.repeats_left > 1:
+            send_at = now + self._settings.heartbeat_s
+            self._pending_resign = PendingResign(pending.epoch, pending.repeats_left - 1, send_at)
+        else:
+            self._pending_resign = None
+        return self._send_resign(pending.epoch)
 
     def next_deadline(self) -> float | None:
         """The time at which `tick` next has something to do."""
         match self.phase:
             case LeadershipPhase.IDLE:
-                return self._pending_resign[2] if self._pending_resign else None
+                return None if self._pending_resign is None else self._pending_resign.send_at
             case LeadershipPhase.LEADING:
                 return self._next_heartbeat_at
             case LeadershipPhase.AWAITING_GUARD:
@@ -349,14 +363,14 @@ class Leadership:
 
     def snapshot(self, now: float) -> LeadershipSnapshot:
         """The state for status, metrics and logs."""
-        until = self.lease_until()
+        lease_end = self.lease_until()
         return LeadershipSnapshot(
-            self.phase,
-            self.epoch if self.leading else NO_EPOCH,
-            until - now if until > -math.inf else -1.0,
-            self.handshakes,
-            self.epochs_led,
-            self.resignations,
+            phase=self.phase,
+            epoch=self.epoch if self.leading else NO_EPOCH,
+            lease_s=lease_end - now if lease_end > -math.inf else -1.0,
+            handshakes=self.handshakes,
+            epochs_led=self.epochs_led,
+            resignations=self.resignations,
         )
 
     def validate(self) -> None:
@@ -366,8 +380,8 @@ class Leadership:
             assert record.accepted >= self.epoch == record.fence_epoch
             assert record.fence_leader == self._me
             assert self._voter_set.is_quorum(self._promises), "established by a quorum (I4)"
-            reckoned = self._lease_end
+            stored_lease_end = self._lease_end
             self._update_lease()
-            assert reckoned == self._lease_end, "the lease follows from the acknowledgements (L3)"
+            assert stored_lease_end == self._lease_end, "the lease follows from the acknowledgements (L3)"
         if self._is_renewing_epoch:
             assert self.phase in {LeadershipPhase.PERSISTING, LeadershipPhase.PROPOSING}

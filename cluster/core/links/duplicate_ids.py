@@ -1,8 +1,8 @@
 """Keeps a worker's id for the process that has it, while that process is alive (G9).
 
-A datagram with the id from another address is a *claim*. Each node drops claims before they change any state.
-A claim alone proves no duplicate, as the worker may have moved: the leader refuses the claimant only once it
-has also heard the holder after the first claim.
+That process is the *holder*. A datagram with its id from another address is a *claim*, which each node drops
+before it changes any state. A claim alone proves no duplicate, as the worker may have moved. Therefore the
+leader refuses the claimant only if the holder still sends datagrams after the first claim.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from cluster.wire.health import Cause
 from cluster.wire.messages import IdInUse
 
 PROOF_ROUNDS = 2
-"""The holder must be heard this many gossip rounds after the first claim: earlier datagrams may be late."""
+"""The holder must be seen this many gossip rounds after the first claim: earlier datagrams may be late."""
 
 EXPIRY_ROUNDS = 20
 """Gossip rounds after which a claim, or a refusal, ends unless it is repeated."""
@@ -86,7 +86,7 @@ class DuplicateIdDetector:
         return holder is not None and holder.boot == boot and now < holder.last_seen_at + silence_s
 
     def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
-        """Note a datagram that is no claim: the source of a worker, or a leader's verdict on this node."""
+        """Note a datagram that is no claim: the source of a worker, or a leader's refusal of this node."""
         if event.sender not in self._non_workers and event.source is not None:
             self._holders[event.sender] = _Holder(event.boot, event.source, now)
         elif isinstance(event.message, IdInUse) and self._is_worker:
@@ -98,16 +98,18 @@ class DuplicateIdDetector:
     # --- the leader's side ----------------------------------------------------------------------------
 
     def on_claim(self, event: IdClaimed, now: float) -> Steps:
-        """Request a heartbeat from the holder, and refuse the claimant if one has arrived."""
+        """Probe the holder, and refuse the claimant once the holder has responded."""
         node = event.sender
         holder = self._holders.get(node)
         key = (node, event.source)
-        if holder is None or (key not in self._claims and len(self._claims) >= CLAIMS_MAX):
+        has_room = key in self._claims or len(self._claims) < CLAIMS_MAX
+        if holder is None or not has_room:
             return ()
         claim = self._claims.setdefault(key, _Claim(now, now))
         claim.last_at = now
         steps: list[Effect] = list(self._membership.probe(node, now))
-        if holder.last_seen_at < claim.first_at + PROOF_ROUNDS * self._gossip.interval_s:
+        is_duplicate = holder.last_seen_at >= claim.first_at + PROOF_ROUNDS * self._gossip.interval_s
+        if not is_duplicate:
             return tuple(steps)
         refusal = IdInUse(_format_address(holder.source), _format_address(event.source))
         if claim.holder is None:
@@ -128,7 +130,7 @@ class DuplicateIdDetector:
     # --- the refused worker's side --------------------------------------------------------------------
 
     def _on_refusal(self, leader: NodeId, refusal: IdInUse, now: float) -> Steps:
-        """Gossip only with the leader from now on: a node that has never heard the holder admits this one."""
+        """Gossip only with the leader: a node that has never seen the holder would admit this one."""
         is_new = self._membership.only_contact is None
         self._membership.only_contact = leader
         self._refused_at = now
@@ -145,14 +147,14 @@ class DuplicateIdDetector:
 
     def tick(self, now: float) -> Steps:
         """End the claims that stopped or were admitted, and a refusal that is not repeated."""
-        expired = now - EXPIRY_ROUNDS * self._gossip.interval_s
+        expired_before = now - EXPIRY_ROUNDS * self._gossip.interval_s
         if self._claims:
             self._claims = {
                 (node, source): claim
                 for (node, source), claim in self._claims.items()
-                if claim.last_at > expired and self._holders[node].source != source
+                if claim.last_at > expired_before and self._holders[node].source != source
             }
             self._report_duplicates()
-        if self._membership.only_contact is not None and self._refused_at <= expired:
+        if self._membership.only_contact is not None and self._refused_at <= expired_before:
             return self._end_refusal()
         return ()

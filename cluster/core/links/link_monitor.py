@@ -23,11 +23,11 @@ from cluster.wire.health import Cause
 from cluster.wire.messages import Frame, Ping, Pong, Welcome
 
 CHECK_TIMEOUTS = 3
-"""A check lasts this multiple of F. It must be less than `handover.UNREACHED_DELAYS`, so that a leader
-resigns only after two failed checks."""
+"""A check lasts this many follower timeouts. It must be less than `handover.UNREACHED_DELAYS`, so that a
+leader resigns only after two failed checks."""
 
 ROUTINE_CHECKS = 8
-"""While the leader responds and no check has failed lately, checks start this many lengths apart."""
+"""While the leader responds and no check has failed lately, checks start this many durations apart."""
 
 
 def find_unreached(membership: Membership, gateways: tuple[NodeId, ...]) -> frozenset[NodeId]:
@@ -42,7 +42,8 @@ def find_unreached(membership: Membership, gateways: tuple[NodeId, ...]) -> froz
         metadata = membership.metadata(gateway)
         if metadata is None or not metadata.findings:
             return frozenset()
-        reports.append(frozenset(NodeId(f.node) for f in metadata.findings if f.cause == Cause.UNREACHED))
+        unreached = [NodeId(fault.node) for fault in metadata.findings if fault.cause == Cause.UNREACHED]
+        reports.append(frozenset(unreached))
     return frozenset.intersection(*reports) if reports else frozenset()
 
 
@@ -70,7 +71,7 @@ class _LeaderChannel:
 
 
 class LinkMonitor:
-    """Pings the leader, checks the links to the peers, and reports those that fail as findings (G8)."""
+    """Pings the leader, checks the links to the peers, and publishes those that fail in gossip (G8)."""
 
     def __init__(
         self, settings: NodeSettings, membership: Membership, reporter: HealthReporter, now: float
@@ -125,7 +126,7 @@ class LinkMonitor:
             self._check.started_at += seconds
 
     def tick(self, now: float) -> Steps:
-        """Ping, and end or start a check. Gossip ticks often enough, so this needs no deadline."""
+        """Ping, and end or start a check. Gossip causes ticks often enough, so this needs no deadline."""
         steps: list[Effect] = []
         if self._channel is not None and now >= self._next_ping_at:
             self._next_ping_at = now + self._ping_s
@@ -135,14 +136,12 @@ class LinkMonitor:
         if self._unreached:
             self._check_continuously_until = now + FLAPPING_S
         is_leader_responsive = now < self._responded_at + self._silence_s
-        if not is_leader_responsive and self._outage_noticed_at < self._responded_at:
+        is_new_outage = not is_leader_responsive and self._outage_noticed_at < self._responded_at
+        if is_new_outage:
             self._outage_noticed_at = now
-            self._check = None  # a routine check omits the leader
-        if self._check is None and (
-            not is_leader_responsive
-            or now < self._check_continuously_until
-            or now >= self._next_routine_check_at
-        ):
+            self._check = None  # a routine check omits the leader, so start another
+        is_check_due = now >= self._next_routine_check_at or now < self._check_continuously_until
+        if self._check is None and (is_check_due or not is_leader_responsive):
             steps += self._start_check(now, is_leader_responsive=is_leader_responsive)
         if self._check is not None:
             for peer in sorted(self._check.without_udp):
@@ -155,18 +154,22 @@ class LinkMonitor:
             peers.discard(self._channel.leader)
         self._next_routine_check_at = now + ROUTINE_CHECKS * self._check_s
         self._check = _LinkCheck(
-            now, {peer: self._membership.boot_of(peer) for peer in peers}, set(peers), set(peers)
+            started_at=now,
+            boots={peer: self._membership.boot_of(peer) for peer in peers},
+            without_tcp=set(peers),
+            without_udp=set(peers),
         )
         return [CheckLink(peer) for peer in sorted(peers)]
 
     def _finish_check(self, check: _LinkCheck) -> tuple[Log, ...]:
-        """Report the peers that failed the check, unless the cause may be their end or restart."""
+        """Report the peers that failed the check, unless the cause may be their crash or restart."""
         self._check = None
         unreached = {}
         for peer in sorted(check.without_tcp | check.without_udp):
             status = self._membership.status(peer)
-            has_lived = status is Status.ALIVE and self._membership.boot_of(peer) == check.boots[peer]
-            if not has_lived and not (status in LIVE and peer in self._unreached):
+            was_up_throughout = status is Status.ALIVE and self._membership.boot_of(peer) == check.boots[peer]
+            is_still_unreached = status in LIVE and peer in self._unreached
+            if not (was_up_throughout or is_still_unreached):
                 continue
             protocols = ["TCP"] if peer in check.without_tcp else []
             if peer in check.without_udp:

@@ -1,8 +1,8 @@
-"""The gossip table: known nodes with incarnation and heartbeat (G1, G2), and the tombstones (G3).
+"""The member table: each known node with its boot and heartbeat (G1, G2), and the tombstones (G3).
 
-The (boot, heartbeat) of a row only ever increases; `boot` is the number of the incarnation. Merging is
-commutative, associative and idempotent as far as that pair goes; a row's status depends on the local clock
-alone.
+A member's (boot, heartbeat) only increases. For that pair, merging is commutative, associative and
+idempotent. The status depends on the local clock alone. A *tombstone* keeps the last pair of a removed
+member, so that old gossip can't add it again.
 """
 
 from __future__ import annotations
@@ -22,15 +22,13 @@ HEARTBEAT_MAX = 2**48
 """No correct counter gets there; a larger number is a fault or an attack."""
 
 BOOT_AHEAD_MAX = 10 * 366 * 86400
-"""Incarnation numbers are UTC seconds (N3): second-hand news of one that is ten years after the newest one
-heard directly is refused."""
+"""Boots are UTC seconds (N3). A relayed one is refused ten years above the newest direct contact's."""
 
 TOMBSTONES_PER_MEMBER = 2
 """Tombstones kept, as a multiple of the largest table."""
 
 SIGNS_OF_LIFE_MIN = 2
-"""Signs of life that show that a node is alive. The first sight is one; a replayed heartbeat can't be the
-second (G2)."""
+"""Relayed signs of life that make an UNKNOWN or FAILED member ALIVE. A single one may be old gossip (G2)."""
 
 HeartbeatKey = tuple[int, int]
 """(boot, heartbeat): what merging compares."""
@@ -38,15 +36,14 @@ HeartbeatKey = tuple[int, int]
 
 @attrs.define
 class Member:
-    """Everything known of another node.
+    """Another node, as this one knows it.
 
     Attributes:
+        last_seen_at: local time of the last sign of life (or of creation), plus later local outages.
         boot, heartbeat: the highest pair seen; (0, 0) before the first.
-        since: local time of the last sign of life (or of creation).
-        signs: signs of life since it failed, or since a long silence; enough of them make it ALIVE.
-        lived: this node has seen it ALIVE at some time.
-        asked_at, answered_at, served_at, wanted_at: when it was last asked for a sign of life, given a
-            response, given node metadata, and when its own metadata was last asked for: for rate limits.
+        signs_of_life: their number since the member failed, or since a long silence.
+        probed_at, probe_answered_at, metadata_sent_at, metadata_requested_at: when this node last did that
+            for the member; for rate limits.
     """
 
     node: NodeId
@@ -69,12 +66,12 @@ class Member:
 
 @attrs.frozen
 class HeartbeatUpdate:
-    """A row got a sign of life.
+    """The effect of a sign of life on its member.
 
     Attributes:
-        was: its status before; None when it is new.
-        lived: it was ALIVE at some time before.
-        spread: (boot, heartbeat) rose, so that others will hear of it.
+        old_status: None if the member is new.
+        was_ever_alive: before this update.
+        is_newer: (boot, heartbeat) rose.
     """
 
     member: Member
@@ -84,21 +81,20 @@ class HeartbeatUpdate:
 
 
 STILL_ALIVE = HeartbeatUpdate(Member(NodeId(-1), 0.0), Status.ALIVE, was_ever_alive=True, is_newer=False)
-"""The result of `mark_alive` for a node that was alive and still is: by far the most frequent case, with nothing
-to report."""
+"""The result of `mark_alive` for a member that was ALIVE already. Shared, as it is the usual case."""
 
 
 class MemberTable:
-    """All rows but this node's own.
+    """All members but this node itself.
 
-    Invariants (I12): a row's key never decreases; a removed node comes back only above its tombstone; both
-    rows and tombstones are bounded.
+    Invariants (I12): a member's key never decreases; a removed member returns only with a key above its
+    tombstone; the numbers of members and tombstones are bounded.
     """
 
     def __init__(
         self, me: NodeId, boot: Boot, configured: Iterable[NodeId], size_max: int, now: float
     ) -> None:
-        """Begin with an UNKNOWN row for every configured member; its silence counts from `now`."""
+        """Begin with every configured node as UNKNOWN; its silence counts from `now`."""
         self.me = me
         self.configured = tuple(sorted(set(configured) - {me}))
         self.members = {node: Member(node, last_seen_at=now) for node in self.configured}
@@ -114,7 +110,7 @@ class MemberTable:
     def merge(
         self, node: NodeId, key: HeartbeatKey, now: float, detector: FailureDetector
     ) -> HeartbeatUpdate | None:
-        """Merge second-hand news of a node: keep the higher `key` (G2). None if there is nothing new.
+        """Merge a gossip entry: keep the higher `key` (G2). None if there is nothing new.
 
         The first sight of a node, or the first increase after its failure, does not make it ALIVE yet.
         """
@@ -141,29 +137,27 @@ class MemberTable:
         return HeartbeatUpdate(member, old_status, was_ever_alive)
 
     def is_up_to_date(self, node: NodeId, boot: int, heartbeat: int) -> bool:
-        """Whether the node has a row at least as new as this: the case for most rows of most gossip."""
+        """Whether the member's key is at least this: a fast path, as most entries have no news."""
         member = self.members.get(node)
         if member is None or boot <= 0 or heartbeat < 0:
             return False
         return boot < member.boot or (boot == member.boot and heartbeat <= member.heartbeat)
 
     def find_newer(self, entries: Iterable[GossipEntry]) -> list[Member]:
-        """The rows here, by node, that are newer than what was said and may be passed on (G3)."""
+        """Return the members that are newer here than in these entries and have not failed, by node id."""
         found = {}
         for entry in entries:
             member = self.members.get(NodeId(entry.node))
-            if (
-                member is not None
-                and member.key > (entry.boot, entry.heartbeat)
-                and member.status is not Status.FAILED
-            ):
+            if member is None or member.status is Status.FAILED:
+                continue
+            if member.key > (entry.boot, entry.heartbeat):
                 found[member.node] = member
         return [found[node] for node in sorted(found)]
 
     def mark_alive(self, node: NodeId, boot: Boot, now: float) -> HeartbeatUpdate | None:
-        """Mark a node as ALIVE that itself sent something in this incarnation, whatever others say (G2).
+        """Mark the sender of a datagram as ALIVE, whatever others report of it (G2).
 
-        None if the incarnation is an older one, impossible or not above the tombstone, or the table is full.
+        None if the boot is an older one, impossible or not above the tombstone, or the table is full.
         """
         member = self.members.get(node)
         if boot > self._newest_direct_boot:
@@ -192,36 +186,36 @@ class MemberTable:
         return HeartbeatUpdate(member, old_status, was_ever_alive, is_newer)
 
     def observe_boot(self, boot: Boot) -> None:
-        """Note an incarnation heard directly: it limits which later ones are believed at second hand."""
+        """Note the boot of a direct contact, which limits the plausible boots in relayed entries."""
         if boot <= BOOT_MAX:
             self._newest_direct_boot = max(self._newest_direct_boot, boot)
 
     def discount_local_outage(self, start: float, now: float) -> None:
-        """Don't count the silence between `start` and now, as this node could not hear then (G4)."""
+        """Don't count the silence between `start` and now, as this node could not receive then (G4)."""
         if start < now:
             for member in self:
                 member.last_seen_at += now - max(start, member.last_seen_at)
 
     def remove(self, member: Member) -> None:
-        """Remove a failed node, leaving a tombstone; configured members are never removed but FAILED (G3)."""
+        """Remove a failed member, leaving a tombstone (G3)."""
         del self.members[member.node]
         self._tombstones[member.node] = member.key
         if len(self._tombstones) > TOMBSTONES_PER_MEMBER * self._size_max:
             self._tombstones.pop(next(iter(self._tombstones)))
 
     def validate(self) -> None:
-        """Assert that I12 has held since the last call, and the bounds."""
-        assert self.me not in self.members, "no node keeps a verdict on itself (I12)"
+        """Assert the bounds, and that no key has decreased since the last call (I12)."""
+        assert self.me not in self.members, "a node is no member of its own table (I12)"
         assert len(self.members) <= self._size_max
         assert len(self._tombstones) <= TOMBSTONES_PER_MEMBER * self._size_max
         keys: dict[NodeId, HeartbeatKey] = {}
         for member in self:
-            assert member.key >= self._validated_keys.get(member.node, (0, 0)), "a row never moves down (I12)"
+            assert member.key >= self._validated_keys.get(member.node, (0, 0)), "a key never decreases (I12)"
             assert member.node not in self._tombstones, "a tombstone is lifted when its node returns (G3)"
             assert member.status is Status.UNKNOWN or member.boot or member.status is Status.FAILED
             keys[member.node] = member.key
         for node, key in self._tombstones.items():
-            assert key >= self._validated_keys.get(node, (0, 0)), "a tombstone never moves down (I12)"
+            assert key >= self._validated_keys.get(node, (0, 0)), "a tombstone never decreases (I12)"
             keys[node] = key
         self._validated_keys = keys
 
@@ -234,7 +228,8 @@ class MemberTable:
             self.counters["table_full" if node >= 0 else "absurd_node"] += 1
             return None
         self._tombstones.pop(node, None)
-        member = self.members[node] = Member(node, last_seen_at=now)
+        member = Member(node, last_seen_at=now)
+        self.members[node] = member
         return member
 
     @staticmethod

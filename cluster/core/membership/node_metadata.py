@@ -1,6 +1,7 @@
-"""Node metadata: what each node says of itself; versioned, owned by that node, relayed by all others (G5).
+"""Node metadata: each node's description of itself, versioned by that node and relayed by all others (G5).
 
-A digest (the `version` of a gossip row) only ever advertises metadata that this node holds and can pass on.
+The `version` in a gossip entry advertises only metadata that the sender holds and can pass on. A receiver
+with an older one requests it. The wire format calls metadata *facts*.
 """
 
 from __future__ import annotations
@@ -18,13 +19,13 @@ MetadataVersion = tuple[int, int, int]
 """(node, boot, version) of metadata held; boot and version are 0 for none."""
 
 TRIMMED_FIELDS = ("libraries", "jdks", "trouble", "sandbox", "software", "java", "host")
-"""Texts and lists that are shortened when metadata is too long, those that people miss least first."""
+"""Texts and lists that are shortened when metadata is too long, the least important first."""
 
 PREPARING = "preparing: "
 """Beginning of a node's `trouble` while the node can't run programs only because it is starting."""
 
 ENVELOPE_MAX = 32
-"""Maximum bytes of a gossip message around its rows, metadata or known versions."""
+"""Maximum bytes of a gossip message around its entries, metadata or known versions."""
 
 _encoder = msgspec.msgpack.Encoder()
 
@@ -43,7 +44,7 @@ def trim(metadata: NodeMetadata) -> NodeMetadata:
 
 
 def take_fitting(items: Iterable[Any], room: int = DATAGRAM_PAYLOAD_MAX - ENVELOPE_MAX) -> tuple[Any, ...]:
-    """The first of these items, as many as fit one datagram together (G6)."""
+    """Return the first of these items, as many as fit one datagram together (G6)."""
     taken = []
     for item in items:
         room -= encoded_size(item)
@@ -57,7 +58,7 @@ class MetadataStore:
     """This node's own metadata, and the newest known metadata of all others."""
 
     def __init__(self, own: NodeMetadata) -> None:
-        """Start with this node's own metadata in this incarnation."""
+        """Start with this node's own metadata for this boot."""
         self.own = trim(own)
         self._others: dict[NodeId, NodeMetadata] = {}
 
@@ -76,8 +77,8 @@ class MetadataStore:
         """The newest metadata held about a node."""
         return self.own if node == self.own.node else self._others.get(node)
 
-    def version(self, node: NodeId, boot: int) -> int:
-        """The version to advertise for this incarnation of a node: 0 when its metadata is not held."""
+    def get_version(self, node: NodeId, boot: int) -> int:
+        """The version to advertise for this boot of a node: 0 when its metadata is not held."""
         metadata = self._others.get(node) or self.get(node)
         return metadata.version if metadata is not None and metadata.boot == boot else 0
 
@@ -106,30 +107,31 @@ class MetadataStore:
         return True
 
     def forget(self, node: NodeId) -> None:
-        """Drop the metadata of a node whose row is gone."""
+        """Drop the metadata of a node that was removed from the table."""
         self._others.pop(node, None)
 
     def list_versions(self, nodes: Iterable[NodeId]) -> tuple[MetadataVersion, ...]:
         """The versions of the metadata held about these nodes."""
-        held = ((node, self.get(node)) for node in nodes)
-        return tuple(
-            (node, metadata.boot, metadata.version) if metadata else (node, 0, 0) for node, metadata in held
-        )
+        versions: list[MetadataVersion] = []
+        for node in nodes:
+            metadata = self.get(node)
+            versions.append((node, 0, 0) if metadata is None else (node, metadata.boot, metadata.version))
+        return tuple(versions)
 
     def find_newer(self, known: Iterable[MetadataVersion]) -> tuple[NodeMetadata, ...]:
         """All metadata held that is newer than these versions; nodes not listed count as unknown."""
-        theirs = {node: (boot, version) for node, boot, version in known}
+        known_versions = {node: (boot, version) for node, boot, version in known}
         everything = (self.own, *self._others.values())
         return tuple(
             metadata
             for metadata in everything
-            if (metadata.boot, metadata.version) > theirs.get(metadata.node, (0, 0))
+            if (metadata.boot, metadata.version) > known_versions.get(metadata.node, (0, 0))
         )
 
     def build_request(self, nodes: Sequence[NodeId]) -> tuple[FactsWanted, bool]:
-        """Ask for as many of these nodes as one response datagram can hold, unknown ones first.
+        """Request as many of these nodes as one response datagram can hold, unknown ones first.
 
-        Also returns whether that leaves any. The metadata of all nodes is much alike, so the size of this
+        Also return whether any are left out. The metadata of all nodes is much alike, so the size of this
         node's own serves as an estimate for the others'.
         """
         ordered = sorted(self.list_versions(nodes), key=lambda held: held[1:] != (0, 0))
@@ -146,6 +148,6 @@ class MetadataStore:
         return FactsDelta(take_fitting(found)) if found else None
 
     def validate(self, nodes: Iterable[NodeId]) -> None:
-        """Assert the bounds: metadata only of nodes with a row, and this node's own within its limit."""
+        """Assert the bounds: metadata only of members, and this node's own within its limit."""
         assert encoded_size(self.own) <= FACTS_MAX
-        assert set(self._others) <= set(nodes), "metadata goes with its row"
+        assert set(self._others) <= set(nodes), "metadata is removed with its member"

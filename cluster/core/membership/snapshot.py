@@ -1,4 +1,4 @@
-"""Frozen snapshots of a node's gossip table, for other parts of the program (G1-G5)."""
+"""Frozen snapshots of a node's member table, for other parts of the program (G1-G5)."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from cluster.wire.messages import NodeMetadata
 
 
 class MemberView(msgspec.Struct, frozen=True):
-    """One row of the table; `heartbeat_age_s` is by the local clock, without excused silence (G4)."""
+    """One member of the table; `heartbeat_age_s` is by the local clock, without local outages (G4)."""
 
     node: NodeId
     status: Status
@@ -25,9 +25,9 @@ class MembershipSnapshot(msgspec.Struct, frozen=True):
     """Everything that one node knows of all nodes, itself included, in order of node id.
 
     Attributes:
-        crashed: nodes that failed a short time ago, and whose rows were removed (G8).
-        stretch: factor on the node's timeouts; above 1 the node doubts itself (G4).
-        counters: rounds, refutations, metadata fetched, and rows dropped by reason.
+        crashed: nodes that failed a short time ago, and were removed from the table (G8).
+        timeout_multiplier: above 1 while this node lags or is isolated, and suspects others later (G4).
+        counters: rounds, refutations, metadata fetched, and entries dropped by reason.
     """
 
     members: tuple[MemberView, ...]
