@@ -196,7 +196,7 @@ def test_g9_second_worker_joins_when_the_first_has_failed(network):
     assert not second.core.health.has(Cause.DUPLICATE_ID)
 
 
-def test_g9_remark_ends_after_the_second_worker(network):
+def test_g9_reported_duplicate_ends_with_the_second_worker(network):
     network.start_worker(FIRST, 200)
     network.start_worker(SECOND, 201, seconds=2).kill()
     assert network.duplicates_in_status()

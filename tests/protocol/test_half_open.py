@@ -5,12 +5,12 @@ from __future__ import annotations
 from tests.simulation.schedule import LEADER, Cut, Reset, Schedule
 from tests.simulation.simulation import Simulation
 
-MS_BEFORE_ITS_FOLLOWERS_DOUBT = 300
+BELOW_FOLLOWER_TIMEOUT_MS = 300
 
 
 def test_w2_an_idle_worker_whose_channel_is_gone_at_the_leader_dials_it_again() -> None:
     """A reset reaches the leader but not the worker, which is cut off for a moment and goes on following."""
-    faults = (Cut(3000, MS_BEFORE_ITS_FOLLOWERS_DOUBT, ((LEADER, 51),)), Reset(3050, (LEADER, 51)))
+    faults = (Cut(3000, BELOW_FOLLOWER_TIMEOUT_MS, ((LEADER, 51),)), Reset(3050, (LEADER, 51)))
     simulation = Simulation(Schedule(1, peers=3, workers=1, faults=faults, chaos_ms=5000))
     assert not simulation.run().violation
     cluster, (node, _epoch) = simulation.cluster, simulation.leader() or (0, 0)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.scenarios import cut_both, followers_of, gives_answers, keeps_leader, leader_of, settled
+from tests.support.scenarios import cut_both, followers_of, keeps_leader, leader_of, serves_requests, settled
 
 
 def drain(world, *nodes, drained=True):
@@ -49,7 +49,7 @@ def test_e7_drained_peer_leads_until_another_peer_can():
     drain(world, *followers_of(world))
     world.crash(leader)
     assert wait_for_other_leader(world, leader, 2)
-    assert gives_answers(world, "a")
+    assert serves_requests(world, "a")
     world.start(leader)
     assert world.run_until(lambda: world.leader() == leader, 2)
 

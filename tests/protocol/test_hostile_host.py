@@ -9,14 +9,14 @@ from cluster.wire.jobs import JobResult, Verdict
 from tests.support.world import World
 
 
-def trouble_of(world: World, of: NodeId, seen_by: NodeId) -> str:
+def get_published_fault(world: World, node: NodeId, seen_by: NodeId) -> str:
     members = world.core(seen_by).snapshot(world.now).membership.members
-    facts = next(view.metadata for view in members if view.node == of)
-    assert facts is not None
-    return facts.trouble
+    metadata = next(view.metadata for view in members if view.node == node)
+    assert metadata is not None
+    return metadata.trouble
 
 
-def test_a_leader_whose_host_can_run_nothing_leads_on_and_everybody_knows() -> None:
+def test_leader_with_a_host_fault_keeps_leading_and_publishes_the_fault() -> None:
     world = World(3)
     assert world.run_until(lambda: world.leader() is not None, 5.0)
     leader = world.leader()
@@ -25,24 +25,24 @@ def test_a_leader_whose_host_can_run_nothing_leads_on_and_everybody_knows() -> N
     world.feed(leader, ev.HostFaultChanged("no process can be started: " + "x" * 1000))
     world.run(10.0)
     assert world.leader() == leader
-    said = trouble_of(world, leader, world.gateways[0])
-    assert said.startswith("no process can be started: x")
-    assert len(said) == TROUBLE_MAX
+    fault = get_published_fault(world, leader, world.gateways[0])
+    assert fault.startswith("no process can be started: x")
+    assert len(fault) == TROUBLE_MAX
     request = world.ask("hello")
     assert world.run_until(world.answered(request), 5.0)
     world.feed(leader, ev.HostFaultChanged(""))
     world.feed(leader, ev.CapacityChanged(2))
     world.run(5.0)
-    assert trouble_of(world, leader, world.gateways[0]) == ""
+    assert get_published_fault(world, leader, world.gateways[0]) == ""
     assert world.leader() == leader
 
 
-def test_everybody_knows_how_far_a_start_is_and_what_a_host_lacks_comes_first() -> None:
+def test_node_publishes_its_host_fault_before_its_startup_progress() -> None:
     """G5: the text travels where old nodes expect what a host lacks."""
     world = World(3)
     world.run(3.0)
     node, gateway = NodeId(2), world.gateways[0]
-    for event, said in (
+    for event, fault in (
         (ev.RunnerPreparing("warming the compiler (3 of 72)"), "preparing: warming the compiler (3 of 72)"),
         (ev.RunnerPreparing(""), ""),
         (ev.HostFaultChanged("no memory; trying again in 5 s"), "no memory; trying again in 5 s"),
@@ -54,35 +54,35 @@ def test_everybody_knows_how_far_a_start_is_and_what_a_host_lacks_comes_first() 
     ):
         world.feed(node, event)
         world.run(2.5)
-        assert trouble_of(world, node, gateway) == said
+        assert get_published_fault(world, node, gateway) == fault
 
 
-def test_a_job_that_can_begin_nowhere_ends_by_its_deadline_and_says_so() -> None:
+def test_job_that_no_worker_can_start_expires_at_its_deadline() -> None:
     """W10: every worker hands the job back, again and again, for as long as its client waits."""
     world = World(3)
     assert world.run_until(lambda: world.leader() is not None, 5.0)
     world.run(2.0)
     request = world.ask("sleep 5")
-    begun: list[NodeId] = []
+    started_on: list[NodeId] = []
 
-    def handed_back() -> bool:
+    def hand_back_jobs() -> bool:
         for node, incarnation in world.incarnations.items():
             for job in tuple(incarnation.running):
-                begun.append(node)
+                started_on.append(node)
                 incarnation.running.pop(job)
                 world.feed(node, ev.RunNotStarted(job))
         return request in world.answers
 
-    assert world.run_until(handed_back, 600.0)
+    assert world.run_until(hand_back_jobs, 600.0)
     outcome = world.answers[request].result
     assert isinstance(outcome, JobResult)
     assert outcome.verdict is Verdict.EXPIRED
     assert outcome.message == "no outcome within 60 s"
-    assert len(set(begun)) == 3, "both followers, then the leader (W16)"
-    assert len(begun) < 3 * 20 * world.now, "no worker is asked again at once"
+    assert len(set(started_on)) == 3, "both followers, then the leader (W16)"
+    assert len(started_on) < 3 * 20 * world.now, "no worker is asked again at once"
 
 
-def test_a_worker_that_can_not_begin_hands_back_and_another_answers() -> None:
+def test_job_that_one_worker_cannot_start_runs_on_another() -> None:
     world = World(3)
     assert world.run_until(lambda: world.leader() is not None, 5.0)
     world.run(2.0)

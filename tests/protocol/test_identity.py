@@ -58,7 +58,7 @@ def test_n1_quorum_is_a_strict_majority_of_the_configured_voters(voters: int, qu
 
 
 @pytest.mark.parametrize(("voters", "warned"), [(1, True), (2, True), (3, False), (4, True), (5, False)])
-def test_n1_an_even_number_or_fewer_than_three_works_and_is_warned_about(voters: int, warned: bool) -> None:
+def test_n1_even_or_small_number_of_voters_works_with_a_warning(voters: int, warned: bool) -> None:
     world = World(voters)
     assert any("WARNING" in text for _, _, text in world.logs) == warned
     assert world.run_until(world.has_leader, 5)
@@ -72,65 +72,65 @@ def test_n1_nodes_that_do_not_vote_are_never_counted() -> None:
 
 def test_n1_gossip_changes_neither_the_voters_nor_the_quorum() -> None:
     """Three of five voters have failed, and gossip tells of four more peers: two of five are no quorum."""
-    world, _acting = settled(5)
-    one, other, *gone = world.peers
+    world, _leader = settled(5)
+    first, other, *gone = world.peers
     for peer in gone:
         world.crash(peer)
     boot = world.incarnations[other].boot
-    rumoured = [NodeId(number) for number in range(6, 10)]
+    unconfigured = [NodeId(number) for number in range(6, 10)]
     for beat in range(100, 400, 10):
-        rows = (GossipEntry(node, boot, beat, 1) for node in (other, *rumoured))
-        world.forge(other, one, Gossip(tuple(rows)))
+        rows = (GossipEntry(node, boot, beat, 1) for node in (other, *unconfigured))
+        world.forge(other, first, Gossip(tuple(rows)))
         world.forge(
-            other, one, FactsDelta(tuple(NodeMetadata(node, boot, 1, Role.PEER) for node in rumoured))
+            other, first, FactsDelta(tuple(NodeMetadata(node, boot, 1, Role.PEER) for node in unconfigured))
         )
         world.run(0.3)
-    members = world.core(one).snapshot(world.now).membership.members
+    members = world.core(first).snapshot(world.now).membership.members
     alive = {view.node for view in members if view.status is Status.ALIVE}
-    assert alive.issuperset(rumoured)
+    assert alive.issuperset(unconfigured)
     assert alive.isdisjoint(gone)
     assert world.leader() is None
-    asked = {s.to for s in world.sent if s.sender == one and isinstance(s.message, Notification)}
+    asked = {s.to for s in world.sent if s.sender == first and isinstance(s.message, Notification)}
     assert asked == {other, *gone}
     world.start(gone[0])
     assert world.run_until(world.has_leader, 3), "three of five are one"
 
 
-def test_n1_the_hash_names_the_list_whatever_its_order() -> None:
-    one = VoterSet.of("c", [NodeId(3), NodeId(1), NodeId(2)])
-    assert one.hash == VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)]).hash
-    assert one.hash != VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(4)]).hash
-    assert one.hash != VoterSet.of("d", [NodeId(1), NodeId(2), NodeId(3)]).hash
+def test_n1_hash_identifies_the_voter_list_in_any_order() -> None:
+    first = VoterSet.of("c", [NodeId(3), NodeId(1), NodeId(2)])
+    assert first.hash == VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)]).hash
+    assert first.hash != VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(4)]).hash
+    assert first.hash != VoterSet.of("d", [NodeId(1), NodeId(2), NodeId(3)]).hash
 
 
-def test_n1_a_voter_with_another_list_is_not_heard() -> None:
+def test_n1_voter_with_another_list_is_ignored() -> None:
     """The voter's election datagrams are dropped, so it neither votes nor is voted for."""
     world = World(3)
-    stranger = world.core(NodeId(3)).consensus
-    stranger.election._voter_set = VoterSet.of("world", [NodeId(2), NodeId(3), NodeId(4)])
+    misconfigured = world.core(NodeId(3)).consensus
+    misconfigured.election._voter_set = VoterSet.of("world", [NodeId(2), NodeId(3), NodeId(4)])
     assert world.run_until(world.has_leader, 5)
     assert world.leader() == NodeId(2)
 
 
 @pytest.mark.parametrize("looking", [True, False])
-def test_n1_a_word_of_another_list_is_neither_counted_nor_answered(looking: bool) -> None:
+def test_n1_notification_with_another_list_is_neither_counted_nor_answered(looking: bool) -> None:
     """The notification is dropped whether this node looks for a leader or has one."""
     voters = [NodeId(1), NodeId(2), NodeId(3)]
     voter_set = VoterSet.of("c", voters)
     durable_state = DurableState(Record("c", NodeId(1), voter_set.hash, boot=1, may_vote=True))
     election = Election(TimingSettings(), NodeId(1), voter_set, durable_state, random.Random(1))
     election.start(0.0)
-    mine = election.build_notification()
-    theirs = replace(mine, voters=VoterSet.of("c", [*voters, NodeId(4)]).hash)
+    own = election.build_notification()
+    foreign = replace(own, voters=VoterSet.of("c", [*voters, NodeId(4)]).hash)
     if looking:
-        assert election.on_notification(NodeId(2), Boot(1), 1, theirs, 0.0) == ()
+        assert election.on_notification(NodeId(2), Boot(1), 1, foreign, 0.0) == ()
     else:
         election.stop()
-        assert election.reply_with_leader(NodeId(2), theirs, mine, 0.0) == ()
+        assert election.reply_with_leader(NodeId(2), foreign, own, 0.0) == ()
     assert not election.hears_quorum()
 
 
-OF_ANOTHER_LIST: list[Datagram] = [
+MISMATCHED_DATAGRAMS: list[Datagram] = [
     Propose(1, 1, "another"),
     Promise(1, 1, "another"),
     Probe(1, "another"),
@@ -139,31 +139,31 @@ OF_ANOTHER_LIST: list[Datagram] = [
 ]
 
 
-@pytest.mark.parametrize("message", OF_ANOTHER_LIST, ids=lambda message: type(message).__name__)
+@pytest.mark.parametrize("message", MISMATCHED_DATAGRAMS, ids=lambda message: type(message).__name__)
 def test_n1_a_datagram_of_another_list_is_counted_and_reported_once(message: Datagram) -> None:
     """An operator who configured other members on one node finds that in the log and in the counter."""
     voter = Voter()
     for _ in range(3):
-        voter.hear(TWO, message)
+        voter.receive(TWO, message)
     assert voter.core.voter_list_mismatches == 3
-    told = [effect.text for effect in voter.effects if isinstance(effect, Log) and "votes" in effect.text]
-    assert len(told) == 1
-    assert f"the votes of node {TWO} do not count" in told[0]
+    warnings = [effect.text for effect in voter.effects if isinstance(effect, Log) and "votes" in effect.text]
+    assert len(warnings) == 1
+    assert f"the votes of node {TWO} do not count" in warnings[0]
 
 
-def test_n1_another_list_is_told_of_again_in_the_next_incarnation_of_its_node() -> None:
+def test_n1_another_list_is_reported_again_after_its_node_restarts() -> None:
     """The node was restarted, and its list is still the wrong one."""
     voter = Voter()
     for boot in (1, 1, 2, 2):
-        arrived = DatagramArrived(TWO, Boot(boot), 1, OF_ANOTHER_LIST[0])
+        arrived = DatagramArrived(TWO, Boot(boot), 1, MISMATCHED_DATAGRAMS[0])
         voter.perform(voter.core.on_datagram(arrived, voter.now))
     assert len([e for e in voter.effects if isinstance(e, Log) and "do not count" in e.text]) == 2
 
 
-def test_n1_a_datagram_of_the_same_list_is_not_shown_as_of_another() -> None:
+def test_n1_datagram_with_the_same_list_is_no_mismatch() -> None:
     voter = Voter()
-    for message in OF_ANOTHER_LIST:
-        voter.hear(TWO, replace(message, voters=VOTERS.hash))
+    for message in MISMATCHED_DATAGRAMS:
+        voter.receive(TWO, replace(message, voters=VOTERS.hash))
     assert voter.core.voter_list_mismatches == 0
 
 
@@ -174,7 +174,7 @@ def test_n1_a_single_voter_leads_and_works() -> None:
     assert world.run_until(world.answered(request), 5)
 
 
-def test_n2_boot_rises_with_every_incarnation_and_with_the_clock() -> None:
+def test_n2_boot_rises_with_every_start_and_with_the_clock() -> None:
     world = World(3)
     first = world.incarnations[NodeId(1)].boot
     world.crash(NodeId(1))
@@ -183,7 +183,7 @@ def test_n2_boot_rises_with_every_incarnation_and_with_the_clock() -> None:
     assert world.incarnations[NodeId(1)].boot >= int(world.now)
 
 
-def test_n2_a_round_is_forgotten_with_its_incarnation_an_epoch_is_not() -> None:
+def test_n2_restart_resets_the_round_but_not_the_epoch() -> None:
     world = World(3)
     world.run(2.0)
     epoch = world.core(NodeId(1)).consensus._durable_state.durable.accepted
@@ -203,13 +203,13 @@ def test_n3_nothing_in_the_record_goes_backwards() -> None:
         durable_state.fence(Epoch(4), NodeId(2), Boot(1))
 
 
-def test_n3_the_fence_raises_acceptance_with_it() -> None:
+def test_n3_fence_raises_the_accepted_epoch() -> None:
     durable_state = DurableState(record())
     durable_state.fence(Epoch(3), NodeId(2), Boot(1))
     assert (durable_state.record.accepted, durable_state.record.promised_node) == (3, 2)
 
 
-def test_n4_what_depends_on_a_record_waits_for_the_disk() -> None:
+def test_n4_message_that_depends_on_a_record_waits_for_the_disk() -> None:
     """The promise is sent only after the write; messages sent meanwhile show the old numbers."""
     durable_state = DurableState(record())
     promise = SendDatagram(NodeId(2), Promise(1, 9, "h"))
@@ -300,7 +300,7 @@ def test_n5_a_voter_that_lost_its_disk_observes_and_then_comes_back_by_itself() 
     assert world.disks[lost].record.accepted >= 1
 
 
-def test_n5_an_amnesiac_is_counted_in_no_quorum() -> None:
+def test_n5_voter_with_a_lost_disk_counts_for_no_quorum() -> None:
     """Two of three voters are needed; one of the two left has forgotten everything: nobody leads (M6)."""
     world = World(3)
     assert world.run_until(world.settled, 5)
@@ -317,7 +317,7 @@ def test_n5_an_amnesiac_is_counted_in_no_quorum() -> None:
     assert other in world.incarnations
 
 
-def test_n5_while_observing_it_still_works() -> None:
+def test_n5_voter_without_its_vote_still_runs_jobs() -> None:
     world = World(3)
     assert world.run_until(world.settled, 5)
     lost = next(peer for peer in world.peers if peer != world.leader())
@@ -352,7 +352,7 @@ def test_g7_the_slow_profile_is_the_lan_profile_times_four() -> None:
     assert slow.timing_digest() != lan.timing_digest()
 
 
-def test_g7_every_interval_is_in_what_nodes_compare() -> None:
+def test_g7_timing_digest_covers_every_interval() -> None:
     lan = parse(NODE_YML)
     for section in ("timing", "gossip"):
         settings = getattr(lan, section)
@@ -368,19 +368,19 @@ def test_v5_the_digest_of_a_profile_is_that_of_every_release() -> None:
     assert digests == {"lan": "c71960a0", "slow": "1c3a85c5"}
 
 
-def test_g7_a_node_with_other_intervals_is_not_taken_on() -> None:
+def test_g7_node_with_other_intervals_is_refused() -> None:
     voter_set = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
     leader = Handshake("c", NodeId(1), Role.PEER, "lan", voter_set)
     peer = Peer(NodeId(2), Role.PEER, dialled=False)
 
-    def says(timing: str) -> Hello:
+    def build_hello(timing: str) -> Hello:
         handshake = Handshake("c", NodeId(2), Role.PEER, timing, voter_set)
         return handshake.hello(
             boot=1, epoch=Epoch(1), slots=1, java="17", running=(), kept=(), draining=False
         )
 
-    assert not leader.problem_with(peer, says("lan"))
-    assert "G7" in leader.problem_with(peer, says("slow"))
+    assert not leader.problem_with(peer, build_hello("lan"))
+    assert "G7" in leader.problem_with(peer, build_hello("slow"))
 
 
 def test_l4_a_guard_shorter_than_the_lease_allows_is_refused() -> None:

@@ -23,10 +23,10 @@ from tests.support.world import Disk, World
 HUGE = 2**60
 
 
-def word_of(world: World, voter: NodeId) -> Notification:
+def build_notification_of(world: World, voter: NodeId) -> Notification:
     """Return the notification that this voter would send in a ballot now."""
-    said = world.core(voter).consensus.election.build_notification(State.LOOKING)
-    return replace(said, state=State.LOOKING, leader=-1, epoch=0)
+    notification = world.core(voter).consensus.election.build_notification(State.LOOKING)
+    return replace(notification, state=State.LOOKING, leader=-1, epoch=0)
 
 
 def is_served(world: World, within: float = 15.0) -> bool:
@@ -38,12 +38,12 @@ def is_served(world: World, within: float = 15.0) -> bool:
     return isinstance(found, JobResult) and found.verdict is Verdict.OK
 
 
-def leapt() -> World:
+def build_world_with_far_epoch() -> World:
     """Return a cluster whose epoch was raised above 2^20 by two bad numbers."""
     world, _ = settled(3)
     for _ in range(2):
-        voter, acting = followers_of(world)[0], leader_of(world)
-        world.forge(voter, acting, replace(word_of(world, voter), accepted=HUGE))
+        voter, leader = followers_of(world)[0], leader_of(world)
+        world.forge(voter, leader, replace(build_notification_of(world, voter), accepted=HUGE))
         world.run(21)
     assert world.settled()
     assert epoch_of(world) > MAX_EPOCH_JUMP
@@ -53,9 +53,9 @@ def leapt() -> World:
 @pytest.mark.parametrize("above", [1, MAX_EPOCH_JUMP // 2, MAX_EPOCH_JUMP - 1, MAX_EPOCH_JUMP, HUGE])
 def test_n6_an_accepted_epoch_of_any_size_shuts_no_gateway_out(above: int) -> None:
     """The leader raises its own epoch in steps that all of its followers still accept."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     voter, before = followers_of(world)[0], epoch_of(world)
-    world.forge(voter, acting, replace(word_of(world, voter), accepted=before + above))
+    world.forge(voter, leader, replace(build_notification_of(world, voter), accepted=before + above))
     world.run(3)
     assert world.settled()
     assert epoch_of(world) <= before + MAX_EPOCH_JUMP // 2 + 1
@@ -65,7 +65,7 @@ def test_n6_an_accepted_epoch_of_any_size_shuts_no_gateway_out(above: int) -> No
 
 
 @pytest.mark.parametrize("profile", sorted(PROFILES))
-def test_n6_a_voter_is_never_silent_for_so_long_that_its_words_do_not_belong_together(profile: str) -> None:
+def test_n6_longest_resend_period_causes_no_gap_in_far_reports(profile: str) -> None:
     """This holds in a ballot that does not end, even when two of three notifications are lost."""
     timing = replace(TimingSettings(), **PROFILES[profile].get("timing", {}))
     assert 3 * timing.resend_max_s * (1 + JITTER) <= GAP_SHARE * timing.rejoin_s
@@ -104,14 +104,14 @@ def test_n6_l5_a_record_that_is_out_of_reach_disturbs_nobody(ahead: int) -> None
     assert is_served(world)
 
 
-def believing() -> EpochValidator:
+def build_validator() -> EpochValidator:
     """Return the epoch guard of a voter that has accepted nothing."""
-    world, acting = settled(3)
-    return EpochValidator(10.0, DurableState(replace(world.disks[acting].record, accepted=Epoch(0))))
+    world, leader = settled(3)
+    return EpochValidator(10.0, DurableState(replace(world.disks[leader].record, accepted=Epoch(0))))
 
 
-def test_n6_no_epoch_is_believed_from_which_64_bits_let_nobody_go_on() -> None:
-    epoch_validator = believing()
+def test_n6_epoch_near_the_end_of_64_bits_is_never_admitted() -> None:
+    epoch_validator = build_validator()
     for moment in range(100):
         for voter, epoch in (
             (2, 2**64 - 1),
@@ -119,35 +119,35 @@ def test_n6_no_epoch_is_believed_from_which_64_bits_let_nobody_go_on() -> None:
             (4, EPOCH_DISTANCE_MAX + 1),
             (5, EPOCH_DISTANCE_MAX),
         ):
-            believed = epoch_validator.admit(NodeId(voter), epoch, float(moment))
-            assert believed == (voter == 5 and moment >= 10)
+            is_admitted = epoch_validator.admit(NodeId(voter), epoch, float(moment))
+            assert is_admitted == (voter == 5 and moment >= 10)
 
 
-def test_n6_words_before_and_after_a_silence_do_not_belong_together() -> None:
-    epoch_validator = believing()
+def test_n6_gap_restarts_the_wait_for_a_far_epoch() -> None:
+    epoch_validator = build_validator()
     for moment in (0.0, 3.0, 6.0, 10.5, 13.0, 16.0, 19.0):
         assert not epoch_validator.admit(NodeId(2), HUGE // 2**20, moment)
     assert epoch_validator.admit(NodeId(2), HUGE // 2**20, 20.5)
 
 
-def test_n6_what_two_voters_say_one_after_the_other_is_no_word_of_one() -> None:
-    epoch_validator = believing()
+def test_n6_far_reports_of_different_voters_do_not_add_up() -> None:
+    epoch_validator = build_validator()
     for moment in range(20):
         assert not epoch_validator.admit(NodeId(2 + moment // 9), HUGE // 2**20, float(moment))
 
 
-def test_n6_a_nearer_word_in_between_takes_back_what_was_said_before_it() -> None:
+def test_n6_near_epoch_restarts_that_voters_wait_for_a_far_one() -> None:
     """Only that voter's earlier claims are void; another voter's long-standing claim is believed."""
-    epoch_validator, far = believing(), HUGE // 2**20
+    epoch_validator, far = build_validator(), HUGE // 2**20
     for moment in range(20):
         for voter in (2, 3):
             near = (voter, moment) == (2, 8)
-            believed = epoch_validator.admit(NodeId(voter), 1 if near else far, float(moment))
-            assert believed == (near or moment >= (19 if voter == 2 else 10))
+            is_admitted = epoch_validator.admit(NodeId(voter), 1 if near else far, float(moment))
+            assert is_admitted == (near or moment >= (19 if voter == 2 else 10))
 
 
-def test_n5_n6_a_lost_disk_comes_back_where_the_epochs_have_gone_far() -> None:
-    world = leapt()
+def test_n5_n6_voter_with_a_lost_disk_regains_its_vote_at_a_far_epoch() -> None:
+    world = build_world_with_far_epoch()
     voter = followers_of(world)[0]
     world.crash(voter)
     world.disks[voter] = Disk(world.fresh_record(voter, may_vote=False))
@@ -158,8 +158,8 @@ def test_n5_n6_a_lost_disk_comes_back_where_the_epochs_have_gone_far() -> None:
     assert world.settled()
 
 
-def test_n6_who_is_new_follows_a_leader_that_has_gone_far_once_it_was_heard_for_long() -> None:
-    world = leapt()
+def test_n6_new_node_follows_a_far_epoch_after_the_wait() -> None:
+    world = build_world_with_far_epoch()
     gateway, worker = world.gateways[0], NodeId(500)
     world.crash(gateway)
     world.disks[gateway] = Disk(world.fresh_record(gateway, may_vote=False))
@@ -173,7 +173,7 @@ def test_n6_who_is_new_follows_a_leader_that_has_gone_far_once_it_was_heard_for_
     assert is_served(world)
 
 
-def test_a_gateway_that_has_accepted_more_than_its_cluster_says_so() -> None:
+def test_gateway_explains_that_it_has_accepted_a_higher_epoch_than_its_cluster() -> None:
     """The peers were set up anew and the gateway was not: its clients are told why it waits (W11)."""
     world, _ = settled(3)
     gateway = world.gateways[0]
@@ -189,51 +189,51 @@ def test_a_gateway_that_has_accepted_more_than_its_cluster_says_so() -> None:
     assert "50" in result.message
 
 
-def test_n6_a_far_heartbeat_now_and_then_is_not_believed() -> None:
+def test_n6_occasional_far_heartbeat_is_not_admitted() -> None:
     """A far heartbeat is not believed either of a voter that has named a nearer epoch in between."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     follower, other = followers_of(world)
     before = epoch_of(world)
     for _ in range(30):
         world.forge(other, follower, Heartbeat(HUGE, 1, 0.4))
-        world.forge(acting, follower, Heartbeat(HUGE, 1, 0.4))
+        world.forge(leader, follower, Heartbeat(HUGE, 1, 0.4))
         world.run(0.5)
-        world.forge(other, follower, word_of(world, other))
+        world.forge(other, follower, build_notification_of(world, other))
         world.run(0.5)
-    assert (world.leader(), epoch_of(world)) == (acting, before)
+    assert (world.leader(), epoch_of(world)) == (leader, before)
 
 
-def test_n6_l5_a_resign_of_an_epoch_far_above_keeps_nobody_from_being_followed() -> None:
+def test_n6_l5_resignation_of_a_far_epoch_does_not_affect_the_current_one() -> None:
     """A RESIGN concerns its own epoch only, and counts only when a voter sends it."""
-    world, acting = settled(3)
-    one, other = followers_of(world)
+    world, leader = settled(3)
+    first, other = followers_of(world)
     for sender in world.peers:
         for to in world.peers:
             if sender != to:
                 world.forge(sender, to, Resign(HUGE))
     world.join(NodeId(500))
-    world.forge(NodeId(500), one, Resign(1))
-    first = epoch_of(world)
+    world.forge(NodeId(500), first, Resign(1))
+    epoch_before = epoch_of(world)
     world.run(5)
-    assert (world.leader(), epoch_of(world)) == (acting, first), "it is followed"
+    assert (world.leader(), epoch_of(world)) == (leader, epoch_before), "it is followed"
     world.crash(other)
     world.run(5)
-    assert (world.leader(), epoch_of(world)) == (acting, first)
-    for epoch in range(first + 1, first + 100):
-        world.forge(acting, one, Resign(epoch))
+    assert (world.leader(), epoch_of(world)) == (leader, epoch_before)
+    for epoch in range(epoch_before + 1, epoch_before + 100):
+        world.forge(leader, first, Resign(epoch))
     world.run(1)
-    assert NodeId(500) not in world.core(one).consensus.follower._resigned_epochs
-    assert all(len(kept) < 10 for kept in world.core(one).consensus.follower._resigned_epochs.values())
+    assert NodeId(500) not in world.core(first).consensus.follower._resigned_epochs
+    assert all(len(kept) < 10 for kept in world.core(first).consensus.follower._resigned_epochs.values())
 
 
 @pytest.mark.parametrize("above", [MAX_EPOCH_JUMP - 1, MAX_EPOCH_JUMP, 3 * MAX_EPOCH_JUMP])
-def test_n6_a_round_of_any_size_keeps_no_ballot_from_ending(above: int) -> None:
+def test_n6_election_ends_despite_a_high_round(above: int) -> None:
     """Rounds are kept in memory only: a restarted voter has many to catch up, and is heard meanwhile."""
-    world, acting = settled(3)
-    one, other = followers_of(world)
-    world.partition([one], [acting, other, *world.gateways])
+    world, leader = settled(3)
+    first, other = followers_of(world)
+    world.partition([first], [leader, other, *world.gateways])
     world.run(1)
-    election = world.core(one).consensus.election
+    election = world.core(first).consensus.election
     election.round = type(election.round)(election.round + above)
     world.heal()
     world.run(2)
@@ -245,63 +245,63 @@ def test_n6_a_round_of_any_size_keeps_no_ballot_from_ending(above: int) -> None:
 
 
 @pytest.mark.parametrize("above", [3 * MAX_EPOCH_JUMP, 1000 * MAX_EPOCH_JUMP, HUGE])
-def test_n6_a_round_that_is_out_of_reach_keeps_no_majority_from_its_leader(above: int) -> None:
+def test_n6_majority_elects_a_leader_despite_an_unreachable_round(above: int) -> None:
     """Voters with rounds near each other finish their ballot between two steps towards the far one (E5)."""
-    world, acting = settled(5)
+    world, leader = settled(5)
     world.run(1)
     election = world.core(followers_of(world)[0]).consensus.election
     election.round = type(election.round)(election.round + above)
-    world.crash(acting)
+    world.crash(leader)
     assert world.run_until(world.has_leader, 3)
 
 
-def test_n6_one_round_far_above_raises_nobodys_by_more_than_a_step() -> None:
-    world, acting = settled(3)
-    one, other = followers_of(world)
-    world.crash(acting)
-    assert world.run_until(lambda: world.core(one).consensus.state is State.LOOKING, 2)
+def test_n6_single_far_round_raises_the_others_by_one_step() -> None:
+    world, leader = settled(3)
+    first, other = followers_of(world)
+    world.crash(leader)
+    assert world.run_until(lambda: world.core(first).consensus.state is State.LOOKING, 2)
     for _ in range(3):  # one of them may arrive after a newer notification, and be ignored
-        world.forge(other, one, replace(word_of(world, other), round=HUGE))
+        world.forge(other, first, replace(build_notification_of(world, other), round=HUGE))
     assert world.run_until(world.has_leader, 10)
-    reached = max(world.core(node).consensus.election.round for node in (one, other))
+    reached = max(world.core(node).consensus.election.round for node in (first, other))
     assert MAX_EPOCH_JUMP <= reached < 4 * MAX_EPOCH_JUMP
 
 
-def test_n6_a_round_rises_by_no_more_than_a_step_and_so_far_only_once_a_second() -> None:
+def test_n6_round_rises_by_at_most_one_step_per_second() -> None:
     """A round that is at most one step above is adopted at any time (E2)."""
     step = 2**20
     voter = Voter()
-    ballot = voter.core.election
-    first = ballot.round
+    election = voter.core.election
+    first = election.round
 
-    def hears(number: int) -> int:
-        word = replace(ballot.build_notification(State.LOOKING), round=number, vote=TWO)
-        voter.hear(TWO, word)
-        return ballot.round - first
+    def receive_round(number: int) -> int:
+        notification = replace(election.build_notification(State.LOOKING), round=number, vote=TWO)
+        voter.receive(TWO, notification)
+        return election.round - first
 
-    assert hears(first + step) == step
-    assert hears(HUGE) == 2 * step
-    assert hears(HUGE) == 2 * step
-    assert hears(ballot.round + step + 1) == 2 * step
-    assert hears(ballot.round + step) == 3 * step
+    assert receive_round(first + step) == step
+    assert receive_round(HUGE) == 2 * step
+    assert receive_round(HUGE) == 2 * step
+    assert receive_round(election.round + step + 1) == 2 * step
+    assert receive_round(election.round + step) == 3 * step
     voter.now = 0.99
-    assert hears(HUGE) == 3 * step
+    assert receive_round(HUGE) == 3 * step
     voter.now = 1.01
-    assert hears(HUGE) == 4 * step
-    assert hears(HUGE) == 4 * step
+    assert receive_round(HUGE) == 4 * step
+    assert receive_round(HUGE) == 4 * step
 
 
-def test_l3_what_a_leader_ran_itself_is_kept_however_much_is_held() -> None:
+def test_l3_leaders_own_results_are_held_beyond_the_limit() -> None:
     """Gateways and workers repeat frames that were not taken; the leader's own frames have no other copy."""
-    world, acting = settled(3, work=replace(WorkSettings(), held_max=6), slots=4)
+    world, leader = settled(3, work=replace(WorkSettings(), held_max=6), slots=4)
     world.run(1)
     requests = [world.ask(f"sleep 2.2 {number}") for number in range(2)]
     began = world.now
     world.run(0.1)
-    world.crash(acting)
+    world.crash(leader)
     assert world.run_until(world.has_leader, 3)
     new = leader_of(world)
-    world.start(acting)
+    world.start(leader)
     world.run(began + 2.2 - 0.44 - world.now)
     executor = world.core(new).work.executor
     assert executor is not None

@@ -6,13 +6,13 @@ import random
 from collections.abc import Callable
 
 import pytest
+from cluster.rejoin.consensus.rejoin import Rejoin
+from cluster.rejoin.durable_state import DurableState
+from cluster.rejoin.effects import Persist, SendDatagram
+from cluster.rejoin.quorum import VoterSet
+from cluster.rejoin.record import Record
 
 from cluster.config import TimingSettings
-from cluster.core.consensus.rejoin import Rejoin
-from cluster.core.durable_state import DurableState
-from cluster.core.effects import Persist, SendDatagram
-from cluster.core.quorum import VoterSet
-from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.wire.messages import Probe, ProbeReply
 from tests.support.world import World
@@ -22,7 +22,7 @@ LEADER = NodeId(3)
 LONG_S = 40.0
 
 
-def votes_at(
+def measure_time_to_vote(
     reaches: Callable[[float], bool],
     late: Callable[[float], float] = lambda _at: 0.001,
     echoed: Callable[[int], int] = lambda nonce: nonce,
@@ -41,16 +41,16 @@ def votes_at(
         voters: the hash of that node's voter list.
     """
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
-    core = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
-    now, coming = 0.0, list[tuple[float, ProbeReply]]()
+    rejoin = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
+    now, in_flight = 0.0, list[tuple[float, ProbeReply]]()
     while now < LONG_S:
-        coming.sort(key=lambda answer: answer[0])
-        due = core.next_deadline()
-        if due is not None and (not coming or due <= coming[0][0]):
-            now, steps = due, core.tick(due)
-        elif coming:
-            now, answer = coming.pop(0)
-            steps = core.on_probe_reply(sender, answer, now)
+        in_flight.sort(key=lambda answer: answer[0])
+        due = rejoin.next_deadline()
+        if due is not None and (not in_flight or due <= in_flight[0][0]):
+            now, steps = due, rejoin.tick(due)
+        elif in_flight:
+            now, answer = in_flight.pop(0)
+            steps = rejoin.on_probe_reply(sender, answer, now)
         else:
             break
         for step in steps:
@@ -64,12 +64,12 @@ def votes_at(
             ):
                 leads = epoch(now)
                 answer = ProbeReply(echoed(step.message.nonce), leads, leads, voters)
-                coming.append((now + late(now), answer))
+                in_flight.append((now + late(now), answer))
     return 0.0
 
 
-def test_n5_a_leader_that_answers_all_the_time_is_enough_after_ten_seconds() -> None:
-    assert 10.0 <= votes_at(lambda _at: True) < 10.5
+def test_n5_vote_is_gained_after_ten_seconds_of_replies_from_the_leader() -> None:
+    assert 10.0 <= measure_time_to_vote(lambda _at: True) < 10.5
 
 
 def test_n5_a_leader_that_was_heard_once_is_not_enough() -> None:
@@ -77,98 +77,100 @@ def test_n5_a_leader_that_was_heard_once_is_not_enough() -> None:
 
     Before it lost its record, this voter may have promised this very epoch to that leader (M6).
     """
-    assert votes_at(lambda at: at < 0.05) == 0
-    assert votes_at(lambda at: at < 9.5) == 0
+    assert measure_time_to_vote(lambda at: at < 0.05) == 0
+    assert measure_time_to_vote(lambda at: at < 9.5) == 0
 
 
-def test_n5_after_a_gap_of_f_the_ten_seconds_begin_anew() -> None:
-    assert votes_at(lambda at: not 6.0 <= at < 6.65) >= 16.6
-    assert votes_at(lambda at: not 9.9 <= at < 12.0) >= 22.0
-    assert votes_at(lambda at: not 6.0 <= at < 6.35) < 10.5
+def test_n5_gap_of_a_follower_timeout_restarts_the_wait() -> None:
+    assert measure_time_to_vote(lambda at: not 6.0 <= at < 6.65) >= 16.6
+    assert measure_time_to_vote(lambda at: not 9.9 <= at < 12.0) >= 22.0
+    assert measure_time_to_vote(lambda at: not 6.0 <= at < 6.35) < 10.5
 
 
-def test_n5_answers_that_were_long_under_way_tell_of_when_they_were_asked_for() -> None:
+def test_n5_delayed_replies_count_for_the_time_of_their_probe() -> None:
     """A flood of old answers must not prove that the leader is there now (X4)."""
-    assert votes_at(lambda at: at < 5.0, late=lambda at: 2 * at) == 0
-    assert votes_at(lambda at: 4.0 <= at < 9.9, late=lambda _at: 5.0) == 0
+    assert measure_time_to_vote(lambda at: at < 5.0, late=lambda at: 2 * at) == 0
+    assert measure_time_to_vote(lambda at: 4.0 <= at < 9.9, late=lambda _at: 5.0) == 0
 
 
-def test_n5_only_answers_to_its_own_fresh_questions_count() -> None:
+def test_n5_only_replies_to_recent_nonces_count() -> None:
     """X4: a repeated old answer, to this incarnation or an earlier one, proves nothing."""
-    assert votes_at(lambda _at: True, echoed=lambda nonce: nonce + 1) == 0
-    asked: list[int] = []
+    assert measure_time_to_vote(lambda _at: True, echoed=lambda nonce: nonce + 1) == 0
+    nonces: list[int] = []
 
-    def those_of_five_seconds(nonce: int) -> int:
-        asked.append(nonce)
-        return asked[:50][-1]
+    def echo_old_nonce(nonce: int) -> int:
+        nonces.append(nonce)
+        return nonces[:50][-1]
 
-    assert votes_at(lambda _at: True, echoed=those_of_five_seconds) == 0
-    assert len(asked) > 100, "the last of them came again and again"
+    assert measure_time_to_vote(lambda _at: True, echoed=echo_old_nonce) == 0
+    assert len(nonces) > 100, "the last of them came again and again"
 
 
-def test_n5_the_ten_seconds_are_of_one_epoch() -> None:
+def test_n5_new_epoch_restarts_the_wait() -> None:
     """Between two epochs of one leader another node may have led, with a promise of this voter."""
-    assert votes_at(lambda _at: True, epoch=lambda at: 5 if at < 6.0 else 6) >= 16.0
+    assert measure_time_to_vote(lambda _at: True, epoch=lambda at: 5 if at < 6.0 else 6) >= 16.0
 
 
-def test_n5_the_ten_seconds_begin_when_the_first_answer_has_arrived() -> None:
+def test_n5_wait_starts_when_the_first_reply_arrives() -> None:
     """A late answer proves that the node led at some time since the question, perhaps only at the end."""
-    late = votes_at(lambda at: at < 0.05 or at > 4.9, late=lambda at: 5.0 if at < 0.05 else 0.001)
+    late = measure_time_to_vote(lambda at: at < 0.05 or at > 4.9, late=lambda at: 5.0 if at < 0.05 else 0.001)
     assert late >= 15.0
-    less_than_f = votes_at(lambda at: at < 0.05 or at > 0.45, late=lambda at: 0.5 if at < 0.05 else 0.001)
+    less_than_f = measure_time_to_vote(
+        lambda at: at < 0.05 or at > 0.45, late=lambda at: 0.5 if at < 0.05 else 0.001
+    )
     assert less_than_f >= 10.5
 
 
-def test_n5_an_answer_that_was_overtaken_takes_nothing_away() -> None:
+def test_n5_reordered_reply_is_no_gap() -> None:
     """An overtaken answer is no gap: a later question has been answered already."""
-    assert votes_at(lambda _at: True, late=lambda at: 3.0 if 3.0 <= at < 3.2 else 0.001) < 10.5
+    assert measure_time_to_vote(lambda _at: True, late=lambda at: 3.0 if 3.0 <= at < 3.2 else 0.001) < 10.5
 
 
-def test_n5_a_leader_all_of_whose_answers_take_longer_than_f_is_heard_without_a_gap() -> None:
+def test_n5_constantly_slow_replies_are_no_gap() -> None:
     """Gaps are measured between the times at which the answered questions were sent."""
     late = 1.5 * TimingSettings().follower_timeout_s
-    assert 10.0 + late <= votes_at(lambda _at: True, late=lambda _at: late) < 10.5 + 2 * late
+    assert 10.0 + late <= measure_time_to_vote(lambda _at: True, late=lambda _at: late) < 10.5 + 2 * late
 
 
-def test_n5_the_highest_epoch_heard_is_no_lower_for_an_answer_that_was_overtaken() -> None:
+def test_n5_reordered_reply_does_not_lower_the_highest_epoch() -> None:
     """A voter's accepted epoch never goes back (I3)."""
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
-    core = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
-    asked: list[int] = []
-    while core.lacks_vote:
-        now = core.next_deadline()
+    rejoin = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
+    nonces: list[int] = []
+    while rejoin.lacks_vote:
+        now = rejoin.next_deadline()
         assert now is not None
         assert now < LONG_S
-        for step in core.tick(now):
+        for step in rejoin.tick(now):
             if isinstance(step, SendDatagram) and isinstance(step.message, Probe):
                 if step.to == LEADER:
-                    core.on_probe_reply(LEADER, ProbeReply(step.message.nonce, 5, 5, VOTERS.hash), now)
+                    rejoin.on_probe_reply(LEADER, ProbeReply(step.message.nonce, 5, 5, VOTERS.hash), now)
                     continue
-                asked.append(step.message.nonce)
-                if len(asked) == 2:
-                    core.on_probe_reply(step.to, ProbeReply(asked[1], 9, 0, VOTERS.hash), now)
-                    core.on_probe_reply(step.to, ProbeReply(asked[0], 7, 0, VOTERS.hash), now)
+                nonces.append(step.message.nonce)
+                if len(nonces) == 2:
+                    rejoin.on_probe_reply(step.to, ProbeReply(nonces[1], 9, 0, VOTERS.hash), now)
+                    rejoin.on_probe_reply(step.to, ProbeReply(nonces[0], 7, 0, VOTERS.hash), now)
     assert (durable_state.record.may_vote, durable_state.record.accepted) == (True, 9)
 
 
-def test_n5_n1_only_a_voter_of_the_same_list_is_heard_as_the_leader() -> None:
-    assert votes_at(lambda _at: True, sender=NodeId(100)) == 0
-    assert votes_at(lambda _at: True, voters=VoterSet.of("d", VOTERS.voters).hash) == 0
+def test_n5_n1_only_a_voter_with_the_same_list_counts_as_the_leader() -> None:
+    assert measure_time_to_vote(lambda _at: True, sender=NodeId(100)) == 0
+    assert measure_time_to_vote(lambda _at: True, voters=VoterSet.of("d", VOTERS.voters).hash) == 0
 
 
 @pytest.mark.parametrize("voters", [VOTERS.hash, VoterSet.of("d", VOTERS.voters).hash])
-def test_n5_n1_that_every_voter_is_new_is_believed_of_those_of_the_same_list(voters: str) -> None:
+def test_n5_n1_only_voters_with_the_same_list_prove_a_new_cluster(voters: str) -> None:
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
-    core = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
-    for step in core.tick(0.0):
+    rejoin = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
+    for step in rejoin.tick(0.0):
         assert isinstance(step, SendDatagram)
         assert isinstance(step.message, Probe)
-        core.on_probe_reply(step.to, ProbeReply(step.message.nonce, 0, 0, voters), 0.001)
+        rejoin.on_probe_reply(step.to, ProbeReply(step.message.nonce, 0, 0, voters), 0.001)
     assert durable_state.record.may_vote == (voters == VOTERS.hash)
 
 
 @pytest.mark.parametrize("seed", range(1, 6))
-def test_m6_who_heard_the_old_leader_once_and_then_nobody_promises_nothing_twice(seed: int) -> None:
+def test_m6_isolated_voter_with_a_lost_disk_promises_no_epoch_twice(seed: int) -> None:
     """N5: node 2 promises epoch 2 to node 3 and loses its disk while node 5 still has its lease of epoch 1.
 
     Node 2 hears node 5 once more, is cut off for longer than the ten seconds, and is then asked for epoch 2
@@ -179,12 +181,12 @@ def test_m6_who_heard_the_old_leader_once_and_then_nobody_promises_nothing_twice
     assert world.run_until(world.settled, 5)
     assert world.leader() == five
     world.run(1.2)
-    world.cut_datagrams |= between((2, 3), (4, 5))
+    world.cut_datagrams |= list_directions((2, 3), (4, 5))
     world.run(0.9)
-    beats = world.core(five).consensus.leadership._acked_sent_at
-    acknowledged = beats[NodeId(1)]
-    assert world.run_until(lambda: beats[NodeId(1)] > acknowledged, 0.2)
-    world.cut_datagrams |= between((1,), (4, 5))
+    acked_sent_at = world.core(five).consensus.leadership._acked_sent_at
+    acknowledged = acked_sent_at[NodeId(1)]
+    assert world.run_until(lambda: acked_sent_at[NodeId(1)] > acknowledged, 0.2)
+    world.cut_datagrams |= list_directions((1,), (4, 5))
     for link in list(world.connections.values()):
         if link.open and set(link.ends) == {1, 5}:
             world._break(link, "reset")
@@ -192,19 +194,19 @@ def test_m6_who_heard_the_old_leader_once_and_then_nobody_promises_nothing_twice
     world.run(0.003)  # the promise arrives
     world.crash(two)
     world.disks[two].record = world.fresh_record(two, may_vote=False)
-    world.cut_datagrams -= between((2,), (4, 5))
+    world.cut_datagrams -= list_directions((2,), (4, 5))
     world.run(0.02)
     world.start(two)
     rejoin = world.core(two).consensus.rejoin
     assert world.run_until(lambda: rejoin._leader is not None, 0.3), "5 is heard once"
-    world.cut |= between((2,), (1, 3, 4, 5, 100)) | between((4, 5), (1, 3))
+    world.cut |= list_directions((2,), (1, 3, 4, 5, 100)) | list_directions((4, 5), (1, 3))
     world.run(15)
     assert not world.disks[two].record.may_vote
-    world.cut -= between((2,), (4, 5))
+    world.cut -= list_directions((2,), (4, 5))
     world.run(5)
 
 
-def between(some: tuple[int, ...], others: tuple[int, ...]) -> set[tuple[NodeId, NodeId]]:
+def list_directions(some: tuple[int, ...], others: tuple[int, ...]) -> set[tuple[NodeId, NodeId]]:
     """Both directions of each pair."""
-    pairs = [(NodeId(one), NodeId(other)) for one in some for other in others]
-    return {*pairs, *((other, one) for one, other in pairs)}
+    pairs = [(NodeId(node), NodeId(other)) for node in some for other in others]
+    return {*pairs, *((other, node) for node, other in pairs)}

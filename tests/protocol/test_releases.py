@@ -38,12 +38,12 @@ def gateway() -> Requests:
     return Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
 
 
-def asked(number: int, name: str, *, assertions: bool):
+def build_request(number: int, name: str, *, assertions: bool):
     event = request(number, name)
     return replace(event, program=replace(event.program, options=Options(assertions=assertions)))
 
 
-def needing(name: str) -> Submit:
+def build_submit_with_feature(name: str) -> Submit:
     frame = submit(name)
     return replace(frame, job=replace(frame.job, needs=(ASSERTIONS,)))
 
@@ -52,17 +52,17 @@ def test_v1_the_version_of_the_protocol_stays() -> None:
     assert PROTOCOL_VERSION == 2
 
 
-def test_v2_a_leader_tells_its_features_and_learns_each_workers() -> None:
+def test_v2_leader_sends_its_features_in_welcome() -> None:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset())
     assert frames(welcome_worker(scheduler, 1), Welcome) == [Welcome(EPOCH, FEATURES)]
 
 
-def test_v3_a_job_waits_for_a_leader_that_knows_what_it_needs() -> None:
+def test_v3_job_waits_for_a_leader_with_its_features() -> None:
     """A leader of an earlier release would pass the job on without the fields that it does not know."""
     client_requests = gateway()
     client_requests.welcomed(4, LEADER, EPOCH, 0.0, OLD)
-    assert frames(client_requests.request(asked(1, "new", assertions=True), 0.0), Submit) == []
-    (plain,) = frames(client_requests.request(asked(2, "plain", assertions=False), 0.0), Submit)
+    assert frames(client_requests.request(build_request(1, "new", assertions=True), 0.0), Submit) == []
+    (plain,) = frames(client_requests.request(build_request(2, "plain", assertions=False), 0.0), Submit)
     assert (plain.job.id, plain.job.needs) == ("plain", ())
     client_requests.validate()
     (sent,) = (
@@ -74,30 +74,30 @@ def test_v3_a_job_waits_for_a_leader_that_knows_what_it_needs() -> None:
     client_requests.validate()
 
 
-def test_v3_where_none_comes_to_lead_the_client_is_told_what_is_missing() -> None:
+def test_v3_refusal_names_the_feature_that_the_leader_lacks() -> None:
     client_requests = gateway()
     client_requests.welcomed(4, LEADER, EPOCH, 0.0, OLD)
-    client_requests.request(asked(1, "new", assertions=True), 0.0)
+    client_requests.request(build_request(1, "new", assertions=True), 0.0)
     (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is RefusalReason.NO_WORKER
     assert "the leader's release does not support assertions" in answer.result.message
 
 
-def leading(*workers: tuple[int, frozenset[str]]) -> Scheduler:
+def build_scheduler(*workers: tuple[int, frozenset[str]]) -> Scheduler:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     for node, features in workers:
-        said = replace(hello(node), features=tuple(features))
-        scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, said, 0.0)
+        frame = replace(hello(node), features=tuple(features))
+        scheduler.on_hello(10 * node, NodeId(node), Role.WORKER, frame, 0.0)
     return scheduler
 
 
-def test_v4_a_job_goes_to_a_worker_that_knows_what_it_needs() -> None:
+def test_v4_job_goes_to_a_worker_with_its_features() -> None:
     """Round robin would have given the job to worker 1. It holds up no job that any worker can run."""
-    scheduler = leading((1, OLD), (2, NEW))
-    assert assigned(scheduler.on_frame(90, needing("first"), 0.0)) == [(20, "first")]
-    assert assigned(scheduler.on_frame(90, needing("second"), 0.0)) == []
+    scheduler = build_scheduler((1, OLD), (2, NEW))
+    assert assigned(scheduler.on_frame(90, build_submit_with_feature("first"), 0.0)) == [(20, "first")]
+    assert assigned(scheduler.on_frame(90, build_submit_with_feature("second"), 0.0)) == []
     assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(10, "plain")]
     scheduler.validate()
 
@@ -105,36 +105,36 @@ def test_v4_a_job_goes_to_a_worker_that_knows_what_it_needs() -> None:
 @pytest.mark.parametrize(
     ("known", "reason"), [(OLD, RefusalReason.NO_WORKER), (NEW, RefusalReason.QUEUE_TIMEOUT)]
 )
-def test_v4_where_no_worker_knows_it_the_client_is_told_what_is_missing(
+def test_v4_refusal_names_the_feature_that_all_workers_lack(
     known: frozenset[str], reason: RefusalReason
 ) -> None:
-    scheduler = leading((1, known))
+    scheduler = build_scheduler((1, known))
     scheduler.on_frame(90, submit("plain"), 0.0)
-    scheduler.on_frame(90, needing("new"), 0.0)
+    scheduler.on_frame(90, build_submit_with_feature("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is reason
     assert ("no worker's release supports assertions" in refused.refusal.message) == (known == OLD)
     scheduler.validate()
 
 
-def test_v4_the_leader_itself_is_no_worker_that_knows_it() -> None:
+def test_v4_features_of_a_leader_without_slots_do_not_count() -> None:
     """The leader sends itself a HELLO with all features and no slots."""
-    scheduler = leading((1, OLD))
+    scheduler = build_scheduler((1, OLD))
     itself = replace(hello(LEADER, Role.PEER, slots=0), features=FEATURES)
     scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, itself, 0.0)
-    scheduler.on_frame(90, needing("new"), 0.0)
+    scheduler.on_frame(90, build_submit_with_feature("new"), 0.0)
     (refused,) = frames(scheduler.tick(SETTINGS.queue_timeout_s), Refused)
     assert refused.refusal.reason is RefusalReason.NO_WORKER
     assert "no worker's release supports assertions" in refused.refusal.message
 
 
-def test_v4_jobs_that_wait_for_a_new_worker_leave_no_other_out() -> None:
+def test_v4_jobs_that_wait_for_a_new_worker_cause_no_refusal_of_others() -> None:
     """Neither a full queue of such jobs nor their long wait refuses a job that a worker can take at once."""
-    scheduler = leading((1, OLD))
+    scheduler = build_scheduler((1, OLD))
     scheduler.on_frame(90, submit("slow"), 0.0)
     scheduler.on_frame(10, Finished(DispatchKey("slow", EPOCH, 1), outcome()), 5.0)
     for number in range(SETTINGS.queue_max):
-        scheduler.on_frame(90, needing(f"new{number}"), 5.0)
+        scheduler.on_frame(90, build_submit_with_feature(f"new{number}"), 5.0)
     assert assigned(scheduler.on_frame(90, submit("plain"), 5.0)) == [(10, "plain")]
     for number in range(3):  # jobs hold a slot for 5 s, so that the third will have its turn after 10 s
         assert frames(scheduler.on_frame(90, submit(f"next{number}"), 5.0), Refused) == []
@@ -144,10 +144,10 @@ def test_v4_jobs_that_wait_for_a_new_worker_leave_no_other_out() -> None:
 
 
 def test_w6_a_job_whose_earlier_run_still_stops_holds_up_no_other() -> None:
-    scheduler = leading((1, NEW), (2, OLD))
-    scheduler.on_frame(90, needing("again"), 0.0)
+    scheduler = build_scheduler((1, NEW), (2, OLD))
+    scheduler.on_frame(90, build_submit_with_feature("again"), 0.0)
     scheduler.on_frame(90, Withdraw(("again",)), 0.0)
     scheduler.on_frame(10, Slots(2), 0.0)
-    assert assigned(scheduler.on_frame(90, needing("again"), 0.0)) == []
+    assert assigned(scheduler.on_frame(90, build_submit_with_feature("again"), 0.0)) == []
     assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(20, "plain")]
     scheduler.validate()

@@ -11,7 +11,7 @@ from cluster.ids import NodeId
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Gossip, Heartbeat, HeartbeatAck
 from cluster.wire.sealing import Opener, Sealer
-from tests.support.scenarios import followers_of, said_by, settled
+from tests.support.scenarios import followers_of, list_sent_by, settled
 from tests.support.world import World
 
 KEYS = Keyring({1: bytes(32)})
@@ -38,34 +38,34 @@ class Wire:
             self.world.feed(self.to, event)
 
 
-def test_n6_a_heartbeat_that_comes_again_and_again_keeps_nobody_following() -> None:
+def test_n6_replayed_heartbeat_does_not_prevent_a_failover() -> None:
     """A leader that is gone does not stay leader through replays of its last heartbeat."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     follower = followers_of(world)[0]
     wire = Wire(world, follower)
-    last = wire.sealer(acting).seal(follower, Heartbeat(1, 9999, TIMING.lease_s))
-    world.crash(acting)
+    last = wire.sealer(leader).seal(follower, Heartbeat(1, 9999, TIMING.lease_s))
+    world.crash(leader)
     for _ in range(40):
         wire.carry(last)
         world.run(0.05)
     assert world.has_leader(), "two of three have another one"
 
 
-def test_n6_what_a_former_incarnation_said_moves_nobody_once_the_next_one_has_spoken() -> None:
+def test_n6_datagrams_of_an_older_boot_are_ignored() -> None:
     """The leader restarted while delayed heartbeats of its old epoch were still under way."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     world.run(0.1)  # until it is followed durably
     follower = followers_of(world)[0]
     wire = Wire(world, follower)
-    former = wire.sealer(acting)
+    former = wire.sealer(leader)
     early, *late = (former.seal(follower, Heartbeat(1, 9000 + i, TIMING.lease_s)) for i in range(20))
     wire.carry(early)
-    assert HeartbeatAck(1, 9000) in said_by(world, follower)
-    world.crash(acting)
-    world.start(acting)
-    wire.carry(wire.sealer(acting).seal(follower, Gossip(())))
+    assert HeartbeatAck(1, 9000) in list_sent_by(world, follower)
+    world.crash(leader)
+    world.start(leader)
+    wire.carry(wire.sealer(leader).seal(follower, Gossip(())))
     world.sent.clear()
     for datagram in late:
         wire.carry(datagram)
         world.run(0.05)
-    assert not any(isinstance(m, HeartbeatAck) and m.epoch == 1 for m in said_by(world, follower))
+    assert not any(isinstance(m, HeartbeatAck) and m.epoch == 1 for m in list_sent_by(world, follower))

@@ -18,11 +18,11 @@ from tests.simulation.simulation import Simulation
 from tests.support.scenarios import (
     cut_both,
     epoch_of,
-    everybody_but,
     followers_of,
     hash_of,
     leader_of,
-    said_by,
+    list_nodes_except,
+    list_sent_by,
     settled,
 )
 from tests.support.world import World
@@ -32,7 +32,7 @@ VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
 
-def voter() -> Follower:
+def build_follower() -> Follower:
     """Voter 1 of three, started at time 0."""
     record = Record("c", ME, VOTER_SET.hash, boot=1, may_vote=True)
     return Follower(TIMING, ME, VOTER_SET, DurableState(record), 0.0)
@@ -40,27 +40,27 @@ def voter() -> Follower:
 
 def test_m1_a_leader_without_lease_that_promises_another_has_resigned() -> None:
     """Otherwise a late acknowledgement renews its lease beside the new leader's: its followers are back."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     rival, other = followers_of(world)
-    world.cut_datagrams = {(rival, acting), (other, acting)}
+    world.cut_datagrams = {(rival, leader), (other, leader)}
     assert world.run_until(lambda: not world.has_leader(), 0.6), "no acknowledgement, no lease"
     world.run(0.05)  # to a moment between two heartbeats
     world.heal()
     world.sent.clear()
-    world.forge(rival, acting, Propose(9, 1, hash_of(world)))
+    world.forge(rival, leader, Propose(9, 1, hash_of(world)))
     world.run(0.35)
-    said = said_by(world, acting)
-    promised = said.index(Promise(9, 1, hash_of(world)))
-    assert Resign(1) in said[:promised]
-    assert not any(isinstance(message, Heartbeat) and message.epoch < 9 for message in said[promised:])
+    sent = list_sent_by(world, leader)
+    promised = sent.index(Promise(9, 1, hash_of(world)))
+    assert Resign(1) in sent[:promised]
+    assert not any(isinstance(message, Heartbeat) and message.epoch < 9 for message in sent[promised:])
     assert world.run_until(world.settled, 4)
 
 
 @pytest.mark.parametrize("cut_s", [0.65, 0.76, 0.9, 1.1])
-def test_m1_a_leader_that_is_not_heard_and_its_successor_never_act_at_once(cut_s: float) -> None:
+def test_m1_cut_off_leader_and_its_successor_never_act_at_once(cut_s: float) -> None:
     """`World` checks I6 at each event, and that no node promises another an epoch while it leads."""
-    world, acting = settled(3)
-    world.cut.update((acting, other) for other in everybody_but(world, acting))
+    world, leader = settled(3)
+    world.cut.update((leader, other) for other in list_nodes_except(world, leader))
     world.run(cut_s)
     world.heal()
     assert world.run_until(world.settled, 3)
@@ -68,28 +68,28 @@ def test_m1_a_leader_that_is_not_heard_and_its_successor_never_act_at_once(cut_s
 
 def test_m2_a_voter_that_promised_a_higher_epoch_acknowledges_no_lower_one() -> None:
     """Without this rule two nodes could act at once in two of forty scripted runs."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     other, candidate = followers_of(world)
-    world.cut_datagrams = {(acting, other)}
+    world.cut_datagrams = {(leader, other)}
     world.run(TIMING.follower_timeout_s + 0.05)  # it looks for a leader, and its guard is over
     world.forge(candidate, other, Propose(9, 1, hash_of(world)))
-    assert world.run_until(lambda: Promise(9, 1, hash_of(world)) in said_by(world, other), 0.05)
+    assert world.run_until(lambda: Promise(9, 1, hash_of(world)) in list_sent_by(world, other), 0.05)
     world.heal()
     world.sent.clear()
-    world.forge(acting, other, Heartbeat(1, 7, TIMING.lease_s))
+    world.forge(leader, other, Heartbeat(1, 7, TIMING.lease_s))
     assert world.run_until(world.settled, 1)
-    acknowledged = {m.epoch for m in said_by(world, other) if isinstance(m, HeartbeatAck)}
+    acknowledged = {m.epoch for m in list_sent_by(world, other) if isinstance(m, HeartbeatAck)}
     assert 1 not in acknowledged, "nothing of epoch 1 after the promise"
     assert acknowledged == {epoch_of(world)}, "but the next leader's"
 
 
 def test_m3_a_restarted_candidate_promises_itself_nothing_inside_its_guard() -> None:
-    world, acting = settled(3)
+    world, leader = settled(3)
     back = followers_of(world)[-1]
     world.crash(back)
     world.start(back)
     began = world.now
-    world.crash(acting)
+    world.crash(leader)
     while world.now - began < TIMING.guard_s - 0.01:
         world.run(0.005)
         assert world.core(back)._durable_state.record.accepted == 1, "not before its hold-off is over"
@@ -102,10 +102,10 @@ def test_m4_a_broken_channel_shortens_no_guard(silent_s: float) -> None:
 
     Where that shortened the guard, there were two leaders for 73 ms.
     """
-    world, acting = settled(3)
+    world, leader = settled(3)
     world.run(0.3)  # everybody has its channel
-    others = everybody_but(world, acting)
-    world.cut_datagrams.update((acting, other) for other in others)
+    others = list_nodes_except(world, leader)
+    world.cut_datagrams.update((leader, other) for other in others)
     guards = {peer: world.core(peer).consensus.follower.guard_until for peer in followers_of(world)}
     for link in list(world.connections.values()):
         if link.open:
@@ -123,19 +123,19 @@ def test_m4_a_broken_channel_shortens_no_guard(silent_s: float) -> None:
 def test_m5_two_voter_lists_elect_no_two_leaders_of_one_epoch() -> None:
     """A rolling change from three voters to five: a voter that has another list is not heard."""
     world = World(3)
-    one, two, stranger = world.peers
+    one, two, misconfigured = world.peers
     world.crash(two)
-    cut_both(world, one, stranger)
+    cut_both(world, one, misconfigured)
     world.run(1)  # it follows nobody, and its guard is over
     world.heal()
     world.sent.clear()
     other = VoterSet.of("world", [NodeId(n) for n in range(1, 6)]).hash
-    world.forge(stranger, one, Propose(1, 7, other))
+    world.forge(misconfigured, one, Propose(1, 7, other))
     world.run(0.01)
-    assert not any(isinstance(message, Promise | Refuse) for message in said_by(world, one))
-    world.forge(stranger, one, Propose(1, 7, hash_of(world)))
+    assert not any(isinstance(message, Promise | Refuse) for message in list_sent_by(world, one))
+    world.forge(misconfigured, one, Propose(1, 7, hash_of(world)))
     world.run(0.01)
-    assert Promise(1, 7, hash_of(world)) in said_by(world, one), "of its own list it promises at once"
+    assert Promise(1, 7, hash_of(world)) in list_sent_by(world, one), "of its own list it promises at once"
 
 
 def test_m6_a_wiped_voter_promises_no_epoch_twice() -> None:
@@ -157,57 +157,57 @@ def test_m6_a_wiped_voter_promises_no_epoch_twice() -> None:
     assert world.run_until(lambda: world.disks[two].record.may_vote, 15)
 
 
-def test_m7_a_voter_above_the_leaders_epoch_does_not_look_for_ever() -> None:
+def test_m7_voter_above_the_leaders_epoch_follows_after_a_renewal() -> None:
     """Network cuts of 0.56 to 1.3 s left a voter LOOKING for ever in 17 to 25 of 555 runs.
 
     The same leader must lead on, in an epoch above that voter's.
     """
-    world, acting = settled(3)
+    world, leader = settled(3)
     above = followers_of(world)[0]
     world.crash(above)
     disk = world.disks[above]
     disk.record = msgspec.structs.replace(disk.record, accepted=6, promised_node=above, promised_boot=1)
     world.start(above)
     assert world.run_until(lambda: world.settled() and epoch_of(world) > 6, 2)
-    assert leader_of(world) == acting
+    assert leader_of(world) == leader
 
 
 def test_m8_a_resignation_voids_the_heartbeat_that_it_overtook() -> None:
     """Otherwise the voters follow the resigned leader for another F."""
-    made = voter()
-    made.on_heartbeat(THREE, Boot(1), Heartbeat(5, 1, TIMING.lease_s), 10.0)
-    made.on_resign(THREE, Resign(5), 10.1)
-    assert made.leader is None
-    assert made.on_heartbeat(THREE, Boot(1), Heartbeat(5, 2, TIMING.lease_s), 10.2) == ()
-    assert made.leader is None
-    assert made.on_heartbeat(THREE, Boot(1), Heartbeat(6, 3, TIMING.lease_s), 10.3) != ()
+    follower = build_follower()
+    follower.on_heartbeat(THREE, Boot(1), Heartbeat(5, 1, TIMING.lease_s), 10.0)
+    follower.on_resign(THREE, Resign(5), 10.1)
+    assert follower.leader is None
+    assert follower.on_heartbeat(THREE, Boot(1), Heartbeat(5, 2, TIMING.lease_s), 10.2) == ()
+    assert follower.leader is None
+    assert follower.on_heartbeat(THREE, Boot(1), Heartbeat(6, 3, TIMING.lease_s), 10.3) != ()
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_m9_a_vote_comes_down_when_its_candidate_dies(seed: int) -> None:
+def test_m9_vote_is_withdrawn_when_its_candidate_dies(seed: int) -> None:
     """The leader is killed, and the best candidate 200 ms later."""
-    world, acting = settled(5, seed=seed)
-    world.crash(acting)
+    world, leader = settled(5, seed=seed)
+    world.crash(leader)
     world.run(0.2)
-    world.crash(max(followers for followers in world.peers if followers in world.incarnations))
+    world.crash(max(peer for peer in world.peers if peer in world.incarnations))
     assert world.run_until(world.has_leader, 1.2)
 
 
-def test_m10_refusals_cool_no_candidate_down() -> None:
+def test_m10_refusals_start_no_cooldown() -> None:
     """Voters that still follow a leader refuse proposals (L4).
 
     If refusals counted as failures, three to six handshakes would fail and all candidates would cool down.
     """
-    world, acting = settled(3)
+    world, leader = settled(3)
     one, other = followers_of(world)
-    world.crash(acting)
+    world.crash(leader)
     assert world.run_until(
         lambda: any(world.core(n).consensus.leadership.in_handshake for n in (one, other)), 2
     )
     candidate = next(n for n in (one, other) if world.core(n).consensus.leadership.in_handshake)
-    voter_of_it = other if candidate == one else one
+    refuser = other if candidate == one else one
     for nonce in range(6):
-        world.forge(voter_of_it, candidate, Refuse(2, nonce, 1, -1, 0))
+        world.forge(refuser, candidate, Refuse(2, nonce, 1, -1, 0))
     assert world.run_until(world.has_leader, 0.6)
     assert leader_of(world) == candidate
     assert not world.core(candidate).consensus.election.snapshot().in_cooldown
@@ -215,17 +215,17 @@ def test_m10_refusals_cool_no_candidate_down() -> None:
 
 def test_m11_results_that_come_while_the_lease_is_lost_are_held_not_dropped() -> None:
     """Dropped results would leak slots, and jobs would hang."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     requests = [world.ask(f"sleep 0.5 {i}") for i in range(4)]
     world.run(0.05)
-    world.cut_datagrams.update((other, acting) for other in followers_of(world))
+    world.cut_datagrams.update((other, leader) for other in followers_of(world))
     world.run(0.5)
     assert world.leader() is None, "no acknowledgement, no lease"
-    assert world.core(acting).snapshot(world.now).work.held >= len(requests)
+    assert world.core(leader).snapshot(world.now).work.held >= len(requests)
     assert not world.answers, "nothing is passed on without it"
     world.heal()
     assert world.run_until(world.answered(*requests), 0.15), "with the next acknowledgement"
-    assert (leader_of(world), epoch_of(world)) == (acting, 1), "renewed, not elected again"
+    assert (leader_of(world), epoch_of(world)) == (leader, 1), "renewed, not elected again"
     assert all(world.runs[world.answers[request].job] == 1 for request in requests)
     for request in requests:
         result = world.answers[request].result
@@ -238,19 +238,19 @@ def test_m12_a_new_leader_does_not_wait_for_the_hello_of_the_one_that_died() -> 
 
     Queued jobs waited 1.57 s when its HELLO was waited for, and 0.49 s when it was not.
     """
-    world, acting = settled(5, slots=1)
+    world, leader = settled(5, slots=1)
     requests = [world.ask(f"sleep 0.3 {i}") for i in range(8)]
     world.run(0.1)
-    world.crash(acting)
+    world.crash(leader)
     began = world.now
     assert world.run_until(world.has_leader, 2)
     new = leader_of(world)
-    assert world.run_until(lambda: _all_given(world, new), 0.6)
+    assert world.run_until(lambda: _has_collected_reports(world, new), 0.6)
     assert world.now - began < 1.2
     assert world.run_until(world.answered(*requests), 6)
 
 
-def _all_given(world: World, leader: NodeId) -> bool:
+def _has_collected_reports(world: World, leader: NodeId) -> bool:
     scheduler = world.core(leader).work.scheduler
     return scheduler is not None and not scheduler.snapshot().awaits_hellos
 
@@ -266,17 +266,17 @@ def test_m13_channels_that_break_alone_lose_no_worker() -> None:
     assert all(isinstance(result, JobResult) and result.verdict is Verdict.OK for result in results)
 
 
-def test_m13_a_worker_that_is_away_for_less_than_the_patience_is_forgiven() -> None:
+def test_m13_short_absence_of_a_worker_counts_as_no_loss() -> None:
     cut = Cut(1000, 1500, ((1, 3), (3, 1)))
     asks = tuple(Ask(700 + 50 * i, 101, 900) for i in range(6))
     simulation = Simulation(Schedule(14, peers=3, faults=(cut,), asks=asks, chaos_ms=4000), quiet_ns=10**9)
     assert not simulation.run().violation
     assert simulation.cluster.probes["worker's loss counted against a job"] == 0
-    assert keeps_nothing(simulation)
+    assert are_workers_idle(simulation)
 
 
-def keeps_nothing(simulation: Simulation) -> bool:
+def are_workers_idle(simulation: Simulation) -> bool:
     """Whether no worker still runs or keeps anything."""
     incarnations = [host.incarnation for host in simulation.cluster.hosts.values()]
-    works = [incarnation.core.work.executor for incarnation in incarnations if incarnation is not None]
-    return all(work is None or work.idle for work in works)
+    executors = [incarnation.core.work.executor for incarnation in incarnations if incarnation is not None]
+    return all(work is None or work.idle for work in executors)

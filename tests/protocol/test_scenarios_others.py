@@ -15,12 +15,12 @@ from tests.support.scenarios import (
     cut,
     cut_both,
     epoch_of,
-    everybody_but,
     followers_of,
-    gives_answers,
     hash_of,
     keeps_leader,
     leader_of,
+    list_nodes_except,
+    serves_requests,
     settled,
 )
 from tests.support.world import World
@@ -30,79 +30,79 @@ TIMING = TimingSettings()
 
 def test_s30_a_pair_that_can_not_hear_each_other_causes_no_churn() -> None:
     """Cloudflare 2020-11-02: two nodes cut from each other, both heard by the rest."""
-    world, _acting = settled(3)
-    one, other = followers_of(world)
-    cut_both(world, one, other)
+    world, _leader = settled(3)
+    first, other = followers_of(world)
+    cut_both(world, first, other)
     assert keeps_leader(world, 6)
-    cut(world, (leader_of(world), one), (one, leader_of(world)))
+    cut(world, (leader_of(world), first), (first, leader_of(world)))
     assert keeps_leader(world, 6), "one that hears nobody deposes nobody"
 
 
-def test_s30_with_only_one_node_that_hears_a_quorum_that_one_leads() -> None:
+def test_s30_only_node_that_hears_a_quorum_becomes_the_leader() -> None:
     """Omni-Paxos' quorum-loss case: four of five hear only the fifth."""
-    world, acting = settled(5)
+    world, leader = settled(5)
     hub = followers_of(world)[0]
-    for one in [peer for peer in world.peers if peer != hub]:
-        cut_both(world, one, *(other for other in world.peers if other not in {one, hub}))
-    assert world.run_until(lambda: world.leader() == hub, 6), f"{acting} lost its quorum, {hub} did not"
+    for first in [peer for peer in world.peers if peer != hub]:
+        cut_both(world, first, *(other for other in world.peers if other not in {first, hub}))
+    assert world.run_until(lambda: world.leader() == hub, 6), f"{leader} lost its quorum, {hub} did not"
     assert keeps_leader(world, 5)
 
 
 def test_s30_in_a_chain_the_middle_leads_and_stays() -> None:
     """Three nodes in a chain: the leader is at one end, and the other end does not hear it."""
-    world, acting = settled(3)
+    world, leader = settled(3)
     middle, end = followers_of(world)
-    cut_both(world, acting, end)
+    cut_both(world, leader, end)
     assert keeps_leader(world, 4), "two of three hear it: that is enough"
-    world.crash(acting)
+    world.crash(leader)
     assert world.run_until(lambda: world.leader() in {middle, end}, 3)
     assert keeps_leader(world, 4)
 
 
 def test_s31_a_follower_cut_only_from_the_leader_deposes_nobody_and_claims_nothing() -> None:
     """Etcd 8129."""
-    world, acting = settled(5)
-    lonely = followers_of(world)[-1]
-    cut_both(world, acting, lonely)
+    world, leader = settled(5)
+    isolated = followers_of(world)[-1]
+    cut_both(world, leader, isolated)
     world.run(2)
     assert keeps_leader(world, 6)
-    shot = world.core(lonely).snapshot(world.now)
-    assert (shot.leader, shot.state) == (None, State.LOOKING)
-    assert gives_answers(world, "one")
+    snapshot = world.core(isolated).snapshot(world.now)
+    assert (snapshot.leader, snapshot.state) == (None, State.LOOKING)
+    assert serves_requests(world, "one")
 
 
-def test_s32_a_leader_whose_disk_stalls_while_its_loop_stands_does_not_act() -> None:
+def test_s32_paused_leader_with_a_stalled_disk_does_not_act() -> None:
     """Etcd 13527: the check for a quorum hung behind the disk, and two leaders were visible."""
-    world, acting = settled(5)
-    world.disks[acting].busy_until = world.now + 5
-    world.freeze(acting, 3)
-    assert world.run_until(lambda: world.leader() not in {None, acting}, 2)
+    world, leader = settled(5)
+    world.disks[leader].busy_until = world.now + 5
+    world.freeze(leader, 3)
+    assert world.run_until(lambda: world.leader() not in {None, leader}, 2)
     world.run(4)
-    assert leader_of(world) != acting
-    assert world.core(acting).consensus.state is State.FOLLOWING
+    assert leader_of(world) != leader
+    assert world.core(leader).consensus.state is State.FOLLOWING
 
 
 @pytest.mark.parametrize("pause", [0.3, 0.45, 0.7, 1.5, 5.0, 12.0])
-def test_s33_a_leader_that_stood_still_does_nothing_on_its_old_lease(pause: float) -> None:
+def test_s33_paused_leader_does_not_act_on_its_expired_lease(pause: float) -> None:
     """Etcd 15247, 12528, 16822: a leader woke, ran its timers, and revoked leases before noticing the pause.
 
     `World` asserts after every event that at most one node may act, whatever the woken one handles first.
     """
-    world, acting = settled(5)
+    world, leader = settled(5)
     requests = [world.ask(f"sleep 0.2 {i}") for i in range(6)]
-    world.freeze(acting, pause)
+    world.freeze(leader, pause)
     world.run(pause + 0.001)
-    assert not world.core(acting).consensus.may_act(world.now) or leader_of(world) == acting
+    assert not world.core(leader).consensus.may_act(world.now) or leader_of(world) == leader
     assert world.run_until(world.settled, 3)
     assert world.run_until(world.answered(*requests), 8)
 
 
 def test_s34_a_flapping_best_node_does_not_take_the_lead_back_and_forth() -> None:
     """Etcd 13665, 9241, 14893: leadership went to and fro for hours."""
-    world, acting = settled(5)
+    world, leader = settled(5)
     best = NodeId(5)
-    others = everybody_but(world, best)
-    if acting == best:
+    others = list_nodes_except(world, best)
+    if leader == best:
         cut_both(world, best, *others)
         assert world.run_until(lambda: world.leader() not in {None, best}, 3)
         world.heal()
@@ -117,15 +117,15 @@ def test_s34_a_flapping_best_node_does_not_take_the_lead_back_and_forth() -> Non
     assert epoch_of(world) <= epoch + 1
 
 
-def test_s35_a_node_that_sends_and_hears_nothing_raises_nothing() -> None:
+def test_s35_node_that_receives_nothing_raises_no_epoch() -> None:
     """old-raft-rs 27: such a node raised terms for ever."""
-    world, acting = settled(5)
-    deaf = followers_of(world)[-1]
-    cut(world, *((other, deaf) for other in everybody_but(world, deaf)))
+    world, leader = settled(5)
+    unreachable = followers_of(world)[-1]
+    cut(world, *((other, unreachable) for other in list_nodes_except(world, unreachable)))
     world.run(1)
     epoch = epoch_of(world)
     world.run(10)
-    assert (leader_of(world), epoch_of(world)) == (acting, epoch)
+    assert (leader_of(world), epoch_of(world)) == (leader, epoch)
 
 
 def test_s36_a_winner_that_dies_before_its_first_heartbeat_is_not_waited_for() -> None:
@@ -137,12 +137,12 @@ def test_s36_a_winner_that_dies_before_its_first_heartbeat_is_not_waited_for() -
     assert world.run_until(world.has_leader, 3)
 
 
-def test_s37_an_answer_after_a_pause_is_the_right_one_or_none() -> None:
+def test_s37_responses_after_a_leaders_pause_are_not_stale() -> None:
     """Etcd robustness 20418: stale answers of a node that had stood still."""
-    world, acting = settled(5)
+    world, leader = settled(5)
     requests = [world.ask(f"sleep 0.3 {i}") for i in range(4)]
     world.run(0.1)
-    world.freeze(acting, 2)
+    world.freeze(leader, 2)
     world.run(0.1)
     more = [world.ask(f"sleep 0.3 {i}") for i in range(10, 14)]
     assert world.run_until(world.answered(*requests, *more), 10)
@@ -151,7 +151,7 @@ def test_s37_an_answer_after_a_pause_is_the_right_one_or_none() -> None:
         assert result.runs[0].value == f"sleep 0.3 {text}".encode()
 
 
-def test_s38_gossip_goes_on_whatever_comes_in() -> None:
+def test_s38_gossip_continues_after_invalid_entries() -> None:
     """Chitchat 183, 184: one error ended the gossip loop. Errors of the socket itself: `tests/unit/net`."""
     node = member()
     draw = random.Random(38)
@@ -188,17 +188,17 @@ def test_s39_a_mass_restart_leaves_nobody_dead() -> None:
 
 
 @pytest.mark.parametrize("count", [2, 3, 4])
-def test_s40_in_a_tiny_cluster_each_peer_is_told_each_round(count: int) -> None:
+def test_s40_member_of_a_tiny_cluster_gets_gossip_in_each_round(count: int) -> None:
     """Memberlist 350: independent draws miss the only eligible peer now and then."""
     net = GossipNet(count, seed=40)
     net.run(3 * T)
     began = net.now
     net.run(20 * T)
-    for one in range(count):
+    for first in range(count):
         for other in range(count):
-            if one != other:
-                told = [s for s in net.sent if s.at > began and (s.sender, s.to) == (one, other)]
-                assert len(told) >= 19
+            if first != other:
+                gossip = [s for s in net.sent if s.at > began and (s.sender, s.to) == (first, other)]
+                assert len(gossip) >= 19
 
 
 def test_s41_absurd_numbers_and_long_messages_change_nothing() -> None:
@@ -209,11 +209,11 @@ def test_s41_absurd_numbers_and_long_messages_change_nothing() -> None:
     net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), Gossip(rows), net.now)
     net.run(5 * T)
     assert net.all_alive()
-    world, acting = settled(3)
-    liar = followers_of(world)[0]
-    world.forge(liar, acting, Propose(2**40, 1, hash_of(world)))
+    world, leader = settled(3)
+    sender = followers_of(world)[0]
+    world.forge(sender, leader, Propose(2**40, 1, hash_of(world)))
     assert keeps_leader(world, 1)
-    assert world.disks[acting].record.accepted == 1
+    assert world.disks[leader].record.accepted == 1
 
 
 def test_s42_a_replayed_first_heartbeat_does_not_make_the_dead_alive() -> None:
@@ -227,8 +227,8 @@ def test_s42_a_replayed_first_heartbeat_does_not_make_the_dead_alive() -> None:
     def replay(*rows: GossipEntry) -> Status | None:
         """Return the status that node 0 gives node 2 after node 1 has sent it these rows once more."""
         for row in rows:
-            told = Gossip((GossipEntry(1, 1000, 500, 0), row))
-            steps = net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), told, net.now)
+            gossip = Gossip((GossipEntry(1, 1000, 500, 0), row))
+            steps = net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), gossip, net.now)
             assert not any(isinstance(step, MemberRecovered) and step.node == 2 for step in steps)
         return net.statuses(0).get(2)
 

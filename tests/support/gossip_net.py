@@ -44,9 +44,9 @@ def member(
 
 def round_trip(message: Message) -> Message:
     """Encode and decode a message; encoding raises if it doesn't fit a datagram (G6)."""
-    heard = decode_datagram(encode_datagram(message))
-    assert isinstance(heard, Message)
-    return heard
+    decoded = decode_datagram(encode_datagram(message))
+    assert isinstance(decoded, Message)
+    return decoded
 
 
 @attrs.define

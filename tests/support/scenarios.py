@@ -17,9 +17,9 @@ def settled(peers: int = 5, **options: object) -> tuple[World, NodeId]:
 
 def leader_of(world: World) -> NodeId:
     """Return the leader that may act now; there must be one."""
-    acting = world.leader()
-    assert acting is not None
-    return acting
+    leader = world.leader()
+    assert leader is not None
+    return leader
 
 
 def epoch_of(world: World) -> int:
@@ -29,11 +29,11 @@ def epoch_of(world: World) -> int:
 
 def followers_of(world: World) -> list[NodeId]:
     """Every peer but the leader, in order."""
-    acting = leader_of(world)
-    return [peer for peer in world.peers if peer != acting]
+    leader = leader_of(world)
+    return [peer for peer in world.peers if peer != leader]
 
 
-def said_by(world: World, node: NodeId) -> list[Datagram]:
+def list_sent_by(world: World, node: NodeId) -> list[Datagram]:
     """Return the datagrams that a node sent since the last `world.sent.clear()`, in order."""
     return [sent.message for sent in world.sent if sent.sender == node]
 
@@ -48,13 +48,13 @@ def cut(world: World, *pairs: tuple[NodeId, NodeId]) -> None:
     world.cut.update(pairs)
 
 
-def cut_both(world: World, one: NodeId, *others: NodeId) -> None:
+def cut_both(world: World, node: NodeId, *others: NodeId) -> None:
     """Cut the network between one node and each of the others, in both directions."""
     for other in others:
-        cut(world, (one, other), (other, one))
+        cut(world, (node, other), (other, node))
 
 
-def everybody_but(world: World, *nodes: NodeId) -> list[NodeId]:
+def list_nodes_except(world: World, *nodes: NodeId) -> list[NodeId]:
     """All other nodes, gateways included."""
     return [node for node in [*world.peers, *world.gateways] if node not in nodes]
 
@@ -69,6 +69,6 @@ def keeps_leader(world: World, seconds: float) -> bool:
     return True
 
 
-def gives_answers(world: World, *texts: str) -> bool:
+def serves_requests(world: World, *texts: str) -> bool:
     """Whether these programs are answered within two seconds."""
     return world.run_until(world.answered(*(world.ask(text) for text in texts)), 2)

@@ -29,7 +29,7 @@ class Voter:
         self.durable_state = DurableState(replace(base, **record))
         self.core = Consensus(TIMING, ME, VOTERS, self.durable_state, (TWO, THREE), random.Random(1), 0.0)
         self.now = 0.0
-        self.said: list[Datagram] = []
+        self.sent: list[Datagram] = []
         self.effects: list[object] = []
         self.writes: list[Persist] = []
         self.disk = "works"
@@ -42,7 +42,7 @@ class Voter:
             if isinstance(step, ElectionDecided):
                 self.perform(self.core.on_election_decided(step, self.now))
             elif isinstance(step, SendDatagram):
-                self.said.append(step.message)
+                self.sent.append(step.message)
             elif isinstance(step, Persist):
                 self.write(step)
 
@@ -55,52 +55,52 @@ class Voter:
         else:
             self.writes.append(step)
 
-    def hear(self, sender: NodeId, message: Datagram) -> None:
+    def receive(self, sender: NodeId, message: Datagram) -> None:
         self._sequence += 1
         arrived = DatagramArrived(sender, Boot(1), self._sequence, message)
         self.perform(self.core.on_datagram(arrived, self.now))
         self.perform(self.core.apply_state_change(self.now))
 
-    def until(self, moment: float) -> None:
+    def run_until(self, moment: float) -> None:
         """Let time pass until `moment`, in steps so short that nothing is due twice in one."""
         while self.now < moment:
             self.now = min(moment, self.now + 0.01)
             self.perform(self.core.tick(self.now))
             self.perform(self.core.apply_state_change(self.now))
 
-    def sayings(self, kind: type) -> list[Datagram]:
-        return [message for message in self.said if isinstance(message, kind)]
+    def list_sent(self, kind: type) -> list[Datagram]:
+        return [message for message in self.sent if isinstance(message, kind)]
 
-    def note(self, **changes: object) -> None:
+    def receive_votes(self, **changes: object) -> None:
         """Receive notifications of both other voters, which vote for this one and hear a quorum."""
-        said = self.core.election.build_notification(State.LOOKING)
-        word = replace(said, vote=ME, hears_quorum=True, eligible=True, state=State.LOOKING)
+        own = self.core.election.build_notification(State.LOOKING)
+        vote = replace(own, vote=ME, hears_quorum=True, eligible=True, state=State.LOOKING)
         for voter in (TWO, THREE):
-            self.hear(voter, replace(word, **changes))
+            self.receive(voter, replace(vote, **changes))
 
-    def propose(self) -> Propose:
+    def win_election(self) -> Propose:
         """Win the ballot and return the proposal that this voter then sends."""
-        while not self.sayings(Propose):
-            self.note()
-            self.until(self.now + 0.05)
-        proposal = self.sayings(Propose)[-1]
+        while not self.list_sent(Propose):
+            self.receive_votes()
+            self.run_until(self.now + 0.05)
+        proposal = self.list_sent(Propose)[-1]
         assert isinstance(proposal, Propose)
         return proposal
 
-    def promise(self, proposal: Propose) -> None:
+    def receive_promise(self, proposal: Propose) -> None:
         """Hear another voter's promise, which makes a quorum."""
-        self.hear(TWO, Promise(proposal.epoch, proposal.nonce, VOTERS.hash))
+        self.receive(TWO, Promise(proposal.epoch, proposal.nonce, VOTERS.hash))
 
-    def establish(self) -> None:
+    def become_leader(self) -> None:
         """Win the ballot and the handshake, and have a heartbeat acknowledged."""
-        self.promise(self.propose())
-        self.acknowledge()
+        self.receive_promise(self.win_election())
+        self.receive_ack()
         assert self.core.may_act(self.now)
 
-    def acknowledge(self) -> None:
-        beat = self.sayings(Heartbeat)[-1]
-        assert isinstance(beat, Heartbeat)
-        self.hear(TWO, HeartbeatAck(beat.epoch, beat.seq))
+    def receive_ack(self) -> None:
+        heartbeat = self.list_sent(Heartbeat)[-1]
+        assert isinstance(heartbeat, Heartbeat)
+        self.receive(TWO, HeartbeatAck(heartbeat.epoch, heartbeat.seq))
 
-    def lost(self) -> list[LostLeadership]:
+    def list_resignations(self) -> list[LostLeadership]:
         return [effect for effect in self.effects if isinstance(effect, LostLeadership)]

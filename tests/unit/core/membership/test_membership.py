@@ -15,7 +15,7 @@ from tests.support.gossip_net import GossipNet
 
 
 @pytest.mark.parametrize(("count", "loss"), [(2, 0.0), (3, 0.0), (5, 0.2), (30, 0.0)])
-def test_everybody_meets_everybody_and_learns_their_metadata(count: int, loss: float) -> None:
+def test_all_members_find_each_other_and_their_metadata(count: int, loss: float) -> None:
     net = GossipNet(count, loss=loss)
     net.run(9.0)
     assert net.all_alive()
@@ -31,7 +31,7 @@ def test_two_configured_neighbours_are_enough_to_meet_all() -> None:
 
 
 @pytest.mark.parametrize(("count", "loss", "bound"), [(3, 0.0, 13), (5, 0.2, 16), (30, 0.0, 13)])
-def test_a_crash_is_known_to_all_in_time_and_nobody_else_is_blamed(
+def test_all_members_detect_a_crash_in_time_without_false_failures(
     count: int, loss: float, bound: float
 ) -> None:
     for seed in range(4 if count < 30 else 2):
@@ -100,7 +100,7 @@ def test_two_halves_find_each_other_after_a_partition_longer_than_cleanup() -> N
 
 
 @pytest.mark.parametrize("pause", [3.0, 9.0, 60.0])
-def test_a_node_that_was_paused_accuses_nobody_s37(pause: float) -> None:
+def test_paused_node_declares_no_member_failed_s37(pause: float) -> None:
     net = GossipNet(6)
     net.run(10.0)
     net.paused.add(2)
@@ -111,7 +111,7 @@ def test_a_node_that_was_paused_accuses_nobody_s37(pause: float) -> None:
     assert net.all_alive()
 
 
-def test_a_node_cut_off_for_a_while_accuses_nobody_and_is_missed_by_all() -> None:
+def test_isolated_node_is_declared_failed_and_declares_no_member_failed() -> None:
     net = GossipNet(6)
     net.run(10.0)
     net.cut = lambda sender, to: 2 in (sender, to)
@@ -123,7 +123,7 @@ def test_a_node_cut_off_for_a_while_accuses_nobody_and_is_missed_by_all() -> Non
     assert net.all_alive()
 
 
-def test_a_lone_survivor_gives_its_verdict_late_but_gives_it() -> None:
+def test_lone_survivor_detects_the_failures_late() -> None:
     net = GossipNet(3)
     net.run(10.0)
     net.kill(1)
@@ -161,32 +161,36 @@ def test_the_same_seed_sends_the_same_messages() -> None:
     assert runs[0] == runs[1]
 
 
-def test_status_speaks_for_strangers_and_for_the_node_itself() -> None:
+def test_status_is_alive_for_the_node_itself_and_unknown_for_unseen_nodes() -> None:
     net = GossipNet(3)
     assert net.nodes[0].status(NodeId(0)) is Status.ALIVE
     assert net.nodes[0].status(NodeId(1)) is Status.UNKNOWN
     assert net.nodes[0].status(NodeId(99)) is Status.UNKNOWN
 
 
-def test_what_stood_still_holds_that_time_against_nobody_g4() -> None:
+def test_pause_of_the_event_loop_does_not_count_as_silence_g4() -> None:
     """A minute in which this node stood still, then four silent rounds: only the four rounds count."""
     other = NodeId(2)
-    facts = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
-    mine = Membership(GossipSettings(interval_s=1.0), facts, frozenset({other}), random.Random(1), 0.0)
-    mine.on_direct_contact(other, Boot(1), 1.0)
-    mine.on_loop_lag(60.0, 61.0)
+    metadata = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
+    membership = Membership(
+        GossipSettings(interval_s=1.0), metadata, frozenset({other}), random.Random(1), 0.0
+    )
+    membership.on_direct_contact(other, Boot(1), 1.0)
+    membership.on_loop_lag(60.0, 61.0)
     now = 61.0
     while now < 65.0:
-        now = max(now, mine.next_deadline())
-        mine.tick(now)
-    assert mine.status(other) is Status.ALIVE
+        now = max(now, membership.next_deadline())
+        membership.tick(now)
+    assert membership.status(other) is Status.ALIVE
 
 
 def test_aligned_rounds_are_due_at_multiples_of_the_interval_g1() -> None:
-    facts = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
-    mine = Membership(GossipSettings(interval_s=1.0), facts, frozenset(), random.Random(1), 0.3, aligned=True)
+    metadata = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
+    membership = Membership(
+        GossipSettings(interval_s=1.0), metadata, frozenset(), random.Random(1), 0.3, aligned=True
+    )
     deadlines = []
     for now in (0.3, 1.0, 2.4):
-        mine.tick(now)
-        deadlines.append(mine.next_deadline())
+        membership.tick(now)
+        deadlines.append(membership.next_deadline())
     assert deadlines == [1.0, 2.0, 3.0]
