@@ -124,7 +124,7 @@ class Network:
         return leader
 
     def all_know(self, host, boot):
-        """Whether each member has this process, alive, in its row and its metadata of the worker."""
+        """Whether each member has this process, alive, in its table and its metadata of the worker."""
         for member in self.members:
             membership = member.core.membership
             facts = membership.metadata(WORKER)

@@ -20,7 +20,9 @@ from cluster.wire.messages import Datagram, Notification, Propose
 from tests.support.scenarios import cut_both, followers_of, hash_of, list_nodes_except, settled
 from tests.support.world import World
 
-ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
+ME = NodeId(1)
+TWO = NodeId(2)
+THREE = NodeId(3)
 VOTERS = (ME, TWO, THREE)
 VOTER_SET = VoterSet.of("c", VOTERS)
 FIVE_VOTERS = VoterSet.of("c", (*VOTERS, NodeId(4), NodeId(5)))
@@ -80,8 +82,11 @@ def test_e1_looking_voter_starts_a_round_votes_for_itself_and_notifies_all_voter
     messages = list_notifications(election.start(0.0))
     assert [to for to, _ in messages] == [TWO, THREE]
     first = messages[0][1]
-    assert (first.round, first.vote, first.state) == (1, ME, State.LOOKING)
-    assert (first.accepted, first.last_epoch) == (9, 7)
+    assert first.round == 1
+    assert first.vote == ME
+    assert first.state == State.LOOKING
+    assert first.accepted == 9
+    assert first.last_epoch == 7
     assert not first.hears_quorum
 
 
@@ -103,16 +108,15 @@ def test_n4_e1_epoch_that_is_not_on_disk_is_neither_sent_nor_ranked() -> None:
     election = Election(TIMING, ME, VOTER_SET, durable_state, random.Random(1))
     fence = durable_state.fence(Epoch(9), THREE, Boot(1))
     election.start(0.0)
-    assert (election.build_notification().accepted, election.build_notification().last_epoch) == (0, 0)
+    assert election.build_notification().accepted == 0
+    assert election.build_notification().last_epoch == 0
     election.on_notification(TWO, Boot(1), 1, build_notification(TWO, last_epoch=5), 0.0)
     assert election.vote == TWO
     durable_state.on_persisted(fence.token)
     election.tick(0.01)
-    assert (
-        election.build_notification().accepted,
-        election.build_notification().last_epoch,
-        election.vote,
-    ) == (9, 9, ME)
+    assert election.build_notification().accepted == 9
+    assert election.build_notification().last_epoch == 9
+    assert election.vote == ME
 
 
 def test_e2_higher_round_is_adopted_and_clears_the_votes() -> None:
@@ -121,7 +125,8 @@ def test_e2_higher_round_is_adopted_and_clears_the_votes() -> None:
     election.on_notification(TWO, Boot(1), 1, build_notification(TWO, last_epoch=6), 0.0)
     assert election.vote == TWO
     steps = election.on_notification(TWO, Boot(1), 2, build_notification(TWO, round=7, last_epoch=2), 0.01)
-    assert (election.round, election.vote) == (7, ME)
+    assert election.round == 7
+    assert election.vote == ME
     assert {message.round for _, message in list_notifications(steps)} == {7}
 
 
@@ -132,7 +137,8 @@ def test_e2_vote_of_the_previous_round_does_not_count() -> None:
     election.on_notification(
         THREE, Boot(1), 1, build_notification(THREE, voters=FIVE_VOTERS.hash, round=2), 0.01
     )
-    assert (election.round, election.vote) == (2, THREE)
+    assert election.round == 2
+    assert election.vote == THREE
     assert not list_winners(election.tick(0.01 + TIMING.finalize_s))
     election.on_notification(
         TWO, Boot(1), 2, build_notification(THREE, voters=FIVE_VOTERS.hash, round=2), 0.1
@@ -170,7 +176,8 @@ def test_e2_only_the_newest_notification_of_a_voter_counts() -> None:
 
 def test_e3_resend_period_backs_off_to_its_limit_while_nobody_answers() -> None:
     election = start_election()
-    now, gaps = 0.0, []
+    now = 0.0
+    gaps = []
     for _ in range(20):
         gaps.append(get_deadline(election) - now)
         now = get_deadline(election)
@@ -183,7 +190,7 @@ def test_e3_resend_period_backs_off_to_its_limit_while_nobody_answers() -> None:
 def test_e3_resend_periods_have_jitter() -> None:
     """Each gap is up to 20 % above or below its period, and differs from voter to voter.
 
-    No gap is longer than announced, as the others' patience depends on the announced one (E4).
+    No gap is longer than announced, as the announced one sets when the notification expires (E4).
     """
     shares: list[list[float]] = []
     for seed in range(20):
@@ -222,7 +229,7 @@ def test_e3_notification_brings_a_delayed_resend_forward() -> None:
 
 
 def test_e3_new_election_resets_the_resend_backoff() -> None:
-    """The resend period starts short again, however long it was when the last ballot ended."""
+    """The resend period starts short again, however long it was when the last election ended."""
     election = start_election()
     for _ in range(20):
         election.tick(get_deadline(election))
@@ -280,7 +287,8 @@ def test_e4_a_vote_is_withdrawn_in_the_same_round_when_the_candidate_falls_silen
     election.on_notification(TWO, Boot(1), 1, build_notification(THREE), 0.25)
     assert election.vote == THREE
     steps = election.tick(0.31)
-    assert (election.vote, election.round) == (TWO, 1)
+    assert election.vote == TWO
+    assert election.round == 1
     assert {message.vote for _, message in list_notifications(steps)} == {TWO}
 
 
@@ -451,7 +459,7 @@ def test_e6_a_restarted_voter_of_any_id_joins_within_a_second() -> None:
 
 
 def test_e6_leader_and_followers_tell_a_looking_voter_who_leads() -> None:
-    """Only ballots are answered, or two followers would answer each other for ever."""
+    """Only LOOKING voters get a reply, or two followers would answer each other for ever."""
     world, leader = settled(3)
     asking, follower = followers_of(world)
     world.sent.clear()

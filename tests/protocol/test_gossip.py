@@ -31,7 +31,7 @@ def deliver_gossip(
     ask: bool = False,
     reply: bool = False,
 ) -> tuple[object, ...]:
-    """`sender` gossips these rows."""
+    """`sender` gossips these entries."""
     return membership.on_gossip_datagram(
         NodeId(sender), Boot(entries[0].boot), Gossip(entries, ask, reply), now
     )
@@ -68,7 +68,7 @@ def run_with_contact(membership: Membership, node: int, until: float, start: flo
 
 
 def build_large_table(count: int, *silent: int, now: float = 0.1) -> Membership:
-    """Return a node that has heard from node 2 of `count` nodes with long rows, and nothing of `silent`."""
+    """Return a node that has heard from node 2 of `count` nodes with long entries, and nothing of `silent`."""
     membership = member(1, (2, *silent))
     run_with_contact(membership, 2, now)
     for start in range(3, 3 + count, 20):
@@ -150,7 +150,7 @@ def test_g1_older_boot_and_non_member_get_no_reply() -> None:
 
 
 def test_g6_datagrams_of_a_round_and_its_replies_are_bounded() -> None:
-    """The number of replies is bounded, however many stale rows a node receives (amplification)."""
+    """The number of replies is bounded, however many stale entries a node receives (amplification)."""
     membership = member(1, range(2, 12))
     deliver_gossip(membership, 2, entry(2, 7), entry(3, 9), now=0.1)
     for round_number in (1, 2):
@@ -177,7 +177,7 @@ def test_g6_a_reply_is_one_datagram_however_far_behind_the_other_is() -> None:
 
 @pytest.mark.parametrize("count", range(980, 1_240, 20))
 def test_g6_answers_to_probes_take_no_entrys_turn_in_the_rounds(count: int) -> None:
-    """All rows still take turns when 4 datagrams answer a request between two rounds of 12 datagrams."""
+    """All entries take turns even if 4 datagrams answer a probe between two rounds of 12 datagrams."""
     membership = build_large_table(count)
     seen: Counter[int] = Counter()
     for round_number in range(1, 9):
@@ -236,7 +236,8 @@ def test_g3_suspicion_is_sent_with_the_entry() -> None:
     run_with_contact(membership, 2, 7 * T)
     assert membership.status(NodeId(3)) is Status.SUSPECT
     received = {n: row for send in list_sends(membership.tick(8 * T)) for n, row in rows(send).items()}
-    assert (received[2].suspected, received[3].suspected) == (False, True)
+    assert received[2].suspected is False
+    assert received[3].suspected is True
 
 
 def test_g1_targets_are_drawn_round_robin() -> None:
@@ -270,10 +271,12 @@ def test_g2_the_higher_boot_and_heartbeat_wins_and_is_logged_in_the_original_wor
     assert Log(Level.VERBOSE, line) in steps
     deliver_gossip(membership, 1, entry(1, 7), entry(3, 39), entry(3, 99, boot=999), now=124.0)
     view = membership.snapshot(124.0).members[2]
-    assert (view.boot, view.heartbeat) == (1000, 41)
+    assert view.boot == 1000
+    assert view.heartbeat == 41
     deliver_gossip(membership, 1, entry(1, 8), entry(3, 0, boot=1001), now=125.0)
     view = membership.snapshot(125.0).members[2]
-    assert (view.boot, view.heartbeat) == (1001, 0)
+    assert view.boot == 1001
+    assert view.heartbeat == 0
 
 
 def test_g2_new_member_is_unknown_until_its_heartbeat_rises_s42() -> None:
@@ -402,7 +405,8 @@ def test_g4_isolation_multiplies_the_timeouts_by_up_to_eight() -> None:
 
 
 def test_g5_node_with_outdated_metadata_requests_and_gets_the_delta() -> None:
-    one, two = member(1, (2,)), member(2, (1,))
+    one = member(1, (2,))
+    two = member(2, (1,))
     one.update_metadata(0.0, running=3)
     (gossip,) = list_sends(one.tick(0.0))
     (wanted,) = [
@@ -414,7 +418,8 @@ def test_g5_node_with_outdated_metadata_requests_and_gets_the_delta() -> None:
     two.on_gossip_datagram(NodeId(1), BOOT, delta.message, 0.3)
     held = two.snapshot(0.3).members[0].metadata
     assert held is not None
-    assert (held.running, held.version) == (3, 2)
+    assert held.running == 3
+    assert held.version == 2
     again = two.on_gossip_datagram(NodeId(1), BOOT, gossip.message, 5.0)
     assert not [s for s in list_sends(again) if isinstance(s.message, FactsWanted)]
 
@@ -505,7 +510,8 @@ def test_g5_node_publishes_its_jdks_and_as_many_libraries_as_fit() -> None:
     own = membership.snapshot(0.0).members[0].metadata
     assert isinstance(own, NodeMetadata)
     assert len(msgspec.msgpack.encode(own)) <= FACTS_MAX
-    assert (own.jdks, own.trouble) == (("21.0.5", "17.0.15"), "t" * 160)
+    assert own.jdks == ("21.0.5", "17.0.15")
+    assert own.trouble == "t" * 160
     assert own.libraries == names[:8]
 
 
@@ -555,7 +561,7 @@ def test_g6_a_message_that_is_not_the_senders_own_is_not_merged_s41() -> None:
 
 
 def test_i12_heartbeats_never_decrease_while_nodes_come_and_go() -> None:
-    """`GossipNet.run` validates every member each time: rows, tombstones, bounds."""
+    """`GossipNet.run` validates every member each time: keys, tombstones, bounds."""
     net = GossipNet(7, seed=3, loss=0.2)
     for step in range(12):
         net.run(7.0)

@@ -13,7 +13,8 @@ def test_w2_an_idle_worker_whose_channel_is_gone_at_the_leader_dials_it_again() 
     faults = (Cut(3000, BELOW_FOLLOWER_TIMEOUT_MS, ((LEADER, 51),)), Reset(3050, (LEADER, 51)))
     simulation = Simulation(Schedule(1, peers=3, workers=1, faults=faults, chaos_ms=5000))
     assert not simulation.run().violation
-    cluster, (node, _epoch) = simulation.cluster, simulation.leader() or (0, 0)
+    cluster = simulation.cluster
+    (node, _epoch) = simulation.leader() or (0, 0)
     incarnation = cluster.hosts[node].incarnation
     assert incarnation is not None
     scheduler = incarnation.core.work.scheduler

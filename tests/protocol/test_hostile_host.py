@@ -41,7 +41,8 @@ def test_node_publishes_its_host_fault_before_its_startup_progress() -> None:
     """G5: the text travels where old nodes expect what a host lacks."""
     world = World(3)
     world.run(3.0)
-    node, gateway = NodeId(2), world.gateways[0]
+    node = NodeId(2)
+    gateway = world.gateways[0]
     for event, fault in (
         (ev.RunnerPreparing("warming the compiler (3 of 72)"), "preparing: warming the compiler (3 of 72)"),
         (ev.RunnerPreparing(""), ""),

@@ -206,7 +206,8 @@ def test_n3_nothing_in_the_record_goes_backwards() -> None:
 def test_n3_fence_raises_the_accepted_epoch() -> None:
     durable_state = DurableState(record())
     durable_state.fence(Epoch(3), NodeId(2), Boot(1))
-    assert (durable_state.record.accepted, durable_state.record.promised_node) == (3, 2)
+    assert durable_state.record.accepted == 3
+    assert durable_state.record.promised_node == 2
 
 
 def test_n4_message_that_depends_on_a_record_waits_for_the_disk() -> None:
@@ -346,7 +347,8 @@ def test_n6_an_absurd_epoch_is_refused() -> None:
 
 
 def test_g7_the_slow_profile_is_the_lan_profile_times_four() -> None:
-    lan, slow = parse(NODE_YML), parse(NODE_YML + "profile: slow\n")
+    lan = parse(NODE_YML)
+    slow = parse(NODE_YML + "profile: slow\n")
     for name in ("heartbeat_s", "lease_s", "guard_s", "follower_timeout_s", "finalize_s", "rejoin_s"):
         assert getattr(slow.timing, name) == pytest.approx(4 * getattr(lan.timing, name))
     assert slow.timing_digest() != lan.timing_digest()

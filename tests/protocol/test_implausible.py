@@ -24,7 +24,7 @@ HUGE = 2**60
 
 
 def build_notification_of(world: World, voter: NodeId) -> Notification:
-    """Return the notification that this voter would send in a ballot now."""
+    """Return the notification that this voter would send in an election now."""
     notification = world.core(voter).consensus.election.build_notification(State.LOOKING)
     return replace(notification, state=State.LOOKING, leader=-1, epoch=0)
 
@@ -42,7 +42,8 @@ def build_world_with_far_epoch() -> World:
     """Return a cluster whose epoch was raised above 2^20 by two bad numbers."""
     world, _ = settled(3)
     for _ in range(2):
-        voter, leader = followers_of(world)[0], leader_of(world)
+        voter = followers_of(world)[0]
+        leader = leader_of(world)
         world.forge(voter, leader, replace(build_notification_of(world, voter), accepted=HUGE))
         world.run(21)
     assert world.settled()
@@ -54,7 +55,8 @@ def build_world_with_far_epoch() -> World:
 def test_n6_an_accepted_epoch_of_any_size_shuts_no_gateway_out(above: int) -> None:
     """The leader raises its own epoch in steps that all of its followers still accept."""
     world, leader = settled(3)
-    voter, before = followers_of(world)[0], epoch_of(world)
+    voter = followers_of(world)[0]
+    before = epoch_of(world)
     world.forge(voter, leader, replace(build_notification_of(world, voter), accepted=before + above))
     world.run(3)
     assert world.settled()
@@ -66,7 +68,7 @@ def test_n6_an_accepted_epoch_of_any_size_shuts_no_gateway_out(above: int) -> No
 
 @pytest.mark.parametrize("profile", sorted(PROFILES))
 def test_n6_longest_resend_period_causes_no_gap_in_far_reports(profile: str) -> None:
-    """This holds in a ballot that does not end, even when two of three notifications are lost."""
+    """This holds in an election that does not end, even when two of three notifications are lost."""
     timing = replace(TimingSettings(), **PROFILES[profile].get("timing", {}))
     assert 3 * timing.resend_max_s * (1 + JITTER) <= GAP_SHARE * timing.rejoin_s
 
@@ -105,7 +107,7 @@ def test_n6_l5_a_record_that_is_out_of_reach_disturbs_nobody(ahead: int) -> None
 
 
 def build_validator() -> EpochValidator:
-    """Return the epoch guard of a voter that has accepted nothing."""
+    """Return the epoch validator of a voter that has accepted nothing."""
     world, leader = settled(3)
     return EpochValidator(10.0, DurableState(replace(world.disks[leader].record, accepted=Epoch(0))))
 
@@ -137,8 +139,9 @@ def test_n6_far_reports_of_different_voters_do_not_add_up() -> None:
 
 
 def test_n6_near_epoch_restarts_that_voters_wait_for_a_far_one() -> None:
-    """Only that voter's earlier claims are void; another voter's long-standing claim is believed."""
-    epoch_validator, far = build_validator(), HUGE // 2**20
+    """Only that voter's earlier claims are void; another voter's long-standing claim is admitted."""
+    epoch_validator = build_validator()
+    far = HUGE // 2**20
     for moment in range(20):
         for voter in (2, 3):
             near = (voter, moment) == (2, 8)
@@ -160,13 +163,14 @@ def test_n5_n6_voter_with_a_lost_disk_regains_its_vote_at_a_far_epoch() -> None:
 
 def test_n6_new_node_follows_a_far_epoch_after_the_wait() -> None:
     world = build_world_with_far_epoch()
-    gateway, worker = world.gateways[0], NodeId(500)
+    gateway = world.gateways[0]
+    worker = NodeId(500)
     world.crash(gateway)
     world.disks[gateway] = Disk(world.fresh_record(gateway, may_vote=False))
     world.start(gateway)
     world.join(worker)
     world.run(5)
-    assert world.core(gateway).consensus.follower.leader is None, "one number is not believed"
+    assert world.core(gateway).consensus.follower.leader is None, "one number is not admitted"
     world.run(10)
     for node in (gateway, worker):
         assert world.core(node).consensus.follower.leader == leader_of(world)
@@ -190,7 +194,7 @@ def test_gateway_explains_that_it_has_accepted_a_higher_epoch_than_its_cluster()
 
 
 def test_n6_occasional_far_heartbeat_is_not_admitted() -> None:
-    """A far heartbeat is not believed either of a voter that has named a nearer epoch in between."""
+    """A far heartbeat is not admitted either from a voter that has named a nearer epoch in between."""
     world, leader = settled(3)
     follower, other = followers_of(world)
     before = epoch_of(world)
@@ -200,7 +204,8 @@ def test_n6_occasional_far_heartbeat_is_not_admitted() -> None:
         world.run(0.5)
         world.forge(other, follower, build_notification_of(world, other))
         world.run(0.5)
-    assert (world.leader(), epoch_of(world)) == (leader, before)
+    assert world.leader() == leader
+    assert epoch_of(world) == before
 
 
 def test_n6_l5_resignation_of_a_far_epoch_does_not_affect_the_current_one() -> None:
@@ -215,10 +220,12 @@ def test_n6_l5_resignation_of_a_far_epoch_does_not_affect_the_current_one() -> N
     world.forge(NodeId(500), first, Resign(1))
     epoch_before = epoch_of(world)
     world.run(5)
-    assert (world.leader(), epoch_of(world)) == (leader, epoch_before), "it is followed"
+    assert world.leader() == leader, "it is followed"
+    assert epoch_of(world) == epoch_before, "it is followed"
     world.crash(other)
     world.run(5)
-    assert (world.leader(), epoch_of(world)) == (leader, epoch_before)
+    assert world.leader() == leader
+    assert epoch_of(world) == epoch_before
     for epoch in range(epoch_before + 1, epoch_before + 100):
         world.forge(leader, first, Resign(epoch))
     world.run(1)
@@ -246,7 +253,7 @@ def test_n6_election_ends_despite_a_high_round(above: int) -> None:
 
 @pytest.mark.parametrize("above", [3 * MAX_EPOCH_JUMP, 1000 * MAX_EPOCH_JUMP, HUGE])
 def test_n6_majority_elects_a_leader_despite_an_unreachable_round(above: int) -> None:
-    """Voters with rounds near each other finish their ballot between two steps towards the far one (E5)."""
+    """Voters with rounds near each other finish their election between two steps towards the far one (E5)."""
     world, leader = settled(5)
     world.run(1)
     election = world.core(followers_of(world)[0]).consensus.election

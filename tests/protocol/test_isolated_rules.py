@@ -32,7 +32,7 @@ from tests.support.world import World
 
 
 def test_n4_l5_a_leader_resigns_at_the_storage_error_not_when_its_lease_is_over() -> None:
-    """A leader writes when it renews itself; here that write fails while its lease would still last."""
+    """A leader writes when it renews its epoch; here that write fails while its lease would still last."""
     voter = Voter()
     voter.become_leader()
     voter.disk = "fails"
@@ -48,7 +48,8 @@ def test_n4_voter_with_a_broken_disk_refuses_at_once() -> None:
     voter.run_until(5)
     voter.disk = "fails"
     voter.receive(TWO, Propose(3, 77, VOTERS.hash))
-    accepted, voter.disk = voter.durable_state.record.accepted, "waits"
+    accepted = voter.durable_state.record.accepted
+    voter.disk = "waits"
     voter.receive(TWO, Propose(9, 78, VOTERS.hash))
     assert voter.durable_state.record.accepted == accepted
     assert [m for m in voter.list_sent(Refuse) if isinstance(m, Refuse) and m.epoch == 9]
@@ -89,7 +90,7 @@ def test_l5_higher_accepted_epoch_of_a_follower_causes_no_renewal() -> None:
 
 
 def test_l5_leader_without_its_lease_resigns_for_a_higher_accepted_epoch() -> None:
-    """The leader could not renew itself: a quorum no longer hears it."""
+    """The leader could not renew its epoch: a quorum no longer hears it."""
     voter = Voter()
     voter.become_leader()
     voter.run_until(voter.now + TIMING.lease_s + 0.05)
@@ -107,7 +108,8 @@ def test_l5_looking_voter_in_the_leaders_epoch_causes_no_renewal(has_lease: bool
     voter.become_leader()
     if not has_lease:
         voter.run_until(voter.now + TIMING.lease_s + 0.05)
-    epoch, writes = voter.core.leadership.epoch, [e for e in voter.effects if isinstance(e, Persist)]
+    epoch = voter.core.leadership.epoch
+    writes = [e for e in voter.effects if isinstance(e, Persist)]
     voter.receive_votes(accepted=epoch)
     assert not voter.list_resignations()
     assert voter.core.may_act(voter.now) == has_lease
@@ -338,7 +340,8 @@ def test_n5_the_vote_is_gained_with_the_highest_epoch_heard(reported: int, kept:
                     step.message.nonce, reported if higher else 5, 0 if higher else 5, VOTERS.hash
                 )
                 core.on_probe_reply(step.to, answer, now)
-    assert (durable_state.record.accepted, durable_state.record.may_vote) == (kept, True)
+    assert durable_state.record.accepted == kept
+    assert durable_state.record.may_vote is True
     assert now >= 10
 
 

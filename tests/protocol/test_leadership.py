@@ -30,11 +30,13 @@ from cluster.wire.messages import (
 from tests.support.scenarios import epoch_of, followers_of, leader_of, list_sent_by, settled
 from tests.support.world import World
 
-ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
+ME = NodeId(1)
+TWO = NodeId(2)
+THREE = NodeId(3)
 VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 AFTER_STARTUP = 100.0
-"""A moment at which the hold-off after the start (at 0) is long over."""
+"""A moment at which the startup guard (at 0) is long over."""
 
 
 def build_durable_state(**changes: object) -> DurableState:
@@ -111,7 +113,8 @@ def test_l1_proposed_epoch_is_above_all_accepted_and_observed_ones() -> None:
     leadership.observe_epoch(9)
     (write,) = leadership.start_handshake(AFTER_STARTUP, AFTER_STARTUP)
     assert isinstance(write, Persist)
-    assert (write.record.accepted, write.record.promised_node) == (10, ME)
+    assert write.record.accepted == 10
+    assert write.record.promised_node == ME
 
 
 def test_l1_nothing_is_proposed_before_the_own_promise_is_durable() -> None:
@@ -172,7 +175,7 @@ def test_l1_a_voter_grants_a_higher_epoch_once_it_is_durable() -> None:
 
 
 def test_l1_retransmitted_proposal_is_promised_again_only_to_the_same_boot() -> None:
-    """A lost answer costs no epoch; another incarnation of the same node gets no promise."""
+    """A lost answer costs no epoch; another boot of the same node gets no promise."""
     follower = build_follower()
     assert propose(follower, TWO, 4, AFTER_STARTUP) == [Promise(4, 77, VOTER_SET.hash)]
     assert propose(follower, TWO, 4, AFTER_STARTUP) == [Promise(4, 77, VOTER_SET.hash)]
@@ -279,7 +282,7 @@ def test_l1_handshake_timeout_restarts_when_the_own_promise_is_durable() -> None
 
 
 def test_l2_heartbeats_carry_the_lease_length_to_every_node() -> None:
-    """Heartbeats follow the configured interval and carry the leader's own L, which sets all guards (L4)."""
+    """Heartbeats follow the configured interval and carry the lease's length, which sets all guards (L4)."""
     leadership = build_leader()
     for count in range(1, 5):
         due = AFTER_STARTUP + count * TIMING.heartbeat_s
@@ -351,7 +354,7 @@ def test_l3_leader_without_its_lease_is_not_leading_and_holds_incoming_frames() 
     assert leader is not None
     request = world.ask("sleep 0.5 x")
     world.run(0.2)
-    # Acknowledgements are lost for less than F: the lease ends, but the leader does not resign.
+    # Acknowledgements are lost briefly: the lease ends, but the leader does not resign yet.
     world.cut_datagrams = {(peer, leader) for peer in world.peers if peer != leader}
     world.run(0.41)
     core = world.core(leader)
@@ -392,7 +395,7 @@ def test_l4_voter_promises_nothing_during_its_guard() -> None:
 
 @pytest.mark.parametrize("follows", [False, True])
 def test_l4_early_proposal_is_processed_when_the_guard_ends(follows: bool) -> None:
-    """While a voter follows a leader, only that leader's proposal waits, in the hold-off after the start."""
+    """While a voter follows a leader, only that leader's proposal waits, in the startup guard."""
     follower = build_follower()
     if follows:
         send_heartbeat(follower, TWO, 1, 0.1)
@@ -455,7 +458,7 @@ def test_l4_a_broken_channel_never_shortens_the_guard() -> None:
 
 
 def test_l4_follower_timeout_starts_with_the_first_heartbeat() -> None:
-    """The death of a winner before its first lease is noticed after F; otherwise it never would be."""
+    """The death of a winner before its first lease would otherwise never be noticed."""
     follower = build_follower()
     send_heartbeat(follower, THREE, 5, AFTER_STARTUP)
     assert follower.leader == THREE
@@ -501,7 +504,8 @@ def test_l5_late_resignation_does_not_affect_the_next_epoch() -> None:
     follower = build_follower()
     send_heartbeat(follower, TWO, 2, AFTER_STARTUP)
     assert follower.on_resign(TWO, Resign(1), AFTER_STARTUP + 0.01) == ()
-    assert (follower.leader, follower.epoch) == (TWO, 2)
+    assert follower.leader == TWO
+    assert follower.epoch == 2
 
 
 def test_l5_resignation_does_not_end_the_startup_guard() -> None:
@@ -601,7 +605,8 @@ def test_l5_epoch_reported_by_a_non_voter_deposes_no_leader(role: str, claim: st
     claim_epoch(world, joined if role == "worker" else world.gateways[0], claim, 6)
     world.run(2)
     assert world.settled()
-    assert (leader_of(world), epoch_of(world)) == (leader, 1)
+    assert leader_of(world) == leader
+    assert epoch_of(world) == 1
     assert Resign(1) not in list_sent_by(world, leader)
     assert world.core(leader).work.snapshot().refused == 1
     assert world.run_until(world.answered(world.ask("and work goes on")), 5)
@@ -659,7 +664,7 @@ def test_l7_silent_leader_is_replaced_after_the_follower_timeout() -> None:
 
 
 def test_l7_failure_in_gossip_ends_following_but_not_the_guard() -> None:
-    """F and G are so long here that gossip notices first; its verdict is a hint, like a broken channel."""
+    """The timeouts are so long here that gossip notices first; that is a hint, like a broken channel."""
     timing = TimingSettings(lease_s=3.0, guard_s=3.3, follower_timeout_s=6.0)
     world, leader = settled(3, timing=timing)
     world.sent.clear()

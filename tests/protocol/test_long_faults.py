@@ -40,7 +40,8 @@ def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_
     for number, at in enumerate(asked_at[:3], 1):
         refusal = results[number]
         assert isinstance(refusal, Refusal)
-        assert (refusal.reason, "no quorum" in refusal.message) == (RefusalReason.NO_LEADER, True)
+        assert refusal.reason == RefusalReason.NO_LEADER
+        assert ("no quorum" in refusal.message) is True
         assert 10_000 <= answered[number] - at < 10_200
     for number in (4, 5):
         outcome = results[number]

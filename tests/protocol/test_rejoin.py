@@ -42,12 +42,14 @@ def measure_time_to_vote(
     """
     durable_state = DurableState(Record("c", 1, VOTERS.hash, boot=1, may_vote=False))
     rejoin = Rejoin(TimingSettings(), NodeId(1), VOTERS, durable_state, random.Random(1), 0.0)
-    now, in_flight = 0.0, list[tuple[float, ProbeReply]]()
+    now = 0.0
+    in_flight = list[tuple[float, ProbeReply]]()
     while now < LONG_S:
         in_flight.sort(key=lambda answer: answer[0])
         due = rejoin.next_deadline()
         if due is not None and (not in_flight or due <= in_flight[0][0]):
-            now, steps = due, rejoin.tick(due)
+            now = due
+            steps = rejoin.tick(due)
         elif in_flight:
             now, answer = in_flight.pop(0)
             steps = rejoin.on_probe_reply(sender, answer, now)
@@ -94,7 +96,7 @@ def test_n5_delayed_replies_count_for_the_time_of_their_probe() -> None:
 
 
 def test_n5_only_replies_to_recent_nonces_count() -> None:
-    """X4: a repeated old answer, to this incarnation or an earlier one, proves nothing."""
+    """X4: a repeated old answer, to this boot or an earlier one, proves nothing."""
     assert measure_time_to_vote(lambda _at: True, echoed=lambda nonce: nonce + 1) == 0
     nonces: list[int] = []
 
@@ -150,7 +152,8 @@ def test_n5_reordered_reply_does_not_lower_the_highest_epoch() -> None:
                 if len(nonces) == 2:
                     rejoin.on_probe_reply(step.to, ProbeReply(nonces[1], 9, 0, VOTERS.hash), now)
                     rejoin.on_probe_reply(step.to, ProbeReply(nonces[0], 7, 0, VOTERS.hash), now)
-    assert (durable_state.record.may_vote, durable_state.record.accepted) == (True, 9)
+    assert durable_state.record.may_vote is True
+    assert durable_state.record.accepted == 9
 
 
 def test_n5_n1_only_a_voter_with_the_same_list_counts_as_the_leader() -> None:
@@ -176,7 +179,8 @@ def test_m6_isolated_voter_with_a_lost_disk_promises_no_epoch_twice(seed: int) -
     Node 2 hears node 5 once more, is cut off for longer than the ten seconds, and is then asked for epoch 2
     by nodes 4 and 5. `World` itself checks that an epoch has one leader.
     """
-    two, five = NodeId(2), NodeId(5)
+    two = NodeId(2)
+    five = NodeId(5)
     world = World(5, seed=seed)
     assert world.run_until(world.settled, 5)
     assert world.leader() == five

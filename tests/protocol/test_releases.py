@@ -63,7 +63,8 @@ def test_v3_job_waits_for_a_leader_with_its_features() -> None:
     client_requests.welcomed(4, LEADER, EPOCH, 0.0, OLD)
     assert frames(client_requests.request(build_request(1, "new", assertions=True), 0.0), Submit) == []
     (plain,) = frames(client_requests.request(build_request(2, "plain", assertions=False), 0.0), Submit)
-    assert (plain.job.id, plain.job.needs) == ("plain", ())
+    assert plain.job.id == "plain"
+    assert plain.job.needs == ()
     client_requests.validate()
     (sent,) = (
         frame

@@ -27,7 +27,9 @@ from tests.support.scenarios import (
 )
 from tests.support.world import World
 
-ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
+ME = NodeId(1)
+TWO = NodeId(2)
+THREE = NodeId(3)
 VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
@@ -92,7 +94,7 @@ def test_m3_a_restarted_candidate_promises_itself_nothing_inside_its_guard() -> 
     world.crash(leader)
     while world.now - began < TIMING.guard_s - 0.01:
         world.run(0.005)
-        assert world.core(back)._durable_state.record.accepted == 1, "not before its hold-off is over"
+        assert world.core(back)._durable_state.record.accepted == 1, "not before its startup guard is over"
     assert world.run_until(world.has_leader, 2)
 
 
@@ -173,7 +175,7 @@ def test_m7_voter_above_the_leaders_epoch_follows_after_a_renewal() -> None:
 
 
 def test_m8_a_resignation_voids_the_heartbeat_that_it_overtook() -> None:
-    """Otherwise the voters follow the resigned leader for another F."""
+    """Otherwise the voters follow the resigned leader for another follower timeout."""
     follower = build_follower()
     follower.on_heartbeat(THREE, Boot(1), Heartbeat(5, 1, TIMING.lease_s), 10.0)
     follower.on_resign(THREE, Resign(5), 10.1)
@@ -196,7 +198,7 @@ def test_m9_vote_is_withdrawn_when_its_candidate_dies(seed: int) -> None:
 def test_m10_refusals_start_no_cooldown() -> None:
     """Voters that still follow a leader refuse proposals (L4).
 
-    If refusals counted as failures, three to six handshakes would fail and all candidates would cool down.
+    If refusals counted as failures, three to six handshakes would fail and all candidates be in cooldown.
     """
     world, leader = settled(3)
     one, other = followers_of(world)
@@ -225,7 +227,8 @@ def test_m11_results_that_come_while_the_lease_is_lost_are_held_not_dropped() ->
     assert not world.answers, "nothing is passed on without it"
     world.heal()
     assert world.run_until(world.answered(*requests), 0.15), "with the next acknowledgement"
-    assert (leader_of(world), epoch_of(world)) == (leader, 1), "renewed, not elected again"
+    assert leader_of(world) == leader, "renewed, not elected again"
+    assert epoch_of(world) == 1, "renewed, not elected again"
     assert all(world.runs[world.answers[request].job] == 1 for request in requests)
     for request in requests:
         result = world.answers[request].result

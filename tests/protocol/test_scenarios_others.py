@@ -67,7 +67,8 @@ def test_s31_a_follower_cut_only_from_the_leader_deposes_nobody_and_claims_nothi
     world.run(2)
     assert keeps_leader(world, 6)
     snapshot = world.core(isolated).snapshot(world.now)
-    assert (snapshot.leader, snapshot.state) == (None, State.LOOKING)
+    assert snapshot.leader is None
+    assert snapshot.state == State.LOOKING
     assert serves_requests(world, "one")
 
 
@@ -107,7 +108,8 @@ def test_s34_a_flapping_best_node_does_not_take_the_lead_back_and_forth() -> Non
         assert world.run_until(lambda: world.leader() not in {None, best}, 3)
         world.heal()
         world.run(1)
-    steady, epoch = leader_of(world), epoch_of(world)
+    steady = leader_of(world)
+    epoch = epoch_of(world)
     for _ in range(8):
         cut_both(world, best, *others)
         world.run(0.9)
@@ -125,7 +127,8 @@ def test_s35_node_that_receives_nothing_raises_no_epoch() -> None:
     world.run(1)
     epoch = epoch_of(world)
     world.run(10)
-    assert (leader_of(world), epoch_of(world)) == (leader, epoch)
+    assert leader_of(world) == leader
+    assert epoch_of(world) == epoch
 
 
 def test_s36_a_winner_that_dies_before_its_first_heartbeat_is_not_waited_for() -> None:
@@ -138,7 +141,7 @@ def test_s36_a_winner_that_dies_before_its_first_heartbeat_is_not_waited_for() -
 
 
 def test_s37_responses_after_a_leaders_pause_are_not_stale() -> None:
-    """Etcd robustness 20418: stale answers of a node that had stood still."""
+    """Etcd robustness 20418: stale answers of a node that had been paused."""
     world, leader = settled(5)
     requests = [world.ask(f"sleep 0.3 {i}") for i in range(4)]
     world.run(0.1)
@@ -179,7 +182,7 @@ def test_s39_a_mass_restart_leaves_nobody_dead() -> None:
     net.run(6 * T)
     for node in range(1, 8):
         net.kill(node)
-    net.run(100 * T)  # a node that hears nobody at all doubts itself first (G4)
+    net.run(100 * T)  # an isolated node first lengthens its timeouts (G4)
     assert {net.statuses(0)[node] for node in range(1, 8)} == {Status.FAILED}
     for node in range(1, 8):
         net.start(node, boot=1001)
@@ -225,7 +228,7 @@ def test_s42_a_replayed_first_heartbeat_does_not_make_the_dead_alive() -> None:
     net.kill(2)
 
     def replay(*rows: GossipEntry) -> Status | None:
-        """Return the status that node 0 gives node 2 after node 1 has sent it these rows once more."""
+        """Return the status that node 0 gives node 2 after node 1 has sent it these entries again."""
         for row in rows:
             gossip = Gossip((GossipEntry(1, 1000, 500, 0), row))
             steps = net.nodes[0].on_gossip_datagram(NodeId(1), Boot(1000), gossip, net.now)

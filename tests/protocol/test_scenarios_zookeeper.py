@@ -38,7 +38,9 @@ from tests.support.scenarios import (
 )
 from tests.support.world import World
 
-ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
+ME = NodeId(1)
+TWO = NodeId(2)
+THREE = NodeId(3)
 VOTER_SET = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
@@ -74,9 +76,11 @@ def test_s01_vote_in_a_higher_round_goes_to_the_best_known_candidate() -> None:
     election = start_election(fence=5)
     election.on_notification(TWO, Boot(1), 1, build_notification(TWO, last_epoch=9), 0.0)
     election.on_notification(THREE, Boot(1), 1, build_notification(THREE, round=4, last_epoch=2), 0.01)
-    assert (election.round, election.vote) == (4, TWO)
+    assert election.round == 4
+    assert election.vote == TWO
     election.on_notification(TWO, Boot(1), 2, build_notification(TWO, round=9, last_epoch=1), 0.02)
-    assert (election.round, election.vote) == (9, ME)
+    assert election.round == 9
+    assert election.vote == ME
 
 
 def test_s02_the_order_of_votes_is_total_so_five_nodes_agree_in_one_round() -> None:
@@ -120,7 +124,7 @@ def test_s04_a_joiner_never_leads_while_a_majority_follows_another(seed: int) ->
 
 
 def test_s05_stale_notifications_neither_lower_the_round_nor_elect_a_leader() -> None:
-    """ZOOKEEPER-1514: stale followers of an earlier incarnation made a node leader and set its round back."""
+    """ZOOKEEPER-1514: stale followers of an earlier boot made a node leader and set its round back."""
     election = start_election()
     election.on_notification(TWO, Boot(1), 1, build_notification(TWO, round=20), 0.0)
     for sequence, voter in enumerate((TWO, THREE), start=2):
@@ -331,7 +335,7 @@ def test_s19_leader_whose_disk_fails_resigns_and_reports_it() -> None:
     world.crash(late)
     disk = world.disks[late]
     disk.record = msgspec.structs.replace(disk.record, accepted=9)
-    world.start(late)  # the leader must renew itself above that, which takes a write
+    world.start(late)  # the leader must renew its epoch above that, which takes a write
     assert world.run_until(lambda: world.leader() not in {None, leader}, 2)
     assert not world.core(leader).snapshot(world.now).storage_ok
     assert not world.core(leader).consensus.election.is_eligible()
@@ -368,7 +372,8 @@ def test_s22_wall_clock_affects_only_the_next_boot(monkeypatch: pytest.MonkeyPat
             faults += [WallStep(at, node, 3600 * step), Crash(at + 50, node, 100)]
     schedule = Schedule(seed=22, peers=3, faults=tuple(faults), asks=(Ask(900, 101, 50),), chaos_ms=4000)
     simulation = Simulation(schedule, quiet_ns=2_000_000_000)
-    checks, boots = simulation.cluster.checks, defaultdict[int, list[int]](list)
+    checks = simulation.cluster.checks
+    boots = defaultdict[int, list[int]](list)
     started = checks.started
 
     def note_boot(host: Host, incarnation: Incarnation) -> None:

@@ -123,7 +123,8 @@ def test_n5_the_epoch_with_which_a_vote_is_gained_is_promised_to_nobody() -> Non
     """Not even the leader followed meanwhile gets a promise: another may have had it before the loss."""
     voter = start_voter(may_vote=False)
     regain_vote(voter, epoch=5, higher=9)
-    assert (voter.durable_state.record.may_vote, voter.durable_state.record.accepted) == (True, 9)
+    assert voter.durable_state.record.may_vote is True
+    assert voter.durable_state.record.accepted == 9
     voter.perform(voter.core.abandon_leader(TWO, "its channel broke"))
     voter.receive(TWO, build_proposal(9))
     voter.run_until(voter.now + 2 * TIMING.guard_s)
@@ -164,7 +165,8 @@ def test_l6_follower_switches_to_the_leader_of_a_higher_epoch() -> None:
     voter = start_voter()
     voter.receive(TWO, build_heartbeat(1))
     voter.receive(THREE, build_heartbeat(2))
-    assert (voter.core.follower.leader, voter.core.follower.epoch) == (THREE, 2)
+    assert voter.core.follower.leader == THREE
+    assert voter.core.follower.epoch == 2
     voter.receive(TWO, build_heartbeat(1, 2))
     assert voter.core.follower.leader == THREE
 

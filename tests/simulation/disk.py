@@ -42,8 +42,8 @@ class SimulatedFiles(Disk):
 
     Attributes:
         calls: number of calls so far that may fail; a close never does.
-        budget: calls that succeed before the next one fails; None: none fails.
-        fails_by: what the failing call raises: `PowerCut`, or `OSError` for a broken or full disk.
+        calls_until_failure: calls that succeed before the next one fails; None: none fails.
+        error: what the failing call raises: `PowerCut`, or `OSError` for a broken or full disk.
     """
 
     def __init__(self) -> None:
@@ -120,7 +120,7 @@ class SimulatedDisk:
     """One node's disk.
 
     Attributes:
-        trouble: `error` (each write fails at some step), `full` (each fails before anything is written),
+        fault: `error` (each write fails at some step), `full` (each fails before anything is written),
             `slow` (simulated by `Cluster`), or empty.
         steps: system calls of one write; a crash may come before each of them, or after the last.
         durable: the record that a power cut now would leave for certain.
@@ -131,7 +131,7 @@ class SimulatedDisk:
         self.format(record)
 
     def format(self, record: Record) -> None:
-        """Begin with an empty disk without trouble, and the record that `javacluster init` makes."""
+        """Begin with an empty disk without a fault, and the record that `javacluster init` makes."""
         self.fault = ""
         self.files = SimulatedFiles()
         self.store = RecordStore(_HOME, disk=self.files)
@@ -144,7 +144,8 @@ class SimulatedDisk:
 
         Return None when that write fails: the process ends, and its systemd unit starts another.
         """
-        begin, begun = self._read_record(), list[Record]()
+        begin = self._read_record()
+        begun = list[Record]()
         return begun[0] if self._try_write(lambda: begun.append(begin(utc_seconds))) else None
 
     def write(self, record: Record) -> bool:
@@ -168,7 +169,7 @@ class SimulatedDisk:
         return partial(self.store.begin_boot, found)
 
     def _try_write(self, write: Callable[[], object]) -> bool:
-        """Run a write, and return whether it succeeded; only a disk in trouble may fail it."""
+        """Run a write, and return whether it succeeded; only a disk with a fault may fail it."""
         if self.fault == "full":
             self._fail_at(2, OSError(errno.ENOSPC, "No space left on device"))
         elif self.fault == "error":

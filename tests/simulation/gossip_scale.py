@@ -1,7 +1,7 @@
 """`python -m tests.simulation.gossip_scale`: the gossip core at 10 to 500 nodes.
 
-For each size and loss: one node is killed and the others' verdicts are timed, in rounds of T; false verdicts
-on nodes that live are counted, also while some stand still; bytes and processor time are per node and virtual
+For each size and loss: one node is killed and its detection is timed, in rounds; false failures of live
+nodes are counted, also while some are paused; bytes and CPU time are per node and virtual
 second. Then the node returns, says that it is about to leave, and two halves part and meet again. Written as
 a table and a plot.
 """
@@ -34,7 +34,7 @@ IN_TABLE = (10, 100, 500)
 """Sizes whose rows are on the page; its plot has all."""
 LOSSES = (0.0, 0.2, 0.5)
 SETTLED_S = 30.0
-"""Time until no node doubts itself any longer after its start (G4), and every node's metadata is known."""
+"""Time until all timeouts are normal again after the start (G4), and every node's metadata is known."""
 
 QUIET_S = 10.0
 DETECT_S = 26.0
@@ -83,7 +83,9 @@ class Meter:
 
     def start(self) -> None:
         """Start measuring."""
-        self.bytes, self.cpu, self.at = self._bytes(), time.process_time(), self.world.now
+        self.bytes = self._bytes()
+        self.cpu = time.process_time()
+        self.at = self.world.now
 
     def read(self) -> tuple[float, float]:
         """Return bytes, and milliseconds of processor time, per node and virtual second."""
@@ -162,7 +164,7 @@ class EnduranceResult(msgspec.Struct, frozen=True):
     """Results of a long simulation in which now and then a node is killed, and comes back.
 
     Attributes:
-        chances: pairs of nodes times rounds in which false verdicts were looked for.
+        chances: pairs of nodes times rounds in which false failures were looked for.
         heard: number of nodes that noticed a killed one, by tenths of a round since the kill.
         everybody: for each kill, rounds until all nodes had noticed it; -1 where some did not in time.
     """
@@ -186,7 +188,10 @@ def endure(nodes: int, loss: float, minutes: float, seed: int) -> EnduranceResul
     world.run(SETTLED_S)
     victims = world.chance.stream("victim")
     turns = round(minutes * 60 / TURN_S)
-    false, heard, everybody, victim = 0, Counter[int](), [], 0
+    false = 0
+    heard = Counter[int]()
+    everybody = []
+    victim = 0
     for turn in range(1, turns + 1):
         world.status_changes.clear()
         victim = next_victim(victims, ids, victim)
@@ -215,7 +220,8 @@ def next_victim(victims: Stream, ids: Sequence[int], last: int) -> int:
 def _kill(world: GossipWorld, victim: int) -> list[float]:
     """Kill a node; return after how many rounds each of the others showed it as FAILED, sorted."""
     world.kill(victim)
-    killed, before = world.now, len(world.status_changes)
+    killed = world.now
+    before = len(world.status_changes)
     world.run(DETECT_S)
     return sorted(
         (at - killed) / SECOND / T
@@ -240,7 +246,7 @@ def _count_rounds_until(world: GossipWorld, most: int, done: object) -> float:
 
 
 def pauses(nodes: int, seed: int) -> tuple[int, int]:
-    """Let a tenth of the nodes stand still for 3 T again and again; return (pauses, false verdicts)."""
+    """Let a tenth of the nodes pause for 3 rounds again and again; return (pauses, false failures)."""
     world = GossipWorld(seed, settings=SETTINGS, seeds=range(1, nodes + 1))
     for node in range(1, nodes + 1):
         world.start(node)
@@ -258,8 +264,10 @@ def pauses(nodes: int, seed: int) -> tuple[int, int]:
 
 def format_page(rows: list[Measurement], pause_results: list[tuple[int, int, int]]) -> str:
     """The page, in Markdown."""
-    false, checks = sum(row.false for row in rows), sum(row.pair_rounds for row in rows)
-    paused, wrong = sum(count for _, count, _ in pause_results), sum(false for _, _, false in pause_results)
+    false = sum(row.false for row in rows)
+    checks = sum(row.pair_rounds for row in rows)
+    paused = sum(count for _, count, _ in pause_results)
+    wrong = sum(false for _, _, false in pause_results)
     lines = [
         "# Gossip at scale",
         "",
@@ -331,7 +339,10 @@ def _quantile(ordered: list[float], share: float) -> float:
 
 def plot_detection(rows: list[Measurement]) -> str:
     """Plot the rounds until all nodes detect a failure over the cluster size, one line for each loss rate."""
-    width, height, left, bottom = 640, 360, 60, 320
+    width = 640
+    height = 360
+    left = 60
+    bottom = 320
     colours = {0.0: "#1b6ca8", 0.2: "#c8731a", 0.5: "#a32a4e"}
     top = max(20.0, *(row.last for row in rows))
 
@@ -370,7 +381,7 @@ def _job(nodes: int, loss: float | None, whole: int) -> Measurement | tuple[int,
 
 
 def _run_endurance(nodes: int, durations: list[tuple[float, float]], processes: int, into: Path) -> int:
-    """Run the long simulations in parts, and write their table; return 1 if a verdict was false or missing.
+    """Run the long simulations in parts, and write their table; return 1 if a failure was false or missed.
 
     Each part that is done is kept in `gossip-hour.jsonl`, so that the rest may be run another day.
     """

@@ -44,13 +44,14 @@ class GossipRun:
 
     def run(self) -> None:
         """Let one node die for good, one come back, and one join late, while old datagrams arrive again."""
-        world, draw = self.world, self.draw
+        world = self.world
+        draw = self.draw
         for node in self.ids:
             self._start(node)
         world.run(STARTUP_S)
         self._check_views()
         false_failures = [v for v in world.status_changes if v[3] is Status.FAILED]
-        demand(not false_failures or world.loss, f"G3 accused without a fault: {false_failures[:3]}")
+        demand(not false_failures or world.loss, f"G3 declared failed without a fault: {false_failures[:3]}")
         demand(world.knows_all(), "G2 not everybody is known after a quiet start")
         dead, returning = draw.some(tuple(self.ids[2:]), 2)
         self._kill(dead)
@@ -94,9 +95,9 @@ class GossipRun:
             self.recorded.append((sender, message, self.boots[sender]))
 
     def _replay_old(self, dead: int) -> None:
-        """Replay old rows about a dead node, from nodes that still live to nodes that knew it while it lived.
+        """Replay old entries about a dead node, from live nodes to nodes that knew it while it lived.
 
-        (A node that started later can't tell old rows from new ones; sealing protects it.)
+        (A node that started later can't tell old entries from new ones; sealing protects it.)
         """
         for sender, message, boot in self.recorded[:: self._stride]:
             if sender in self.world.members and self.boots[sender] == boot and sender != dead:
@@ -105,7 +106,7 @@ class GossipRun:
                         self.world.replay(sender, to, boot, message, self.draw.between(0, 4000))
 
     def _replay_to(self, late: int, dead: int) -> None:
-        """Replay one old row about a dead node, once, to a node that joined later and never heard of it."""
+        """Replay one old entry about a dead node, once, to a node that joined later and never heard of it."""
         old = [
             (sender, message, boot)
             for sender, message, boot in self.recorded
@@ -123,13 +124,14 @@ class GossipRun:
             self._check_views()
 
     def _check_views(self) -> None:
-        """Check that no row goes back, and that dead nodes stay dead."""
+        """Check that no heartbeat decreases, and that dead nodes stay dead."""
         for node, member in self.world.members.items():
             member.core.validate()
             for view in member.core.snapshot(self.world.now / SECOND).members:
                 if view.node == node:
                     continue
-                pair, key = (node, int(view.node)), (int(view.boot), view.heartbeat)
+                pair = (node, int(view.node))
+                key = (int(view.boot), view.heartbeat)
                 highest = self.highest_keys.get(pair, (0, 0))
                 demand(
                     key >= highest or key == (0, 0),

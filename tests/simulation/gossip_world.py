@@ -29,7 +29,7 @@ OVERHEAD = DATAGRAM_MAX - DATAGRAM_PAYLOAD_MAX + 28
 
 LAG_S = 0.05
 INBOX_MAX = 1000
-"""Datagrams that wait for a node that stands still."""
+"""Datagrams that wait for a paused node."""
 
 Message = Gossip | FactsWanted | FactsDelta
 
@@ -51,7 +51,7 @@ class GossipWorld:
     """Nodes that gossip.
 
     Attributes:
-        verdicts: (true time, by whom, whom, FAILED or ALIVE), in order.
+        status_changes: (true time, by whom, whom, FAILED or ALIVE), in order.
         cut: tells whether the direction (sender, to) is cut now.
         tap: called with each delivered datagram: (sender, to, message).
     """
@@ -112,7 +112,7 @@ class GossipWorld:
         del self.members[node]
 
     def pause(self, node: int, seconds: float) -> None:
-        """Let a node stand still; datagrams that arrive wait, up to `INBOX_MAX` of them."""
+        """Pause a node; datagrams that arrive wait, up to `INBOX_MAX` of them."""
         member = self.members[node]
         member.paused_until = self.now + int(seconds * SECOND)
         self.at(member.paused_until, self._resume, node, member)
@@ -127,7 +127,8 @@ class GossipWorld:
         late = self.now / SECOND - member.core.next_deadline()
         if late > LAG_S:
             member.core.on_loop_lag(late, self.now / SECOND)
-        waiting, member.inbox = member.inbox, []
+        waiting = member.inbox
+        member.inbox = []
         for sender, boot, payload in waiting:
             self._deliver(sender, node, boot, payload)
         self._wake(node, member, member.wake_at)

@@ -22,7 +22,7 @@ HEARTBEATS_KEPT = 400
 
 @attrs.define(eq=False)
 class LeaseWatch:
-    """Checks the lease of one incarnation of one node.
+    """Checks the lease of one boot of one node.
 
     Attributes:
         promised: the highest epoch that the node promised or proposed, in a message that left.
@@ -50,7 +50,7 @@ class LeaseWatch:
             self._acked_sent_at[voter] = max(sent_at, self._acked_sent_at.get(voter, sent_at))
 
     def check_lease(self, host: Host, voters: tuple[NodeId, ...], lease_s: float, now: float) -> None:
-        """Check that a quorum, the node included, acknowledged heartbeats that were sent less than L ago."""
+        """Check that a quorum, the node included, acknowledged heartbeats that were sent within `lease_s`."""
         fresh = sum(
             now - sent_at < lease_s for voter, sent_at in self._acked_sent_at.items() if voter in voters
         )

@@ -220,7 +220,7 @@ _real_receive = Election.on_notification
 def _wait_for_silence(
     self: Election, sender: NodeId, boot: Boot, sequence: int, note: Notification, now: float
 ) -> Steps:
-    """Every notification that arrives postpones the end of the ballot."""
+    """Every notification that arrives postpones the end of the election."""
     steps = _real_receive(self, sender, boot, sequence, note, now)
     if self._finalize_at is not None:
         self._finalize_at = now + 4 * self._settings.finalize_s
@@ -253,7 +253,7 @@ def _never_outrun(_self: Leadership, _accepted: int, _now: float) -> Steps:
 
 
 def _round_forgotten(self: Election, now: float) -> Steps:
-    """Each ballot begins at round 1, as if the node had just been started."""
+    """Each election begins at round 1, as if the node had just been started."""
     self.round = Round(0)
     return _real_start(self, now)
 

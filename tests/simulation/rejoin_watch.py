@@ -9,10 +9,10 @@ from cluster.wire.messages import Probe, ProbeReply
 
 @attrs.define(eq=False)
 class RejoinWatch:
-    """Measures this for one incarnation of one node.
+    """Measures this for one boot of one node.
 
     Attributes:
-        heard_s: for how long one leader of one epoch has been answering without a gap, as of its last answer.
+        stable_leader_s: for how long one leader of one epoch has replied without a gap, as of its last reply.
     """
 
     gap_s: float
@@ -27,12 +27,13 @@ class RejoinWatch:
         self._probe_sent_at.setdefault(message.nonce, now)
 
     def on_probe_reply(self, sender: int, message: ProbeReply, now: float) -> None:
-        """A leader's answer arrived: it led at some moment since it was asked."""
+        """Note a leader's reply: it led at some moment since the probe was sent."""
         sent_at = self._probe_sent_at.get(message.nonce)
         if sent_at is None or not message.leading_epoch:
             return
         leader = (sender, message.leading_epoch)
         if leader != self._leader or sent_at - self._stable_until >= self.gap_s:
-            self._leader, self._stable_since = leader, now
+            self._leader = leader
+            self._stable_since = now
         self._stable_until = max(now, self._stable_until)
         self.stable_leader_s = self._stable_until - self._stable_since

@@ -12,7 +12,7 @@ from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.simulation.violation import demand
 
 LATE_S = 0.2
-"""Longest delay of an answer after the client's deadline, unless the gateway stood still."""
+"""Longest delay of an answer after the client's deadline, unless the gateway was paused."""
 
 
 @attrs.define(eq=False)
@@ -28,8 +28,9 @@ class ResponseWatch:
         self._requested_at[request] = now
 
     def check_response(self, effect: fx.Respond, now: float, since_pause_s: float) -> None:
-        """Check when a client is answered; `since_pause_s`: how long ago the gateway last stood still."""
-        waited_s, deadline = now - self._requested_at.pop(effect.request, now), self.work.deadline_s
+        """Check when a client is answered; `since_pause_s`: how long ago the gateway was last paused."""
+        waited_s = now - self._requested_at.pop(effect.request, now)
+        deadline = self.work.deadline_s
         result = effect.result
         in_time = waited_s <= deadline + LATE_S or since_pause_s < LATE_S
         demand(in_time, f"W4 request {effect.request} is answered after {waited_s:.3f} s of {deadline:g} s")

@@ -25,7 +25,7 @@ class LastNotification:
     """The newest notification of one voter, and until when it counts.
 
     Attributes:
-        sure: the core can't have taken an older notification in place of this one.
+        is_certain: the core can't have taken an older notification in place of this one.
     """
 
     order: tuple[int, int]
@@ -36,7 +36,7 @@ class LastNotification:
 
 @attrs.define(eq=False)
 class VoteWatch:
-    """Checks the votes of one incarnation of one voter; times are those of the voter's own clock."""
+    """Checks the votes of one boot of one voter; times are those of the voter's own clock."""
 
     _received: dict[int, LastNotification] = attrs.Factory(dict)
     _round: int = -1
@@ -60,14 +60,14 @@ class VoteWatch:
         Within a round a vote moves to a lower rank only if its old candidate may no longer be voted for (E4).
         `own_rank` is the voter's own rank, None while it is no candidate.
         """
-        old_vote, is_same_round = self._vote, number == self._round
-        self._round, self._vote = number, vote
+        old_vote = self._vote
+        is_same_round = number == self._round
+        self._round = number
+        self._vote = vote
         if not is_same_round or old_vote in (vote, -1):
             return
-        old_rank, new_rank = (
-            self._find_rank(old_vote, me, own_rank, now),
-            self._find_rank(vote, me, own_rank, now),
-        )
+        old_rank = self._find_rank(old_vote, me, own_rank, now)
+        new_rank = self._find_rank(vote, me, own_rank, now)
         if old_rank is None or (new_rank is None and vote != me):
             return
         if new_rank is None or new_rank < old_rank:

@@ -16,7 +16,9 @@ from cluster.core.record import Record
 from cluster.ids import Boot, NodeId, State
 from cluster.wire.messages import Datagram, Heartbeat, HeartbeatAck, Promise, Propose
 
-ME, TWO, THREE = NodeId(3), NodeId(2), NodeId(1)
+ME = NodeId(3)
+TWO = NodeId(2)
+THREE = NodeId(1)
 VOTERS = VoterSet.of("c", (ME, TWO, THREE))
 TIMING = TimingSettings()
 
@@ -79,7 +81,7 @@ class Voter:
             self.receive(voter, replace(vote, **changes))
 
     def win_election(self) -> Propose:
-        """Win the ballot and return the proposal that this voter then sends."""
+        """Win the election and return the proposal that this voter then sends."""
         while not self.list_sent(Propose):
             self.receive_votes()
             self.run_until(self.now + 0.05)
@@ -92,7 +94,7 @@ class Voter:
         self.receive(TWO, Promise(proposal.epoch, proposal.nonce, VOTERS.hash))
 
     def become_leader(self) -> None:
-        """Win the ballot and the handshake, and have a heartbeat acknowledged."""
+        """Win the election and the handshake, and have a heartbeat acknowledged."""
         self.receive_promise(self.win_election())
         self.receive_ack()
         assert self.core.may_act(self.now)

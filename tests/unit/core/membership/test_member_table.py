@@ -1,4 +1,4 @@
-"""The gossip table alone: merging rows (G2) and tombstones (G3)."""
+"""The member table alone: merging entries (G2) and tombstones (G3)."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def test_absurd_numbers_are_refused_and_counted_s41() -> None:
 
 
 def test_a_node_with_a_wrong_clock_still_meets_the_others() -> None:
-    """Second-hand news is checked against incarnations heard directly; these themselves are believed."""
+    """Relayed boots are checked against those of direct contacts, which are always accepted."""
     table = build_table()
     assert table.mark_alive(NodeId(1), Boot(1_790_000_000), 1.0) is not None
     assert table.merge(NodeId(2), (1_790_000_500, 4), 1.0, DETECTOR) is not None
@@ -137,8 +137,9 @@ def build_small_table() -> MemberTable:
 
 
 def test_g2_new_boot_restarts_the_heartbeat() -> None:
-    """The small heartbeats of a new incarnation are news, however high the previous one had counted."""
-    table, detector = build_small_table(), FailureDetector(GossipSettings(), 0.0)
+    """The small heartbeats of a new boot are news, however high the previous one had counted."""
+    table = build_small_table()
+    detector = FailureDetector(GossipSettings(), 0.0)
     table.mark_alive(NodeId(2), Boot(20), 0.0)
     table.merge(NodeId(2), (20, 900), 0.1, detector)
     table.mark_alive(NodeId(2), Boot(21), 0.2)
@@ -151,7 +152,8 @@ def test_g2_signs_of_life_that_are_far_apart_do_not_add_up() -> None:
     """A node that passes on an old heartbeat does not make a dead node ALIVE."""
     settings = GossipSettings()
     for apart, status in ((0.5, Status.ALIVE), (1.0, Status.UNKNOWN)):
-        table, detector = build_small_table(), FailureDetector(settings, 0.0)
+        table = build_small_table()
+        detector = FailureDetector(settings, 0.0)
         table.merge(NodeId(2), (10, 1), 0.0, detector)
         later = apart * settings.fail_rounds * settings.interval_s
         table.merge(NodeId(2), (10, 2), later, detector)

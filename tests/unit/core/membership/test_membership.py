@@ -42,7 +42,7 @@ def test_all_members_detect_a_crash_in_time_without_false_failures(
         assert {whom for _, _, whom in net.failed} == {0}
         assert {by for _, by, _ in net.failed} == set(range(1, count))
         net.run(15.0)
-        assert len(net.failed) == count - 1, "the verdict is given once"
+        assert len(net.failed) == count - 1, "the failure is reported once"
 
 
 def test_a_restarted_node_is_alive_again_with_its_higher_boot() -> None:
@@ -169,7 +169,7 @@ def test_status_is_alive_for_the_node_itself_and_unknown_for_unseen_nodes() -> N
 
 
 def test_pause_of_the_event_loop_does_not_count_as_silence_g4() -> None:
-    """A minute in which this node stood still, then four silent rounds: only the four rounds count."""
+    """A minute in which this node was paused, then four silent rounds: only the four rounds count."""
     other = NodeId(2)
     metadata = NodeMetadata(NodeId(1), Boot(1), 1, Role.PEER)
     membership = Membership(
