@@ -14,7 +14,7 @@ import msgspec
 from cluster.config import CacheSettings, GatewaySettings, GossipSettings, TimingSettings, WorkSettings
 from cluster.core import effects as fx
 from cluster.core import events as ev
-from cluster.core.consensus.epoch_validator import FAR_MAX
+from cluster.core.consensus.epoch_validator import EPOCH_DISTANCE_MAX
 from cluster.core.node import NodeCore
 from cluster.core.record import Record
 from cluster.core.snapshots import NodeSettings
@@ -89,7 +89,9 @@ class _Mind:
                     encode_frame(frame)
                 case fx.Persist(record, token, then):
                     step = record.accepted - self.record.accepted
-                    require(0 <= step <= FAR_MAX, "an epoch goes up, and by no more than may be (N6)")
+                    require(
+                        0 <= step <= EPOCH_DISTANCE_MAX, "an epoch goes up, and by no more than may be (N6)"
+                    )
                     require(record.boot == BOOT, "a boot stays for a life")
                     self.record = record
                     self.perform(then)

@@ -68,7 +68,7 @@ def run_with_contact(membership: Membership, node: int, until: float, start: flo
 
 
 def build_large_table(count: int, *silent: int, now: float = 0.1) -> Membership:
-    """Return a node that has heard from node 2 of `count` nodes with long entries, and nothing of `silent`."""
+    """Return a node to which node 2 has sent `count` long entries, and none of `silent`."""
     membership = member(1, (2, *silent))
     run_with_contact(membership, 2, now)
     for start in range(3, 3 + count, 20):

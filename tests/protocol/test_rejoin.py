@@ -6,13 +6,13 @@ import random
 from collections.abc import Callable
 
 import pytest
-from cluster.rejoin.consensus.rejoin import Rejoin
-from cluster.rejoin.durable_state import DurableState
-from cluster.rejoin.effects import Persist, SendDatagram
-from cluster.rejoin.quorum import VoterSet
-from cluster.rejoin.record import Record
 
 from cluster.config import TimingSettings
+from cluster.core.consensus.rejoin import Rejoin
+from cluster.core.durable_state import DurableState
+from cluster.core.effects import Persist, SendDatagram
+from cluster.core.quorum import VoterSet
+from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.wire.messages import Probe, ProbeReply
 from tests.support.world import World

@@ -198,7 +198,7 @@ def test_m9_vote_is_withdrawn_when_its_candidate_dies(seed: int) -> None:
 def test_m10_refusals_start_no_cooldown() -> None:
     """Voters that still follow a leader refuse proposals (L4).
 
-    If refusals counted as failures, three to six handshakes would fail and all candidates be in cooldown.
+    If refusals counted as failures, three to six handshakes would fail and all candidates start a cooldown.
     """
     world, leader = settled(3)
     one, other = followers_of(world)

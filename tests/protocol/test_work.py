@@ -259,7 +259,7 @@ def test_l6_work_of_a_lower_epoch_or_another_leader_of_the_same_is_fenced() -> N
 def test_l6_a_worker_fences_with_the_epoch_that_was_led_not_with_one_that_it_promised() -> None:
     """A promise establishes no leader: FENCED with a promised epoch would depose the real one (L5)."""
     state = durable_state(4, LEADER)
-    state.persisted(state.accept(Epoch(9), NodeId(2), BOOT).token)
+    state.on_persisted(state.accept(Epoch(9), NodeId(2), BOOT).token)
     steps = Executor(SETTINGS, NodeId(1), state).receive(7, LEADER, BOOT, Assign(3, 1, job("a"), 9.0), 0.0)
     assert frames(steps, Fenced, 7) == [Fenced(4)]
 
@@ -274,8 +274,8 @@ def test_n4_a_worker_fences_with_what_is_on_disk() -> None:
     (waits,) = quiet(executor.receive(8, LEADER, BOOT, Assign(1, 1, job("b"), 9.0), 0.0))
     assert isinstance(waits, Persist)
     assert frames(waits.then, Fenced, 8) == [Fenced(6)]
-    state.persisted(fence.token)
-    state.persisted(waits.token)
+    state.on_persisted(fence.token)
+    state.on_persisted(waits.token)
     assert frames(executor.receive(9, LEADER, BOOT, CancelRun(1, ("b",)), 0.0), Fenced, 9) == [Fenced(6)]
 
 
@@ -298,8 +298,8 @@ def test_l6_the_first_work_of_a_higher_epoch_starts_once_the_fence_is_durable() 
     assert [type(step) for step in quiet(write.then)] == [StartRun]
     (second,) = quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("b"), 9.0), 0.0))
     assert isinstance(second, Persist), "equal, but not yet on disk (N4)"
-    state.persisted(write.token)
-    state.persisted(second.token)
+    state.on_persisted(write.token)
+    state.on_persisted(second.token)
     executor.run_finished("a", outcome(), 1.0)
     assert [
         type(s) for s in quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("c"), 9.0), 1.0))

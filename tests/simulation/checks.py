@@ -384,7 +384,7 @@ class Checks:
             if boot != incarnation.boot or election.round < number:
                 raise Violation(f"I9 node {host.id}: round went back")
             self._rounds[host.id] = (incarnation.boot, election.round)
-            mine = (election._rank(), int(host.id)) if election._is_candidate() else None
+            mine = (election._compute_rank(), int(host.id)) if election._is_candidate() else None
             now = host.now(self._cluster.now)
             incarnation.vote_watch.check_vote(host.id, election.round, election.vote, mine, now)
         if deep:

@@ -104,7 +104,7 @@ def _refusal_names_promised(self: Follower, sender: NodeId, message: Propose) ->
 # --- quorum -----------------------------------------------------------------------------------------
 
 
-def _electorate_one_less(_cls: type[VoterSet], cluster: str, voters: Any) -> VoterSet:
+def _quorum_one_less(_cls: type[VoterSet], cluster: str, voters: Any) -> VoterSet:
     ordered = tuple(sorted(set(voters)))
     return VoterSet(ordered, max(1, compute_quorum(len(ordered)) - 1), voters_hash(cluster, ordered))
 
@@ -565,7 +565,7 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "refusal not durable": ("N4, L1", ((Follower, "refuse", _refusal_before_durable),)),
     "refusal names the promised": ("E6, L1", ((Follower, "refuse", _refusal_names_promised),)),
     "oldest of a batch written": ("N4", ((GroupCommit, "_begin", _oldest_written),)),
-    "quorum - 1": ("N1", ((VoterSet, "of", classmethod(_electorate_one_less)),)),
+    "quorum - 1": ("N1", ((VoterSet, "of", classmethod(_quorum_one_less)),)),
     "quorum from gossip": ("N1", ((NodeCore, "tick", _quorum_from_gossip),)),
     "silence counts as a leader": ("N5", ((Rejoin, "tick", _silence_counts),)),
     "amnesiac votes": ("N5", ((Rejoin, "__init__", _amnesiac_votes),)),

@@ -184,7 +184,7 @@ class WorkWorld:
             self.cut(channel)
         old = self.workers[node]
         for write in old.writes:
-            self.durable_states[node].persisted(write.token)
+            self.durable_states[node].on_persisted(write.token)
         self.workers[node] = self._new_worker(node, old.boot + 1)
 
     def drain(self, node: NodeId) -> None:
@@ -336,11 +336,11 @@ class WorkWorld:
     def _write_done(self, worker: Worker, write: Persist, *, failed: bool) -> None:
         disk = self.durable_states[worker.node]
         if failed:
-            disk.failed(write.token, self.now)
+            disk.on_persist_failed(write.token, self.now)
             self._worker(worker, worker.executor.persist_failed(write.token, self.now))
         else:
             self._worker(worker, write.then)
-            disk.persisted(write.token)
+            disk.on_persisted(write.token)
 
     # --- a run ---------------------------------------------------------------------------------------
 

@@ -28,7 +28,7 @@ class Handshake:
     Attributes:
         cluster: the cluster's name; me, role: this node's id and role.
         timing: digest of the intervals (G7).
-        electorate: the configured voters (N1).
+        voter_set: the configured voters (N1).
     """
 
     cluster: str

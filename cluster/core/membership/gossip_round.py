@@ -8,8 +8,8 @@ from collections.abc import Collection, Sequence
 from cluster.core.membership.node_metadata import ENVELOPE_MAX
 from cluster.ids import NodeId
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
-from cluster.wire.rows import split_rows
 from cluster.wire.messages import Gossip, GossipEntry
+from cluster.wire.rows import split_rows
 
 
 class TargetCycle:

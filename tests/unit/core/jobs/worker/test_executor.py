@@ -106,7 +106,7 @@ def test_a_stop_keeps_behind_its_start_when_that_write_changes_nothing_on_disk()
     (second,) = quiet(executor.receive(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.0))
     assert isinstance(first, Persist)
     assert isinstance(second, Persist)
-    state.persisted(first.token)
+    state.on_persisted(first.token)
     (stop,) = quiet(executor.receive(7, LEADER, BOOT, CancelRun(2, ("b",)), 0.1))
     assert isinstance(stop, Persist)
     assert second.token < stop.token
@@ -125,10 +125,10 @@ def test_a_stop_whose_write_fails_is_made_once_for_all() -> None:
         writes += [write for write in found if isinstance(write, Persist)]
     starts, stops = writes[:2], writes[2:]
     for write in starts:
-        state.persisted(write.token)
+        state.on_persisted(write.token)
     made = []
     for write in stops:
-        state.failed(write.token, 0.1)
+        state.on_persist_failed(write.token, 0.1)
         made += quiet(executor.persist_failed(write.token, 0.1))
     assert made == [StopRun("a"), StopRun("b")]
 
