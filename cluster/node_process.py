@@ -345,6 +345,7 @@ class Node:
             bridge=self._bridge,
             access=self._access,
             scan_program=self._core.scan,
+            has_spare_capacity=lambda: self._http is None or self._http.site.has_spare_capacity(),
             cleanups=self._cleanups,
         )
 

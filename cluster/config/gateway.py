@@ -93,6 +93,9 @@ class GatewaySettings(Section, frozen=True):
     jobs_store_file: str = ""
     """File with the address of a PostgreSQL database in which several gateways keep their jobs together:
     `host=... dbname=... user=... password=...` or `postgresql://...`. Empty: each has its own on its disk."""
+    store_wait_s: Annotated[float, Meta(ge=0, le=60)] = 15.0
+    """Seconds for which requests wait while that database is unreachable, as in a switchover; 0: they fail at
+    once."""
     connections_max: Count = 4000
     idle_timeout_s: Seconds = 75.0
     tls_certificate_file: str = ""

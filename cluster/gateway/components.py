@@ -44,11 +44,12 @@ def create_gateway_context(
     slots: Callable[[], int],
     utc: Callable[[], float],
     read_secret: Callable[[Path, str, str], bytes],
+    has_spare_capacity: Callable[[], bool],
 ) -> GatewayContext:
     """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
 
     `slots` returns the slots of the cluster, `utc` Unix time. For `read_secret` see
-    `net.disk.atomic_write`.
+    `net.disk.atomic_write`, for `has_spare_capacity` see `StoreThread`.
 
     Raises:
         ConfigError: the key file of the callbacks is missing, too short, or open to other users.
@@ -62,7 +63,8 @@ def create_gateway_context(
     state = Path(config.state_directory)
     engine = shared or SqliteEngine(state / FILE, config.gateway)
     database = JobStore(engine)
-    thread = StoreThread(reactor, database)
+    wait_s = config.gateway.store_wait_s if shared else 0.0
+    thread = StoreThread(reactor, database, reactor.seconds, wait_s, has_spare_capacity)
     opened.append(("job store", thread.close))
     store = MonitoredStore(thread, reactor, utc, shared=shared is not None)
     opened.append(("store monitor", store.stop))

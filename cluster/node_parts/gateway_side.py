@@ -42,6 +42,7 @@ class GatewaySide:
         bridge: CoreBridge,
         access: Access,
         scan_program: Callable[[Program], ProgramScan | None],
+        has_spare_capacity: Callable[[], bool],
         cleanups: list[tuple[str, Any]],
     ) -> None:
         """Open the job store. Each component that must be closed later is added to `cleanups`."""
@@ -56,6 +57,7 @@ class GatewaySide:
             slots=lambda: node.view().slots,
             utc=unix_seconds,
             read_secret=read_secret,
+            has_spare_capacity=has_spare_capacity,
         )
         self._jobs = self._context.jobs
         self._jobs.use_scanner(scan_program)

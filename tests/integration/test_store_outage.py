@@ -51,6 +51,7 @@ def check_outage(cluster, outage, error):
         assert cluster.metric(0, "stored_jobs", state="pending") >= 1
         assert cluster.metric(0, "backlog_oldest_seconds") > 0
         assert cluster.request("GET", "/readyz").status == 200
+        assert cluster.request("GET", "/readyz?store=1").status == 503
         status = cluster.command("status").out
         assert "pending jobs: 1, the oldest for 0:" in status
         assert f"the job store fails: {error}" in status
@@ -65,9 +66,21 @@ def check_outage(cluster, outage, error):
         refused = cluster.request("DELETE", f"/v1/jobs/{pending}")
         assert (refused.status, "retry-after" in refused.headers) == (503, True)
     eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
+    assert cluster.request("GET", "/readyz?store=1").status == 200
     assert client.job(pending).status == "pending"
     client.cancel(pending)
     eventually(lambda: cluster.metric(0, "backlog_oldest_seconds") == 0, "the backlog is empty")
+
+
+def check_short_outage(cluster, outage, pool):
+    """A job that is sent only once waits for the store, and a run passes it."""
+    with outage():
+        eventually(lambda: cluster.metric(0, "job_store_ok") == 0, "the failure is noticed")
+        waiting = pool.submit(Client(url_of(cluster), retry=Retry(1)).submit, PROGRAM % 2)
+        assert Client(url_of(cluster)).run(PROGRAM % 0).runs[0].stdout == "done"
+        assert not waiting.done()
+    assert Client(url_of(cluster)).result(waiting.result(60).job).runs[0].stdout == "done"
+    eventually(lambda: cluster.metric(0, "job_store_ok") == 1, "the store works again")
 
 
 @postgres.needed
@@ -86,6 +99,7 @@ def test_postgresql_stops(tmp_path):
         with live_cluster(tmp_path / "c", 1, **settings) as cluster, ThreadPoolExecutor(1) as pool:
             check_outage(cluster, stopped, "the database of jobs does not answer")
             eventually(lambda: cluster.metric(1, "slots_busy") == 0, "the cancelled job has ended")
+            check_short_outage(cluster, stopped, pool)
             in_flight = pool.submit(Client(url_of(cluster)).run, PROGRAM % 3000)
             eventually(lambda: cluster.metric(1, "slots_busy"), "it runs")
             server.stop()

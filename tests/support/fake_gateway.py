@@ -43,12 +43,12 @@ from cluster.gateway.store.records import Totals
 from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import perform
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
+from tests.support.job_store import perform
 
 JOB = "0123456789abcdef0123456789abcdef"
 AUTHORITY_KEY = ec.derive_private_key(1234, ec.SECP256R1())
@@ -170,6 +170,10 @@ class InlineStore:
         done.callback(perform(self.database, [work])[0])
         return done
 
+    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """Return the result of the work."""
+        return self.do(work)
+
 
 class Gateway:
     """A gateway's resource on fakes, and a client of it."""
@@ -201,6 +205,7 @@ class Gateway:
         self.peer = client_of(node_resource(attrs.evolve(self.node_context, view=lambda: a_view(me=1))))
         self.utc = lambda: 1_700_000_000.5 + self.clock.seconds()
         self.store = InlineStore(JobStore(SqliteEngine(Path(":memory:"), self.settings)))
+        self.store_status = None
         self.in_thread = execute
         self.call_platform = lambda *_request: fail(ConnectionRefusedError())
         writer, slots = RetryingWriter(self.store, self.clock), lambda: self.view.slots
@@ -219,6 +224,7 @@ class Gateway:
             self.utc,
             self.callbacks,
             self.jobs,
+            store_status=lambda: self.store_status,
         )
         extensions = [partial(Exercises, fetch=self._fetch_platform)]
         if not self.settings.exercises:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Sequence
+from typing import Any
 
 from cluster.config import GatewaySettings
 from cluster.gateway.store.listing import START, JobFilter
@@ -14,6 +16,7 @@ from cluster.gateway.store.records import (
     StoredResult,
 )
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import Completion, StoreRequest, Work, WorkQueue
 from cluster.wire.jobs import JobResult, Options, Program, Run, Sharing, Source, Verdict
 
 SETTINGS = GatewaySettings(jobs_max=60, jobs_bytes=400_000, jobs_s=100)
@@ -38,6 +41,14 @@ def ending(size: int = 0) -> StoredResult:
 def add(jobs: JobStore, *new: NewJob, at_once: bool = False) -> list[JobRecord | Rejection]:
     with jobs.transaction():
         return [jobs.add(one, 0, 1000, at_once=at_once) for one in new]
+
+
+def perform(jobs: JobStore, works: Sequence[Work]) -> list[Any]:
+    """Return the results of work that is queued together and may not wait; errors are `Failure`s."""
+    completions: list[Completion] = []
+    requests = [StoreRequest(work, 0, 0, lambda _result: None) for work in works]
+    WorkQueue(jobs, lambda: 0, completions.extend).run(requests)
+    return [result for _request, result in completions]
 
 
 def claim(jobs: JobStore, number: int = 1000, size: int = 10**9, **most: int) -> list[str]:

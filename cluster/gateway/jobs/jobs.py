@@ -378,7 +378,9 @@ class Jobs:
                 self._dispatcher.wake()
             return job
 
-        done = self.store.do(lambda database: database.add(new, new.created, ahead_max, at_once=at_once))
+        # A run needs the store only for its key, and the client sends it again without one that it chose.
+        do = self.store.do_without_waiting if at_once and request.key else self.store.do
+        done = do(lambda database: database.add(new, new.created, ahead_max, at_once=at_once))
         return done.addCallbacks(added, unavailable)
 
     def _drop(self, job: StoredJob | None) -> None:

@@ -62,6 +62,10 @@ class MonitoredStore:
         """See `AsyncStore`."""
         return self._store.do(work).addErrback(self._record_error)
 
+    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """See `AsyncStore`."""
+        return self._store.do_without_waiting(work).addErrback(self._record_error)
+
     def status(self) -> JobStoreStatus:
         """Return the state as of the last probe."""
         hung = self._clock.seconds() - self._probing_since >= HUNG_S
@@ -87,7 +91,8 @@ class MonitoredStore:
                     self._error = ""
                     self._log.warn("the job store works again")
 
-        self.do(probe).addCallbacks(succeeded, self._probe_failed).addCallback(self._schedule)
+        probed = self.do_without_waiting(probe)
+        probed.addCallbacks(succeeded, self._probe_failed).addCallback(self._schedule)
 
     def stop(self) -> None:
         """Stop probing."""

@@ -127,9 +127,11 @@ class NodeSite:
     async def readyz(self, request: Request) -> Reply:
         """Confirm that the node can do the work of its role; otherwise respond 503 with the reason.
 
-        With `vote=1`, a peer must also be able to vote: only then may a rollout stop the next one.
+        With `vote=1`, a peer must also be able to vote: only then may a rollout stop the next one. With
+        `store=1`, a gateway's job store must also work: keepalived then prefers this gateway.
         """
         needs_vote = integer(request, b"vote", 0, 1)
+        needs_store = integer(request, b"store", 0, 1)
         view = self._context.view()
         if not view.ready:
             raise Unavailable(view.not_ready_reason or "not ready yet")
@@ -138,6 +140,8 @@ class NodeSite:
         lost_vote = [fault for fault in view.own_faults if fault.cause in WITHOUT_VOTE]
         if needs_vote and view.role is Role.PEER and lost_vote:
             raise Unavailable(f"this peer can't vote: {join_faults(lost_vote)}")
+        if needs_store and (store := self.store_status()) is not None and not store.ok:
+            raise Unavailable(f"the job store fails: {store.error}")
         return Reply(HTTPStatus.OK, b"ready\n")
 
     async def metrics(self, _request: Request) -> Reply:

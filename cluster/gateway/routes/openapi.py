@@ -342,11 +342,13 @@ def paths_of(settings: GatewaySettings, parts: Sequence[ApiPart] = ()) -> dict[s
         "/readyz": {
             "get": describe_operation(
                 "readyz",
-                "Show whether the node is ready for work. With `vote=1`, a peer must also be able to vote.",
+                "Show whether the node is ready for work. With `vote=1`, a peer must also be able to vote. "
+                "With `store=1`, a gateway's job store must also work.",
                 {"200": describe_raw("The node is ready.", _TEXT)},
                 (400, 503),
                 parameters=[
-                    describe_parameter("query", "vote", {"type": "integer", "minimum": 0, "maximum": 1})
+                    describe_parameter("query", name, {"type": "integer", "minimum": 0, "maximum": 1})
+                    for name in ("vote", "store")
                 ],
             )
         },

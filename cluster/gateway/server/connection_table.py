@@ -62,6 +62,11 @@ class ConnectionTable:
     def __len__(self) -> int:
         return len(self._open)
 
+    @property
+    def busy_count(self) -> int:
+        """Connections that wait for a response."""
+        return len(self._open) - len(self._idle)
+
     def joined(self, channel: Connection) -> None:
         self._open[channel] = None
         self._idle[channel] = None

@@ -31,6 +31,9 @@ from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.time_budget import TimeBudget
 
+SPARE_BELOW = 0.25
+"""Half of what one client may use (`Quota`), so that its waiting requests leave room for its others."""
+
 _FULL_TEXT = b"too many connections are open here; try later\n"
 _FULL = (
     b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nCached-Response: false\r\n"
@@ -96,6 +99,13 @@ class BoundedSite(Site):
     @property
     def connections(self) -> int:
         return len(self.table)
+
+    def has_spare_capacity(self) -> bool:
+        """Whether requests hold less than `SPARE_BELOW` of the connections, and of the memory for bodies."""
+        return (
+            self.table.busy_count < self.settings.connections_max * SPARE_BELOW
+            and self.body_bytes < self.settings.pending_bytes * SPARE_BELOW
+        )
 
     def startFactory(self) -> None:
         """Open no access log."""

@@ -2,15 +2,47 @@
 
 from __future__ import annotations
 
+import enum
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
 from cluster.config import GatewaySettings
+from cluster.errors import StorageError
 from cluster.gateway.store.records import Ownership
 from cluster.gateway.store.usage import Usage
 
 Execute = Callable[[str, Sequence[object]], Any]
+
+UNREACHABLE = "the database of jobs does not answer"
+
+
+class ConnectionLost(StorageError):
+    """The connection ended, or there is none. The transaction has changed nothing, and may be retried."""
+
+    def __init__(self) -> None:
+        super().__init__(UNREACHABLE)
+
+
+class CommitOutcome(enum.Enum):
+    """The result of looking up a commit that was in doubt."""
+
+    COMMITTED = enum.auto()
+    ROLLED_BACK = enum.auto()
+    UNKNOWN = enum.auto()
+    """The database no longer has the record that would show the outcome."""
+
+
+class CommitInDoubt(StorageError):
+    """The connection ended during a commit. The transaction may be durable, and must not be retried.
+
+    Attributes:
+        look_up: returns the outcome, or raises `StorageError`. Valid until the engine's next transaction.
+    """
+
+    def __init__(self, look_up: Callable[[], CommitOutcome]) -> None:
+        super().__init__(UNREACHABLE)
+        self.look_up = look_up
 
 
 class Engine(Protocol):

@@ -17,7 +17,8 @@ import psycopg
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.store.postgres_connection import PostgresConnection
+from cluster.gateway.store.engine import CommitInDoubt, CommitOutcome
+from cluster.gateway.store.postgres_connection import PostgresConnection, is_connection_lost
 from cluster.gateway.store.postgres_migration import migrate
 from cluster.gateway.store.records import Ownership
 from cluster.gateway.store.usage import Usage
@@ -122,8 +123,16 @@ class PostgresEngine:
         self.execute("UPDATE gateways SET wrote = ? WHERE owner = ?", (version, self._owner))
         try:
             self._connection.commit()
-        except psycopg.Error:
-            if self._connection.connected or not self._is_committed(version):
+        except psycopg.Error as error:
+            if not is_connection_lost(error):
+                raise
+            self._in_doubt = version
+            outcome = CommitOutcome.UNKNOWN
+            with suppress(StorageError):
+                outcome = self._look_up_commit()
+            if outcome is CommitOutcome.UNKNOWN:
+                raise CommitInDoubt(self._look_up_commit) from error
+            if outcome is CommitOutcome.ROLLED_BACK:
                 raise
         self._version = self._wrote = version
 
@@ -143,15 +152,21 @@ class PostgresEngine:
                     (scope, name, number, size, version),
                 )
 
-    def _is_committed(self, version: int) -> bool:
-        """Look up a transaction whose connection was lost during its commit."""
-        self._in_doubt = version
-        self._connection.connect()
-        query = f"SELECT FROM gateways WHERE owner = {self._owner} AND wrote = {version}"
-        (found,) = self._connection.begin(query)
-        self._commit_replicated()
+    def _look_up_commit(self) -> CommitOutcome:
+        """Return the outcome of the commit that is in doubt. The lease records it, unless it was revoked."""
+        with self._connection.translate_errors():
+            self._connection.connect()
+            self._connection.begin()
+            lease = self.execute("SELECT wrote FROM gateways WHERE owner = ?", (self._owner,)).fetchall()
+            self._commit_replicated()
+        if not lease:
+            return CommitOutcome.UNKNOWN
+        version = self._in_doubt
         self._in_doubt = 0
-        return bool(found)
+        if lease != [(version,)]:
+            return CommitOutcome.ROLLED_BACK
+        self._wrote = version
+        return CommitOutcome.COMMITTED
 
     def _commit_replicated(self) -> None:
         """Commit a connection's first transaction, and wait until synchronous standbys have all earlier ones.

@@ -2,6 +2,9 @@
 
 After a failed attempt to connect, the next ones fail fast for a moment, so that queued requests do not each
 wait for the same timeout.
+
+No session outlives an error. Its state could fail every later transaction: psycopg, for example, counts a
+statement as prepared although an aborted pipeline has skipped it.
 """
 
 from __future__ import annotations
@@ -15,9 +18,16 @@ from typing import Any
 
 import psycopg
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
-from psycopg.errors import Diagnostic, LockNotAvailable, QueryCanceled, ReadOnlySqlTransaction
+from psycopg.errors import (
+    Diagnostic,
+    LockNotAvailable,
+    PipelineAborted,
+    QueryCanceled,
+    ReadOnlySqlTransaction,
+)
 
 from cluster.errors import ConfigError, StorageError
+from cluster.gateway.store.engine import ConnectionLost
 
 BACKOFF_S = 1.0
 """Seconds after a failed attempt to connect in which no other one is made."""
@@ -58,11 +68,19 @@ Queries use indexes even if the planner's statistics date from a nearly empty ta
 transaction, because a pooler such as PgBouncer shares the server's sessions.
 """
 
-UNREACHABLE = "the database of jobs does not answer"
+_CONNECTION_EXCEPTION = "08"
+"""The class of SQLSTATEs with which a pooler reports that it has lost the server."""
 
 
-class ConnectionLost(StorageError):
-    """The connection ended, or there is none."""
+def is_connection_lost(error: psycopg.Error) -> bool:
+    """Whether an error means that the session has ended, or that its server is no longer the primary."""
+    if error.sqlstate is None:
+        return isinstance(error, psycopg.OperationalError) and not isinstance(error, PipelineAborted)
+    return (
+        error.diag.severity_nonlocalized in {"FATAL", "PANIC"}
+        or error.sqlstate.startswith(_CONNECTION_EXCEPTION)
+        or isinstance(error, ReadOnlySqlTransaction)
+    )
 
 
 class PostgresConnection:
@@ -89,10 +107,12 @@ class PostgresConnection:
         self._clock = clock
         self._report = report
         self._reported = ""
-        """The last error that was reported since the last successful connect."""
+        """The last error that was reported since the last commit of a change."""
         self._connection: psycopg.Connection[tuple[Any, ...]] | None = None
         self._pipeline = ExitStack()
         """Ends the pipeline in which statements are sent (`begin`)."""
+        self._commits = 0
+        """Transactions that this session has committed. The first only prepares it for the others."""
         self._is_pooled = False
         self._not_before = 0.0
         self._is_unreplicated = False
@@ -113,8 +133,9 @@ class PostgresConnection:
     def connect(self) -> None:
         """Connect, or raise `ConnectionLost`."""
         self.close()
+        self._commits = 0
         if self._clock() < self._not_before:
-            raise ConnectionLost(UNREACHABLE)
+            raise ConnectionLost
         with self.translate_errors():
             try:
                 self._connection = psycopg.connect(self._address, autocommit=True, prepare_threshold=None)
@@ -123,7 +144,6 @@ class PostgresConnection:
                 self._is_pooled = pid != (self._connection.info.backend_pid,)  # a pooler has its own pids
                 if not self._is_pooled:
                     self._connection.prepare_threshold = 5
-                self._reported = ""
             except BaseException:
                 self.back_off()
                 raise
@@ -155,7 +175,7 @@ class PostgresConnection:
 
     @contextmanager
     def translate_errors(self) -> Iterator[None]:
-        """Log a database error, and raise a `StorageError` that clients may see."""
+        """Log a database error, disconnect, and raise a `StorageError` that clients may see."""
         try:
             yield
         except psycopg.Error as error:
@@ -163,13 +183,13 @@ class PostgresConnection:
             if text != self._reported:
                 self._reported = text
                 self._report(text)
-            if isinstance(error, ReadOnlySqlTransaction):  # no longer the primary: look for the new one
+            self.close()
+            # Without a backoff, each queued request would try the former primary, or wait for the lock.
+            if isinstance(error, ReadOnlySqlTransaction | LockNotAvailable):
                 self.back_off()
-            if not self.connected:
-                raise ConnectionLost(UNREACHABLE) from error
+            if is_connection_lost(error):
+                raise ConnectionLost from error
             timed_out = isinstance(error, LockNotAvailable | QueryCanceled)
-            if isinstance(error, LockNotAvailable):  # or each queued request would wait for the lock in turn
-                self.back_off()
             state = "is busy" if timed_out else "failed: the log of the gateway shows why"
             raise StorageError(f"the database of jobs {state}") from error
 
@@ -188,7 +208,7 @@ class PostgresConnection:
         return found[2:]
 
     def commit(self) -> None:
-        """Make the transaction durable. After an error that disconnects, its outcome is unknown."""
+        """Make the transaction durable. If the connection is lost meanwhile, the outcome is unknown."""
         if self._is_pooled:
             # psycopg ends a pipeline with Flush, which has no response. After the transaction, PgBouncer
             # would assign a session for that message, and withhold it from other clients.
@@ -198,12 +218,14 @@ class PostgresConnection:
         if self._is_unreplicated:
             self.close()
             raise psycopg.OperationalError("a commit's wait for the synchronous standby was cancelled")
+        if self.wrote and self._commits:
+            self._reported = ""
+        self._commits += 1
 
     def roll_back(self) -> None:
-        """Roll back the transaction; if that fails, disconnect."""
+        """Roll back the transaction. Disconnect if that fails, or if a pipelined statement has failed."""
         try:
-            with suppress(psycopg.Error):
-                self._pipeline.close()
+            self._pipeline.close()
             if self.connected:
                 self._live.execute("ROLLBACK")
         except psycopg.Error:
@@ -218,7 +240,7 @@ class PostgresConnection:
     @property
     def _live(self) -> psycopg.Connection[tuple[Any, ...]]:
         if self._connection is None:
-            raise ConnectionLost(UNREACHABLE)
+            raise ConnectionLost
         return self._connection
 
 

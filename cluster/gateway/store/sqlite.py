@@ -117,6 +117,8 @@ class SqliteEngine:
     @contextmanager
     def transaction(self) -> Iterator[None]:
         with self._translate_errors():
+            if self._db.in_transaction:  # the last rollback has failed, too
+                self.execute("ROLLBACK")
             self.execute("BEGIN IMMEDIATE")
             try:
                 version = self._follow_other_writers()

@@ -5,26 +5,32 @@ Requests that arrive while the thread is busy share one transaction (group commi
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Sequence
-from queue import SimpleQueue
+from contextlib import suppress
+from queue import Empty, SimpleQueue
 from threading import Thread
-from typing import Any, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
 from twisted.internet.defer import Deferred, fail
 from twisted.internet.interfaces import IReactorFromThreads
-from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
+from cluster.gateway.store.engine import ConnectionLost
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
+from cluster.gateway.store.work_queue import BATCH_MAX, Completion, StoreRequest, WorkQueue
 
 T = TypeVar("T")
 
-BATCH_MAX = 64
-"""Requests in one transaction; the reactor handles all their results in one step."""
+WAITING_MAX = 1000
+"""Requests that may wait for a database that is unreachable or stalled; further ones fail at once."""
 
-Work = Callable[[JobStore], Any]
-"""Must have no effect outside the store: it is retried after a failed transaction."""
+RETRY_S = 0.2
+"""Seconds between two retries of waiting requests. The connection has its own backoff."""
+
+STALLED_S = 5.0
+"""Seconds without progress after which new requests count as waiting, although no error has occurred."""
 
 
 class AsyncStore(Protocol):
@@ -39,32 +45,47 @@ class AsyncStore(Protocol):
         """Return the result of the work once it is durable.
 
         The work is done in the order of the calls, and done also if the Deferred is cancelled. The Deferred
-        fails with `StorageError` if the work was rolled back.
+        fails with `StorageError` if the work was rolled back, or if its commit stays in doubt. While a shared
+        database is unreachable, the work waits for up to `gateway.store_wait_s`.
         """
 
-
-def perform(database: JobStore, works: Sequence[Work]) -> list[Any]:
-    """Do some work in one transaction, or one by one if that fails; errors are returned as `Failure`s."""
-    try:
-        with database.transaction():
-            return [work(database) for work in works]
-    except Exception:  # any error is passed on to the caller
-        if len(works) == 1:
-            return [Failure()]
-    return [perform(database, [work])[0] for work in works]
+    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """Like `do`, but fail at once while the database is unreachable."""
 
 
 class StoreThread:
     """The thread; it starts with the first request."""
 
-    def __init__(self, reactor: IReactorFromThreads, database: JobStore) -> None:
-        """Take ownership of `database`."""
+    def __init__(
+        self,
+        reactor: IReactorFromThreads,
+        database: JobStore,
+        clock: Callable[[], float],
+        wait_s: float = 0.0,
+        has_spare_capacity: Callable[[], bool] = lambda: True,
+    ) -> None:
+        """Take ownership of `database`.
+
+        Args:
+            reactor: gets the results.
+            database: the store.
+            clock: returns monotonic seconds, in any thread.
+            wait_s: how long requests wait for a database that is unreachable.
+            has_spare_capacity: whether one more waiting request leaves enough connections and memory to
+                those that need no store.
+        """
         self.generation = database.engine.generation
         self._reactor = reactor
         self._database = database
-        self._queue: SimpleQueue[tuple[Work, Deferred[Any]] | None] = SimpleQueue()
+        self._clock = clock
+        self._wait_s = wait_s
+        self._has_spare_capacity = has_spare_capacity
+        self._inbox: SimpleQueue[StoreRequest | None] = SimpleQueue()
+        self._work = WorkQueue(database, clock, self._deliver_from_thread)
         self._thread: Thread | None = None
         self._closed = False
+        self._outstanding = 0
+        self._busy_since = math.inf
 
     def totals(self) -> Totals:
         """See `AsyncStore`."""
@@ -72,37 +93,65 @@ class StoreThread:
 
     def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """See `AsyncStore`."""
+        if self._is_blocked() and (self._outstanding >= WAITING_MAX or not self._has_spare_capacity()):
+            return fail(ConnectionLost())
+        return self._submit(work, self._wait_s)
+
+    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
+        """See `AsyncStore`."""
+        return fail(ConnectionLost()) if self._is_blocked() else self._submit(work, 0.0)
+
+    def close(self) -> None:
+        """Finish the queued work, and close the database. Blocks on the disk, but waits for no outage."""
+        if self._closed:
+            return
+        self._closed = True
+        if self._thread is not None:
+            self._inbox.put(None)
+            self._thread.join()
+        self._database.engine.close()
+
+    def _is_blocked(self) -> bool:
+        """Whether a new request would have to wait for the database to return."""
+        is_stalled = self._clock() - self._busy_since >= STALLED_S
+        return self._wait_s > 0 and (self._work.is_waiting or is_stalled)
+
+    def _submit(self, work: Callable[[JobStore], T], wait_s: float) -> Deferred[T]:
         if self._closed:
             return fail(StorageError("this gateway is stopping: use another one"))
         if self._thread is None:
             self._thread = Thread(target=self._run, name="jobs", daemon=True)
             self._thread.start()
         done: Deferred[T] = Deferred()
-        self._queue.put((work, done))
+        self._outstanding += 1
+        self._inbox.put(StoreRequest(work, self._clock(), wait_s, done.callback))
         return done
 
-    def close(self) -> None:
-        """Finish the queued work, and close the database. Blocks on the disk."""
-        if self._closed:
-            return
-        self._closed = True
-        if self._thread is not None:
-            self._queue.put(None)
-            self._thread.join()
-        self._database.engine.close()
-
     def _run(self) -> None:
-        running = True
-        while running:
-            batch = [self._queue.get()]
-            while len(batch) < BATCH_MAX and not self._queue.empty():
-                batch.append(self._queue.get())
-            requests = [one for one in batch if one is not None]
-            running = len(requests) == len(batch)  # `close` queues None last
-            results = perform(self._database, [work for work, _done in requests])
-            self._reactor.callFromThread(_deliver, [done for _work, done in requests], results)
+        is_running = True
+        while is_running:
+            received = self._receive()
+            is_running = None not in received  # `close` queues None last
+            self._busy_since = self._clock()
+            self._work.run([request for request in received if request is not None])
+            self._busy_since = math.inf
+        self._work.abort()
 
+    def _receive(self) -> list[StoreRequest | None]:
+        """Return the next requests; none if it is time to retry those that wait."""
+        received = []
+        with suppress(Empty):
+            received.append(self._inbox.get(timeout=RETRY_S if self._work.is_waiting else None))
+            # In an outage, each call of `run` can take a connection's timeout: take all, to expire them.
+            while len(received) < BATCH_MAX or self._work.is_waiting:
+                received.append(self._inbox.get_nowait())
+        return received
 
-def _deliver(requests: list[Deferred[Any]], results: list[Any]) -> None:
-    for done, result in zip(requests, results, strict=True):
-        done.callback(result)  # a `Failure` makes the Deferred fail
+    def _deliver_from_thread(self, completions: Sequence[Completion]) -> None:
+        self._busy_since = self._clock()
+        self._reactor.callFromThread(self._deliver, completions)
+
+    def _deliver(self, completions: Sequence[Completion]) -> None:
+        self._outstanding -= len(completions)
+        for request, result in completions:
+            request.on_result(result)  # a `Failure` makes the Deferred fail

@@ -186,6 +186,7 @@ __javacluster_newer_settings:
   - gateway.lti.platforms
   - gateway.lti.url
   - gateway.share_jvm
+  - gateway.store_wait_s
   - gateway.tenant_metrics
   - gateway.tls_certificate_file
   - gateway.tls_key_file

@@ -26,7 +26,6 @@ from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.parsing import json_body
 from cluster.gateway.server import large_json
 from cluster.gateway.server.offloader import SMALL_BYTES
-from cluster.gateway.store.thread import perform
 from cluster.limits import MIB
 from cluster.source import lexer
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
@@ -34,6 +33,7 @@ from cluster.wire.queries import QueryResult
 from tests.stalls.cases import CASES, CONSTANT, PRINTS, SAME_HANDLER
 from tests.support.fake_gateway import Gateway, a_view
 from tests.support.http_connection import Connection
+from tests.support.job_store import perform
 from tests.support.web_socket import WebSocketClient, site_of
 
 pytestmark = pytest.mark.exhaustive

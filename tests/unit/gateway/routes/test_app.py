@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+from cluster.api.job_store import JobStoreStatus
 from cluster.core.health.faults import Fault
 from cluster.core.health.model import ClusterHealth, NodeHealth
 from cluster.gateway.routes.app import node_resource
@@ -44,6 +45,16 @@ def test_a_peer_with_a_full_disk_is_ready_unless_the_probe_asks_for_the_vote(gat
     response, body = gateway.fetch("GET", "/readyz?vote=1")
     assert response.code == 503
     assert json.loads(body)["detail"] == "this peer can't vote: disk: full"
+
+
+def test_a_gateway_whose_store_fails_is_ready_unless_the_probe_asks_for_the_store(gateway):
+    gateway.store_status = JobStoreStatus(ok=True, error="", shared=True, backlog=0, oldest_s=0)
+    assert gateway.fetch("GET", "/readyz?store=1")[0].code == 200
+    gateway.store_status = JobStoreStatus(ok=False, error="full", shared=True, backlog=0, oldest_s=0)
+    assert gateway.fetch("GET", "/readyz")[0].code == 200
+    response, body = gateway.fetch("GET", "/readyz?store=1")
+    assert response.code == 503
+    assert json.loads(body)["detail"] == "the job store fails: full"
 
 
 def test_every_response_forbids_sniffing_and_names_no_server(gateway: Gateway) -> None:

@@ -7,9 +7,11 @@ from typing import Any
 
 import pytest
 
+from twisted.internet.defer import Deferred, fail
 from twisted.web.client import ResponseFailed
 
 from cluster.core.events import RequestAbandoned, RequestArrived
+from cluster.gateway.store.engine import ConnectionLost
 from cluster.wire.jobs import (
     Refusal,
     RefusalReason,
@@ -47,6 +49,14 @@ def test_a_keyed_run_goes_on_and_its_response_waits(
     assert json.loads(gateway.result(third)[1])["runs"][0]["value"] == "once"
     assert len(gateway.events) == 1
     logged_failures.take()
+
+
+def test_a_job_waits_for_an_unreachable_store_and_a_run_with_a_key_does_not(gateway):
+    gateway.store.do = lambda _work: Deferred()
+    gateway.store.do_without_waiting = lambda _work: fail(ConnectionLost())
+    assert not post(gateway, "/v1/jobs", Idempotency_Key="job").called
+    response, _ = gateway.result(post(gateway, "/v1/run", Idempotency_Key="run"))
+    assert response.code == 503
 
 
 def test_a_key_for_another_program_is_409_and_another_tenants_is_another_key(gateway: Gateway) -> None:

@@ -16,14 +16,14 @@ import pytest
 
 from cluster.errors import ConfigError, StorageError
 from cluster.gateway.store import postgres_connection, postgres_migration, postgres_schema
+from cluster.gateway.store.engine import UNREACHABLE
 from cluster.gateway.store.postgres import LEASE_S
-from cluster.gateway.store.postgres_connection import UNREACHABLE, PostgresConnection
+from cluster.gateway.store.postgres_connection import PostgresConnection
 from cluster.gateway.store.records import JobRecord, JobSpec, Ownership
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import perform
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import Judging, TestCase
-from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ending, job
+from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, ending, job, perform
 from tests.support.postgres import Server, needed, pooled, pooler_needed, running
 from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 

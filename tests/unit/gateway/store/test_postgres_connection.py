@@ -11,10 +11,9 @@ import pytest
 
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection
-from cluster.gateway.store.postgres_connection import UNREACHABLE
-from cluster.gateway.store.thread import perform
+from cluster.gateway.store.engine import UNREACHABLE
 from cluster.net.clock import monotonic_seconds
-from tests.support.job_store import add, claim, job
+from tests.support.job_store import add, claim, job, perform
 from tests.support.postgres import Server, needed
 from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 

@@ -19,9 +19,8 @@ from cluster.gateway.store.records import (
     unpack_spec,
 )
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.thread import perform
 from cluster.wire.jobs import Program, Sharing, Source, UnitTests
-from tests.support.job_store import add, claim, ended, ending, job
+from tests.support.job_store import add, claim, ended, ending, job, perform
 from tests.support.releases import RELEASES, source_of
 
 

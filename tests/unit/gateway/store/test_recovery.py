@@ -1,0 +1,160 @@
+"""A gateway's store works again after an error in any transaction, without a restart."""
+
+from __future__ import annotations
+
+import sqlite3
+from contextlib import suppress
+
+import attrs
+import pytest
+
+from cluster.config import GatewaySettings
+from cluster.errors import StorageError
+from cluster.gateway.store.listing import START, JobFilter
+from cluster.gateway.store.probe import check_writable, read_backlog
+from cluster.gateway.store.records import CallbackState
+from cluster.gateway.store.sqlite import SqliteEngine
+from cluster.gateway.store.store import JobStore
+from tests.support.job_store import add, claim, ending, hash_of, job
+from tests.support.postgres import needed, pooled, pooler_needed
+from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+
+EXECUTIONS = 10
+"""psycopg prepares a statement at its sixth execution."""
+
+POSTGRES_FAULT = "DO $$ BEGIN PERFORM pg_sleep(0.01); RAISE disk_full; END $$"
+"""Fails after the gateway has pipelined the next statements, which the server then skips."""
+
+
+def add_job(store, name):
+    new = attrs.evolve(job(name, key=name), note=b"note", callback="http://localhost/done")
+    store.add(new, 0, 1000, at_once=False)
+
+
+def upload(store, name):
+    store.put_file("", hash_of(name.encode()), name.encode(), 0)
+
+
+def delete_upload(store, name):
+    store.delete_files("", [hash_of(name.encode())], frozenset())
+
+
+def deliver_callback(store, name):
+    store.claim_callbacks(1, 0, 60)
+    store.record_callback(name, CallbackState.DELIVERED, 0)
+
+
+def probe(store, _name):
+    check_writable(store)
+    read_backlog(store)
+
+
+def renew_lease(store, _name):
+    if not isinstance(store.engine, SqliteEngine):
+        store.engine.renew()
+    store.purge_expired(0)
+
+
+LIFE_OF_A_JOB = (
+    upload,
+    add_job,
+    lambda store, _name: store.claim(1, 10**9, {}),
+    lambda store, name: store.requeue(name, 1),
+    lambda store, _name: store.claim(1, 10**9, {}),
+    renew_lease,
+    lambda store, name: store.end(name, ending(5), 0),
+    deliver_callback,
+    lambda store, name: store.find(name, 0),
+    lambda store, _name: store.list_page(JobFilter(), START, 9, 0),
+    lambda store, name: store.delete(name, 0),
+    delete_upload,
+    probe,
+)
+
+
+class FaultInjector:
+    """Makes the database fail at a transaction's first write, or at its first statement if it only reads."""
+
+    def __init__(self, store):
+        self._engine = store.engine
+        self._is_sqlite = isinstance(store.engine, SqliteEngine)
+        self._execute = store.engine.execute
+        self._is_armed = False
+        self._store = store
+        store.engine.execute = self._execute_with_fault
+        store._execute = self._execute_with_fault
+
+    def _inject(self):
+        self._is_armed = False
+        self._execute("INSERT INTO progress SELECT * FROM absent" if self._is_sqlite else POSTGRES_FAULT)
+
+    def _execute_with_fault(self, statement, parameters=()):
+        if self._is_armed and statement.startswith(("INSERT", "UPDATE", "DELETE")):
+            self._inject()
+        return self._execute(statement, parameters)
+
+    def fail(self, work, name):
+        with pytest.raises(StorageError), self._store.transaction():
+            self._is_armed = True
+            work(self._store, name)
+            if self._is_armed:
+                self._inject()
+
+
+@pytest.fixture(
+    params=[
+        "sqlite",
+        pytest.param("postgres", marks=[pytest.mark.exhaustive, needed]),
+        pytest.param("pgbouncer", marks=[pytest.mark.exhaustive, needed, pooler_needed]),
+    ]
+)
+def store(request, tmp_path):
+    settings = GatewaySettings()
+    if request.param == "sqlite":
+        store = JobStore(SqliteEngine(tmp_path / "jobs", settings))
+        store.engine.execute("PRAGMA synchronous = OFF")
+        yield store
+        store.engine.close()
+    elif request.param == "postgres":
+        yield request.getfixturevalue("gateway")(settings=settings)
+    else:
+        with pooled(request.getfixturevalue("server")) as address:
+            yield request.getfixturevalue("gateway")(address=address, settings=settings)
+
+
+def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(store):
+    injector = FaultInjector(store)
+    for failing in range(EXECUTIONS):
+        names = [f"{failing}-{number}" for number in range(failing + 1)]
+        for work in LIFE_OF_A_JOB:
+            # psycopg forgets its prepared statements at each rollback, until two come in a row.
+            for _ in range(2):
+                with suppress(LookupError), store.transaction():
+                    raise LookupError
+            for name in names:
+                if name == names[-1]:
+                    injector.fail(work, name)
+                with store.transaction():
+                    work(store, name)
+    add(store, job("last"))
+    assert claim(store) == ["last"]
+    assert store.totals().pending == 1
+    assert store.list_files("") == []
+    store.validate()
+
+
+def test_sqlite_recovers_from_a_failed_rollback(tmp_path):
+    store = JobStore(SqliteEngine(tmp_path / "jobs", GatewaySettings()))
+
+    def refuse_commit_and_rollback(action, argument, *_others):
+        is_end = action == sqlite3.SQLITE_TRANSACTION and argument != "BEGIN"
+        return sqlite3.SQLITE_DENY if is_end else sqlite3.SQLITE_OK
+
+    store.engine._db.set_authorizer(refuse_commit_and_rollback)
+    with pytest.raises(StorageError):
+        add(store, job("refused"))
+    store.engine._db.set_authorizer(None)
+    add(store, job("stored"))
+    assert claim(store) == ["stored"]
+    store.validate()
+    store.engine.close()

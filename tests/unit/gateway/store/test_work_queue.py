@@ -1,0 +1,200 @@
+"""Requests wait for a bounded time while PostgreSQL is unreachable, and none is performed twice."""
+
+from __future__ import annotations
+
+import psycopg
+import pytest
+
+from cluster.errors import StorageError
+from cluster.gateway.store import postgres_connection
+from cluster.gateway.store.engine import CommitInDoubt, ConnectionLost
+from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
+from tests.support.job_store import add, claim, job
+from tests.support.postgres import needed, pooled, pooler_needed, running
+from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+
+pytestmark = [pytest.mark.exhaustive, needed]
+
+WAIT_S = 15
+
+
+@pytest.fixture(autouse=True)
+def _without_backoff(monkeypatch):
+    monkeypatch.setattr(postgres_connection, "BACKOFF_S", 0)
+
+
+class Requests:
+    """A work queue with a manual clock. Each request increments a counter, which reveals a repetition."""
+
+    def __init__(self, store):
+        self.store = store
+        self.now = 0
+        self.results = {}
+        self.queue = WorkQueue(store, lambda: self.now, self._deliver)
+        add(store, job("a"))
+
+    def _deliver(self, completions):
+        for request, result in completions:
+            request.on_result(result)
+
+    def submit(self, name, work=None, wait_s=WAIT_S):
+        def record(result):
+            assert name not in self.results
+            self.results[name] = getattr(result, "type", result)
+
+        self.queue.run([StoreRequest(work or increment, self.now, wait_s, record)])
+
+    def retry_at(self, now):
+        self.now = now
+        self.queue.run([])
+
+
+def increment(store):
+    store.engine.execute("UPDATE jobs SET share = share + 1 WHERE id = 'a'")
+    return store.engine.execute("SELECT share - 1 FROM jobs WHERE id = 'a'").fetchone()[0]
+
+
+class Outage:
+    """Ends a store's connection, and refuses new ones until `end`."""
+
+    def __init__(self, store):
+        self._connection = store.engine._connection
+        self._address = self._connection._address
+        self._commit = self._connection.commit
+
+    def begin(self):
+        self._connection.close()
+        self._connection._address = self._address + " dbname=absent"
+
+    def begin_during_commit(self, *, is_committed):
+        def commit():
+            self._connection.commit = self._commit
+            if is_committed:
+                self._commit()
+            self.begin()
+            raise psycopg.OperationalError("the connection is lost")
+
+        self._connection.commit = commit
+
+    def end(self):
+        self._connection._address = self._address
+
+
+@pytest.fixture
+def requests(gateway):
+    return Requests(gateway(1))
+
+
+@pytest.fixture
+def outage(requests):
+    return Outage(requests.store)
+
+
+def test_requests_wait_through_a_switchover_and_keep_their_order(gateway):
+    with running() as primary, running(primary) as standby:
+        primary.run("psql", "-c", "ALTER SYSTEM SET synchronous_standby_names = '*'")
+        primary.run("psql", "-c", "SELECT pg_reload_conf()")
+        requests = Requests(
+            gateway(address=f"host={primary.folder},{standby.folder} dbname=postgres user=jobs")
+        )
+        requests.submit("before")
+        primary.stop()
+        requests.submit("first")
+        requests.submit("second")
+        requests.retry_at(WAIT_S - 1)
+        assert requests.results == {"before": 1}
+        standby.run("psql", "-c", "SELECT pg_promote()")
+        requests.retry_at(WAIT_S - 1)
+        assert requests.results == {"before": 1, "first": 2, "second": 3}
+        assert not requests.queue.is_waiting
+
+
+@pooler_needed
+def test_request_is_retried_if_pgbouncer_loses_its_server(gateway, server):
+    with pooled(server) as address:
+        requests = Requests(gateway(address=address))
+        attempts = []
+
+        def lose_the_session_once(store):
+            attempts.append(increment(store))
+            if len(attempts) == 1:
+                store.engine.execute("SELECT pg_terminate_backend(pg_backend_pid())").fetchall()
+            return attempts[-1]
+
+        requests.submit("request", lose_the_session_once)
+        requests.retry_at(1)
+        assert attempts == [1, 1]
+        assert requests.results == {"request": 1}
+
+
+def test_requests_fail_at_once_after_the_outage_has_lasted_for_the_wait(requests, outage):
+    outage.begin()
+    requests.submit("first")
+    requests.now = WAIT_S - 1
+    requests.submit("second")
+    requests.submit("impatient", wait_s=0)
+    assert requests.results == {"impatient": ConnectionLost}
+    requests.retry_at(WAIT_S)
+    requests.submit("late")
+    assert requests.results == dict.fromkeys(["impatient", "first", "second", "late"], ConnectionLost)
+    assert not requests.queue.is_waiting
+
+
+def test_requests_wait_again_in_the_next_outage(requests, outage):
+    for number in (1, 2):
+        outage.begin()
+        requests.submit(number)
+        outage.end()
+        requests.retry_at(number * 100)
+    assert requests.results == {1: 1, 2: 2}
+
+
+def test_error_of_a_reachable_database_fails_its_request_at_once(requests):
+    requests.submit("wrong", lambda store: store.engine.execute("UPDATE jobs SET share = 1 / 0"))
+    requests.submit("right")
+    assert requests.results == {"wrong": StorageError, "right": 1}
+
+
+@pytest.mark.parametrize("is_committed", [True, False])
+def test_request_whose_commit_is_in_doubt_takes_effect_once(requests, outage, is_committed):
+    outage.begin_during_commit(is_committed=is_committed)
+    requests.submit("in doubt")
+    requests.submit("next")
+    assert requests.results == {}
+    outage.end()
+    requests.retry_at(1)
+    assert requests.results == {"in doubt": 1, "next": 2}
+
+
+def test_confirmed_commit_keeps_its_claims_and_counters(requests, outage):
+    def add_and_claim(store):
+        store.add(job("b"), 0, 9, at_once=False)
+        return [claimed.record.id for claimed in store.claim(9, 10**9, {})]
+
+    outage.begin_during_commit(is_committed=True)
+    requests.submit("claim", add_and_claim)
+    outage.end()
+    requests.retry_at(1)
+    assert requests.results == {"claim": ["a", "b"]}
+    assert claim(requests.store) == []
+    assert requests.store.totals().pending == 2
+    requests.store.validate()
+
+
+def test_commit_that_stays_in_doubt_is_not_repeated(requests, outage):
+    outage.begin_during_commit(is_committed=True)
+    requests.submit("in doubt")
+    requests.retry_at(WAIT_S)
+    outage.end()
+    requests.submit("next")
+    assert requests.results == {"in doubt": CommitInDoubt, "next": 2}
+
+
+def test_commit_is_not_repeated_if_its_lease_was_revoked_meanwhile(requests, outage, server):
+    outage.begin_during_commit(is_committed=True)
+    requests.submit("in doubt")
+    requests.submit("next")
+    server.run("psql", "-c", "DELETE FROM gateways")
+    outage.end()
+    requests.retry_at(1)
+    assert requests.results == {"in doubt": CommitInDoubt, "next": 2}
