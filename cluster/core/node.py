@@ -176,7 +176,7 @@ class NodeCore:
             if type(step) in DECISIONS:
                 self._resolve_decisions(self._on_decision(cast("Decision", step), now), effects, now)
             elif type(step) is Respond:
-                effects.append(self._health_monitor.add_causes(step, now))
+                effects.append(self._health_monitor.explain_refusal(step, now))
             else:
                 effects.append(cast("Effect", step))
 
@@ -454,7 +454,7 @@ class NodeCore:
             leader=leader,
             epoch=epoch,
             may_act=consensus.may_act(now),
-            storage_ok=not (self._durable_state.is_broken or self.health.has(Cause.DISK)),
+            storage_ok=not (self._durable_state.is_broken or self.health.has_fault(Cause.DISK)),
             is_record_broken=self._durable_state.is_broken,
             stopping=self._stopping_since is not None,
             record=self._durable_state.record,

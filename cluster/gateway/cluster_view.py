@@ -9,7 +9,7 @@ import attrs
 
 from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
-from cluster.core.health.model import DAMAGE, LIVE, ClusterHealth
+from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import NodeId, Role, State, Status
@@ -236,7 +236,7 @@ def _describe_trouble(facts: NodeMetadata, step: str) -> str:
     if not step:
         causes.add(Cause.PREPARING)
     if facts.role is not Role.GATEWAY and not facts.slots:
-        causes |= DAMAGE
+        causes |= DAMAGE_CAUSES
     faults = [fault for fault in decode_trouble(facts.trouble) if fault.cause in causes]
     if step:
         faults.append(Fault(Cause.PREPARING, step))

@@ -272,8 +272,8 @@ def _health(health: ClusterHealth) -> Iterator[Reading]:
         member = {"member": str(node.node)}
         yield _gauge("member_usable_slots", "Slots of a node that get jobs now.", node.usable_slots, member)
         text = "1 while a node has a fault that no operator has asked for; `cause` is the first."
-        cause_label = {"cause": node.degrading[0].cause.value if node.degrading else ""}
-        yield _gauge("member_degraded", text, bool(node.degrading), member | cause_label)
+        cause_label = {"cause": node.unexpected_faults[0].cause.value if node.unexpected_faults else ""}
+        yield _gauge("member_degraded", text, bool(node.unexpected_faults), member | cause_label)
 
 
 def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:

@@ -193,7 +193,7 @@ def test_g9_second_worker_joins_when_the_first_has_failed(network):
     assert second.follows
     assert network.all_know(SECOND, 201)
     assert not network.duplicates_in_status()
-    assert not second.core.health.has(Cause.DUPLICATE_ID)
+    assert not second.core.health.has_fault(Cause.DUPLICATE_ID)
 
 
 def test_g9_reported_duplicate_ends_with_the_second_worker(network):

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from cluster.core import events as ev
+from cluster.core import events
 from cluster.core.membership import membership
 from cluster.ids import NodeId
 from cluster.wire.health import Cause, Condition
@@ -12,7 +12,7 @@ from cluster.wire.runtimes import Offer
 from tests.support.world import Disk, World
 
 WORKER = NodeId(50)
-FULL = ev.FaultChanged(Cause.DISK, "No space left on device")
+DISK_FULL = events.FaultChanged(Cause.DISK, "No space left on device")
 
 
 def start_world(peers=3):
@@ -25,22 +25,22 @@ def start_world(peers=3):
 def join_worker(world):
     world.join(WORKER)
     world.run(2)
-    assert health_of(world).nodes[WORKER].usable_slots == 1
+    assert read_health(world).nodes[WORKER].usable_slots == 1
 
 
-def health_of(world):
+def read_health(world):
     return world.core(world.gateways[0]).snapshot(world.now).health
 
 
-def causes_of(world):
-    return {node.node: node.causes for node in health_of(world).nodes.values() if node.faults}
+def read_causes(world):
+    return {node.node: node.causes for node in read_health(world).nodes.values() if node.faults}
 
 
 def list_followers(world):
     return [peer for peer in world.peers if peer != world.leader()]
 
 
-def ask(world):
+def run_job(world):
     request = world.ask("hello")
     while request not in world.answers:
         world.run(0.5)
@@ -49,7 +49,7 @@ def ask(world):
 
 @pytest.mark.parametrize(("peers", "slots", "failures"), [(1, 1, 0), (2, 1, 0), (3, 2, 1), (5, 4, 2)])
 def test_g8_a_healthy_cluster_reports_its_slots_and_tolerated_failures(peers, slots, failures):
-    health = health_of(start_world(peers))
+    health = read_health(start_world(peers))
     assert health.condition is Condition.HEALTHY
     assert health.usable_slots == slots
     assert health.tolerated_failures == failures
@@ -59,28 +59,28 @@ def test_g8_a_healthy_cluster_reports_its_slots_and_tolerated_failures(peers, sl
 def test_g8_a_damaged_worker_gets_no_jobs_until_it_recovers(cause):
     world = start_world()
     damaged, healthy = list_followers(world)
-    world.feed(damaged, ev.FaultChanged(cause, "broken"))
-    assert {ask(world).worker for _ in range(3)} == {healthy}
-    assert causes_of(world) == {damaged: {cause}}
-    assert health_of(world).condition is Condition.DEGRADED
-    assert health_of(world).usable_slots == 1
-    assert health_of(world).tolerated_failures == (0 if cause is Cause.DISK else 1)
+    world.feed(damaged, events.FaultChanged(cause, "broken"))
+    assert {run_job(world).worker for _ in range(3)} == {healthy}
+    assert read_causes(world) == {damaged: {cause}}
+    assert read_health(world).condition is Condition.DEGRADED
+    assert read_health(world).usable_slots == 1
+    assert read_health(world).tolerated_failures == (0 if cause is Cause.DISK else 1)
     assert world.core(damaged).snapshot(world.now).storage_ok is (cause is not Cause.DISK)
-    world.feed(damaged, ev.FaultChanged(cause, ""))
-    assert {ask(world).worker for _ in range(3)} == {damaged, healthy}
-    assert health_of(world).condition is Condition.HEALTHY
+    world.feed(damaged, events.FaultChanged(cause, ""))
+    assert {run_job(world).worker for _ in range(3)} == {damaged, healthy}
+    assert read_health(world).condition is Condition.HEALTHY
 
 
 @pytest.mark.parametrize("peers", [1, 3])
 def test_g8_jobs_still_run_if_all_disks_are_full(peers):
     world = start_world(peers)
-    slots = health_of(world).usable_slots
+    slots = read_health(world).usable_slots
     for peer in world.peers:
-        world.feed(peer, FULL)
+        world.feed(peer, DISK_FULL)
     world.run(2)
-    assert isinstance(ask(world), JobResult)
-    assert health_of(world).condition is Condition.DEGRADED
-    assert health_of(world).usable_slots == slots
+    assert isinstance(run_job(world), JobResult)
+    assert read_health(world).condition is Condition.DEGRADED
+    assert read_health(world).usable_slots == slots
 
 
 def test_g8_the_only_worker_with_a_jdk_keeps_its_slots_on_a_full_disk():
@@ -88,23 +88,23 @@ def test_g8_the_only_worker_with_a_jdk_keeps_its_slots_on_a_full_disk():
     damaged = list_followers(world)[0]
     for peer in world.peers:
         versions = ("17.0.1", "25") if peer == damaged else ("17.0.2",)
-        world.feed(peer, ev.RunnerOfferChanged(versions[0], "full", Offer(versions)))
+        world.feed(peer, events.RunnerOfferChanged(versions[0], "full", Offer(versions)))
     world.run(1.5)
-    world.feed(damaged, FULL)
+    world.feed(damaged, DISK_FULL)
     world.run(1.5)
-    assert health_of(world).nodes[damaged].usable_slots == 1
+    assert read_health(world).nodes[damaged].usable_slots == 1
 
 
 def test_g8_a_refusal_names_the_disk_that_prevents_an_election():
     world = start_world()
     damaged = list_followers(world)[0]
     world.disks[damaged].failing = True
-    world.feed(damaged, FULL)
+    world.feed(damaged, DISK_FULL)
     world.crash(world.leader())
-    refusal = ask(world)
+    refusal = run_job(world)
     assert refusal.reason is RefusalReason.NO_LEADER
     assert f"1 can vote and 2 must (node {damaged}: disk: No space left on device)" in refusal.message
-    assert health_of(world).condition is Condition.UNAVAILABLE
+    assert read_health(world).condition is Condition.UNAVAILABLE
 
 
 def test_g8_a_refusal_names_the_peers_that_may_not_vote():
@@ -115,25 +115,25 @@ def test_g8_a_refusal_names_the_peers_that_may_not_vote():
     world.run(1)
     for peer in (2, 3):
         world.start(peer)
-    assert "(nodes 2, 3: no_vote: it may not vote yet, as its state file is new)" in ask(world).message
+    assert "(nodes 2, 3: no_vote: it may not vote yet, as its state file is new)" in run_job(world).message
 
 
 def test_g8_a_refusal_names_the_leader_that_the_gateway_does_not_reach():
     world = start_world()
     leader = world.leader()
     world.cut.update((world.gateways[0], peer) for peer in world.peers)  # no other leader would help (L9)
-    assert f"this gateway is not connected to leader {leader}: " in ask(world).message
+    assert f"this gateway is not connected to leader {leader}: " in run_job(world).message
 
 
 def test_g8_a_refusal_names_why_no_worker_has_slots():
     world = start_world()
     for peer in world.peers:
-        world.feed(peer, ev.CapacityChanged(0))
-        world.feed(peer, ev.HostFaultChanged("no memory"))
-    refusal = ask(world)
+        world.feed(peer, events.CapacityChanged(0))
+        world.feed(peer, events.HostFaultChanged("no memory"))
+    refusal = run_job(world)
     assert refusal.reason is RefusalReason.NO_WORKER
     assert refusal.message.endswith("(nodes 1, 2, 3: no memory)")
-    assert health_of(world).outage == "no node has a usable slot (nodes 1, 2, 3: no memory)"
+    assert read_health(world).outage == "no node has a usable slot (nodes 1, 2, 3: no memory)"
 
 
 @pytest.mark.parametrize("direction", ["to the leader", "from the leader", "both"])
@@ -149,12 +149,12 @@ def test_g8_a_broken_link_to_the_leader_is_named_and_forgotten_after_its_repair(
         world.cut.add((leader, node))
     world.run(20)
     expected = {Cause.NO_CHANNEL} if role == "worker" else {Cause.NO_CHANNEL, Cause.NO_HEARTBEATS}
-    assert causes_of(world) == {node: expected}
-    assert health_of(world).usable_slots == 2
-    assert health_of(world).tolerated_failures == (1 if role == "worker" else 0)
+    assert read_causes(world) == {node: expected}
+    assert read_health(world).usable_slots == 2
+    assert read_health(world).tolerated_failures == (1 if role == "worker" else 0)
     world.heal()
     world.run(3)
-    assert causes_of(world) == {}
+    assert read_causes(world) == {}
 
 
 def test_g8_a_failover_leaves_only_the_fault_of_the_dead_leader():
@@ -164,7 +164,7 @@ def test_g8_a_failover_leaves_only_the_fault_of_the_dead_leader():
     seen = set()
     for _ in range(32):
         world.run(0.25)
-        seen.update(causes_of(world))
+        seen.update(read_causes(world))
     assert seen == {leader}
 
 
@@ -174,11 +174,11 @@ def test_g8_a_crashed_worker_stays_listed_for_a_while(monkeypatch):
     join_worker(world)
     world.crash(WORKER)
     world.run(10)
-    assert causes_of(world) == {WORKER: {Cause.FAILED}}
-    assert health_of(world).condition is Condition.DEGRADED
+    assert read_causes(world) == {WORKER: {Cause.FAILED}}
+    assert read_health(world).condition is Condition.DEGRADED
     world.run(3)
-    assert WORKER not in health_of(world).nodes
-    assert health_of(world).condition is Condition.HEALTHY
+    assert WORKER not in read_health(world).nodes
+    assert read_health(world).condition is Condition.HEALTHY
 
 
 def test_g8_a_stopped_worker_does_not_degrade_the_cluster_but_a_stopped_peer_does():
@@ -187,9 +187,9 @@ def test_g8_a_stopped_worker_does_not_degrade_the_cluster_but_a_stopped_peer_doe
     world.stop(WORKER)
     for _ in range(8):
         world.run(1)
-        assert health_of(world).condition is Condition.HEALTHY
+        assert read_health(world).condition is Condition.HEALTHY
     peer = list_followers(world)[0]
     world.stop(peer)
     world.run(4)
-    assert causes_of(world) == {peer: {Cause.STOPPED}}
-    assert health_of(world).condition is Condition.DEGRADED
+    assert read_causes(world) == {peer: {Cause.STOPPED}}
+    assert read_health(world).condition is Condition.DEGRADED

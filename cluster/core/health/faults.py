@@ -49,16 +49,16 @@ def join_faults(faults: Iterable[Fault]) -> str:
 
 def encode_trouble(faults: Iterable[Fault]) -> str:
     """Encode a node's own faults in `TROUBLE_MAX` characters: long details are cut, no cause is lost."""
-    encoded = [Fault(fault.cause, _TAG.sub(_remove_colon, fault.detail)) for fault in faults]
+    encoded = [Fault(fault.cause, _TAG.sub(_escape_tag, fault.detail)) for fault in faults]
     encoded.sort(key=lambda fault: len(fault.detail))
-    room = TROUBLE_MAX - len(join_faults(Fault(fault.cause, "") for fault in encoded))
+    characters_left = TROUBLE_MAX - len(join_faults(Fault(fault.cause, "") for fault in encoded))
     for index, fault in enumerate(encoded):
-        encoded[index] = Fault(fault.cause, fault.detail[: room // (len(encoded) - index)])
-        room -= len(encoded[index].detail)
+        encoded[index] = Fault(fault.cause, fault.detail[: characters_left // (len(encoded) - index)])
+        characters_left -= len(encoded[index].detail)
     return join_faults(encoded)
 
 
-def _remove_colon(match: re.Match[str]) -> str:
+def _escape_tag(match: re.Match[str]) -> str:
     """Change text in a detail that would be decoded as a tag."""
     return match[0].replace(":", "")
 

@@ -9,10 +9,10 @@ from cluster.core.durable_state import DurableState
 from cluster.core.effects import Respond, Steps
 from cluster.core.events import CapacityChanged
 from cluster.core.health.model import (
-    DAMAGE,
+    DAMAGE_CAUSES,
     ClusterHealth,
     Observation,
-    assess,
+    assess_cluster,
     describe_faults,
     explain_missing_leader,
     has_replacement,
@@ -29,7 +29,7 @@ from cluster.wire.jobs import Refusal, RefusalReason
 LINK_GRACE_ROUNDS = 20
 """Gossip rounds for which a channel or heartbeats may be missing before that is a fault."""
 
-_FOR_LACK_OF_WORKERS = frozenset({RefusalReason.NO_WORKER, RefusalReason.QUEUE_TIMEOUT})
+_WORKER_SHORTAGE_REASONS = frozenset({RefusalReason.NO_WORKER, RefusalReason.QUEUE_TIMEOUT})
 
 
 class HealthMonitor:
@@ -62,30 +62,30 @@ class HealthMonitor:
             | dict.fromkeys(settings.voters, Role.PEER)
             | {settings.me: settings.role}
         )
-        self._check_at = now
+        self._next_check_at = now
         self._grace_s = LINK_GRACE_ROUNDS * settings.gossip.interval_s
-        self._connected_at = now
-        self._heard_at = now
-        self._follows_since = dict.fromkeys(settings.voters, now)
+        self._channel_ok_at = now
+        self._heartbeats_ok_at = now
+        self._following_since = dict.fromkeys(settings.voters, now)
         self._runner_slots = 0
         self._is_withdrawn = False
-        self._assessed: tuple[float, ClusterHealth] | None = None
+        self._cached_health: tuple[float, ClusterHealth] | None = None
         self.channel_error = ""
 
     def tick(self, now: float) -> Steps:
         """Update this node's faults, and a gateway's reason for a 503 (W11), once in each gossip round."""
-        if now < self._check_at:
+        if now < self._next_check_at:
             return ()
-        self._check_at = now + self._settings.gossip.interval_s
+        self._next_check_at = now + self._settings.gossip.interval_s
         steps = (
             *self._reporter.set_fault(Cause.NO_CHANNEL, self._check_channel(now)),
             *self._reporter.set_fault(Cause.NO_HEARTBEATS, self._check_heartbeats(now)),
             *self.update_slots(now),
         )
-        self._reporter.set_findings(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
-        self._publish_scheduler(now)
+        self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
+        self._publish_leader_state(now)
         requests = self._work.client_requests
-        if requests is not None and not self._is_served():
+        if requests is not None and not self._is_connected():
             voters = self._membership.views((self._settings.me, *self._settings.voters), now)
             requests.explain(RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
         return steps
@@ -100,7 +100,7 @@ class HealthMonitor:
         executor = self._work.executor
         is_withdrawn = (
             executor is not None
-            and any(map(self._reporter.has, DAMAGE))
+            and any(map(self._reporter.has_fault, DAMAGE_CAUSES))
             and has_replacement(self._observe(self._membership.snapshot(now).members, now), executor.offer)
         )
         if is_withdrawn == self._is_withdrawn:
@@ -117,8 +117,8 @@ class HealthMonitor:
         is_looking = self._consensus.state is State.LOOKING
         leader = self._find_leader() if is_looking else None
         if leader is None:
-            self._heard_at = now
-        if now - self._heard_at < self._grace_s:
+            self._heartbeats_ok_at = now
+        if now - self._heartbeats_ok_at < self._grace_s:
             return ""
         return f"it gets no datagrams (UDP) from leader {leader}"
 
@@ -127,75 +127,83 @@ class HealthMonitor:
         leadership = self._consensus.leadership
         silent = {}
         for voter in self._settings.voters:
-            facts = self._membership.metadata(voter)
-            is_follower = facts and facts.state is State.FOLLOWING and facts.leader == self._settings.me
+            metadata = self._membership.metadata(voter)
+            is_follower = (
+                metadata and metadata.state is State.FOLLOWING and metadata.leader == self._settings.me
+            )
             if not (is_follower and leadership.leading and self._membership.status(voter) is Status.ALIVE):
-                self._follows_since[voter] = now
-            elif now - max(self._follows_since[voter], leadership.acknowledged_at(voter)) >= self._grace_s:
+                self._following_since[voter] = now
+            elif now - max(self._following_since[voter], leadership.acknowledged_at(voter)) >= self._grace_s:
                 silent[voter] = "the leader gets no datagrams (UDP) from it"
         return silent
 
-    def _publish_scheduler(self, now: float) -> None:
+    def _publish_leader_state(self, now: float) -> None:
         """Publish what only a leader knows: its ejections (W17), and how many of its slots it uses (W3)."""
         scheduler = self._work.scheduler
         ejections = () if scheduler is None else scheduler.ejections
-        self._reporter.set_findings(Cause.EJECTED, {ejection.node: ejection.detail for ejection in ejections})
+        self._reporter.set_observed_faults(
+            Cause.EJECTED, {ejection.node: ejection.detail for ejection in ejections}
+        )
         self._membership.update_metadata(now, leader_slots=0 if scheduler is None else scheduler.leader_slots)
 
     def _check_channel(self, now: float) -> str:
         """Return the fault of a node that has lacked its channel for long, although there is a leader."""
-        leader = None if self._is_served() or self._consensus.leadership.leading else self._find_leader()
+        leader = None if self._is_connected() or self._consensus.leadership.leading else self._find_leader()
         if leader is None:
-            self._connected_at = now
+            self._channel_ok_at = now
             self.channel_error = ""
-        if now - self._connected_at < self._grace_s:
+        if now - self._channel_ok_at < self._grace_s:
             return ""
-        is_heard = self._consensus.follower.leader is not None
-        silence = "TCP gets no response" if is_heard else "its heartbeats (UDP) do not arrive"
+        hears_leader = self._consensus.follower.leader is not None
+        silence = "TCP gets no response" if hears_leader else "its heartbeats (UDP) do not arrive"
         return f"it is not connected to leader {leader}: {self.channel_error or silence}"
 
-    def _is_served(self) -> bool:
+    def _is_connected(self) -> bool:
         """Whether jobs pass. Unlike a gateway, a worker needs no heartbeats of the leader for that (W2)."""
-        is_heard = self._consensus.follower.leader is not None
-        return self._work.is_welcomed and (is_heard or self._work.executor is not None)
+        hears_leader = self._consensus.follower.leader is not None
+        return self._work.is_welcomed and (hears_leader or self._work.executor is not None)
 
     def _find_leader(self) -> NodeId | None:
         """Return the leader that this node follows, or else one that gossip reports."""
         if self._consensus.follower.leader is not None:
             return self._consensus.follower.leader
         for voter in self._settings.voters:
-            facts = self._membership.metadata(voter)
-            if facts and facts.state is State.LEADING and self._membership.status(voter) is Status.ALIVE:
+            metadata = self._membership.metadata(voter)
+            if (
+                metadata
+                and metadata.state is State.LEADING
+                and self._membership.status(voter) is Status.ALIVE
+            ):
                 return voter
         return None
 
     def assess(self, members: tuple[MemberView, ...], now: float) -> ClusterHealth:
         """Return the health of the cluster; `members` are those of the membership's snapshot."""
-        return assess(self._observe(members, now))
+        return assess_cluster(self._observe(members, now))
 
     def _observe(self, members: tuple[MemberView, ...], now: float) -> Observation:
-        stale_record = ""
+        epoch_mismatch = ""
         if lower := self._consensus.follower.find_stale_leader(now):
-            stale_record = (
+            epoch_mismatch = (
                 f"node {lower[0]} leads epoch {lower[1]}, and this node has accepted "
                 f"{self._durable_state.record.accepted}: if the cluster was installed again, move "
                 "`record.json` out of this node's state_directory, and run `javacluster init --record-only`"
             )
         leader, _epoch = self._consensus.get_known_leader(now)
         return Observation(
-            self._settings.me, leader, self._roles, members, self._reporter.faults, stale_record
+            self._settings.me, leader, self._roles, members, self._reporter.faults, epoch_mismatch
         )
 
-    def add_causes(self, answer: Respond, now: float) -> Respond:
+    def explain_refusal(self, response: Respond, now: float) -> Respond:
         """Add the faults of the workers to a refusal for lack of workers (W11)."""
-        refusal = answer.result
-        if not isinstance(refusal, Refusal) or refusal.reason not in _FOR_LACK_OF_WORKERS:
-            return answer
-        if self._assessed is None or now >= self._assessed[0] + self._settings.gossip.interval_s:
-            self._assessed = (now, self.assess(self._membership.snapshot(now).listed, now))
-        nodes = self._assessed[1].nodes.values()
+        refusal = response.result
+        if not isinstance(refusal, Refusal) or refusal.reason not in _WORKER_SHORTAGE_REASONS:
+            return response
+        if self._cached_health is None or now >= self._cached_health[0] + self._settings.gossip.interval_s:
+            self._cached_health = (now, self.assess(self._membership.snapshot(now).listed, now))
+        nodes = self._cached_health[1].nodes.values()
         causes = describe_faults(n for n in nodes if n.role is not Role.GATEWAY and not n.offered_slots)
         if not causes:
-            return answer
+            return response
         explained = msgspec.structs.replace(refusal, message=f"{refusal.message} ({causes})")
-        return msgspec.structs.replace(answer, result=explained)
+        return msgspec.structs.replace(response, result=explained)

@@ -34,41 +34,41 @@ class HealthReporter:
 
     def __init__(self, me: NodeId) -> None:
         self._me = me
-        self._own: dict[Cause, str] = {}
-        self._found: dict[Cause, dict[NodeId, str]] = {}
+        self._own_faults: dict[Cause, str] = {}
+        self._observed_faults: dict[Cause, dict[NodeId, str]] = {}
         self.trouble = ""
         self.findings: tuple[ObservedFault, ...] = ()
 
     @property
     def faults(self) -> tuple[Fault, ...]:
         """This node's own faults, with their whole details."""
-        return sort_faults(Fault(cause, detail) for cause, detail in self._own.items())
+        return sort_faults(Fault(cause, detail) for cause, detail in self._own_faults.items())
 
-    def has(self, cause: Cause) -> bool:
+    def has_fault(self, cause: Cause) -> bool:
         """Whether this node has a fault with this cause."""
-        return cause in self._own
+        return cause in self._own_faults
 
     def set_fault(self, cause: Cause, detail: str) -> Steps:
         """Set a fault of this node; an empty `detail` ends it. Cheap if nothing changes."""
-        if self._own.get(cause, "") == detail:
+        if self._own_faults.get(cause, "") == detail:
             return ()
         if detail:
-            self._own[cause] = detail
+            self._own_faults[cause] = detail
         else:
-            del self._own[cause]
+            del self._own_faults[cause]
         self.trouble = encode_trouble(self.faults)
         begins, ends = _LOG_LINES.get(cause, ("", ""))
         text = f"{begins}: {detail}" if begins and detail else ends
         return (Log(Level.SUMMARY, f"{self._me}: {text}"),) if text else ()
 
-    def set_findings(self, cause: Cause, details: Mapping[NodeId, str]) -> None:
+    def set_observed_faults(self, cause: Cause, details: Mapping[NodeId, str]) -> None:
         """Replace the list of nodes in which this node sees a fault with this cause."""
-        if self._found.get(cause, {}) == details:
+        if self._observed_faults.get(cause, {}) == details:
             return
-        self._found[cause] = dict(details)
+        self._observed_faults[cause] = dict(details)
         findings = [
-            ObservedFault(node, found_cause.value, detail)
-            for found_cause, nodes in sorted(self._found.items())
+            ObservedFault(node, observed_cause.value, detail)
+            for observed_cause, nodes in sorted(self._observed_faults.items())
             for node, detail in sorted(nodes.items())
         ]
         if encoded_size(findings) > FINDINGS_BYTES_MAX:

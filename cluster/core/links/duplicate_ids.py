@@ -125,7 +125,7 @@ class DuplicateIdDetector:
             for (node, source), claim in self._claims.items()
             if claim.holder is not None
         }
-        self._reporter.set_findings(Cause.DUPLICATE_ID, details)
+        self._reporter.set_observed_faults(Cause.DUPLICATE_ID, details)
 
     # --- the refused worker's side --------------------------------------------------------------------
 

@@ -189,5 +189,5 @@ class LinkMonitor:
             if peer not in unreached and self._membership.status(peer) in LIVE
         ]
         self._unreached = unreached
-        self._reporter.set_findings(Cause.UNREACHED, unreached)
+        self._reporter.set_observed_faults(Cause.UNREACHED, unreached)
         return tuple(Log(Level.SUMMARY, f"{self._me}: {line}") for line in lines)

@@ -25,7 +25,7 @@ from twisted.web.server import Request
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
 from cluster.core.health.faults import join_faults
-from cluster.core.health.model import WITHOUT_VOTE
+from cluster.core.health.model import NO_VOTE_CAUSES
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, Unavailable
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
@@ -137,7 +137,7 @@ class NodeSite:
             raise Unavailable(view.not_ready_reason or "not ready yet")
         if needs_vote and view.lacks_vote:
             raise Unavailable("this peer's state is new: it can vote after `timing.rejoin_s` with one leader")
-        lost_vote = [fault for fault in view.own_faults if fault.cause in WITHOUT_VOTE]
+        lost_vote = [fault for fault in view.own_faults if fault.cause in NO_VOTE_CAUSES]
         if needs_vote and view.role is Role.PEER and lost_vote:
             raise Unavailable(f"this peer can't vote: {join_faults(lost_vote)}")
         if needs_store and (store := self.store_status()) is not None and not store.ok:

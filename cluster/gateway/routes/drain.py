@@ -123,4 +123,4 @@ def _is_last_with_slots(health: ClusterHealth, me: int) -> bool:
 
 def _has_successor(health: ClusterHealth, me: int) -> bool:
     others = (each for each in health.nodes.values() if each.node != me)
-    return any(each.votes and not each.causes & _NO_SUCCESSOR for each in others)
+    return any(each.can_vote and not each.causes & _NO_SUCCESSOR for each in others)
