@@ -72,7 +72,7 @@ def test_g8_a_damaged_worker_gets_no_jobs_until_it_recovers(cause):
 
 
 @pytest.mark.parametrize("peers", [1, 3])
-def test_g8_jobs_still_run_if_all_disks_are_full(peers):
+def test_g8_the_cluster_still_runs_jobs_if_all_disks_are_full(peers):
     world = start_world(peers)
     slots = read_health(world).usable_slots
     for peer in world.peers:
@@ -121,7 +121,7 @@ def test_g8_a_refusal_names_the_peers_that_may_not_vote():
 def test_g8_a_refusal_names_the_leader_that_the_gateway_does_not_reach():
     world = start_world()
     leader = world.leader()
-    world.cut.update((world.gateways[0], peer) for peer in world.peers)  # no other leader would help (L9)
+    world.cut.update((world.gateways[0], peer) for peer in world.peers)  # so a handover would not help
     assert f"this gateway is not connected to leader {leader}: " in run_job(world).message
 
 
@@ -161,14 +161,14 @@ def test_g8_a_failover_leaves_only_the_fault_of_the_dead_leader():
     world = start_world()
     leader = world.leader()
     world.crash(leader)
-    seen = set()
+    faulty_nodes = set()
     for _ in range(32):
         world.run(0.25)
-        seen.update(read_causes(world))
-    assert seen == {leader}
+        faulty_nodes.update(read_causes(world))
+    assert faulty_nodes == {leader}
 
 
-def test_g8_a_crashed_worker_stays_listed_for_a_while(monkeypatch):
+def test_g8_a_crashed_worker_is_listed_until_its_retention_ends(monkeypatch):
     monkeypatch.setattr(membership, "CRASHED_LISTED_S", 12)
     world = start_world(1)
     join_worker(world)

@@ -14,7 +14,7 @@ import msgspec
 from cluster.wire.health import Cause
 
 TROUBLE_MAX = 160
-"""Maximum characters of a node's faults in its metadata (G5); its log has the full text."""
+"""Maximum characters of a node's faults in the metadata that it gossips (G5). Its log has the full text."""
 
 _SEPARATOR = "; "
 
@@ -49,23 +49,28 @@ def join_faults(faults: Iterable[Fault]) -> str:
 
 def encode_trouble(faults: Iterable[Fault]) -> str:
     """Encode a node's own faults in `TROUBLE_MAX` characters: long details are cut, no cause is lost."""
-    encoded = [Fault(fault.cause, _TAG.sub(_escape_tag, fault.detail)) for fault in faults]
-    encoded.sort(key=lambda fault: len(fault.detail))
-    characters_left = TROUBLE_MAX - len(join_faults(Fault(fault.cause, "") for fault in encoded))
-    for index, fault in enumerate(encoded):
-        encoded[index] = Fault(fault.cause, fault.detail[: characters_left // (len(encoded) - index)])
-        characters_left -= len(encoded[index].detail)
-    return join_faults(encoded)
+    escaped = [Fault(fault.cause, _TAG.sub(_escape_tag, fault.detail)) for fault in faults]
+    tags = join_faults(Fault(fault.cause, "") for fault in escaped)
+    characters_left = TROUBLE_MAX - len(tags)
+    truncated: list[Fault] = []
+    # Shortest first, so that longer details get the characters that shorter ones do not need.
+    for fault in sorted(escaped, key=lambda fault: len(fault.detail)):
+        faults_left = len(escaped) - len(truncated)
+        detail = fault.detail[: characters_left // faults_left]
+        truncated.append(Fault(fault.cause, detail))
+        characters_left -= len(detail)
+    return join_faults(truncated)
 
 
 def _escape_tag(match: re.Match[str]) -> str:
-    """Change text in a detail that would be decoded as a tag."""
+    """Remove the colon from text in a detail that would be decoded as a tag."""
     return match[0].replace(":", "")
 
 
 def decode_trouble(trouble: str) -> tuple[Fault, ...]:
     """Return the faults that a node has published. Text without a known tag is a fault of its host."""
-    untagged, *tagged = _TAG.split(trouble)
-    faults = [Fault(Cause.HOST, untagged)] if untagged else []
-    faults += [Fault(Cause(tag), detail) for tag, detail in zip(tagged[::2], tagged[1::2], strict=True)]
+    parts = _TAG.split(trouble)  # the untagged text, then each tag and its detail
+    faults = [Fault(Cause.HOST, parts[0])] if parts[0] else []
+    for tag, detail in zip(parts[1::2], parts[2::2], strict=True):
+        faults.append(Fault(Cause(tag), detail))
     return tuple(faults)

@@ -20,7 +20,7 @@ LIVE = frozenset({Status.ALIVE, Status.SUSPECT})
 """A suspected node counts as live: it may only be short of CPU time."""
 
 NO_JOBS_CAUSES = frozenset({Cause.NO_CHANNEL, Cause.EJECTED, Cause.DRAINED, Cause.STOPPED, Cause.FAILED})
-"""Causes for which a node gets no jobs, whatever slots it offers. For others it withdraws them itself."""
+"""Causes for which a node gets no jobs, whatever slots it offers. For others, it withdraws them itself."""
 
 NO_VOTE_CAUSES = frozenset({Cause.DISK, Cause.NO_HEARTBEATS, Cause.NO_VOTE, Cause.STOPPED, Cause.FAILED})
 """Causes for which a peer can't take part in the next election, or in the leader's lease."""
@@ -29,7 +29,7 @@ DAMAGE_CAUSES = frozenset({Cause.JDK, Cause.DISK})
 """Causes that fail only some jobs, so that a worker withdraws its slots only if another one replaces it."""
 
 NAMED_MAX = 5
-"""Faults, and nodes with one fault, that a line names; it counts the others."""
+"""Maximum number of faults, and of nodes with one fault, that a description lists. It counts the rest."""
 
 _CAUSES_BY_NAME = {cause.value: cause for cause in Cause}
 
@@ -39,7 +39,7 @@ class NodeHealth:
     """The health of one node.
 
     Attributes:
-        offered_slots: the slots that the node could use; a leader keeps some or all of them in reserve (W3).
+        offered_slots: the slots that the node could use; a leader keeps some or all in reserve (W3).
         usable_slots: the slots to which the leader assigns jobs now.
     """
 
@@ -96,7 +96,7 @@ class Observation:
         leader: the leader that this node follows, or itself while it holds the lease.
         roles: the roles of the configured members.
         own_faults: the faults of this node; its metadata has only the beginning of their details.
-        epoch_mismatch: why this node refuses to follow the leader that it hears; mostly empty.
+        epoch_mismatch: why this node refuses a leader whose epoch is below its own; usually empty.
     """
 
     me: NodeId
@@ -117,39 +117,39 @@ def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
         role = observation.roles.get(member.node) or (metadata.role if metadata else None)
         if role is None:
             continue
-        faults = sort_faults(
-            _find_faults(observation, member, role, observed_faults.get(member.node, {}).values())
-        )
-        is_excluded = role is Role.GATEWAY or any(fault.cause in NO_JOBS_CAUSES for fault in faults)
-        slots = 0 if metadata is None or is_excluded else metadata.slots
-        nodes[member.node] = NodeHealth(member.node, role, faults, slots, slots)
+        observed = observed_faults.get(member.node, {}).values()
+        faults = sort_faults(_find_faults(observation, member, role, observed))
+        gets_no_jobs = role is Role.GATEWAY or any(fault.cause in NO_JOBS_CAUSES for fault in faults)
+        slots = 0 if metadata is None or gets_no_jobs else metadata.slots
+        nodes[member.node] = NodeHealth(member.node, role, faults, offered_slots=slots, usable_slots=slots)
         if member.node == observation.leader and metadata is not None:
             leader_slots = metadata.leader_slots
-    if observation.leader in nodes and any(
-        node.usable_slots for node in nodes.values() if node.node != observation.leader
-    ):
+    has_other_workers = any(node.usable_slots for node in nodes.values() if node.node != observation.leader)
+    if observation.leader in nodes and has_other_workers:
         leader = nodes[observation.leader]
-        nodes[observation.leader] = attrs.evolve(leader, usable_slots=min(leader.offered_slots, leader_slots))
+        nodes[leader.node] = attrs.evolve(leader, usable_slots=min(leader.offered_slots, leader_slots))
     return nodes
 
 
 def _collect_observed_faults(observation: Observation) -> dict[NodeId, dict[Cause, Fault]]:
-    """Return the faults that live nodes have found in others. Ejections end with the leader's epoch."""
+    """Return the faults that live nodes observe in others. Only the current leader's ejections count."""
     observed: dict[NodeId, dict[Cause, Fault]] = {}
-    for member in observation.members:
-        if member.metadata is None or member.status not in LIVE:
+    for observer in observation.members:
+        if observer.metadata is None or observer.status not in LIVE:
             continue
-        for report in member.metadata.findings or ():
+        for report in observer.metadata.findings or ():
             cause = _CAUSES_BY_NAME.get(report.cause, Cause.HOST)
-            if cause is not Cause.EJECTED or member.node == observation.leader:
-                fault = Fault(cause, report.detail or f"the log of node {member.node} shows why")
-                observed.setdefault(NodeId(report.node), {})[cause] = fault
+            if cause is Cause.EJECTED and observer.node != observation.leader:
+                continue
+            fault = Fault(cause, report.detail or f"the log of node {observer.node} shows why")
+            observed.setdefault(NodeId(report.node), {})[cause] = fault
     return observed
 
 
 def _find_faults(
     observation: Observation, member: MemberView, role: Role, observed: Iterable[Fault]
 ) -> list[Fault]:
+    """Return the faults that follow from a member's state, that it publishes, and that others observe."""
     metadata = member.metadata
     if metadata is not None and metadata.draining and metadata.boot == member.boot:
         return [Fault(Cause.STOPPED, "it is stopping" if member.status is Status.ALIVE else "it has left")]
@@ -157,9 +157,8 @@ def _find_faults(
         return [Fault(Cause.FAILED, "it sends no heartbeats" if member.boot else "it has not been heard yet")]
     if metadata is None:
         return [Fault(Cause.PREPARING, "starting")]
-    faults = list(
-        observation.own_faults if member.node == observation.me else decode_trouble(metadata.trouble)
-    )
+    is_me = member.node == observation.me
+    faults = list(observation.own_faults if is_me else decode_trouble(metadata.trouble))
     if role is not Role.GATEWAY and not metadata.slots and not faults:
         faults.append(Fault(Cause.PREPARING, "the compiler is starting"))
     if role is Role.PEER and metadata.state is State.OBSERVING:
@@ -169,35 +168,32 @@ def _find_faults(
 
 
 def has_replacement(observation: Observation, offer: Offer) -> bool:
-    """Whether an undamaged worker has all that this node offers; a leader of 0.5.0 does not step in (W3)."""
+    """Whether another, undamaged worker has all JDKs and libraries that this node offers."""
     nodes = assess_nodes(observation)
     releases = set(map(feature_release, offer.java))
     libraries = {library.name for library in offer.libraries}
     for member in observation.members:
         metadata = member.metadata
-        if (
-            metadata is None
-            or member.node == observation.me
-            or (member.node == observation.leader and metadata.findings is None)
-        ):
+        if metadata is None or member.node == observation.me:
             continue
+        # A leader of release 0.5.0 runs no jobs in place of a worker that has withdrawn its slots (W3).
+        is_old_leader = member.node == observation.leader and metadata.findings is None
         node = nodes[member.node]
+        is_usable = node.offered_slots > 0 and not node.causes & DAMAGE_CAUSES
         has_jdks = releases <= set(map(feature_release, metadata.jdks or (metadata.java,)))
-        if (
-            node.offered_slots
-            and not node.causes & DAMAGE_CAUSES
-            and has_jdks
-            and libraries <= set(metadata.libraries)
-        ):
+        has_libraries = libraries <= set(metadata.libraries)
+        if is_usable and has_jdks and has_libraries and not is_old_leader:
             return True
     return False
 
 
 def count_tolerated_failures(nodes: Collection[NodeHealth]) -> int:
     """Return how many nodes may fail while a quorum and one node with slots remain."""
-    peers = sum(node.role is Role.PEER for node in nodes)
-    spare_votes = sum(node.can_vote for node in nodes) - compute_quorum(peers)
-    spare_workers = sum(node.offered_slots > 0 for node in nodes) - 1
+    peers = [node for node in nodes if node.role is Role.PEER]
+    voters = [peer for peer in peers if peer.can_vote]
+    workers = [node for node in nodes if node.offered_slots]
+    spare_votes = len(voters) - compute_quorum(len(peers))
+    spare_workers = len(workers) - 1
     return max(0, min(spare_votes, spare_workers))
 
 
@@ -205,16 +201,20 @@ def assess_cluster(observation: Observation) -> ClusterHealth:
     """Return the health of the cluster."""
     nodes = assess_nodes(observation)
     if outage := _explain_outage(observation, nodes):
-        return ClusterHealth(Condition.UNAVAILABLE, outage, 0, nodes)
+        return ClusterHealth(Condition.UNAVAILABLE, outage=outage, nodes=nodes)
     is_degraded = any(node.unexpected_faults for node in nodes.values())
-    condition = Condition.DEGRADED if is_degraded else Condition.HEALTHY
-    return ClusterHealth(condition, "", count_tolerated_failures(nodes.values()), nodes)
+    return ClusterHealth(
+        Condition.DEGRADED if is_degraded else Condition.HEALTHY,
+        tolerated_failures=count_tolerated_failures(nodes.values()),
+        nodes=nodes,
+    )
 
 
 def _explain_outage(observation: Observation, nodes: Mapping[NodeId, NodeHealth]) -> str:
     """Return the lasting cause for which no job can run; empty if jobs can."""
     me = nodes[observation.me]
-    if observation.leader is None or (me.role is Role.GATEWAY and Cause.NO_CHANNEL in me.causes):
+    is_disconnected_gateway = me.role is Role.GATEWAY and Cause.NO_CHANNEL in me.causes
+    if observation.leader is None or is_disconnected_gateway:
         return explain_missing_leader(observation)
     if not any(node.usable_slots for node in nodes.values()):
         workers = [node for node in nodes.values() if node.role is not Role.GATEWAY]
@@ -234,22 +234,27 @@ def explain_missing_leader(observation: Observation) -> str:
     if observation.leader is not None:
         return f"this {observation.roles[observation.me]} is not connected to leader {observation.leader} yet"
     peers = [node for node in assess_nodes(observation).values() if node.role is Role.PEER]
+    return _explain_election(peers)
+
+
+def _explain_election(peers: Sequence[NodeHealth]) -> str:
+    """Return why these peers have elected no leader, with the remedy."""
     quorum = compute_quorum(len(peers))
-    reached = [peer for peer in peers if not peer.causes & {Cause.FAILED, Cause.STOPPED}]
-    votes = sum(peer.can_vote for peer in peers)
-    if votes >= quorum:
+    reachable = [peer for peer in peers if not peer.causes & {Cause.FAILED, Cause.STOPPED}]
+    voters = [peer for peer in peers if peer.can_vote]
+    if len(voters) >= quorum:
         return "the peers are electing one; try again later"
-    count = f"no quorum: {len(reached)} of {len(peers)} peers can be reached"
-    if len(reached) < quorum:
-        return f"{count}; start the others"
-    reasons = describe_faults(reached, NO_VOTE_CAUSES)
-    if len(reached) < len(peers):
+    summary = f"no quorum: {len(reachable)} of {len(peers)} peers can be reached"
+    if len(reachable) < quorum:
+        return f"{summary}; start the others"
+    reasons = describe_faults(reachable, NO_VOTE_CAUSES)
+    if len(reachable) < len(peers):
         remedy = "start the others"
     elif any(Cause.DISK in peer.causes for peer in peers):
         remedy = "free disk space, or replace the disk"
     else:
         remedy = "unless the cluster is new, see 'A lost majority' in the manual"
-    return f"{count}, but {votes} can vote and {quorum} must ({reasons}); {remedy}"
+    return f"{summary}, but {len(voters)} can vote and {quorum} must ({reasons}); {remedy}"
 
 
 def describe_faults(nodes: Iterable[NodeHealth], causes: Collection[Cause] = frozenset(Cause)) -> str:
@@ -267,5 +272,7 @@ def describe_faults(nodes: Iterable[NodeHealth], causes: Collection[Cause] = fro
 
 
 def _format_node_ids(ids: Sequence[NodeId]) -> str:
+    noun = "nodes" if len(ids) > 1 else "node"
+    listed = ", ".join(map(str, ids[:NAMED_MAX]))
     more = f" and {len(ids) - NAMED_MAX} more" if len(ids) > NAMED_MAX else ""
-    return f"node{'s' if len(ids) > 1 else ''} {', '.join(map(str, ids[:NAMED_MAX]))}{more}"
+    return f"{noun} {listed}{more}"

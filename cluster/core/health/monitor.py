@@ -69,7 +69,8 @@ class HealthMonitor:
         self._following_since = dict.fromkeys(settings.voters, now)
         self._runner_slots = 0
         self._is_withdrawn = False
-        self._cached_health: tuple[float, ClusterHealth] | None = None
+        self._cached_health: ClusterHealth | None = None
+        self._cached_at = now
         self.channel_error = ""
 
     def tick(self, now: float) -> Steps:
@@ -77,18 +78,16 @@ class HealthMonitor:
         if now < self._next_check_at:
             return ()
         self._next_check_at = now + self._settings.gossip.interval_s
-        steps = (
-            *self._reporter.set_fault(Cause.NO_CHANNEL, self._check_channel(now)),
-            *self._reporter.set_fault(Cause.NO_HEARTBEATS, self._check_heartbeats(now)),
-            *self.update_slots(now),
-        )
+        steps = list(self._reporter.set_fault(Cause.NO_CHANNEL, self._check_channel(now)))
+        steps += self._reporter.set_fault(Cause.NO_HEARTBEATS, self._check_heartbeats(now))
+        steps += self.update_slots(now)
         self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
         self._publish_leader_state(now)
         requests = self._work.client_requests
         if requests is not None and not self._is_connected():
             voters = self._membership.views((self._settings.me, *self._settings.voters), now)
             requests.explain(RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
-        return steps
+        return tuple(steps)
 
     def set_runner_slots(self, slots: int, now: float) -> Steps:
         """Offer the slots that the runner has now, unless they are withdrawn."""
@@ -98,11 +97,10 @@ class HealthMonitor:
     def update_slots(self, now: float) -> Steps:
         """Withdraw the slots of a damaged host while another worker replaces it, and offer them again."""
         executor = self._work.executor
-        is_withdrawn = (
-            executor is not None
-            and any(map(self._reporter.has_fault, DAMAGE_CAUSES))
-            and has_replacement(self._observe(self._membership.snapshot(now).members, now), executor.offer)
-        )
+        is_withdrawn = False
+        if executor is not None and any(map(self._reporter.has_fault, DAMAGE_CAUSES)):
+            members = self._membership.snapshot(now).members
+            is_withdrawn = has_replacement(self._observe(members, now), executor.offer)
         if is_withdrawn == self._is_withdrawn:
             return ()
         self._is_withdrawn = is_withdrawn
@@ -113,7 +111,7 @@ class HealthMonitor:
         return self._work.local(offered, now, may_act=self._consensus.may_act(now))
 
     def _check_heartbeats(self, now: float) -> str:
-        """Return the fault of a peer that has missed the heartbeats of a live leader for long."""
+        """Return the fault of a peer that has missed the heartbeats of a live leader for too long."""
         is_looking = self._consensus.state is State.LOOKING
         leader = self._find_leader() if is_looking else None
         if leader is None:
@@ -123,7 +121,7 @@ class HealthMonitor:
         return f"it gets no datagrams (UDP) from leader {leader}"
 
     def _find_silent_voters(self, now: float) -> dict[NodeId, str]:
-        """Return the peers that follow this leader, and whose acknowledgements have not arrived for long."""
+        """Return this leader's followers whose acknowledgements have been missing for too long."""
         leadership = self._consensus.leadership
         silent = {}
         for voter in self._settings.voters:
@@ -131,14 +129,15 @@ class HealthMonitor:
             is_follower = (
                 metadata and metadata.state is State.FOLLOWING and metadata.leader == self._settings.me
             )
-            if not (is_follower and leadership.leading and self._membership.status(voter) is Status.ALIVE):
+            is_alive = self._membership.status(voter) is Status.ALIVE
+            if not (leadership.leading and is_follower and is_alive):
                 self._following_since[voter] = now
             elif now - max(self._following_since[voter], leadership.acknowledged_at(voter)) >= self._grace_s:
                 silent[voter] = "the leader gets no datagrams (UDP) from it"
         return silent
 
     def _publish_leader_state(self, now: float) -> None:
-        """Publish what only a leader knows: its ejections (W17), and how many of its slots it uses (W3)."""
+        """Publish the workers that this leader has ejected (W17), and how many own slots it uses (W3)."""
         scheduler = self._work.scheduler
         ejections = () if scheduler is None else scheduler.ejections
         self._reporter.set_observed_faults(
@@ -147,7 +146,7 @@ class HealthMonitor:
         self._membership.update_metadata(now, leader_slots=0 if scheduler is None else scheduler.leader_slots)
 
     def _check_channel(self, now: float) -> str:
-        """Return the fault of a node that has lacked its channel for long, although there is a leader."""
+        """Return the fault of a node that has had no channel for too long, although there is a leader."""
         leader = None if self._is_connected() or self._consensus.leadership.leading else self._find_leader()
         if leader is None:
             self._channel_ok_at = now
@@ -159,7 +158,7 @@ class HealthMonitor:
         return f"it is not connected to leader {leader}: {self.channel_error or silence}"
 
     def _is_connected(self) -> bool:
-        """Whether jobs pass. Unlike a gateway, a worker needs no heartbeats of the leader for that (W2)."""
+        """Whether this node can exchange jobs with the leader. Only a gateway also needs heartbeats (W2)."""
         hears_leader = self._consensus.follower.leader is not None
         return self._work.is_welcomed and (hears_leader or self._work.executor is not None)
 
@@ -182,16 +181,26 @@ class HealthMonitor:
         return assess_cluster(self._observe(members, now))
 
     def _observe(self, members: tuple[MemberView, ...], now: float) -> Observation:
-        epoch_mismatch = ""
-        if lower := self._consensus.follower.find_stale_leader(now):
-            epoch_mismatch = (
-                f"node {lower[0]} leads epoch {lower[1]}, and this node has accepted "
-                f"{self._durable_state.record.accepted}: if the cluster was installed again, move "
-                "`record.json` out of this node's state_directory, and run `javacluster init --record-only`"
-            )
         leader, _epoch = self._consensus.get_known_leader(now)
         return Observation(
-            self._settings.me, leader, self._roles, members, self._reporter.faults, epoch_mismatch
+            me=self._settings.me,
+            leader=leader,
+            roles=self._roles,
+            members=members,
+            own_faults=self._reporter.faults,
+            epoch_mismatch=self._explain_epoch_mismatch(now),
+        )
+
+    def _explain_epoch_mismatch(self, now: float) -> str:
+        """Return why this node refuses a leader whose epoch is below its own; empty if there is none."""
+        refused = self._consensus.follower.find_stale_leader(now)
+        if not refused:
+            return ""
+        leader, epoch = refused
+        return (
+            f"node {leader} leads epoch {epoch}, and this node has accepted "
+            f"{self._durable_state.record.accepted}: if the cluster was installed again, move "
+            "`record.json` out of this node's state_directory, and run `javacluster init --record-only`"
         )
 
     def explain_refusal(self, response: Respond, now: float) -> Respond:
@@ -199,10 +208,11 @@ class HealthMonitor:
         refusal = response.result
         if not isinstance(refusal, Refusal) or refusal.reason not in _WORKER_SHORTAGE_REASONS:
             return response
-        if self._cached_health is None or now >= self._cached_health[0] + self._settings.gossip.interval_s:
-            self._cached_health = (now, self.assess(self._membership.snapshot(now).listed, now))
-        nodes = self._cached_health[1].nodes.values()
-        causes = describe_faults(n for n in nodes if n.role is not Role.GATEWAY and not n.offered_slots)
+        if self._cached_health is None or now >= self._cached_at + self._settings.gossip.interval_s:
+            self._cached_health = self.assess(self._membership.snapshot(now).listed, now)
+            self._cached_at = now
+        workers = [node for node in self._cached_health.nodes.values() if node.role is not Role.GATEWAY]
+        causes = describe_faults(worker for worker in workers if not worker.offered_slots)
         if not causes:
             return response
         explained = msgspec.structs.replace(refusal, message=f"{refusal.message} ({causes})")

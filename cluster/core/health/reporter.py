@@ -1,4 +1,4 @@
-"""A node's published health: its own faults, and those that it has found in other nodes (G8)."""
+"""A node's published health: its own faults, and those that it observes in other nodes (G8)."""
 
 from __future__ import annotations
 
@@ -12,15 +12,23 @@ from cluster.wire.health import Cause
 from cluster.wire.messages import ObservedFault
 
 FINDINGS_BYTES_MAX = 240
-"""Bytes of a node's metadata for its findings. If they need more, details are omitted first."""
+"""Bytes of a node's metadata for observed faults. If they need more, details are omitted first."""
 
-_LOG_LINES = {
-    Cause.HOST: ("this host can't run programs", "this host can run programs again"),
-    Cause.JDK: ("this host's JDK is damaged", "this host's JDK is usable again"),
-    Cause.DISK: ("this host's disk fails", "this host's disk works again"),
-    Cause.DRAINED: ("this node takes no new jobs", "this node is no longer drained"),
-    Cause.NO_CHANNEL: ("broken link", "connected to the leader again"),
-    Cause.NO_HEARTBEATS: ("broken link", "the leader's heartbeats arrive again"),
+_BEGIN_LOG_LINES = {
+    Cause.HOST: "this host can't run programs",
+    Cause.JDK: "this host's JDK is damaged",
+    Cause.DISK: "this host's disk fails",
+    Cause.DRAINED: "this node takes no new jobs",
+    Cause.NO_CHANNEL: "broken link",
+    Cause.NO_HEARTBEATS: "broken link",
+}
+_END_LOG_LINES = {
+    Cause.HOST: "this host can run programs again",
+    Cause.JDK: "this host's JDK is usable again",
+    Cause.DISK: "this host's disk works again",
+    Cause.DRAINED: "this node is no longer drained",
+    Cause.NO_CHANNEL: "connected to the leader again",
+    Cause.NO_HEARTBEATS: "the leader's heartbeats arrive again",
 }
 """Summary log lines at the beginning and the end of a fault. Other causes are logged where they are found."""
 
@@ -29,7 +37,8 @@ class HealthReporter:
     """Collects faults from the parts of a node. `NodeCore` publishes them after each event.
 
     Attributes:
-        trouble, findings: the values of these fields of the node's metadata.
+        trouble: this node's own faults, encoded for the field of its metadata with this name.
+        findings: the faults that it observes in other nodes, for the field with this name.
     """
 
     def __init__(self, me: NodeId) -> None:
@@ -57,9 +66,10 @@ class HealthReporter:
         else:
             del self._own_faults[cause]
         self.trouble = encode_trouble(self.faults)
-        begins, ends = _LOG_LINES.get(cause, ("", ""))
-        text = f"{begins}: {detail}" if begins and detail else ends
-        return (Log(Level.SUMMARY, f"{self._me}: {text}"),) if text else ()
+        if cause not in _BEGIN_LOG_LINES:
+            return ()
+        text = f"{_BEGIN_LOG_LINES[cause]}: {detail}" if detail else _END_LOG_LINES[cause]
+        return (Log(Level.SUMMARY, f"{self._me}: {text}"),)
 
     def set_observed_faults(self, cause: Cause, details: Mapping[NodeId, str]) -> None:
         """Replace the list of nodes in which this node sees a fault with this cause."""
