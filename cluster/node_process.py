@@ -77,6 +77,7 @@ from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
 from cluster.telemetry.metrics import Metrics, Reading
 from cluster.telemetry.notify import Notifier
 from cluster.telemetry.readings import (
+    disk_readings,
     loop_readings,
     machine_readings,
     readings_of,
@@ -345,6 +346,7 @@ class Node:
             bridge=self._bridge,
             access=self._access,
             scan_program=self._core.scan,
+            feed_core=self._feed,
             has_spare_capacity=lambda: self._http is None or self._http.site.has_spare_capacity(),
             cleanups=self._cleanups,
         )
@@ -408,6 +410,8 @@ class Node:
         if self._gateway is not None:
             yield from self._gateway.read_metrics()
         has_weak_sandbox = None if self._java is None else self._java.has_weak_sandbox
+        if (space := self._checks.disk_space) is not None:
+            yield from disk_readings(space.free_bytes, space.size_bytes)
         yield from machine_readings(self._certificate_expiry, has_weak_sandbox)
         if self._java is not None:
             yield from self._java.read_metrics()

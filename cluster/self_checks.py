@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from twisted.internet.defer import Deferred, succeed
 from twisted.internet.task import LoopingCall
@@ -23,6 +25,13 @@ if TYPE_CHECKING:
 _INTERRUPTED = frozenset({Verdict.CANCELLED, Verdict.EXPIRED})
 
 
+class DiskSpace(NamedTuple):
+    """The space that a node can use: without the blocks that are reserved for root."""
+
+    free_bytes: int
+    size_bytes: int
+
+
 class SelfChecks:
     """Reports the faults of this host to the core, and keeps them out of the jobs' verdicts.
 
@@ -33,6 +42,9 @@ class SelfChecks:
         jdks: checks a worker's JDKs; None on a gateway.
         store_status: returns the state of a gateway's job store, which checks itself.
         run_in_thread: replaced in tests.
+
+    Attributes:
+        disk_space: as of the last check; None before the first.
     """
 
     def __init__(
@@ -44,6 +56,7 @@ class SelfChecks:
         store_status: Callable[[], JobStoreStatus | None],
         run_in_thread: RunInThread | None = None,
     ) -> None:
+        self.disk_space: DiskSpace | None = None
         self._feed = feed
         self._jdks = jdks
         self._store_status = store_status
@@ -53,7 +66,7 @@ class SelfChecks:
         self._disk_check = PeriodicCheck(
             reactor,
             f"the disk of {state_directory}",
-            partial(check_writable, state_directory),
+            partial(self._check_disk, state_directory),
             partial(self._report, Cause.DISK),
             run_in_thread,
         )
@@ -111,6 +124,12 @@ class SelfChecks:
 
         reviewed: Deferred[Any] = self._jdk_check.check_now().addCallback(judge_jdk)
         return reviewed
+
+    def _check_disk(self, directory: Path) -> str:
+        with suppress(OSError):  # the write reports it
+            usage = shutil.disk_usage(directory)
+            self.disk_space = DiskSpace(usage.free, usage.used + usage.free)
+        return check_writable(directory)
 
     def _poll_store(self) -> None:
         status = self._store_status()

@@ -12,6 +12,7 @@ from cluster.api.job_store import JobStoreStatus
 from cluster.client.encoding import FaultView
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.wire.health import Cause, Condition
+from cluster.wire.layout_health import DatabaseHealth, Tolerances
 
 if TYPE_CHECKING:
     from cluster.local.cluster import LocalCluster
@@ -60,6 +61,8 @@ class Report(msgspec.Struct, frozen=True):
     usable_slots: int | None
     tolerated_failures: int | None
     remarks: tuple[str, ...]
+    database: DatabaseHealth | None = None
+    tolerances: Tolerances | None = None
 
 
 def build_report(view: client.ClusterView, remarks: Sequence[str], rows: Sequence[Row]) -> Report:
@@ -75,6 +78,8 @@ def build_report(view: client.ClusterView, remarks: Sequence[str], rows: Sequenc
         usable_slots=view.usable_slots,
         tolerated_failures=view.tolerated_failures,
         remarks=tuple(remarks),
+        database=view.database,
+        tolerances=view.tolerances,
     )
 
 
@@ -132,12 +137,22 @@ def _subtract_node(view: client.ClusterView, node: client.NodeView) -> client.Cl
     """Return a lower bound of the cluster's health without a node that the gateway still counts."""
     if view.usable_slots is None or view.tolerated_failures is None:
         return view
-    was_counted = node.role != "gateway" and not any(fault.cause in _IN_THE_TABLE for fault in node.faults)
+    was_live = not any(fault.cause in _IN_THE_TABLE for fault in node.faults)
+    tolerances = view.tolerances
+    tolerated_failures = view.tolerated_failures
+    if was_live and tolerances is not None:
+        part = "gateways" if node.role == "gateway" else "peers_and_workers"
+        remaining = max(0, getattr(tolerances, part) - 1)
+        tolerances = msgspec.structs.replace(tolerances, **{part: remaining})
+        tolerated_failures = min(tolerated_failures, remaining)
+    elif was_live and node.role != "gateway":
+        tolerated_failures = max(0, tolerated_failures - 1)
     return msgspec.structs.replace(
         view,
         health=view.health if view.outage else Condition.DEGRADED,
         usable_slots=max(0, view.usable_slots - (node.usable_slots or 0)),
-        tolerated_failures=max(0, view.tolerated_failures - was_counted),
+        tolerated_failures=tolerated_failures,
+        tolerances=tolerances,
     )
 
 
@@ -152,13 +167,15 @@ def read_last_error(cluster: LocalCluster, node: int) -> str:
 
 
 def list_remarks(view: client.ClusterView) -> Iterator[str]:
-    """Yield why the gateway is not ready, and the faults of the nodes that run."""
+    """Yield why the gateway is not ready, and the faults of the database and of the nodes that run."""
     if not view.ready:
         yield f"the gateway is not ready: {view.not_ready_reason}"
     if view.job_store is not None and not view.job_store.ok:
         yield f"the job store fails: {view.job_store.error}"
     for warning in view.job_store.warnings if view.job_store else ():
         yield f"warning: {warning}"
+    if view.database is not None:
+        yield from _list_database_remarks(view.database)
     for node in view.nodes:
         if not view.health and node.trouble and node.status != "FAILED":  # a gateway of 0.5.0 or earlier
             yield f"{node.role} {node.id}: {node.trouble}"
@@ -166,6 +183,16 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
             if fault.cause not in _IN_THE_TABLE and not is_own_store:
                 yield f"{node.role} {node.id}: {fault.cause}: {fault.detail}"
+
+
+def _list_database_remarks(database: DatabaseHealth) -> Iterator[str]:
+    for text in database.faults:
+        yield f"database: {text}"
+    for host in database.hosts:
+        for fault in host.faults:
+            yield f"database host {host.name}: {fault.cause}: {fault.detail}"
+    for warning in database.warnings:
+        yield f"warning: {warning}"
 
 
 def _build_row(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import sys
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
@@ -11,6 +12,8 @@ import click
 import msgspec
 
 from cluster.cli.status_report import Report, Row
+from cluster.limits import MIB
+from cluster.wire.layout_health import DatabaseHostHealth
 
 if TYPE_CHECKING:
     from rich.console import Group
@@ -32,7 +35,7 @@ def show_report(report: Report, *, wide: bool) -> None:
         return
     if columns := _select_columns(report, _WIDE if wide else _PLAIN):
         echo_aligned([columns, *([_format_cell(row, name) for name in columns] for row in report.nodes)])
-    for summary in filter(None, (_summarize_health(report), _summarize_store(report))):
+    for summary in filter(None, _list_summaries(report)):
         click.echo(summary, err=not wide)
     for line in _list_notes(report):
         click.echo(line)
@@ -63,8 +66,7 @@ def build_table(report: Report) -> Group:
         *_summarize_column(workers, "java", "peer"),
         *_summarize_column(workers, "libraries", "peer"),
         *_summarize_column([row for row in rows if row.release != "-"], "release", "node"),
-        _summarize_health(report),
-        _summarize_store(report),
+        *_list_summaries(report),
         *_list_notes(report),
     )
     return Group(table, *map(Text, filter(None, below)))
@@ -99,6 +101,15 @@ def _summarize_column(rows: Sequence[Row], name: str, noun: str) -> Iterator[str
         yield f"{name}{where}: {'none' if value == '-' else value}"
 
 
+def _list_summaries(report: Report) -> Iterator[str]:
+    """Yield the lines on the cluster as a whole; some are empty."""
+    yield _summarize_health(report)
+    yield _summarize_tolerances(report)
+    yield _summarize_store(report)
+    for host in report.database.hosts if report.database else ():
+        yield _summarize_database_host(host)
+
+
 def _summarize_health(report: Report) -> str:
     slots = report.usable_slots
     failures = report.tolerated_failures
@@ -108,8 +119,38 @@ def _summarize_health(report: Report) -> str:
         return f"{report.health}: no job can run"
     return (
         f"{report.health}: {slots} usable slot{'s' * (slots != 1)}; "
-        f"tolerates {failures} more failure{'s' * (failures != 1)} of a peer or worker"
+        f"tolerates {failures} more failure{'s' * (failures != 1)} of {_name_counted_parts(report)}"
     )
+
+
+def _name_counted_parts(report: Report) -> str:
+    if report.tolerances is None:
+        return "a peer or worker"
+    return "a node" if report.tolerances.database is None else "a node or database host"
+
+
+def _summarize_tolerances(report: Report) -> str:
+    """Return what each part of a replicated layout tolerates, unless all tolerate the same."""
+    tolerances = report.tolerances
+    if tolerances is None or report.outage:
+        return ""
+    parts = {"peers and workers": tolerances.peers_and_workers, "gateways": tolerances.gateways}
+    if tolerances.database is not None:
+        parts["database"] = tolerances.database
+    if len(set(parts.values())) == 1:
+        return ""
+    return "tolerated failures: " + ", ".join(f"{part} {count}" for part, count in parts.items())
+
+
+def _summarize_database_host(host: DatabaseHostHealth) -> str:
+    if host.disk_free_bytes is None:
+        return f"database on {host.name}: unknown"
+    parts = ["no role" if host.role == "none" else host.role.replace("_", " ")]
+    if host.lag_bytes is not None:
+        parts.append(f"lag {math.ceil(host.lag_bytes / 1024)} KiB")
+    parts.append("etcd ok" if host.etcd_ok else "etcd fails")
+    parts.append(f"{host.disk_free_bytes / MIB / 1024:.1f} GiB free")
+    return f"database on {host.name}: {', '.join(parts)}"
 
 
 def _summarize_store(report: Report) -> str:

@@ -30,6 +30,7 @@ from cluster.api.schemas import (
 from cluster.client.errors import UNAVAILABLE, Response, ResponseLost, raise_for_status
 from cluster.client.jars import Jars
 from cluster.errors import JobError, RemoteProtocolError
+from cluster.wire.layout_health import DatabaseHealth, Tolerances
 
 T = TypeVar("T")
 
@@ -80,7 +81,8 @@ class ClusterView(msgspec.Struct, frozen=True):
         job_store: the health and the backlog of its job store; None unless it is a gateway that reports them.
         health: `healthy`, `degraded` or `unavailable`. Release 0.5.0 reports no field from here on.
         outage: why no job can run.
-        tolerated_failures: the number of peers or workers that may still fail.
+        tolerated_failures: the number of peers or workers that may still fail; the minimum of `tolerances`.
+        database, tolerances: None unless the layout is replicated, and from release 0.6.0.
     """
 
     leader: int | None = None
@@ -94,6 +96,8 @@ class ClusterView(msgspec.Struct, frozen=True):
     outage: str = ""
     usable_slots: int | None = None
     tolerated_failures: int | None = None
+    database: DatabaseHealth | None = None
+    tolerances: Tolerances | None = None
 
     def node(self, number: int) -> NodeView | None:
         """The node with this id, or None if it is not listed."""

@@ -9,7 +9,7 @@ from typing import Annotated, Literal
 from msgspec import Meta
 
 from cluster.config.lti import LtiSettings
-from cluster.config.section import Bytes, Count, LongSeconds, Seconds, Section
+from cluster.config.section import Bytes, Count, LongSeconds, Port, Seconds, Section
 from cluster.limits import MIB
 
 
@@ -72,6 +72,19 @@ def is_network(text: str) -> bool:
     return True
 
 
+def _is_address(text: str) -> bool:
+    return "/" not in text and is_network(text)
+
+
+class DatabaseHost(Section, frozen=True):
+    """A host of the replicated database, and where it serves its health report."""
+
+    name: Annotated[str, Meta(min_length=1, max_length=253)]
+    """Its name in Patroni."""
+    host: str
+    port: Port = 8009
+
+
 class GatewaySettings(Section, frozen=True):
     """The HTTP server of a gateway."""
 
@@ -96,6 +109,12 @@ class GatewaySettings(Section, frozen=True):
     store_wait_s: Annotated[float, Meta(ge=0, le=60)] = 15.0
     """Seconds for which requests wait while that database is unreachable, as in a switchover; 0: they fail at
     once."""
+    database_hosts: Annotated[tuple[DatabaseHost, ...], Meta(max_length=15)] = ()
+    """The hosts of that database, if Ansible has installed it. Health then covers each of them."""
+    database_standbys: Annotated[int, Meta(ge=0, le=100)] | None = None
+    """The standbys that an operator's own database should have; with fewer, the cluster is degraded."""
+    virtual_address: str = ""
+    """The IP address that keepalived gives to one gateway. Health reports if several have it."""
     connections_max: Count = 4000
     idle_timeout_s: Seconds = 75.0
     tls_certificate_file: str = ""
@@ -150,7 +169,27 @@ class GatewaySettings(Section, frozen=True):
             found.append(f"$.gateway.{missing}: HTTPS needs both a certificate and its key")
         if self.lti.url and not self.exercises:
             found.append("$.gateway.lti: LTI launches exercises: remove it, or `gateway.exercises: false`")
-        return [*found, *self.compat.problems(), *self.lti.problems()]
+        return [*found, *self._list_layout_problems(), *self.compat.problems(), *self.lti.problems()]
+
+    def _list_layout_problems(self) -> list[str]:
+        found = [
+            f"$.gateway.database_hosts: `{entry.host}` is no host name or address"
+            for entry in self.database_hosts
+            if "*" in entry.host or not (_HOST.fullmatch(entry.host) or _is_address(entry.host))
+        ]
+        if len({entry.name for entry in self.database_hosts}) < len(self.database_hosts):
+            found.append("$.gateway.database_hosts: two hosts have the same name")
+        if self.database_hosts and self.database_standbys is not None:
+            found.append("$.gateway.database_standbys: remove it, as gateway.database_hosts gives the number")
+        if self.virtual_address and not _is_address(self.virtual_address):
+            found.append(f"$.gateway.virtual_address: `{self.virtual_address}` is no IP address")
+        is_described = self.database_hosts or self.database_standbys is not None or self.virtual_address
+        if is_described and not self.jobs_store_file:
+            found.append(
+                "$.gateway.jobs_store_file: database_hosts, database_standbys and virtual_address need a "
+                "shared database"
+            )
+        return found
 
 
 _PORTS = {"http": ":80", "https": ":443"}

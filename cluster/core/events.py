@@ -8,6 +8,7 @@ from cluster.ids import Boot, NodeId, Role
 from cluster.wire.dialogues import DialogueState
 from cluster.wire.health import Cause
 from cluster.wire.jobs import Compilation, JobResult, LiveResults, Piece, Program, Refusal
+from cluster.wire.layout_health import DatabaseHealth
 from cluster.wire.messages import Datagram, Frame
 from cluster.wire.runtimes import Offer
 
@@ -159,6 +160,17 @@ class FaultChanged(msgspec.Struct, frozen=True):
     detail: str
 
 
+class LayoutObserved(msgspec.Struct, frozen=True):
+    """A gateway with a shared store has checked its database and its virtual address (G8).
+
+    Attributes:
+        database: None if the settings do not describe its replication.
+    """
+
+    database: DatabaseHealth | None
+    holds_address: bool = False
+
+
 class ProgramScan(msgspec.Struct, frozen=True):
     """The facts in a program's sources. The scan takes long, so an adapter may do it beforehand.
 
@@ -265,6 +277,7 @@ Event = (
     | HostFaultChanged
     | RunnerPreparing
     | FaultChanged
+    | LayoutObserved
     | DrainChanged
     | RequestArrived
     | InputArrived

@@ -221,6 +221,8 @@ class NodeCore:
             case events.FaultChanged():
                 logged = self.health.set_fault(event.cause, event.detail)
                 return (*logged, *self._health_monitor.update_slots(now))
+            case events.LayoutObserved():
+                return self._health_monitor.on_layout_observed(event, now)
             case events.CapacityChanged():
                 return self._health_monitor.set_runner_slots(event.slots, now)
             case events.DrainChanged():

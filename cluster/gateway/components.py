@@ -12,6 +12,7 @@ from treq.client import HTTPClient
 from twisted.web.client import Agent, HTTPConnectionPool
 
 from cluster.config import NodeConfig
+from cluster.core.events import LayoutObserved
 from cluster.gateway.auth.tokens_and_rate_limits import Access
 from cluster.gateway.callbacks.delivery import callbacks_of
 from cluster.gateway.core_bridge import CoreBridge
@@ -22,6 +23,7 @@ from cluster.gateway.jobs.purge_watcher import PurgeWatcher
 from cluster.gateway.jobs.shared_jobs import ALL, SharedJobs
 from cluster.gateway.jobs.state_watcher import StateWatcher
 from cluster.gateway.jobs.store_monitor import MonitoredStore
+from cluster.gateway.layout_monitor import LayoutMonitor, fetch_report
 from cluster.gateway.routes.context import GatewayContext
 from cluster.gateway.routes.peer_client import PeerClient
 from cluster.gateway.server.offloader import SWITCH_INTERVAL_S, Offloader, run_in_thread
@@ -44,12 +46,13 @@ def create_gateway_context(
     slots: Callable[[], int],
     utc: Callable[[], float],
     read_secret: Callable[[Path, str, str], bytes],
+    feed: Callable[[LayoutObserved], None],
     has_spare_capacity: Callable[[], bool],
 ) -> GatewayContext:
     """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
 
-    `slots` returns the slots of the cluster, `utc` Unix time. For `read_secret` see
-    `net.disk.atomic_write`, for `has_spare_capacity` see `StoreThread`.
+    `slots` returns the slots of the cluster, `utc` Unix time. `feed` passes an event to the core. For
+    `read_secret` see `net.disk.atomic_write`, for `has_spare_capacity` see `StoreThread`.
 
     Raises:
         ConfigError: the key file of the callbacks is missing, too short, or open to other users.
@@ -98,6 +101,10 @@ def create_gateway_context(
         leases = Leases(store, engine, shared_jobs, reactor)
         opened.append(("leases", leases.stop))
         leases.start()
+        fetch = partial(fetch_report, Agent(reactor))
+        jobs.services.append(
+            LayoutMonitor(config.gateway, reactor, fetch=fetch, store_status=store.status, feed=feed)
+        )
     opened.append(("jobs", jobs.stop))
     opened.append(("call-backs", callbacks.stop))
     return GatewayContext(

@@ -11,6 +11,7 @@ from cluster.core.snapshots import NodeSnapshot
 from cluster.ids import Role, State, Status
 from cluster.telemetry.metrics import Reading
 from cluster.wire.health import Cause, Condition
+from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
 
 _NOTHING: Mapping[str, str] = {}
 
@@ -163,6 +164,45 @@ def store_readings(store: JobStoreStatus) -> Iterator[Reading]:
             yield _gauge("backup_age_seconds", "Age of the last complete scheduled backup.", backup.age_s)
 
 
+def database_readings(database: DatabaseHealth) -> Iterator[Reading]:
+    """Yield the health of a replicated database, and of each of its hosts."""
+    text = "Standbys that the database should have, and that do not replicate."
+    yield _gauge("database_missing_standbys", text, max(0, database.expected_standbys - database.standbys))
+    text = "Hosts of the database that may still fail."
+    yield _gauge("database_tolerated_failures", text, database.tolerated_failures)
+    text = "1 while the database has a fault that belongs to no single host."
+    yield _gauge("database_degraded", text, bool(database.faults))
+    for host in database.hosts:
+        yield from _database_host_readings(host)
+
+
+def _database_host_readings(host: DatabaseHostHealth) -> Iterator[Reading]:
+    labels = {"host": host.name}
+    text = "1 for the role of a database host."
+    yield _gauge("database_host_role", text, 1, labels | {"database_role": host.role})
+    text = "1 while a database host has a fault; `cause` is the first."
+    cause = host.faults[0].cause if host.faults else ""
+    yield _gauge("database_host_degraded", text, bool(host.faults), labels | {"cause": cause})
+    figures = (
+        ("lag_bytes", "Bytes of the primary's log that a standby has not received.", host.lag_bytes),
+        ("etcd_ok", "1 if a database host's etcd member belongs to a majority.", host.etcd_ok),
+        ("disk_free_bytes", "Free space on a database host's disk.", host.disk_free_bytes),
+        ("disk_size_bytes", "Used and free space on a database host's disk.", host.disk_size_bytes),
+        ("restart_due", "1 if a database host needs a restart after an update.", host.restart_due),
+    )
+    for name, text, value in figures:
+        if value is not None:
+            yield _gauge(f"database_host_{name}", text, value, labels)
+
+
+def disk_readings(free_bytes: int, size_bytes: int) -> Iterator[Reading]:
+    """Yield the space on the disk of this node's state directory."""
+    yield _gauge("disk_free_bytes", "Free space on the disk of this node's state directory.", free_bytes)
+    yield _gauge(
+        "disk_size_bytes", "Used and free space on the disk of this node's state directory.", size_bytes
+    )
+
+
 def exercise_readings(
     attempts: int, attempts_s: float, grades: int, grades_s: float, refused: int
 ) -> Iterator[Reading]:
@@ -261,8 +301,10 @@ def _health(health: ClusterHealth) -> Iterator[Reading]:
         text = "1 for the condition of the cluster, as this gateway sees it (G8)."
         yield _gauge("health", text, health.condition is condition, {"condition": condition.value})
     yield _gauge("usable_slots", "Jobs that the cluster can run at the same time now.", health.usable_slots)
-    text = "Peers or workers that may still fail before no job can run."
+    text = "Peers or workers that may still fail; in a replicated layout, also gateways or database hosts."
     yield _gauge("tolerated_failures", text, health.tolerated_failures)
+    if health.database is not None:
+        yield from database_readings(health.database)
     causes = Counter(cause for node in health.nodes.values() for cause in node.causes)
     for cause in Cause:
         yield _gauge(

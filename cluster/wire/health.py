@@ -19,6 +19,8 @@ class Cause(enum.StrEnum):
     """A gateway does not reach this live peer (L9)."""
     NO_VOTE = "no_vote"
     DUPLICATE_ID = "duplicate_id"
+    DUPLICATE_ADDRESS = "duplicate_address"
+    """This gateway and another one both hold the virtual address."""
     EJECTED = "ejected"
     DRAINED = "drained"
     PREPARING = "preparing"

@@ -188,6 +188,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
         leader_slots: the slots that it uses as the leader while other workers have slots too (W3).
         findings: the faults that it sees in other nodes; None if it, or a node that relayed this, is of
             release 0.5.0 or older.
+        holds_address: set while this gateway has the virtual address. Release 0.6.0 does not relay it.
     """
 
     node: int
@@ -214,6 +215,7 @@ class NodeMetadata(msgspec.Struct, frozen=True):
     waiting: int = 0
     leader_slots: NumberOfSlots = 0
     findings: tuple[ObservedFault, ...] | None = None
+    holds_address: bool | msgspec.UnsetType = msgspec.UNSET
 
 
 class Gossip(Message, tag="g", frozen=True):

@@ -148,3 +148,7 @@ def test_a_gateway_reports_its_failing_store(tmp_path):
     reactor.run_threads()
     reactor.pump([RETRY_S] * 3)
     assert events == [FaultChanged(Cause.STORE, "the disk is full")]
+
+
+def test_the_disk_check_measures_the_free_space(worker):
+    assert 0 < worker.checks.disk_space.free_bytes <= worker.checks.disk_space.size_bytes

@@ -9,11 +9,13 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import attrs
 
+from cluster.core.health.database import has_faults
 from cluster.core.health.faults import Fault, decode_trouble, sort_faults
 from cluster.core.membership.snapshot import MemberView
 from cluster.core.quorum import compute_quorum
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Cause, Condition
+from cluster.wire.layout_health import DatabaseHealth, Tolerances
 from cluster.wire.runtimes import Offer, feature_release
 
 LIVE = frozenset({Status.ALIVE, Status.SUSPECT})
@@ -24,6 +26,9 @@ NO_JOBS_CAUSES = frozenset({Cause.NO_CHANNEL, Cause.EJECTED, Cause.DRAINED, Caus
 
 NO_VOTE_CAUSES = frozenset({Cause.DISK, Cause.NO_HEARTBEATS, Cause.NO_VOTE, Cause.STOPPED, Cause.FAILED})
 """Causes for which a peer can't take part in the next election, or in the leader's lease."""
+
+NO_SERVICE_CAUSES = frozenset({Cause.STORE, Cause.NO_CHANNEL, Cause.PREPARING, Cause.STOPPED, Cause.FAILED})
+"""Causes for which a gateway can't replace another one."""
 
 DAMAGE_CAUSES = frozenset({Cause.JDK, Cause.DISK})
 """Causes that fail only some jobs, so that a worker withdraws its slots only if another one replaces it."""
@@ -76,12 +81,17 @@ class ClusterHealth:
     Attributes:
         outage: why no job can run; empty unless the condition is `UNAVAILABLE`.
         tolerated_failures: how many more peers or workers may fail, whichever they are, until no job can run.
+            In a replicated layout, the minimum of `tolerances`.
+        database: None unless this node is a gateway whose settings describe the database's replication.
+        tolerances: None unless this node is a gateway of a replicated layout.
     """
 
     condition: Condition = Condition.HEALTHY
     outage: str = ""
     tolerated_failures: int = 0
     nodes: Mapping[NodeId, NodeHealth] = attrs.field(factory=dict)
+    database: DatabaseHealth | None = None
+    tolerances: Tolerances | None = None
 
     @property
     def usable_slots(self) -> int:
@@ -97,6 +107,8 @@ class Observation:
         roles: the roles of the configured members.
         own_faults: the faults of this node; its metadata has only the beginning of their details.
         epoch_mismatch: why this node refuses a leader whose epoch is below its own; usually empty.
+        has_shared_store: this node is a gateway that uses PostgreSQL.
+        duplicate_holders: the gateways that have held the virtual address together for too long.
     """
 
     me: NodeId
@@ -105,6 +117,9 @@ class Observation:
     members: Sequence[MemberView]
     own_faults: tuple[Fault, ...] = ()
     epoch_mismatch: str = ""
+    has_shared_store: bool = False
+    database: DatabaseHealth | None = None
+    duplicate_holders: tuple[NodeId, ...] = ()
 
 
 def assess_nodes(observation: Observation) -> dict[NodeId, NodeHealth]:
@@ -163,6 +178,9 @@ def _find_faults(
         faults.append(Fault(Cause.PREPARING, "the compiler is starting"))
     if role is Role.PEER and metadata.state is State.OBSERVING:
         faults.append(Fault(Cause.NO_VOTE, "it may not vote yet, as its state file is new"))
+    if member.node in observation.duplicate_holders:
+        holders = _format_node_ids(observation.duplicate_holders)
+        faults.append(Fault(Cause.DUPLICATE_ADDRESS, f"{holders} hold the virtual address at the same time"))
     published = {fault.cause for fault in faults}
     return faults + [fault for fault in observed if fault.cause not in published]
 
@@ -197,16 +215,42 @@ def count_tolerated_failures(nodes: Collection[NodeHealth]) -> int:
     return max(0, min(spare_votes, spare_workers))
 
 
+def _count_tolerances(observation: Observation, nodes: Collection[NodeHealth]) -> Tolerances | None:
+    """Return what each part tolerates; None unless the layout has several gateways or database hosts."""
+    database = observation.database
+    gateways = [node for node in nodes if node.role is Role.GATEWAY]
+    if database is None and not (observation.has_shared_store and len(gateways) > 1):
+        return None
+    serving = [gateway for gateway in gateways if not gateway.causes & NO_SERVICE_CAUSES]
+    return Tolerances(
+        peers_and_workers=count_tolerated_failures(nodes),
+        gateways=max(0, len(serving) - 1),
+        database=None if database is None else database.tolerated_failures,
+    )
+
+
 def assess_cluster(observation: Observation) -> ClusterHealth:
     """Return the health of the cluster."""
     nodes = assess_nodes(observation)
+    database = observation.database
+    tolerances = _count_tolerances(observation, nodes.values())
     if outage := _explain_outage(observation, nodes):
-        return ClusterHealth(Condition.UNAVAILABLE, outage=outage, nodes=nodes)
+        return ClusterHealth(
+            Condition.UNAVAILABLE, outage, 0, nodes, database=database, tolerances=tolerances
+        )
+    tolerated_failures = count_tolerated_failures(nodes.values())
     is_degraded = any(node.unexpected_faults for node in nodes.values())
+    if tolerances is not None:
+        tolerated_failures = min(tolerated_failures, tolerances.gateways)
+    if database is not None:
+        tolerated_failures = min(tolerated_failures, database.tolerated_failures)
+        is_degraded = is_degraded or has_faults(database)
     return ClusterHealth(
         Condition.DEGRADED if is_degraded else Condition.HEALTHY,
-        tolerated_failures=count_tolerated_failures(nodes.values()),
+        tolerated_failures=tolerated_failures,
         nodes=nodes,
+        database=database,
+        tolerances=tolerances,
     )
 
 

@@ -7,7 +7,7 @@ import msgspec
 from cluster.core.consensus.consensus import Consensus
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Respond, Steps
-from cluster.core.events import CapacityChanged
+from cluster.core.events import CapacityChanged, LayoutObserved
 from cluster.core.health.model import (
     DAMAGE_CAUSES,
     ClusterHealth,
@@ -28,6 +28,9 @@ from cluster.wire.jobs import Refusal, RefusalReason
 
 LINK_GRACE_ROUNDS = 20
 """Gossip rounds for which a channel or heartbeats may be missing before that is a fault."""
+
+ADDRESS_GRACE_S = 12.0
+"""Seconds for which two gateways may seem to hold the virtual address: each checks only every few seconds."""
 
 _WORKER_SHORTAGE_REASONS = frozenset({RefusalReason.NO_WORKER, RefusalReason.QUEUE_TIMEOUT})
 
@@ -71,6 +74,9 @@ class HealthMonitor:
         self._is_withdrawn = False
         self._cached_health: ClusterHealth | None = None
         self._cached_at = now
+        self._layout: LayoutObserved | None = None
+        self._address_ok_at = now
+        self._duplicate_holders: tuple[NodeId, ...] = ()
         self.channel_error = ""
 
     def tick(self, now: float) -> Steps:
@@ -83,11 +89,33 @@ class HealthMonitor:
         steps += self.update_slots(now)
         self._reporter.set_observed_faults(Cause.NO_HEARTBEATS, self._find_silent_voters(now))
         self._publish_leader_state(now)
+        if self._layout is not None:
+            self._check_address(now)
         requests = self._work.client_requests
         if requests is not None and not self._is_connected():
             voters = self._membership.views((self._settings.me, *self._settings.voters), now)
             requests.explain(RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
         return tuple(steps)
+
+    def on_layout_observed(self, event: LayoutObserved, now: float) -> Steps:
+        """Keep the health of the database, and publish whether this gateway holds the virtual address."""
+        if self._layout is None:
+            self._address_ok_at = now
+        self._layout = event
+        return self._membership.update_metadata(now, holds_address=event.holds_address or msgspec.UNSET)
+
+    def _check_address(self, now: float) -> None:
+        holders = [
+            member.node
+            for member in self._membership.snapshot(now).members
+            if member.status is Status.ALIVE
+            and member.metadata is not None
+            and member.metadata.holds_address is True
+        ]
+        if len(holders) <= 1:
+            self._address_ok_at = now
+        is_lasting = now - self._address_ok_at >= ADDRESS_GRACE_S
+        self._duplicate_holders = tuple(sorted(holders)) if is_lasting else ()
 
     def set_runner_slots(self, slots: int, now: float) -> Steps:
         """Offer the slots that the runner has now, unless they are withdrawn."""
@@ -189,6 +217,9 @@ class HealthMonitor:
             members=members,
             own_faults=self._reporter.faults,
             epoch_mismatch=self._explain_epoch_mismatch(now),
+            has_shared_store=self._layout is not None,
+            database=None if self._layout is None else self._layout.database,
+            duplicate_holders=self._duplicate_holders,
         )
 
     def _explain_epoch_mismatch(self, now: float) -> str:

@@ -36,6 +36,16 @@ function drawState(view, alive) {
   drawTile("state", isHealthy ? "Serving" : "Serving, degraded", note, isHealthy ? "good" : "warn");
 }
 
+/** @type {(view: ClusterInfo) => string[]} */
+function listDatabaseRemarks({ database }) {
+  if (!database) return [];
+  const hostFaults = (database.hosts ?? []).flatMap(({ name, faults }) =>
+    (faults ?? []).map(({ detail }) => `database host ${name}: ${detail}`),
+  );
+  const faults = (database.faults ?? []).map((text) => `database: ${text}`);
+  return [...faults, ...hostFaults, ...(database.warnings ?? [])];
+}
+
 async function updateCluster() {
   /** @type {ClusterInfo | null} */
   const view = await gateway.json("v1/cluster").catch(() => null);
@@ -61,7 +71,7 @@ async function updateCluster() {
     const standbys = store.replication
       ? [`database with ${count(store.replication.standbys, "standby")}`]
       : [];
-    const warnings = store.warnings ?? [];
+    const warnings = [...(store.warnings ?? []), ...listDatabaseRemarks(view)];
     const lines = [...(store.ok ? [age, ...standbys] : [store.error]), ...warnings];
     drawTile(
       "backlog",

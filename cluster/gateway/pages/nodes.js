@@ -17,6 +17,7 @@ const CAUSES = {
   unreached: "unreached",
   no_vote: "no vote",
   duplicate_id: "duplicate id",
+  duplicate_address: "duplicate address",
   preparing: "starting",
 };
 

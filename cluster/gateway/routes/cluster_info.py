@@ -17,6 +17,7 @@ from cluster.gateway.cluster_view import ClusterView, NodeView, ShownState
 from cluster.gateway.problems import encode_line
 from cluster.ids import NodeId, Role, State, Status
 from cluster.wire.health import Condition
+from cluster.wire.layout_health import DatabaseHealth, Tolerances
 
 _WORDS = {ShownState.FOLLOWING: "FOLLOWER", ShownState.OBSERVING: "OBSERVER"}
 """The text format's words for states; each other state is its own word."""
@@ -74,11 +75,14 @@ class ClusterInfo(msgspec.Struct, frozen=True):
 
     Attributes:
         job_store: the responding gateway's job store; null on other nodes.
-        health: `degraded` if a node has a fault that no operator has asked for; `unavailable` if no job can
-            run.
+        health: `degraded` if the database has a fault, or a node has one that no operator has asked for;
+            `unavailable` if no job can run.
         outage: why no job can run; empty unless `health` is `unavailable`.
         usable_slots: number of programs that the cluster can run at once now.
-        tolerated_failures: number of peers or workers that may still fail, whichever they are.
+        tolerated_failures: number of peers or workers that may still fail, whichever they are. In a
+            replicated layout, gateways and the hosts of the database count too.
+        database: the replicated database; null unless the responding gateway's settings describe one.
+        tolerances: the parts of `tolerated_failures`; null unless a gateway of a replicated layout responds.
     """
 
     cluster: str
@@ -95,6 +99,8 @@ class ClusterInfo(msgspec.Struct, frozen=True):
     outage: str
     usable_slots: int
     tolerated_failures: int
+    database: DatabaseHealth | None = None
+    tolerances: Tolerances | None = None
 
 
 def leader_of(view: ClusterView) -> int | None:
@@ -132,6 +138,8 @@ def as_json(view: ClusterView, job_store: JobStoreStatus | None = None) -> bytes
         outage=view.health.outage,
         usable_slots=view.health.usable_slots,
         tolerated_failures=view.health.tolerated_failures,
+        database=view.health.database,
+        tolerances=view.health.tolerances,
     )
     return encode_line(info)
 

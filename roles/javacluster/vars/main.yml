@@ -179,6 +179,8 @@ __javacluster_newer_settings:
   - gateway.assist_rate
   - gateway.compat.protected_tests
   - gateway.cors_origins
+  - gateway.database_hosts
+  - gateway.database_standbys
   - gateway.exercises
   - gateway.exercises_bytes
   - gateway.jobs_store_file
@@ -192,6 +194,7 @@ __javacluster_newer_settings:
   - gateway.tls_key_file
   - gateway.trusted_proxies
   - gateway.uploads_bytes
+  - gateway.virtual_address
 
   - gateway.mcp
   - work.dialogues.gateway_max

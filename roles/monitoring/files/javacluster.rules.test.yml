@@ -186,7 +186,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: The job database has lost a standby, and has 1 left.
+              summary: The job database lacks 1 of its standbys.
               runbook: docs/operate/alerts.md#javaclusterstandbylost
       - eval_time: 20m
         alertname: JavaclusterStoreNotMoved
@@ -320,7 +320,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "5", cause: no_channel, severity: warning}
             exp_annotations:
-              summary: "Node 5 lacks slots or its vote: no_channel."
+              summary: "Node 5 has a fault: no_channel."
               runbook: docs/operate/alerts.md#javaclusternodedegraded
       - {eval_time: 10m, alertname: JavaclusterNodeStartsSlowly, exp_alerts: []}
       - eval_time: 16m
@@ -344,3 +344,96 @@ tests:
             exp_annotations:
               summary: Gateway 0 has no leader or no usable slot; programs are refused.
               runbook: docs/operate/alerts.md#javaclusterunavailable
+
+  - name: the expected number of standbys overrides their peak
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_job_store_standbys{node="0"}', values: 2x4 1x35}
+      - {series: 'javacluster_database_missing_standbys{node="0"}', values: 0x20 1x19}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: JavaclusterStandbyLost, exp_alerts: []}
+      - eval_time: 30m
+        alertname: JavaclusterStandbyLost
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The job database lacks 1 of its standbys.
+              runbook: docs/operate/alerts.md#javaclusterstandbylost
+
+  - name: a standby that was lost before the series began is still missing
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_job_store_standbys{node="0"}', values: 1x10}
+      - {series: 'javacluster:job_store_standbys:peak', values: "2"}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: JavaclusterStandbyLost
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The job database lacks 1 of its standbys.
+              runbook: docs/operate/alerts.md#javaclusterstandbylost
+
+  - name: a low disk, one that fills quickly, and one that is steady
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_disk_free_bytes{node="1"}', values: 50x40}
+      - {series: 'javacluster_disk_size_bytes{node="1"}', values: 1000x40}
+      - {series: 'javacluster_disk_free_bytes{node="2"}', values: 700-10x40}
+      - {series: 'javacluster_disk_size_bytes{node="2"}', values: 1000x40}
+      - {series: 'javacluster_disk_free_bytes{node="3"}', values: 300x40}
+      - {series: 'javacluster_disk_size_bytes{node="3"}', values: 1000x40}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: JavaclusterDiskFilling
+        exp_alerts:
+          - exp_labels: {node: "1", severity: warning}
+            exp_annotations:
+              summary: The disk of node 1 has 5% left.
+              runbook: docs/operate/alerts.md#javaclusterdiskfilling
+          - exp_labels: {node: "2", severity: warning}
+            exp_annotations:
+              summary: The disk of node 2 has 40% left.
+              runbook: docs/operate/alerts.md#javaclusterdiskfilling
+
+  - name: database hosts with a fault, a low disk and a due restart
+    interval: 1m
+    input_series:
+      - {series: 'javacluster_database_degraded{node="0"}', values: 0x5 1x65}
+      - {series: 'javacluster_database_host_degraded{node="0", host="a", cause="etcd"}', values: 1x70}
+      - {series: 'javacluster_database_host_degraded{node="0", host="b", cause=""}', values: 0x70}
+      - {series: 'javacluster_database_host_disk_free_bytes{node="0", host="a"}', values: 900x70}
+      - {series: 'javacluster_database_host_disk_size_bytes{node="0", host="a"}', values: 1000x70}
+      - {series: 'javacluster_database_host_disk_free_bytes{node="0", host="b"}', values: 50x70}
+      - {series: 'javacluster_database_host_disk_size_bytes{node="0", host="b"}', values: 1000x70}
+      - {series: 'javacluster_database_host_restart_due{node="0", host="b"}', values: 1x70}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: JavaclusterDatabaseDegraded, exp_alerts: []}
+      - eval_time: 10m
+        alertname: JavaclusterDatabaseDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: The job database may not survive the failure of a host.
+              runbook: docs/operate/alerts.md#javaclusterdatabasedegraded
+      - eval_time: 10m
+        alertname: JavaclusterDatabaseHostDegraded
+        exp_alerts:
+          - exp_labels: {host: a, cause: etcd, severity: warning}
+            exp_annotations:
+              summary: "Database host a has a fault: etcd."
+              runbook: docs/operate/alerts.md#javaclusterdatabasehostdegraded
+      - eval_time: 10m
+        alertname: JavaclusterDatabaseDiskFilling
+        exp_alerts:
+          - exp_labels: {host: b, severity: warning}
+            exp_annotations:
+              summary: The disk of database host b has 5% left.
+              runbook: docs/operate/alerts.md#javaclusterdatabasediskfilling
+      - eval_time: 65m
+        alertname: JavaclusterDatabaseRestartDue
+        exp_alerts:
+          - exp_labels: {host: b, severity: warning}
+            exp_annotations:
+              summary: Database host b needs a restart after an update.
+              runbook: docs/operate/alerts.md#javaclusterdatabaserestartdue

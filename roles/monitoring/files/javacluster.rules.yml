@@ -36,7 +36,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Node {{ $labels.member }} lacks slots or its vote: {{ $labels.cause }}."
+          summary: "Node {{ $labels.member }} has a fault: {{ $labels.cause }}."
           runbook: docs/operate/alerts.md#javaclusternodedegraded
 
       - alert: JavaclusterNodeStartsSlowly
@@ -72,6 +72,17 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} can't write to its disk.
           runbook: docs/operate/alerts.md#javaclusterstoragefailed
+
+      - alert: JavaclusterDiskFilling
+        expr: >-
+          javacluster_disk_free_bytes / javacluster_disk_size_bytes < 0.1
+          or (javacluster_disk_free_bytes / javacluster_disk_size_bytes < 0.5
+              and predict_linear(javacluster_disk_free_bytes[30m], 4 * 3600) < 0)
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of node {{ $labels.node }} has {{ $value | humanizePercentage }} left.
+          runbook: docs/operate/alerts.md#javaclusterdiskfilling
 
       - alert: JavaclusterSandboxDegraded
         expr: javacluster_sandbox_degraded == 1
@@ -114,14 +125,56 @@ groups:
           summary: Gateway {{ $labels.node }} can't store jobs.
           runbook: docs/operate/alerts.md#javaclusterjobstorefailed
 
-      # Only its past tells how many standbys an operator's own database should have.
+      # Without gateway.database_standbys, only its past tells how many an operator's own database should have.
+      # The peak reads its own last value, so it never expires.
+      - record: javacluster:job_store_standbys:peak
+        expr: max(javacluster_job_store_standbys or max_over_time(javacluster:job_store_standbys:peak[7d]))
+
       - alert: JavaclusterStandbyLost
-        expr: max(javacluster_job_store_standbys) < max(max_over_time(javacluster_job_store_standbys[7d]))
+        expr: >-
+          (min(javacluster_database_missing_standbys)
+           or javacluster:job_store_standbys:peak - max(javacluster_job_store_standbys)) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The job database has lost a standby, and has {{ $value }} left.
+          summary: The job database lacks {{ $value }} of its standbys.
           runbook: docs/operate/alerts.md#javaclusterstandbylost
+
+      - alert: JavaclusterDatabaseDegraded
+        expr: max(javacluster_database_degraded) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The job database may not survive the failure of a host.
+          runbook: docs/operate/alerts.md#javaclusterdatabasedegraded
+
+      - alert: JavaclusterDatabaseHostDegraded
+        expr: max by (host, cause) (javacluster_database_host_degraded) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Database host {{ $labels.host }} has a fault: {{ $labels.cause }}."
+          runbook: docs/operate/alerts.md#javaclusterdatabasehostdegraded
+
+      - alert: JavaclusterDatabaseDiskFilling
+        expr: >-
+          min by (host) (
+            javacluster_database_host_disk_free_bytes / javacluster_database_host_disk_size_bytes < 0.1
+            or (javacluster_database_host_disk_free_bytes / javacluster_database_host_disk_size_bytes < 0.5
+                and predict_linear(javacluster_database_host_disk_free_bytes[30m], 4 * 3600) < 0))
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of database host {{ $labels.host }} has {{ $value | humanizePercentage }} left.
+          runbook: docs/operate/alerts.md#javaclusterdatabasediskfilling
+
+      - alert: JavaclusterDatabaseRestartDue
+        expr: max by (host) (javacluster_database_host_restart_due) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Database host {{ $labels.host }} needs a restart after an update.
+          runbook: docs/operate/alerts.md#javaclusterdatabaserestartdue
 
       - alert: JavaclusterStoreNotMoved
         expr: javacluster_job_store_unused_file == 1

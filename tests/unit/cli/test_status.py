@@ -16,10 +16,12 @@ from cluster.api.job_store import BackupStatus, JobStoreStatus, ReplicationStatu
 from cluster.api.schemas import LimitsInfo
 from cluster.cli import main
 from cluster.client import ClusterView, NodeView
+from cluster.core.health.database import assess_hosts
 from cluster.errors import Unavailable
 from cluster.local.cluster import Layout, Life, LocalCluster
 from cluster.local.processes import Process
 from tests.support.cli import invoke, set_response
+from tests.support.database_reports import build_reports, change_host
 from tests.support.terminal import Terminal
 
 
@@ -304,6 +306,29 @@ def test_status_shows_host_release_usable_slots_and_faults(gateway, monkeypatch)
     assert (
         row.items() >= {"host": "10.0.0.5", "release": "0.6.0", "usable_slots": 0, "faults": faults}.items()
     )
+
+
+def test_status_shows_each_database_host_and_the_part_that_limits_the_tolerance(gateway, monkeypatch):
+    reports = build_reports() | {"db-3": "it is down"}
+    change_host(reports, "db-2", restart_due=True)
+    set_cluster(
+        monkeypatch,
+        "degraded",
+        tolerated_failures=0,
+        database=msgspec.to_builtins(assess_hosts(reports)),
+        tolerances={"peers_and_workers": 1, "gateways": 1, "database": 0},
+    )
+    assert invoke("status", "--gateway", gateway, "--wide").stdout.splitlines()[2:] == [
+        "degraded: 4 usable slots; tolerates 0 more failures of a node or database host",
+        "tolerated failures: peers and workers 1, gateways 1, database 0",
+        "database on db-1: primary, etcd ok, 5.0 GiB free",
+        "database on db-2: synchronous standby, lag 2 KiB, etcd ok, 5.0 GiB free",
+        "database on db-3: unknown",
+        "database host db-3: unreachable: it is down",
+        "warning: database host db-2: a restart is due after an update: run playbooks/site.yml",
+    ]
+    report = json.loads(invoke("status", "--gateway", gateway, "--json").stdout)
+    assert report["database"]["hosts"][0]["role"] == "primary"
 
 
 def test_status_check_fails_for_a_dead_process_before_the_gateway_misses_it(tmp_path, monkeypatch):

@@ -54,7 +54,9 @@ def test_a_keyed_run_goes_on_and_its_response_waits(
 def test_a_job_waits_for_an_unreachable_store_and_a_run_with_a_key_does_not(gateway):
     gateway.store.do = lambda _work: Deferred()
     gateway.store.do_without_waiting = lambda _work: fail(ConnectionLost())
-    assert not post(gateway, "/v1/jobs", Idempotency_Key="job").called
+    responses = []
+    post(gateway, "/v1/jobs", Idempotency_Key="job").addBoth(responses.append)
+    assert responses == []
     response, _ = gateway.result(post(gateway, "/v1/run", Idempotency_Key="run"))
     assert response.code == 503
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+import pytest
+
 from twisted.internet.address import IPv4Address
 from twisted.internet.task import Clock
 
@@ -43,6 +45,18 @@ def test_a_503_of_the_server_itself_is_logged(connect, gateway, site):
     assert connect().send(whole).startswith(b"HTTP/1.1 503 ")
     ((_level, line),) = gateway.logs.written
     assert "memory for requests is full" in line
+
+
+@pytest.mark.parametrize("limit", [{"connections_max": 4}, {"pending_bytes": 2000}])
+def test_a_site_lacks_spare_capacity_while_requests_hold_a_quarter_of_a_limit(gateway, clock, limit):
+    site = make_site(gateway.resource, GatewaySettings(**limit), clock)
+    connection = Connection(site)
+    assert site.has_spare_capacity()
+    connection.send(HEAD + b"Content-Length: 500\r\n\r\n" + b"x" * 500)
+    assert not site.has_spare_capacity()
+    gateway.answer(returned(b"done"))
+    assert connection.send_nothing().endswith(b"done")
+    assert site.has_spare_capacity()
 
 
 def test_bodies_of_one_client_shut_out_no_other(gateway: Gateway, clock: Clock) -> None:

@@ -1,0 +1,75 @@
+"""The health of a replicated layout, as gateways report it and clients read it (G8).
+
+Roles and causes are plain text, so that a client can read those of later releases.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+
+class DatabaseFault(msgspec.Struct, frozen=True):
+    """One reason why a host of the database can't do its part.
+
+    Attributes:
+        cause: `unreachable`, `postgres`, `replication`, `etcd` or `disk`.
+        detail: what happened, for people.
+    """
+
+    cause: str
+    detail: str
+
+
+class DatabaseHostHealth(msgspec.Struct, frozen=True):
+    """A host of the replicated database. Its figures are null while it is unreachable.
+
+    Attributes:
+        role: `primary`, `synchronous_standby`, `standby`, or `none` unless it serves or replicates.
+        lag_bytes: the primary's log that a standby has not received yet; null for other roles.
+        etcd_ok: whether its etcd member belongs to a majority.
+        disk_free_bytes: free space for PostgreSQL and etcd.
+        disk_size_bytes: their used and free space.
+        restart_due: whether its programs or their settings have changed since their start.
+        faults: empty if it is healthy.
+    """
+
+    name: str
+    role: str = "none"
+    lag_bytes: int | None = None
+    etcd_ok: bool | None = None
+    disk_free_bytes: int | None = None
+    disk_size_bytes: int | None = None
+    restart_due: bool | None = None
+    faults: tuple[DatabaseFault, ...] = ()
+
+
+class DatabaseHealth(msgspec.Struct, frozen=True):
+    """The health of a replicated job database.
+
+    Attributes:
+        standbys: number of standbys that replicate from the primary.
+        expected_standbys: number of standbys that it should have.
+        tolerated_failures: number of its hosts that may still fail, whichever they are.
+        hosts: empty for an operator's own database.
+        faults: the faults that belong to no single host, for people.
+        warnings: what the operator should correct before it becomes a fault, for people.
+    """
+
+    standbys: int
+    expected_standbys: int
+    tolerated_failures: int
+    hosts: tuple[DatabaseHostHealth, ...] = ()
+    faults: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
+
+
+class Tolerances(msgspec.Struct, frozen=True):
+    """The failures that each part of a replicated layout still tolerates.
+
+    Attributes:
+        database: null if the gateway's settings do not describe the database's replication.
+    """
+
+    peers_and_workers: int
+    gateways: int
+    database: int | None
