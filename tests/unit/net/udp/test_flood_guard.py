@@ -128,18 +128,18 @@ class TestGuard:
         assert not self.guard.filtering
         assert self.loopback.passes(self.loopback.stranger, b"x") == 1
 
-    def test_a_flood_is_dropped_and_members_are_heard(self) -> None:
+    def test_a_flood_is_dropped_and_members_datagrams_pass(self) -> None:
         self.refuse(FLOOD_THRESHOLD)
         assert self.guard.filtering
         assert self.loopback.passes(self.loopback.stranger, b"x") == 0
         assert self.loopback.passes(self.loopback.member, sealer.seal(ME, Resign(1))) == 1
 
-    def test_who_has_spoken_authentically_from_elsewhere_passes_too(self) -> None:
+    def test_the_new_source_of_an_authentic_datagram_passes_the_filter(self) -> None:
         self.refuse(FLOOD_THRESHOLD)
         self.guard.on_authentic_datagram(NodeId(50), self.loopback.stranger.getsockname()[:2])
         assert self.loopback.passes(self.loopback.stranger, *[sealer.seal(ME, Resign(1))] * 50) == 50
 
-    def test_it_ends_when_calm_returns_and_not_before(self) -> None:
+    def test_the_filter_is_removed_only_when_the_flood_is_over(self) -> None:
         self.refuse(FLOOD_THRESHOLD)
         junk = [b"x"] * int(FLOOD_THRESHOLD * FILTER_S)
         assert self.loopback.passes(self.loopback.stranger, *junk) == 0
@@ -148,7 +148,7 @@ class TestGuard:
         self.clock.advance(FILTER_S)
         assert self.loopback.passes(self.loopback.stranger, b"x") == 1
 
-    def test_a_socket_that_is_gone_ends_it(self) -> None:
+    def test_filtering_ends_with_the_socket(self) -> None:
         self.refuse(FLOOD_THRESHOLD)
         self.guard.set_socket(None)
         assert not self.guard.filtering
