@@ -9,7 +9,6 @@ the whole catalogue.
 from __future__ import annotations
 
 import re
-import signal
 from collections.abc import Callable
 from typing import Any
 
@@ -385,12 +384,7 @@ PROCESS_ROWS = (
     _row("H-P7a", "System.exit(139);", FAILED, check=lambda run: run.exit_code == 139),
     _row("H-P7b", "System.exit(143);", FAILED, check=lambda run: run.exit_code == 143),
     _row("H-P7c", "Runtime.getRuntime().halt(143);", FAILED, check=lambda run: run.exit_code == 143),
-    _row(
-        "H-P7d",
-        "Runtime.getRuntime().halt(137);",
-        SIGNALLED,  # docs/reference/differences.md: of all that ends a program, `halt` alone can look like a signal
-        check=lambda run: run.signal == signal.SIGKILL,
-    ),
+    _row("H-P7d", "Runtime.getRuntime().halt(137);", FAILED, check=lambda run: run.exit_code == 137),
     _row("H-P7e", "System.exit(137);", FAILED, check=lambda run: run.exit_code == 137),
     _row("H-P8", UNSAFE + "unsafe.putInt(0L, 1);", SIGNALLED, check=lambda run: run.exit_code is None),
     _row(

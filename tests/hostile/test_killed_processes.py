@@ -65,7 +65,7 @@ def test_a_killed_process_loses_no_job_and_is_counted(
 ) -> None:
     _rested(driver)
     before = _counted(driver)
-    # The program outlasts the moment: a kill during the JVM's shutdown looks like `System.exit(137)`.
+    # The program outlasts the moment, so that there is a process to kill.
     sleep_ms = 500 + round(3000 * moment_s)
     text = main_class(f"Thread.sleep({sleep_ms}); System.out.print({time.monotonic_ns()}L);")
     job = driver.submit(Program((Source("", text),)))
@@ -97,9 +97,3 @@ def test_what_a_terminal_sends_to_all_of_a_job_is_for_the_node_alone(driver: Jav
     assert answer.outcome is not None
     assert (answer.outcome.verdict, answer.outcome.runs[0].stdout) == (Verdict.OK, b"whole")
     assert _counted(driver) == before
-
-
-def test_a_program_that_ends_like_a_kill_is_answered_all_the_same(java: JavaDriver) -> None:
-    """The program runs a second time, which the client does not notice."""
-    run = java.run(main_class('System.out.print("once"); Runtime.getRuntime().halt(137);'))
-    assert (run.verdict, run.signal, run.stdout) == (Verdict.SIGNALLED, signal.SIGKILL, b"once")

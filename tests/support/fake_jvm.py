@@ -69,6 +69,9 @@ class FakeJvm(Jvm):
     def is_runnable(self, thread: int) -> bool:
         return thread in self.threads
 
+    def has_runnable_thread(self) -> bool:
+        return bool(self.threads)
+
     def schedule(self, thread: int, run_s: float, delay_s: float) -> None:
         """Simulate a timeslice of a thread, and its wait before."""
         times = self.threads.get(thread, ThreadTimes())

@@ -11,6 +11,7 @@ launcher is put on the boot class path instead, and each start takes some 7 ms m
 
 from __future__ import annotations
 
+import re
 import subprocess
 from collections.abc import Iterable
 from contextlib import suppress
@@ -42,10 +43,11 @@ from cluster.java.jdk.compilation import (
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 from cluster.java.jdk.hash_patches import CALLERS, patch_callers
+from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
 
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
-    | {"Guards", "IdentityHashes", "LineReader", "Redirects", "SharedJvm"}
+    | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "SharedJvm"}
 )
 """Classes of the harness that become part of `java.base`."""
 
@@ -53,7 +55,7 @@ MAKE_S = 300.0
 """Time limit for each step: ten times what a slow machine needs."""
 
 _KIND = "image"
-_FORM = 4
+_FORM = 5
 """Raised when an image of the same parts is made in another way, so that no kept image is of the old form."""
 
 _TOOLS_QUICK = tuple(f"-J{flag}" for flag in QUICK)
@@ -89,12 +91,24 @@ def _make(jdk: Jdk, image: Path) -> bool:
     harness, inside, program = (classes_of(jdk, image.parent, part) for part in (HARNESS, INSIDE, IMAGE))
     own = {path: data for path, data in harness.items() if _name(path) in LAUNCHER} | inside
     with building(image.parent, _KIND) as work:
-        # Without this patch the image still starts programs, but no JVM is shared.
-        with suppress(OSError, subprocess.CalledProcessError, CannotInsert):
-            own |= patch_callers(_extract(jdk, CALLERS, work / "original"))
+        own |= _patch_classes(jdk, work / "original")
         made = _copied(jdk, image.parent, program, own, work) if program else _linked(jdk, own, work)
         publish(made, image)
     return True
+
+
+def _patch_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
+    """Return the patched classes of the JDK, by path. The image starts programs without either patch."""
+    try:
+        classes = _extract(jdk, rf"{CALLERS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}", directory)
+    except (OSError, subprocess.CalledProcessError):
+        return {}
+    patched = {}
+    with suppress(KeyError, CannotInsert):  # then a kill during the shutdown looks like `System.exit(137)`
+        patched[SHUTDOWN_CLASS] = patch_shutdown(classes.pop(SHUTDOWN_CLASS))
+    with suppress(CannotInsert):  # then no JVM is shared
+        patched |= patch_callers(classes)
+    return patched
 
 
 def _name(path: str) -> str:

@@ -48,6 +48,15 @@ def is_runnable(pid: int, thread: int) -> bool:
         return False
 
 
+def has_runnable_thread(pid: int) -> bool:
+    """Return whether any thread of a process runs or waits for a CPU."""
+    try:
+        threads = os.listdir(f"/proc/{pid}/task")
+    except OSError:
+        return False
+    return any(is_runnable(pid, int(thread)) for thread in threads)
+
+
 @lru_cache(maxsize=1)
 def _read_host(_period: int) -> tuple[int, int]:
     """Return the busy and the stolen clock ticks of all CPUs; zeros where they are hidden."""

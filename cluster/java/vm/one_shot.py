@@ -26,12 +26,14 @@ from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
+    REPORTS_HALT,
     WARM_ORDER,
     WARM_TESTS_ORDER,
     Record,
     RecordReader,
     encode_task,
 )
+from cluster.java.vm.shutdown_meter import ShutdownMeter
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
 from cluster.java.vm.thread_dump import ThreadDump
 from cluster.java.vm.verdict import Cause, Evidence, judge, killed_externally, memory_kind
@@ -181,8 +183,8 @@ class OneShot:
         uncharged_s: seconds that do not count as the program's wall time.
         on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.
         complaint: output of the JVM before it had a program, such as why it did not start.
-        killed_externally: the JVM was killed while its program ran: neither for a limit nor by this node, nor
-            by itself, which the first process of a namespace can't do; only `halt(137)` looks the same.
+        killed_externally: the JVM was killed after it got its program: neither for a limit nor by this node,
+            nor by itself, which the first process of a namespace can't do.
         meter: of the JVM's CPU wait. Its first reading is at the first check, which a short run never has.
         budget: that of the job; without one, no limit is extended.
         starvation: not empty if a time limit expired by the host's fault. The run then has no valid verdict.
@@ -205,7 +207,9 @@ class OneShot:
         self._dump: ThreadDump | None = None
         self._outcome: Record | None = None
         self._ending: Ending | None = None
-        self._exiting = False
+        self._exit: Record | None = None
+        self._halted = False
+        self._shutdown_meter: ShutdownMeter | None = None
         self._left = False
         self._collecting = False
         self._collected_s = 0.0
@@ -426,9 +430,15 @@ class OneShot:
             self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
             self._follow(record.payload)
             return
+        if record.kind == "H":
+            self._halted = True
+            return
         self._update_usage()  # twice at most: the reader yields only one outcome and one exit record
+        if self._shutdown_meter is None:
+            waited_s = self.meter.read() if self.meter.window_s else 0.0
+            self._shutdown_meter = ShutdownMeter(self._clock, self._jvm, waited_s)
         if record.kind == "E":
-            self._exiting = True
+            self._exit = record
         else:
             self._outcome = record
             if record.kind == "L":
@@ -455,6 +465,7 @@ class OneShot:
         self.budget.spare_s -= self._measure_overtime()
         if goes_on:
             self.meter.restart()
+            self._shutdown_meter = None
             self._usage_before = self._usage
             self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
             self._began = self._clock.seconds()
@@ -554,6 +565,11 @@ class OneShot:
         limit_s = self._limits.wall_s
         timing = Timing(self._wall(), self.meter.read())
         spare_s = self._measure_spare()
+        if self._shutdown_meter is not None:
+            # Samples take a hook that yields on a busy host for starved, so they may only extend the limit.
+            sampled = Timing(timing.elapsed_s, max(self._shutdown_meter.sample(), timing.waited_s))
+            if decide_expiry(limit_s, sampled, spare_s) is Expiry.EXTENDED:
+                timing = sampled
         match decide_expiry(limit_s, timing, spare_s) if self.running else Expiry.EXCEEDED:
             case Expiry.EXTENDED:
                 self._timers[0] = self._end_in_time(measure_extension(limit_s, timing, spare_s))
@@ -604,6 +620,8 @@ class OneShot:
             self._kill(Cause.MEMORY)
         else:
             self.meter.poll()
+            if self._shutdown_meter is not None:
+                self._shutdown_meter.sample()
             return _until_check(left, free)
         return 0.0
 
@@ -732,12 +750,15 @@ class OneShot:
         self._prefer_counted(counted if self._dump is None else attrs.evolve(counted, cpu_s=0.0))
         # The report of an exit may be inside an unfinished record, and a test is retried after a kill.
         may_hide_exit = task.listener is not None and self._reader.has_partial_record
+        is_exiting = self._exit is not None or may_hide_exit
         evidence = Evidence(
             cause=self._cause,
             exit_code=ending.exit_code,
             signal=ending.signal,
             outcome=self._outcome,
-            exiting=self._exiting or may_hide_exit,
+            exiting=is_exiting,
+            reports_halt=self._exit is not None and self._exit.payload == REPORTS_HALT,
+            halted=self._halted or (is_exiting and self._reader.has_partial_record),
             data_full=self._usage.data
             > _NEAR * data_limit(limits, stack_of(task.options), thread_stack_of(task.options)),
             cpu_spent=self._cpu() > _NEAR * limits.cpu_s,

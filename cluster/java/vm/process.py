@@ -338,6 +338,10 @@ class Jvm(ProcessProtocol):
         """Return whether a thread runs or waits for a CPU."""
         return accounting.is_runnable(self.pid, thread)
 
+    def has_runnable_thread(self) -> bool:
+        """Return whether any thread runs or waits for a CPU."""
+        return accounting.has_runnable_thread(self.pid)
+
     def send_signal(self, number: int) -> None:
         """Send a signal to the JVM, if it is there."""
         with contextlib.suppress(ProcessLookupError):

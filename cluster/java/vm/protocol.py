@@ -44,6 +44,8 @@ WARM_TESTS_ORDER = b"u"
 """Orders to a launcher for unit tests: open the libraries and define the driver that follows; run samples."""
 SHARE_ORDER = b"s"
 """Order to a waiting launcher: read a program, and then any number of its tests."""
+REPORTS_HALT = b"\x01"
+"""The payload of `E` in a JVM that also sends `H`: its JDK has the patch of `shutdown_patch.py`."""
 _LENGTH = 4
 _NO_TESTS = -1
 """In place of the number of the unit tests' own sources."""
@@ -485,12 +487,13 @@ class Record:
 
     Attributes:
         kind: `R` ready, `W` a warm-up step is done; then `V` value, `L` value too long, `D` done,
-            `X` uncaught exception, `E` exiting; and for unit tests `T` an event, `O` and `P` standard
+            `X` uncaught exception, `E` exiting, `H` halting with the exit code of a kill;
+            and for unit tests `T` an event, `O` and `P` standard
             output and error of the tests; for interactive programs `I`, a read on empty input; for
             traces `S`, a part of the steps.
         payload: for `V`, the value in UTF-8; for `X`, one byte for the kind of memory that ran out, and a
             message; for `T`, see `cluster.java.unit_tests.events`, or `decode_shared_result` in a shared
-            JVM; for `I`, the number of bytes read before.
+            JVM; for `I`, the number of bytes read before; for `E`, `REPORTS_HALT` or a zero.
     """
 
     kind: str
@@ -502,6 +505,7 @@ _OUTCOMES = b"VLDX"
 _EXIT = b"E"
 _EVENT = b"T"
 _OUTPUT = b"OP"
+_HALT = b"H"
 _READ = b"I"
 _STEPS = b"S"
 _HEADER = 5
@@ -515,6 +519,7 @@ class RecordReader:
     is sent, there is one outcome and one exit, in either order, a value is UTF-8, and an exception's record
     has its byte for the kind of memory. Only unit tests have events and output here, as many as they like;
     the output has no nonce, as a program may write what it likes anyway. Nor has a read: see `DialogueRun`.
+    The one halt has none either, because a program that forges it only gives up a retry.
 
     Args:
         payload_max: maximum bytes of a record's payload; a longer one is rejected.
@@ -540,7 +545,7 @@ class RecordReader:
         self._outcome = nonces[:NONCE_BYTES]
         self._exit = nonces[NONCE_BYTES:]
         self._kinds = (
-            _OUTCOMES + _EXIT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
+            _OUTCOMES + _EXIT + _HALT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
         )
         self._max = payload_max + NONCE_BYTES
 
@@ -557,7 +562,11 @@ class RecordReader:
             kind = self._data[0]
             length = int.from_bytes(self._data[1:_HEADER], "big")
             nonce = (
-                self._exit if kind in _EXIT else b"" if kind in _OUTPUT + _READ + _STEPS else self._outcome
+                self._exit
+                if kind in _EXIT
+                else b""
+                if kind in _OUTPUT + _READ + _STEPS + _HALT
+                else self._outcome
             )
             begun = self._data[_HEADER : _HEADER + len(nonce)]
             if (
@@ -576,8 +585,8 @@ class RecordReader:
             if not _is_valid(record):
                 self._break()
                 return
-            if nonce and kind not in _EVENT:
-                used = _EXIT if kind in _EXIT else _OUTCOMES
+            if kind in _OUTCOMES + _EXIT + _HALT:
+                used = _OUTCOMES if kind in _OUTCOMES else bytes([kind])
                 self._kinds = bytes(other for other in self._kinds if other not in used)
             yield record
 

@@ -38,6 +38,8 @@ class Evidence:
         signal: the signal that ended the process itself.
         outcome: the launcher's record of how the entry point ended, when there was one.
         exiting: the launcher saw an orderly exit begin.
+        reports_halt: the launcher has announced that it reports a halt with the exit code of a kill.
+        halted: the launcher has reported such a halt.
         data_full: the last check saw private memory near its limit.
         cpu_spent: the last check saw the CPU time near its limit.
         cpu_passed: the last check saw the CPU time above its limit.
@@ -56,6 +58,8 @@ class Evidence:
     cpu_passed: bool = False
     out_of_memory: bool = False
     collecting: bool = False
+    reports_halt: bool = False
+    halted: bool = False
 
 
 _MEMORY_KINDS = {b"h": "heap", b"m": "metaspace", b"d": "direct", b"t": "threads", b"n": "native"}
@@ -67,7 +71,6 @@ _ABORTED = 127
 _SIGNAL_BASE = 128
 _DEADLY = frozenset(
     {
-        signal.SIGKILL,
         signal.SIGSEGV,
         signal.SIGBUS,
         signal.SIGILL,
@@ -127,8 +130,8 @@ def _exited(code: int) -> str:
 def killed_externally(evidence: Evidence) -> bool:
     """Return whether a SIGKILL ended the run that came neither from this node nor from a kernel limit."""
     bounded = evidence.out_of_memory or evidence.data_full or evidence.cpu_spent
-    ended = evidence.cause is not None or evidence.outcome is not None
-    return _exit(evidence)[1] == signal.SIGKILL and not bounded and not ended
+    is_decided = evidence.cause is not None or bool(memory_kind(evidence.outcome))
+    return _exit(evidence)[1] == signal.SIGKILL and not bounded and not is_decided
 
 
 def memory_kind(record: Record | None) -> str:
@@ -141,11 +144,15 @@ def _exit(evidence: Evidence) -> tuple[int | None, int | None]:
 
     A code above 128 without an orderly exit is a signal reported by bubblewrap, if it is one of those that
     can end the first process of a namespace: SIGKILL, and those that the kernel sends for a fault. `halt`
-    with one of these few codes looks the same; every other code is the program's.
+    with one of these few codes looks the same; every other code is the program's. Only for SIGKILL, which
+    can come from outside at any time, does a patched JDK tell the two apart.
     """
     code = evidence.exit_code
     if evidence.signal is not None:
         return None, evidence.signal
+    if code == _SIGNAL_BASE + signal.SIGKILL:
+        is_own_code = evidence.halted or (evidence.exiting and not evidence.reports_halt)
+        return (code, None) if is_own_code else (None, signal.SIGKILL)
     if code == _ABORTED and not evidence.exiting and evidence.outcome is None:
         return None, signal.SIGABRT
     if code is not None and not evidence.exiting and code - _SIGNAL_BASE in _DEADLY:

@@ -53,6 +53,7 @@ public final class Launcher {
         "javacluster.internal.Launcher$Task",
         "javacluster.internal.Link",
         "javacluster.internal.Constants",
+        "javacluster.internal.HaltReport",
         "javacluster.internal.Host",
         "javacluster.internal.Streams",
         "javacluster.internal.Streams$Framed",
@@ -124,6 +125,7 @@ public final class Launcher {
         Task task = Task.read(control, directory, tests == null ? null : classes);
         control.close();
         Runtime.getRuntime().addShutdownHook(exit);
+        HaltReport.enable(record('H', new byte[0]));
         System.setProperty("sun.java.command", task.command());
         Letter letter = new Letter();
         Object value;
@@ -483,7 +485,7 @@ public final class Launcher {
         return record;
     }
 
-    private static void write(byte[] record) {
+    static void write(byte[] record) {
         write(record, record.length);
     }
 
@@ -573,11 +575,12 @@ public final class Launcher {
 
         Exit(byte[] nonce) {
             super(null, null, "exit", 0, false);
-            record = record('E', nonce);
+            record = record('E', java.util.Arrays.copyOf(nonce, nonce.length + 1));
         }
 
         @Override
         public void run() {
+            record[record.length - 1] = (byte) (HaltReport.isPatched() ? 1 : 0);
             write(record);
             allowHalt();
         }

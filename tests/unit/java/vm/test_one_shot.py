@@ -16,7 +16,7 @@ from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.flags import budget, data_limit, resident_limit
 from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, OneShot, Task
 from cluster.java.vm.process import Collector, Usage
-from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, WARM_TESTS_ORDER
+from cluster.java.vm.protocol import NONCE_BYTES, REPORTS_HALT, WARM_ORDER, WARM_TESTS_ORDER
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
 from tests.support.fake_jvm import FakeJvm
@@ -302,6 +302,35 @@ def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
     scene.jvm.end(137)
     assert scene.result.verdict is Verdict.INTERNAL_ERROR
     assert (scene.one.handed, scene.one.killed_externally) == (False, False)
+
+
+@pytest.mark.parametrize(
+    ("exit_payload", "then", "is_kill"),
+    [
+        pytest.param(REPORTS_HALT, b"", True, id="no halt"),
+        pytest.param(REPORTS_HALT, b"H\0\0\0\0", False, id="halt"),
+        pytest.param(REPORTS_HALT, b"H\0\0\0\x09H\0\0\0\0", False, id="halt inside a forged record"),
+        pytest.param(b"\0", b"", False, id="JDK without the patch"),
+    ],
+)
+def test_exit_code_137_during_the_shutdown_is_a_kill_only_without_a_halt(
+    exit_payload: bytes, then: bytes, is_kill: bool
+) -> None:
+    scene = Scene()
+    scene.ready()
+    scene.record(b"D")
+    scene.record(b"E", exit_payload)
+    scene.jvm.say(CHANNEL, then)
+    scene.jvm.end(137)
+    assert scene.one.killed_externally is is_kill
+    assert scene.result.verdict is (Verdict.SIGNALLED if is_kill else Verdict.RUNTIME_ERROR)
+
+
+def test_a_second_halt_record_ends_the_run() -> None:
+    scene = Scene()
+    scene.ready()
+    scene.jvm.say(CHANNEL, 2 * b"H\0\0\0\0")
+    assert scene.jvm.kills
 
 
 def test_a_flood_on_the_launchers_channel_ends_the_run_at_once() -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import struct
 import threading
@@ -15,6 +16,7 @@ from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.accounting import is_runnable, read_accounting
 from cluster.java.vm.junit_timeouts import parse_limit
 from cluster.java.vm.one_shot import OneShot, Task
+from cluster.java.vm.process import Usage
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import (
     Accounting,
@@ -112,14 +114,15 @@ class Listener:
 class Host:
     """A run with 2 s of wall time, on a fake JVM whose share of a CPU the test chooses."""
 
-    def __init__(self, listener=None, remaining_s=60.0):
+    def __init__(self, listener=None, remaining_s=60.0, cpu_s=100.0):
         self.clock = Clock()
         self.jvm = FakeJvm()
         self.jvm.schedule(MAIN_THREAD, 0.05, 0)
         self.one = OneShot(self.clock, self.jvm)
         self.one.budget = WaitBudget.of_job(remaining_s)
         self.runs = []
-        task = Task(Entry("", "main"), {}, Input(), Limits(wall_s=2), listener=listener)
+        self.thread_ids = itertools.count(TEST_THREAD)
+        task = Task(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
         self.one.run(task, remaining_s).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 
@@ -130,9 +133,23 @@ class Host:
                 self.jvm.schedule(thread, share * STEP_S, (1 - share) * STEP_S)
                 self.clock.advance(STEP_S)
 
-    def send(self, event):
+    def take_turns(self, seconds, share):
+        """Like `compute`, but each step has a new thread, whose counters end with it."""
+        for _step in range(round(seconds / STEP_S)):
+            self.compute(STEP_S, share, next(self.thread_ids))
+            self.jvm.used = Usage(cpu_s=self.jvm.cpu_s() + share * STEP_S)
+            for thread in list(self.jvm.threads)[:-1]:
+                self.jvm.end_thread(thread)
+
+    def sleep(self, seconds):
+        self.jvm.threads.clear()
+        for _step in range(round(seconds / STEP_S)):
+            if not self.jvm.kills:
+                self.clock.advance(STEP_S)
+
+    def send(self, event, kind=b"T"):
         nonce = self.jvm.written[CONTROL][1:][:NONCE_BYTES]
-        self.jvm.say(CHANNEL, b"T" + struct.pack(">I", NONCE_BYTES + len(event)) + nonce + event)
+        self.jvm.say(CHANNEL, kind + struct.pack(">I", NONCE_BYTES + len(event)) + nonce + event)
 
     def time_out(self, share, thread, accompanied):
         """Run a unit test until its timeout of 1 s."""
@@ -219,6 +236,49 @@ def test_extensions_use_only_the_jobs_budget():
     assert host.one.starvation
     assert host.clock.seconds() == pytest.approx(4, abs=0.05)
     assert host.one.budget.spare_s == pytest.approx(0, abs=0.05)
+
+
+def begin_shutdown(after_s):
+    host = Host()
+    host.sleep(after_s)
+    host.send(b"", kind=b"D")
+    return host
+
+
+def test_a_wait_during_the_shutdown_is_not_charged():
+    host = begin_shutdown(after_s=1.7)
+    host.take_turns(3, share=0.05)
+    assert not host.jvm.kills
+    host.jvm.end(0)
+    assert host.runs[0].verdict is Verdict.OK
+
+
+def test_the_time_between_the_exit_and_its_report_is_not_charged():
+    host = begin_shutdown(after_s=1.7)
+    host.jvm.killed = True
+    host.sleep(1)
+    assert not host.jvm.kills
+
+
+def test_a_shutdown_hook_that_sleeps_is_charged():
+    host = begin_shutdown(after_s=1.7)
+    host.sleep(60)
+    assert host.clock.seconds() == pytest.approx(2, abs=0.02)
+
+
+@pytest.mark.parametrize("share", [1, 0.25])
+def test_a_shutdown_hook_that_computes_is_charged_its_cpu_time(share):
+    host = begin_shutdown(after_s=1)
+    host.take_turns(20, share)
+    assert (host.clock.seconds() - 1) * share == pytest.approx(1, abs=0.05)
+
+
+def test_a_shutdown_hook_that_is_always_runnable_can_not_starve_its_job():
+    host = begin_shutdown(after_s=1.7)
+    host.take_turns(60, share=0.001)
+    host.jvm.end()
+    assert host.runs[0].verdict is Verdict.TIME_LIMIT
+    assert not host.one.starvation
 
 
 def test_the_wait_of_one_unit_test_does_not_extend_the_next():
