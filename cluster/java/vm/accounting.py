@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import contextlib
+import gzip
 import os
 import re
 import time
 from collections.abc import Callable
-from functools import lru_cache
+from functools import cache, lru_cache
+from pathlib import Path
 
 from cluster.java.host.kernel_files import read_kernel_file
 from cluster.java.vm.starvation import Accounting, ThreadTimes
+from cluster.java.vm.steal import HostTicks, Kernel
 
 _NANOSECONDS = 1e9
 _SLEEPS = re.compile(rb"\nvoluntary_ctxt_switches:\s*(\d+)")
@@ -25,9 +28,9 @@ def read_accounting(pid: int, read_cpu: Callable[[], float]) -> Accounting | Non
     except OSError:
         return None
     threads = {int(name): times for name in names if (times := read_thread(pid, int(name)))}
-    busy, stolen = _read_host(int(time.clock_gettime(time.CLOCK_BOOTTIME) * _HOST_READS_PER_S))
+    host = read_host_ticks()
     cpu_s = read_cpu()  # last, so that it includes the threads' times
-    return Accounting(cpu_s, threads, busy, stolen) if threads and cpu_s else None
+    return Accounting(cpu_s, threads, host.busy, host.stolen) if threads and cpu_s else None
 
 
 def read_thread(pid: int, thread: int) -> ThreadTimes | None:
@@ -57,11 +60,33 @@ def has_runnable_thread(pid: int) -> bool:
     return any(is_runnable(pid, int(thread)) for thread in threads)
 
 
-@lru_cache(maxsize=1)
-def _read_host(_period: int) -> tuple[int, int]:
+@cache
+def kernel_charges_steal() -> bool:
+    """Return whether the running kernel counts steal time as a thread's run time."""
+    system = os.uname()
+    command_line = b""
+    with contextlib.suppress(OSError):
+        command_line = read_kernel_file("/proc/cmdline")
+    return Kernel(_read_config(system.release), command_line, system.version, system.machine).charges_steal
+
+
+def _read_config(release: str) -> bytes | None:
+    with contextlib.suppress(OSError):
+        return gzip.decompress(read_kernel_file("/proc/config.gz"))
+    with contextlib.suppress(OSError):
+        return Path(f"/boot/config-{release}").read_bytes() or None
+    return None
+
+
+def read_host_ticks() -> HostTicks:
     """Return the busy and the stolen clock ticks of all CPUs; zeros where they are hidden."""
+    return _read_host(int(time.clock_gettime(time.CLOCK_BOOTTIME) * _HOST_READS_PER_S))
+
+
+@lru_cache(maxsize=1)
+def _read_host(_period: int) -> HostTicks:
     with contextlib.suppress(OSError, ValueError):
         ticks = read_kernel_file("/proc/stat").partition(b"\n")[0].split()[1:9]
         user, nice, system, _idle, _iowait, irq, softirq, steal = map(int, ticks)
-        return user + nice + system + irq + softirq, steal
-    return 0, 0
+        return HostTicks(user + nice + system + irq + softirq, steal)
+    return HostTicks()

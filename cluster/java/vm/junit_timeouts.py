@@ -16,6 +16,7 @@ from twisted.internet.interfaces import IReactorTime
 from cluster.errors import RemoteProtocolError
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import Expiry, ThreadTimes, Timing, decide_expiry
+from cluster.java.vm.steal import scale_run_time
 from cluster.java.vm.wait_meter import WaitMeter
 
 REPORT_PREFIX = b'{"event":"timeout"'
@@ -41,13 +42,15 @@ def parse_limit(message: str) -> float | None:
 
 @attrs.frozen
 class _AbandonedThread:
-    """The thread of a test that timed out while it was starved, with its counters at that time."""
+    """The thread of a test that timed out while it was starved, and the counters at that time."""
 
     id: int
     since: float
     times: ThreadTimes
     limit_s: float
     timing: Timing
+    jvm_cpu_s: float
+    jvm_stolen_s: float
 
 
 class JunitTimeouts:
@@ -90,7 +93,15 @@ class JunitTimeouts:
         if thread is None or times is None:
             self.starvation = timing.describe(SUBJECT)
         else:
-            self._abandoned[thread] = _AbandonedThread(thread, self._clock.seconds(), times, limit_s, timing)
+            self._abandoned[thread] = _AbandonedThread(
+                id=thread,
+                since=self._clock.seconds(),
+                times=times,
+                limit_s=limit_s,
+                timing=timing,
+                jvm_cpu_s=self._jvm.cpu_s(),
+                jvm_stolen_s=self._jvm.stolen_s,
+            )
 
     def check(self, spare_s: float) -> None:
         """Decide the timeouts whose threads have ended or had their time; see `decide_expiry`."""
@@ -106,7 +117,9 @@ class JunitTimeouts:
     def _measure(self, thread: _AbandonedThread, times: ThreadTimes) -> Timing:
         elapsed_s = self._clock.seconds() - thread.since
         if self._jvm.is_runnable(thread.id):  # the kernel adds a delay only at its end
-            waited_s = elapsed_s - (times.run_s - thread.times.run_s)
+            cpu_s = self._jvm.cpu_s() - thread.jvm_cpu_s
+            stolen_s = self._jvm.stolen_s - thread.jvm_stolen_s
+            waited_s = elapsed_s - scale_run_time(times.run_s - thread.times.run_s, cpu_s, stolen_s)
         else:
             waited_s = min(times.delay_s - thread.times.delay_s, elapsed_s)
         return Timing(thread.timing.elapsed_s + elapsed_s, thread.timing.waited_s + waited_s)

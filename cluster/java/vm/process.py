@@ -34,6 +34,7 @@ from cluster.java.sandbox.syscalls import pidfd_open, pidfd_send_signal
 from cluster.java.vm import accounting
 from cluster.java.vm.flags import JVM_THREADS
 from cluster.java.vm.starvation import Accounting, ThreadTimes
+from cluster.java.vm.steal import StealFilter, scale_run_time
 
 FILE_BYTES = 1536
 """Kernel memory for a file, beside its content: inode, directory entry, name of up to 255 bytes."""
@@ -193,6 +194,8 @@ class Jvm(ProcessProtocol):
         pid: the JVM's process id on this host; 0 until it is known.
         on_data: called with descriptor and bytes, for all but descriptor 5.
         confinement: set by the caller that starts the JVM, in the same turn of the reactor.
+        stolen_s: steal time that the kernel has counted as the JVM's, as of the last reading. The CPU times
+            that this class returns are without it, except the counters of single threads.
         cgroup_usage: usage counted by the JVM's cgroup until the end; None without a cgroup.
         complaint: why the JVM's limits or cgroup could not be set, if so.
         ended: fires with an `Ending` when all processes of the JVM are dead and reaped.
@@ -207,6 +210,8 @@ class Jvm(ProcessProtocol):
         self.on_data: Callable[[int, bytes], None] = lambda _fd, _data: None
         self.confinement: Confinement | None = None
         self.cgroup_usage: CgroupUsage | None = None
+        self._steal_filter = StealFilter() if accounting.kernel_charges_steal() else None
+        self.stolen_s = 0.0
         self.complaint = ""
         self._doomed = self._exited = self._info_over = False
         self.ended: Deferred[Ending] = Deferred()
@@ -319,16 +324,25 @@ class Jvm(ProcessProtocol):
 
     def usage(self) -> Usage | None:
         """Return the resources that the JVM has used until now; None if it is gone or has no known id."""
-        return usage_of(self.pid) if self.pid and self.alive else None
+        usage = usage_of(self.pid) if self.pid and self.alive else None
+        return None if usage is None else attrs.evolve(usage, cpu_s=self._subtract_steal(usage.cpu_s))
 
     def cpu_s(self) -> float:
         """Return the JVM's CPU time until now, much faster than `usage`; 0 if it is gone."""
         seconds = _read_cpu_clock(self.pid) if self.pid and self.alive else None
-        return (self.usage() or Usage()).cpu_s if seconds is None else seconds
+        return (self.usage() or Usage()).cpu_s if seconds is None else self._subtract_steal(seconds)
+
+    def _subtract_steal(self, run_s: float) -> float:
+        if self._steal_filter is None:
+            return run_s
+        cpu_s = self._steal_filter.subtract_steal(run_s, accounting.read_host_ticks())
+        self.stolen_s = run_s - cpu_s
+        return cpu_s
 
     def read_accounting(self) -> Accounting | None:
         """Return the scheduler's counters of all threads; None if the JVM is gone, or there are none."""
-        return accounting.read_accounting(self.pid, self.cpu_s) if self.pid and self.alive else None
+        counters = accounting.read_accounting(self.pid, self.cpu_s) if self.pid and self.alive else None
+        return None if counters is None else attrs.evolve(counters, stolen_s=self.stolen_s)
 
     def read_thread(self, thread: int) -> ThreadTimes | None:
         """Return the scheduler's counters of one thread; None if it has ended."""
@@ -352,7 +366,10 @@ class Jvm(ProcessProtocol):
 
     def collector(self) -> Collector:
         """Return the activity of the JVM's garbage collector."""
-        return collector_of(self.pid) if self.pid and self.alive else Collector()
+        collector = collector_of(self.pid) if self.pid and self.alive else Collector()
+        if not self.stolen_s:
+            return collector
+        return attrs.evolve(collector, cpu_s=scale_run_time(collector.cpu_s, self.cpu_s(), self.stolen_s))
 
     def file_bytes(self) -> int:
         """Return the kernel memory for its files, even empty ones; 0 where a cgroup counts it."""
@@ -363,7 +380,7 @@ class Jvm(ProcessProtocol):
     def cgroup_cpu_s(self) -> float:
         """Return the CPU time that the JVM's cgroup counted until now; 0 without one."""
         cgroup = self.confinement.cgroup if self.confinement is not None else None
-        return cgroup.cpu_s() if cgroup is not None else 0.0
+        return cgroup.cpu_s() - self.stolen_s if cgroup is not None else 0.0
 
     def kill(self) -> None:
         """Kill the JVM and everything inside at once: it is the first process of its namespace.
@@ -416,7 +433,9 @@ class Jvm(ProcessProtocol):
             self._pidfd = -1
         if self.confinement is not None:
             cgroup = self.confinement.cgroup
-            self.cgroup_usage = cgroup.usage() if cgroup is not None else None
+            if cgroup is not None:
+                usage = cgroup.usage()
+                self.cgroup_usage = attrs.evolve(usage, cpu_s=usage.cpu_s - self.stolen_s)
             self.confinement.clean()
         status = reason.value
         if isinstance(status, ProcessDone | ProcessTerminated):

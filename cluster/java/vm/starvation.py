@@ -11,6 +11,8 @@ from collections.abc import Mapping
 
 import attrs
 
+from cluster.java.vm.steal import scale_run_time
+
 WAIT_FACTOR = 2
 WAIT_ALLOWED_S = 10.0
 """A limit is extended by at most `WAIT_FACTOR` times itself, or by `WAIT_ALLOWED_S` if that is more."""
@@ -98,7 +100,7 @@ class WaitBudget:
 
 @attrs.frozen
 class ThreadTimes:
-    """A thread's CPU time, run-queue delay, timeslices, and voluntary context switches."""
+    """A thread's run time, run-queue delay, timeslices, and voluntary context switches."""
 
     run_s: float = 0.0
     delay_s: float = 0.0
@@ -115,12 +117,14 @@ class Accounting:
         threads: by id, in the order of their creation.
         host_busy, host_stolen: clock ticks for which the host's CPUs ran, and for which a hypervisor did not
             let them.
+        stolen_s: steal time that the threads' run times include, and `cpu_s` does not.
     """
 
     cpu_s: float
     threads: Mapping[int, ThreadTimes]
     host_busy: int = 0
     host_stolen: int = 0
+    stolen_s: float = 0.0
 
 
 def measure_demands(before: Accounting, after: Accounting) -> dict[int, float]:
@@ -130,10 +134,12 @@ def measure_demands(before: Accounting, after: Accounting) -> dict[int, float]:
     latency is its own choice, and is left out.
     """
     steal_ratio = max(after.host_stolen - before.host_stolen, 0) / max(after.host_busy - before.host_busy, 1)
+    cpu_s = after.cpu_s - before.cpu_s
+    stolen_s = after.stolen_s - before.stolen_s
     demands = {}
     for thread, last in after.threads.items():
         first = before.threads.get(thread, ThreadTimes())
-        run_s = last.run_s - first.run_s
+        run_s = scale_run_time(last.run_s - first.run_s, cpu_s, stolen_s)
         sleeps = last.sleeps - first.sleeps
         polls = max(sleeps - run_s / BURST_S, 0)
         yields = max(last.slices - first.slices - sleeps - run_s / TIMESLICE_S, 0)
