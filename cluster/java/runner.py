@@ -46,7 +46,7 @@ from cluster.java.trace import trace_runs
 from cluster.java.unit_tests import running, variant_runs
 from cluster.java.uploads.parts import Perform, with_uploads
 from cluster.java.uploads.store import UploadStore
-from cluster.java.vm.live_output import LiveOutput, Tell
+from cluster.java.vm.live_output import LiveOutput, OnProgress
 from cluster.java.vm.pool import RunnerPool
 from cluster.limits import Limits, bounded
 from cluster.wire.jobs import Job, JobResult, Verdict
@@ -100,7 +100,7 @@ class JavaRunner:
         slots: int,
         caps: Limits,
         on_capacity: Callable[[int], None],
-        on_progress: Tell = lambda _progress: None,
+        on_progress: OnProgress = lambda _progress: None,
         on_trouble: Callable[[str], None] = lambda _why: None,
         default_limits: Limits | None = None,
         on_step: Receive = lambda _name, _how_far: None,
@@ -397,7 +397,7 @@ class JavaRunner:
         """Send the live output of a running job again from its beginning."""
         work = self._works.get(job_id)
         if work is not None and work.progress is not None:
-            work.progress.again()
+            work.progress.resend()
 
     def feed(self, frame: Feed) -> None:
         """Pass input or an order to an interactive job."""

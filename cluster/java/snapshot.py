@@ -123,7 +123,7 @@ def snapshot_of(
         warm_starts=jvms.warm_starts,
         cold_starts=jvms.cold_starts,
         waiting=jvms.waiting,
-        rehearsed=jvms.rehearsed,
+        rehearsed=jvms.fully_warm,
         lost=jvms.lost,
         struck=killed_externally,
         compilers_lost=compiling.lost,

@@ -61,8 +61,8 @@ runpy.run_module("cluster.tools.bench.alone", run_name="__main__", alter_sys=Tru
 _TALKATIVE = """
 import runpy, sys
 from cluster.java.vm import one_shot as oneshot
-take = oneshot._Stream.take
-oneshot._Stream.take = lambda self, data, limit: take(self, data, 3 * limit)
+append = oneshot._OutputBuffer.append
+oneshot._OutputBuffer.append = lambda self, data, limit: append(self, data, 3 * limit)
 sys.argv[1:] = sys.argv[4:]  # python -m module
 runpy.run_module("cluster.tools.bench.alone", run_name="__main__", alter_sys=True)
 """

@@ -39,10 +39,10 @@ class FakeJvm(Jvm):
     def close(self, child_fd: int) -> None:
         self.closed.append(child_fd)
 
-    def gone(self) -> bool:
+    def has_exited(self) -> bool:
         return self.killed or not self.alive
 
-    def bound_cpu(self, seconds: float) -> None:
+    def limit_cpu_time(self, seconds: float) -> None:
         self.bound = seconds
 
     def cgroup_cpu_s(self) -> float:
@@ -55,7 +55,7 @@ class FakeJvm(Jvm):
     def cpu_s(self) -> float:
         return (self.used or Usage()).cpu_s
 
-    def collector(self) -> Collector:
+    def read_collector(self) -> Collector:
         return self.collects
 
     def read_accounting(self) -> Accounting | None:
@@ -80,7 +80,7 @@ class FakeJvm(Jvm):
     def end_thread(self, thread: int) -> None:
         self.ended_threads_s += self.threads.pop(thread).run_s
 
-    def working(self) -> bool:
+    def is_working(self) -> bool:
         return False
 
     def file_bytes(self) -> int:

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
-from cluster.java.vm.pool import AFTER_S as REFILL_S
+from cluster.java.vm.pool import REFILL_DELAY_S
 from cluster.wire.jobs import (
     DataFile,
     Helper,
@@ -49,7 +49,7 @@ class Judged(Performing):
             for which in range(len(self.scene.started)):
                 if which not in self._ended and self.scene.orders(which).startswith(b"t"):
                     return which
-            self.scene.clock.advance(REFILL_S)
+            self.scene.clock.advance(REFILL_DELAY_S)
             self.refill()
         raise AssertionError("no program runs")
 

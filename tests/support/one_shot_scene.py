@@ -23,13 +23,13 @@ class Scene:
     def __init__(self, remaining_s: float = 60.0, *, reports_stack: bool = False, **limits: float) -> None:
         self.clock = Clock()
         self.jvm = FakeJvm()
-        self.one = OneShot(self.clock, self.jvm)
+        self.one_shot = OneShot(self.clock, self.jvm)
         self.limits = Limits(**{"wall_s": 2.0, "cpu_s": 1.0, "output_bytes": 8, **limits})
         self.results: list[Run] = []
         task = Task(
             Entry("A", "run"), {"A": b"class"}, Input(("x",), b"in"), self.limits, reports_stack=reports_stack
         )
-        self.one.run(task, remaining_s).addCallback(self.results.append)
+        self.one_shot.run(task, remaining_s).addCallback(self.results.append)
 
     def ready(self) -> None:
         self.jvm.say(CHANNEL, READY)

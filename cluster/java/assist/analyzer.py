@@ -229,7 +229,7 @@ class Analyzer:
         self._set_timer(None)
         if not self._is_ready and not self._is_stopping:
             stderr = self._stderr.decode(errors="replace").strip()
-            self._back_off((jvm.complaint if jvm else "") or stderr or f"it ended with {ending}")
+            self._back_off((jvm.setup_error if jvm else "") or stderr or f"it ended with {ending}")
         self._finish(_CRASHED if ending.exit_code == OUT_OF_MEMORY else _DROPPED)
         self._advance()
         return ending

@@ -440,7 +440,7 @@ class Compiler:
             if instance.ever_ready and not self._stopping:
                 self._start_spare()
                 return ending
-            self.complaint = instance.jvm.complaint or instance.complaint
+            self.complaint = instance.jvm.setup_error or instance.complaint
             if not self._stopping:
                 self._log.error("a compiler did not start: {why}", why=self.complaint.strip())
                 self._retry_later(transient=is_transient(self.complaint) or ending.killed)

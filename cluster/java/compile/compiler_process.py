@@ -130,7 +130,7 @@ class CompilerProcess:
         ticket.tries += 1
         began = self._clock.seconds()
         remaining_s = max(ticket.deadline - began, 0)
-        latest = began + min(ticket.limit_s + WaitBudget.of_job(remaining_s).spare_s, remaining_s)
+        latest = began + min(ticket.limit_s + WaitBudget.for_job(remaining_s).spare_s, remaining_s)
         meter = WaitMeter(self._clock, self.jvm)
         limit_s = min(ticket.limit_s, remaining_s)
         self._timer = self._clock.callLater(limit_s, self._expire, ticket, limit_s, meter, began, latest)

@@ -20,7 +20,7 @@ from cluster.java.dialogues.monitor import DialogueMonitor
 from cluster.java.dialogues.probes import Footprint, is_reading, measure_footprint
 from cluster.java.dialogues.reports import DialogueReports
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
-from cluster.java.vm.live_output import Tell
+from cluster.java.vm.live_output import OnProgress
 from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.verdict import Cause
 from cluster.limits import DIALOGUE_INPUT_MAX
@@ -58,7 +58,7 @@ class DialogueRun:
         self,
         clock: IReactorTime,
         job: Job,
-        tell: Tell,
+        tell: OnProgress,
         monitor: DialogueMonitor,
         on_parked: Callable[[bool], None],
     ) -> None:
@@ -109,7 +109,7 @@ class DialogueRun:
         """Take the JVM for the next start of the program; each start has a new number, and no input."""
         previous = self._one_shot
         self._one_shot = one_shot
-        one_shot.stays_open = True
+        one_shot.keeps_stdin_open = True
         one_shot.on_read = self._on_read
         if previous is None:
             return
@@ -133,11 +133,11 @@ class DialogueRun:
         one_shot = self._one_shot
         if frame.run == self._state.run:
             if frame.action is FeedAction.REPEAT:
-                self.reports.again()
+                self.reports.resend()
             elif frame.action is FeedAction.RESTART and one_shot is not None:
                 self._restart = True
                 one_shot.cancel()
-            elif one_shot is not None and one_shot.handed:
+            elif one_shot is not None and one_shot.has_program:
                 self._accept(one_shot, frame)
         self.reports.report()
 
@@ -298,4 +298,4 @@ class DialogueRun:
 def _is_blocked(one_shot: OneShot) -> bool:
     """Return whether the program waits in a read that bypasses `System.in`, which no launcher reports."""
     jvm = one_shot.jvm
-    return not jvm.is_open(CONTROL) and not jvm.unread(STDIN) and is_reading(jvm.pid)
+    return not jvm.is_open(CONTROL) and not jvm.count_unread(STDIN) and is_reading(jvm.pid)

@@ -9,7 +9,7 @@ import msgspec
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.events import RunProgressed
-from cluster.java.vm.live_output import PAUSE_S, LiveOutput, Tell
+from cluster.java.vm.live_output import PAUSE_S, LiveOutput, OnProgress
 from cluster.wire.dialogues import DialogueState
 from cluster.wire.jobs import Stream
 
@@ -18,9 +18,9 @@ class DialogueReports(LiveOutput):
     """Sends output as `LiveOutput` does, and the result of `describe` with it."""
 
     def __init__(
-        self, clock: IReactorTime, job: str, tell: Tell, describe: Callable[[], DialogueState]
+        self, clock: IReactorTime, job: str, on_progress: OnProgress, describe: Callable[[], DialogueState]
     ) -> None:
-        super().__init__(clock, job, tell)
+        super().__init__(clock, job, on_progress)
         self._describe = describe
         self._due = False
 
@@ -36,15 +36,15 @@ class DialogueReports(LiveOutput):
     def reset(self) -> None:
         """Forget the output, as the program starts anew."""
         self._runs = {}
-        self._compiled_told = False
+        self._is_compilation_sent = False
 
     def _send(self) -> None:
         self._timer = None
-        compilation = None if self._compiled_told else self._compilation
-        pieces = self._unsent()
+        compilation = None if self._is_compilation_sent else self._compilation
+        pieces = self._take_pieces()
         if compilation is None and not pieces and not self._due:
             return
-        self._compiled_told = self._compilation is not None
+        self._is_compilation_sent = self._compilation is not None
         self._due = False
         self._timer = self._clock.callLater(PAUSE_S, self._send)
         state = self._describe()
@@ -56,4 +56,4 @@ class DialogueReports(LiveOutput):
                 stderr=sent[Stream.STDERR],
                 waiting=state.waiting and all(sent[name] == len(written.streams[name]) for name in Stream),
             )
-        self._tell(RunProgressed(self._job, compilation, pieces, state))
+        self._on_progress(RunProgressed(self._job, compilation, pieces, state))

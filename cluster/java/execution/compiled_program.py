@@ -17,10 +17,16 @@ from cluster.java.compile.module_warnings import add_module_warnings
 from cluster.java.compile.start_hints import describe_assertions, describe_other_mains, has_assertions
 from cluster.java.compile.wrapped_program import wrap_program
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import compiler_options, jars_of, may_vary, provides, with_binaries
+from cluster.java.execution.support_files import (
+    add_binaries,
+    build_compiler_options,
+    list_jars,
+    may_vary,
+    provides,
+)
 from cluster.java.vm.one_shot import Task
 from cluster.java.vm.pool_key import PoolKey
-from cluster.java.vm.protocol import CRASHED, FAILED, Answer, first_error
+from cluster.java.vm.protocol import CRASHED, FAILED, Answer, describe_first_error
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
 
 
@@ -34,8 +40,8 @@ class CompiledProgram:
     def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
         """Return the program with one input and these data files, for a JVM with this key."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
-        files = with_binaries(work.program, files)
-        jars = jars_of(work.program)
+        files = add_binaries(work.program, files)
+        jars = list_jars(work.program)
         return Task(
             entry,
             self.classes,
@@ -59,7 +65,9 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     if refusal := refuse_lombok(program.sources, program.support):
         return refusal
     wrapped = wrap_program(program)
-    compiled = yield work.compile(wrapped.sources if wrapped else program.sources, compiler_options(program))
+    compiled = yield work.compile(
+        wrapped.sources if wrapped else program.sources, build_compiler_options(program)
+    )
     if isinstance(compiled, JobResult):
         return compiled
     compilation, answer = wrapped.restore(*compiled) if wrapped else compiled
@@ -67,7 +75,7 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
         compilation = msgspec.structs.replace(compilation, crashed=True)
         return JobResult(Verdict.COMPILE_ERROR, answer.crash, compilation)
     if answer.status == FAILED:
-        compilation, message = add_jar_hint(program, compilation, first_error(answer))
+        compilation, message = add_jar_hint(program, compilation, describe_first_error(answer))
         return JobResult(Verdict.COMPILE_ERROR, message, compilation)
     files = [source.name for source in program.sources]
     wanted = program.main_class
@@ -75,25 +83,25 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):
         is_provided = yield work.in_thread(provides, program.support, expected)
         wanted = expected if is_provided else ""
-    chosen = yield work.entry_finder.choose(answer, wanted, files, expected)
-    if isinstance(chosen, NoEntry) and _may_be_in_jar(work, wanted, answer):
-        chosen = Entry(wanted.replace("/", "."), MAIN)
-    if isinstance(chosen, NoEntry):
-        text = f"{answer.text}error: {chosen.message}\n"
+    entry_point = yield work.entry_finder.choose(answer, wanted, files, expected)
+    if isinstance(entry_point, NoEntry) and _may_be_in_jar(work, wanted, answer):
+        entry_point = Entry(wanted.replace("/", "."), MAIN)
+    if isinstance(entry_point, NoEntry):
+        text = f"{answer.text}error: {entry_point.message}\n"
         compilation = msgspec.structs.replace(
-            compilation, text=text, hints=(locate_hint(chosen, program.sources),)
+            compilation, text=text, hints=(locate_hint(entry_point, program.sources),)
         )
-        return JobResult(Verdict.COMPILE_ERROR, chosen.message, compilation)
-    hints = describe_other_mains(chosen)
+        return JobResult(Verdict.COMPILE_ERROR, entry_point.message, compilation)
+    hints = describe_other_mains(entry_point)
     options = program.options
     if not (options.assertions or options.assertions_off) and has_assertions(answer.classes.values()):
         hints += yield work.in_thread(describe_assertions, program.sources)
     compilation = msgspec.structs.replace(
         add_module_warnings(program, compilation),
         hints=hints,
-        main_class=chosen.main_class,
-        entry=chosen.kind,
-        varies=may_vary(program, answer) or not _is_compiled(chosen.main_class, answer),
+        main_class=entry_point.main_class,
+        entry=entry_point.kind,
+        varies=may_vary(program, answer) or not _is_compiled(entry_point.main_class, answer),
     )
     return CompiledProgram(compilation, {**answer.classes, **answer.beside})
 
@@ -111,4 +119,4 @@ def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
     wanted = wanted.replace(".", "/")
     if not wanted or _is_compiled(wanted, answer):
         return False
-    return bool(jars_of(work.program) or ("/" in wanted and work.options.libraries))
+    return bool(list_jars(work.program) or ("/" in wanted and work.options.libraries))

@@ -17,7 +17,7 @@ from cluster.wire.jobs import Compilation, JobResult, Run, Source, Stream, TestC
 
 _FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Verdicts after which the remaining inputs are not run."""
-_PARSE_HERE_MAX = 16 * 1024
+_INLINE_PARSE_MAX = 16 * 1024
 """Bytes of a class file that is parsed at once; a larger one is parsed in a thread."""
 
 
@@ -30,18 +30,20 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
     compiled = yield compile_program(work)
     if isinstance(compiled, JobResult):
         return compiled
-    sources = yield _named_sources(work, compiled)
+    sources = yield _name_sources(work, compiled)
     judge = yield judge_of(work, sources)
     if isinstance(judge, JobResult):
         return judge
     compilation = judge.mark(compiled.compilation)
     if work.progress is not None:
-        work.progress.compiled(compilation)
+        work.progress.on_compiled(compilation)
     shareable = yield prepare_sharing(work, compiled)
     tests = SharedRuns(work, compiled, judge, work.pool_key(work.limits, work.options), shareable)
-    ran = _run_tests(work, judge, tests)
-    runs, wanted = yield ran.addBoth(lambda result: tests.close().addCallback(lambda _closed: result))
-    return _outcome_of(compilation, runs, wanted, cancelled=work.cancelled)
+    running = _run_tests(work, judge, tests)
+    runs, input_count = yield running.addBoth(
+        lambda result: tests.close().addCallback(lambda _closed: result)
+    )
+    return _build_result(compilation, runs, input_count, cancelled=work.cancelled)
 
 
 @inlineCallbacks
@@ -59,7 +61,7 @@ def _run_tests(
         if tests.should_return(number):
             return runs, len(runs)
         case = cases[number] if number < len(cases) else TestCase()
-        test = yield work.complete(number, given, case)
+        test = yield work.load_test(number, given, case)
         if _is_over(work):  # since a thread read the test's parts
             break
         run = yield tests.run(number, *test)
@@ -67,9 +69,11 @@ def _run_tests(
             return runs, len(runs)
         runs.append(run)
         if progress is not None:
-            progress.runs(number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
+            progress.set_output(
+                number, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving
+            )
             if run.shared_jvm:
-                progress.changed()
+                progress.on_change()
         if run.verdict in _FINAL:
             break
         if judge.ends_after(run):
@@ -78,7 +82,7 @@ def _run_tests(
 
 
 @inlineCallbacks
-def _named_sources(
+def _name_sources(
     work: JobRun, compiled: CompiledProgram
 ) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
     """Return the program's sources; one that came without a name gets the name that the compiler chose."""
@@ -86,14 +90,18 @@ def _named_sources(
     if sum(not source.name for source in sources) != 1:
         return sources
     main = compiled.classes.get(compiled.compilation.main_class.replace(".", "/"), b"")
-    name = (yield work.in_thread(_source_name, main)) if len(main) > _PARSE_HERE_MAX else _source_name(main)
+    name = (
+        (yield work.in_thread(_read_source_name, main))
+        if len(main) > _INLINE_PARSE_MAX
+        else _read_source_name(main)
+    )
     others = (*sources, *(work.program.support.sources if work.program.support else ()))
     if any(source.name.rpartition("/")[2] == name for source in others):  # the main class is in another file
         return sources
     return tuple(Source(source.name or name, source.text) for source in sources)
 
 
-def _source_name(class_file: bytes) -> str:
+def _read_source_name(class_file: bytes) -> str:
     try:
         return parse(class_file).source
     except MalformedClass:  # the main class is in a jar
@@ -104,14 +112,16 @@ def _is_over(work: JobRun) -> bool:
     return work.cancelled or work.remaining_s <= 0
 
 
-def _outcome_of(compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool) -> JobResult:
+def _build_result(
+    compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool
+) -> JobResult:
     """Return the outcome of a compiled program; `runs` are those that were begun, of so many `inputs`.
 
     A job that did not come to all its inputs has the verdict of the reason, whatever those of its runs are.
     """
-    telling = next((run for run in runs if run.verdict in _FINAL), None)
-    if telling is None and len(runs) < inputs:
-        telling = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
-    telling = telling or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
-    outcome = JobResult(telling.verdict, telling.message, compilation, tuple(runs))
+    decisive = next((run for run in runs if run.verdict in _FINAL), None)
+    if decisive is None and len(runs) < inputs:
+        decisive = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
+    decisive = decisive or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
+    outcome = JobResult(decisive.verdict, decisive.message, compilation, tuple(runs))
     return at_deadline(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome

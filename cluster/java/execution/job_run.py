@@ -24,13 +24,13 @@ from cluster.java.host.startup_steps import in_thread
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.toolchain import Toolchain
 from cluster.java.uploads.jar_cache import JarCache
-from cluster.java.vm.flags import CLASSES_BYTES, bounded_stack
+from cluster.java.vm.flags import CLASSES_BYTES, clamp_stack_bytes
 from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import OneShot, Task
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, Answer, CompilerOptions, jar_files
-from cluster.java.vm.source_files import add_sources, extra_tmp_bytes
+from cluster.java.vm.source_files import add_sources, measure_extra_tmp_bytes
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry
 from cluster.limits import INPUT_MAX, Limits, bounded
 from cluster.wire.features import has_large_input
@@ -58,7 +58,7 @@ RERUNS = 1
 """How often a program is run again after its JVM was killed externally."""
 
 T = TypeVar("T")
-Complete = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
+LoadTest = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
 
 
 class WorkerUnavailable(Exception):
@@ -102,7 +102,7 @@ class JobRun:
         program: what is to be run.
         cancelled: its client does not want it any longer.
         dialogue: set for an interactive job; `progress` is its `reports`.
-        complete: returns a test, by its number, with the parts that the program names by their hash alone.
+        load_test: returns a test, by its number, with the parts that the program names by their hash alone.
 
     Raises:
         WorkerUnavailable: this worker does not have the JDK now.
@@ -120,30 +120,30 @@ class JobRun:
         self._reactor = context.reactor
         self._deadline: float = self._reactor.seconds() + remaining_s
         self._granted_s = remaining_s
-        self._budget = WaitBudget.of_job(remaining_s)
+        self._budget = WaitBudget.for_job(remaining_s)
         self.program: Program = job.program
         self.progress = progress
         self.limits = bounded(job.program.limits, caps)
-        asked = job.program.options
+        requested = job.program.options
         self.options = msgspec.structs.replace(
-            asked,
-            stack_bytes=bounded_stack(asked.stack_bytes, caps),
-            thread_stack_bytes=bounded_stack(asked.thread_stack_bytes, caps),
+            requested,
+            stack_bytes=clamp_stack_bytes(requested.stack_bytes, caps),
+            thread_stack_bytes=clamp_stack_bytes(requested.thread_stack_bytes, caps),
         )
-        toolchain = context.toolchains.choose(asked.java)
+        toolchain = context.toolchains.choose(requested.java)
         if toolchain is None:
             raise WorkerUnavailable
         self._toolchain: Toolchain = toolchain
         self.cancelled = False
         self.dialogue: DialogueRun | None = None
-        self.complete: Complete = lambda _number, given, case: succeed((given, case))
+        self.load_test: LoadTest = lambda _number, given, case: succeed((given, case))
         self._stop: Callable[[], None] = lambda: None
 
     @property
     def remaining_s(self) -> float:
         """Seconds until the deadline; negative once it has passed."""
-        left: float = self._deadline - self._reactor.seconds()
-        return left
+        left_s: float = self._deadline - self._reactor.seconds()
+        return left_s
 
     @property
     def clock(self) -> IReactorTime:
@@ -183,7 +183,7 @@ class JobRun:
 
     def pool_key(self, limits: Limits, options: Options) -> PoolKey:
         """Return the pool key for a program with these limits and options."""
-        if extra := extra_tmp_bytes(self.program.sources):
+        if extra := measure_extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
         key = PoolKey.of(self._toolchain.release, limits, options, self._context.caps)
         is_large = has_large_input(self.program) or _has_large_copies(self.program)
@@ -202,7 +202,7 @@ class JobRun:
         """Have `cancel` call this function, until the next JVM is taken."""
         self._stop = stop
 
-    def helper(self, program: Program) -> JobRun:
+    def create_helper(self, program: Program) -> JobRun:
         """Return what compiles and runs another program of the job's client, and is cancelled with this one.
 
         Raises:
@@ -232,11 +232,11 @@ class JobRun:
             if one_shot.starvation and not self.cancelled:
                 raise JobStarved(one_shot.starvation)
 
-    def count_killed(self) -> None:
+    def count_external_kill(self) -> None:
         """Note that a JVM was killed externally while its program ran."""
         self._context.on_killed()
 
-    def doubt_jdk(self) -> None:
+    def recheck_jdk(self) -> None:
         """Have the JDK checked, as no JVM lives to take a program; it is not offered until it works."""
         self._context.toolchains.doubt(self._toolchain, compiles=True)
 
@@ -269,17 +269,17 @@ class JobRun:
             shared: the sources are the worker's own, so all tenants may use the cached classes.
         """
         scope = "" if shared else self.cache_scope
-        began = self._reactor.seconds()
+        began_at = self._reactor.seconds()
         limit_s = limit_s or self.limits.compile_s
-        waiting = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
-        self._stop = waiting.cancel
+        pending = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
+        self._stop = pending.cancel
         try:
-            answer = yield waiting
+            answer = yield pending
         except CancelledError:
             return JobResult(Verdict.CANCELLED, "cancelled")
         finally:
             self._stop = lambda: None
-        compilation = Compilation(seconds=self._reactor.seconds() - began, java=self._toolchain.version)
+        compilation = Compilation(seconds=self._reactor.seconds() - began_at, java=self._toolchain.version)
         if answer == UNAVAILABLE:
             self._context.toolchains.doubt(self._toolchain, compiles=False)
             raise WorkerUnavailable
@@ -297,7 +297,7 @@ class JobRun:
         )
         if options.uses is not None and answer.status != CRASHED:
             compilation = msgspec.structs.replace(compilation, uses=answer.uses)
-        errors = [each for each in answer.diagnostics if each.severity == "error"]
+        errors = [diagnostic for diagnostic in answer.diagnostics if diagnostic.severity == "error"]
         if errors:
             hint = yield self.in_thread(self._find_hint, errors, sources, options)
             compilation = msgspec.structs.replace(compilation, hints=(hint,) if hint else ())
@@ -321,8 +321,8 @@ class JobRun:
             key = attrs.evolve(key, tested_with=task.options.libraries)
             self._context.pool.warm_up_tests(key, task.opening)
         if tests is not None and tests.sources:  # otherwise the tests are among the program's sources
-            secret = {source.name for source in tests.sources}
-            own = (source for source in self.program.sources if source.name not in secret)
+            test_names = {source.name for source in tests.sources}
+            own = (source for source in self.program.sources if source.name not in test_names)
             task = attrs.evolve(task, files=add_sources(task.files, own))
         return self._run(attrs.evolve(task, reports_stack=True), key, None, TRIES, 0)
 
@@ -350,8 +350,8 @@ class JobRun:
         if self.progress is not None and number is not None:
             streams = {stream: one_shot.written(stream) for stream in Stream}
             returned_bytes = self.program.judging.returned_bytes if self.program.judging else 0
-            self.progress.runs(number, streams, one_shot.interleaving.sizes, returned_bytes)
-            one_shot.on_output = self.progress.changed
+            self.progress.set_output(number, streams, one_shot.interleaving.sizes, returned_bytes)
+            one_shot.on_output = self.progress.on_change
         return one_shot
 
     def run(self, task: Task, key: PoolKey, number: int | None = None) -> Deferred[Run]:
@@ -372,25 +372,25 @@ class JobRun:
     def _run(
         self, task: Task, key: PoolKey, number: int | None, tries: int, reruns: int, *, fresh: bool = False
     ) -> Deferred[Run]:
-        remaining = self.remaining_s
+        remaining_s = self.remaining_s
         if self.cancelled:
             return succeed(Run(Verdict.CANCELLED, message="cancelled"))
-        if remaining <= 0:
+        if remaining_s <= 0:
             return succeed(Run(Verdict.EXPIRED, message="the job's deadline passed"))
         try:
             one_shot = self.take(key, number, fresh=fresh)
         except WorkerUnavailable:
             return fail()
 
-        def again(run: Run) -> Run | Deferred[Run]:
+        def on_run_end(run: Run) -> Run | Deferred[Run]:
             self.raise_if_starved(one_shot)
-            not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.handed
-            left = tries - not_started, reruns - one_shot.killed_externally
-            if not_started and left[0] < 1:  # responding now would free the slot and attract the next job
+            not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.has_program
+            left_s = tries - not_started, reruns - one_shot.killed_externally
+            if not_started and left_s[0] < 1:  # responding now would free the slot and attract the next job
                 self._log.error("no JVM started for a program: {why}", why=run.message)
                 self._context.toolchains.doubt(self._toolchain, compiles=True)
                 raise WorkerUnavailable
-            if not (not_started or one_shot.killed_externally) or left[1] < 0 or self.cancelled:
+            if not (not_started or one_shot.killed_externally) or left_s[1] < 0 or self.cancelled:
                 return run
             if one_shot.killed_externally:
                 self._context.on_killed()
@@ -398,9 +398,9 @@ class JobRun:
                 "the JVM did not start, or was killed from outside: {why}; running the program again",
                 why=run.message,
             )
-            return self._run(task, key, number, *left, fresh=fresh or one_shot.killed_externally)
+            return self._run(task, key, number, *left_s, fresh=fresh or one_shot.killed_externally)
 
-        return one_shot.run(task, remaining).addCallback(again)
+        return one_shot.run(task, remaining_s).addCallback(on_run_end)
 
 
 def _has_large_copies(program: Program) -> bool:

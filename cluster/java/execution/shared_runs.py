@@ -14,7 +14,7 @@ from cluster.java.compile.shareable import find_obstacle
 from cluster.java.compile.sharing_guards import add_guards
 from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import jars_of
+from cluster.java.execution.support_files import list_jars
 from cluster.java.judging.judge import Judge
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.shared_jvm import STREAM_BYTES_MAX, Allowance, SharedJvm
@@ -58,32 +58,32 @@ class SharedRuns:
         self._jvm: SharedJvm | None = None
         self._credit_s = CREDIT_S
         self._is_failure_confirmed = False
-        self._first_ended: float | None = None
+        self._first_ended_at: float | None = None
 
     def should_return(self, number: int) -> bool:
         """Return whether the gateway should spread the tests from this one on over the cluster."""
         program = self._work.program
-        left = len(program.inputs) - number
-        if left == 1:
+        tests_left = len(program.inputs) - number
+        if tests_left == 1:
             return False
         if program.sharing is Sharing.WHILE_FAST:
-            return self._shareable is None or self._is_rest_long(number, left, LONG_S)
+            return self._shareable is None or self._is_rest_long(number, tests_left, LONG_S)
         return program.return_above_s is not UNSET and self._is_rest_long(
-            number, left, program.return_above_s
+            number, tests_left, program.return_above_s
         )
 
-    def _is_rest_long(self, done: int, left: int, long_s: float) -> bool:
-        if self._first_ended is None:  # the first test includes the start of the JVM
+    def _is_rest_long(self, done: int, tests_left: int, long_s: float) -> bool:
+        if self._first_ended_at is None:  # the first test includes the start of the JVM
             return False
-        spent_s = self._work.clock.seconds() - self._first_ended
-        return spent_s > long_s / 2 and spent_s / max(done - 1, 1) * left > long_s
+        spent_s = self._work.clock.seconds() - self._first_ended_at
+        return spent_s > long_s / 2 and spent_s / max(done - 1, 1) * tests_left > long_s
 
     @inlineCallbacks
     def run(self, number: int, given: Input, case: TestCase) -> Generator[Deferred[Any], Any, Run | None]:
         """Run and judge a test; None if it is left to the gateway. Fails as `Judge.run` does."""
         shared: Run | None = yield self._run_shared(number, given)
-        if self._first_ended is None:
-            self._first_ended = self._work.clock.seconds()
+        if self._first_ended_at is None:
+            self._first_ended_at = self._work.clock.seconds()
         if shared is None and self._shareable is None and self.should_return(number):
             return None
         if shared is not None:
@@ -92,7 +92,7 @@ class SharedRuns:
             return shared
         run: Run = yield self._judge.run(self._program, self._key, number, given, case)
         if shared is not None:
-            self._is_failure_confirmed = _observe(run) == _observe(shared)
+            self._is_failure_confirmed = _list_observables(run) == _list_observables(shared)
             if not self._is_failure_confirmed:
                 self._shareable = None
                 yield self.close()
@@ -134,7 +134,7 @@ class SharedRuns:
         return succeed(None) if jvm is None else jvm.close()
 
 
-def _observe(run: Run) -> tuple[object, ...]:
+def _list_observables(run: Run) -> tuple[object, ...]:
     return run.verdict, run.message, run.stdout, run.value, run.points
 
 
@@ -146,7 +146,7 @@ def prepare_sharing(
     program = work.program
     if program.sharing not in {Sharing.ON, Sharing.WHILE_FAST} or not allows_sharing(program):
         return None
-    if work.dialogue is not None or jars_of(program):
+    if work.dialogue is not None or list_jars(program):
         return None
     allowance = Allowance.of(work.limits, work.options)
     if allowance is None or (yield work.entry_finder.finish(find_obstacle(compiled.classes.values()))):

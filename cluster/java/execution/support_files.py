@@ -11,14 +11,14 @@ from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
 
 
-def compiler_options(program: Program) -> Options:
+def build_compiler_options(program: Program) -> Options:
     """Return the options that a program is compiled with."""
     if program.support is None:
         return program.options
     return CompilerOptions(**msgspec.structs.asdict(program.options), support=program.support)
 
 
-def jars_of(program: Program) -> tuple[str, ...]:
+def list_jars(program: Program) -> tuple[str, ...]:
     """Return the paths of the jars on a program's class path; relative ones are in its working directory."""
     binaries = program.support.binaries if program.support is not None else ()
     names = (file.name for file in binaries if file.name.endswith(JAR_ENDING))
@@ -30,7 +30,7 @@ def may_vary(program: Program, answer: Answer) -> bool:
 
     The scan does not read jars. It sees each reference to a library's class.
     """
-    return answer.varies is not False or bool(jars_of(program))
+    return answer.varies is not False or bool(list_jars(program))
 
 
 def provides(support: Support, class_name: str) -> bool:
@@ -52,7 +52,7 @@ def _contains(jar: bytes, name: str) -> bool:
         return True  # the JVM decides, and no other class starts in its place
 
 
-def with_binaries(program: Program, files: tuple[DataFile, ...]) -> tuple[DataFile, ...]:
+def add_binaries(program: Program, files: tuple[DataFile, ...]) -> tuple[DataFile, ...]:
     """Return what lies in a program's working directory: these files, and its classes and jars."""
     if program.support is None:
         return files

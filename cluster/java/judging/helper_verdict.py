@@ -8,7 +8,7 @@ from collections.abc import Collection, Sequence
 
 import attrs
 
-from cluster.java.vm.verdict import own_exit_code
+from cluster.java.vm.verdict import find_own_exit_code
 from cluster.wire.jobs import Run, Verdict
 
 RIGHT = frozenset({0, 42})
@@ -56,7 +56,7 @@ def judge_failure(helper: Run, role: str, codes: Collection[int], wrong_code: in
     """Return the helper's exit code if it is one of `codes`, else the judgement on its failure."""
     if helper.verdict in {Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR}:
         return Judgement(helper.verdict, helper.message)
-    code = own_exit_code(helper)
+    code = find_own_exit_code(helper)
     if code is not None and code in codes:
         return code
     if code == 0:

@@ -96,7 +96,7 @@ def prepare(
         options=helper.options,
         return_files=FEEDBACK_FILES if helper.icpc else None,
     )
-    own = work.helper(program)
+    own = work.create_helper(program)
     compiled: JobResult | CompiledProgram = yield compile_program(own)
     if isinstance(compiled, CompiledProgram):
         return HelperProgram(

@@ -92,7 +92,7 @@ class InteractiveRun:
         self._turn_began = self.clock.seconds()
 
     def _end_turn(self) -> None:
-        if self.program.handed and self.told is None and self.judged is None:
+        if self.program.has_program and self.told is None and self.judged is None:
             self.program.uncharged_s += self.clock.seconds() - self._turn_began
             if self.program.uncharged_s > self.turns_s:
                 self.slow = True
@@ -181,7 +181,7 @@ def interact(
         if work.remaining_s <= 0:
             return _unjudged(Run(Verdict.EXPIRED, message="the job's deadline passed"))
         talk = yield _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
-        if talk is None or not talk.program.handed:
+        if talk is None or not talk.program.has_program:
             tries -= 1
             continue
         work.raise_if_starved(talk.program, talk.interactor)
@@ -189,8 +189,8 @@ def interact(
         reruns -= struck
         if not struck or reruns < 0 or work.cancelled:
             return _concluded(talk)
-        work.count_killed()
-    work.doubt_jdk()
+        work.count_external_kill()
+    work.recheck_jdk()
     raise WorkerUnavailable
 
 
@@ -214,10 +214,10 @@ def _talk(
     wall_s = task.limits.wall_s + bound_extension(task.limits.wall_s) + turns_s + START_S + 2 * AFTER_S
     judging = attrs.evolve(judging, limits=msgspec.structs.replace(judging.limits, wall_s=wall_s))
     judge = interactor.work.take(interactor.key, fresh=fresh)
-    judge.stays_open = True
+    judge.keeps_stdin_open = True
     judged = judge.run(judging, work.remaining_s)
     yield _begun(judge, judged)
-    if work.cancelled or not judge.handed:
+    if work.cancelled or not judge.has_program:
         judge.cancel()
         yield judged
         return None
@@ -227,7 +227,7 @@ def _talk(
         judge.cancel()
         yield judged
         raise
-    program.stays_open = True
+    program.keeps_stdin_open = True
     talk = InteractiveRun(program, judge, work.clock, turns_s, interactor.judge)
     talk.join()
     judged.addCallback(talk.interactor_ended)
@@ -241,7 +241,7 @@ def _talk(
 
 def _begun(one: OneShot, ended: Deferred[Run]) -> Deferred[None]:
     """Return a Deferred that fires when a JVM has its program, or has ended without it."""
-    if one.handed:
+    if one.has_program:
         return succeed(None)
     begun: Deferred[None] = Deferred()
 

@@ -17,7 +17,7 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.style.pool import StylePool
 from cluster.java.style.process import StyleProcess
 from cluster.java.style.request import StyleRequest, build_request
-from cluster.java.vm.flags import stack_of
+from cluster.java.vm.flags import get_main_stack_bytes
 from cluster.java.vm.protocol import jar_files
 from cluster.java.vm.shared_jvm import DIVISOR
 from cluster.wire.jobs import Input, JobResult, Source, Verdict
@@ -60,7 +60,7 @@ def _start(pool: StylePool, work: JobRun, key: bytes) -> Generator[Deferred[Any]
     """Compile the server, and take a JVM for it."""
     sources = (*work.program.sources, Source(SERVER, read_source(SERVER)))
     server = msgspec.structs.replace(work.program, sources=sources, main_class=SERVER.removesuffix(".java"))
-    compiled = yield compile_program(work.helper(server))
+    compiled = yield compile_program(work.create_helper(server))
     if isinstance(compiled, JobResult):
         if compiled.verdict is Verdict.COMPILE_ERROR:  # this version of Checkstyle has another API
             pool.excluded.append(key)
@@ -70,7 +70,7 @@ def _start(pool: StylePool, work: JobRun, key: bytes) -> Generator[Deferred[Any]
     # C2 costs more CPU time than it saves within the life of the JVM.
     pool_key = attrs.evolve(work.pool_key(work.limits, work.options), uses_c2=False)
     # Compiled code has smaller frames, so a check gets less stack than in a new JVM.
-    given = Input((str(stack_of(work.options) // DIVISOR), *work.program.inputs[0].args))
+    given = Input((str(get_main_stack_bytes(work.options) // DIVISOR), *work.program.inputs[0].args))
     compilation = msgspec.structs.replace(
         compiled.compilation, main_class=DRIVER.removesuffix(".java"), seconds=0.0
     )

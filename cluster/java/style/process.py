@@ -65,7 +65,7 @@ class StyleProcess:
         self._usage = Usage()
         self.compilation = compilation
         self.ended: Deferred[bool] = Deferred()
-        one_shot.stays_open = True
+        one_shot.keeps_stdin_open = True
         one_shot.budget = WaitBudget()  # the JVM outlives the job that took it
         one_shot.on_output = self._receive
 

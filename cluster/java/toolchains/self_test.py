@@ -135,7 +135,7 @@ def run_probe(
         raise fault_of(f"no process can be started: {error}", error) from error
     run = yield one_shot.run(Task(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)
     if run.value != b"alive":
-        raise retry_rule.fault(run, one_shot.complaint, namespaces=namespaces)
+        raise retry_rule.fault(run, one_shot.startup_output, namespaces=namespaces)
 
 
 def advice(problem: str, namespaces: bool) -> str:

@@ -43,7 +43,7 @@ def _check_jdk(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | None]:
     control = f"trace {java}".encode()
     if control in work.passed_controls:
         return None
-    probed = yield _trace_entry_point(work.helper(create_probe(java)))
+    probed = yield _trace_entry_point(work.create_helper(create_probe(java)))
     refusal = review_probe(probed, java)
     if refusal is None:
         work.passed_controls.add(control)
@@ -56,8 +56,8 @@ def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]
     if isinstance(compiled, JobResult):
         return compiled
     if work.progress is not None:
-        work.progress.compiled(compiled.compilation)
-    given, _case = yield work.complete(0, work.program.inputs[0], TestCase())
+        work.progress.on_compiled(compiled.compilation)
+    given, _case = yield work.load_test(0, work.program.inputs[0], TestCase())
     key = work.pool_key(work.limits, work.options)
     may_rerun = work.options.trace is not None and work.options.trace.keeps_last
 
@@ -68,5 +68,5 @@ def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]
     outcome: JobResult = yield record(work, compiled.task(work, key, given, work.program.files), execute)
     if work.progress is not None and outcome.trace:
         (run,) = outcome.runs
-        work.progress.runs(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
+        work.progress.set_output(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
     return msgspec.structs.replace(outcome, compilation=compiled.compilation)

@@ -16,7 +16,7 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.trace.plan import TracedProgram, is_named, prepare_program
 from cluster.java.trace.recording import Recorded, Recording
 from cluster.java.vm.one_shot import Task
-from cluster.java.vm.protocol import SUCCEEDED, first_error
+from cluster.java.vm.protocol import SUCCEEDED, describe_first_error
 from cluster.wire.jobs import JobResult, Options, Source, TestVerdict, Verdict
 from cluster.wire.traces import Trace, TraceCut, Tracing
 
@@ -50,7 +50,8 @@ def record(work: JobRun, task: Task, execute: Execute) -> Generator[Deferred[Any
     _, answer = compiled
     if answer.status != SUCCEEDED:
         return JobResult(
-            Verdict.INTERNAL_ERROR, f"the tracer does not compile: {answer.crash or first_error(answer)}"
+            Verdict.INTERNAL_ERROR,
+            f"the tracer does not compile: {answer.crash or describe_first_error(answer)}",
         )
     program = yield work.in_thread(prepare_program, task.classes, _list_source_names(work), tracing.lines)
     for wanted in filter(None, (line.file for line in tracing.lines)):

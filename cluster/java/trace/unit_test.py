@@ -13,7 +13,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import jars_of
+from cluster.java.execution.support_files import list_jars
 from cluster.java.trace.tracer import record
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.results import Results
@@ -40,7 +40,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         return compiled
     compilation, placed = compiled
     if work.progress is not None:
-        work.progress.compiled(compilation)
+        work.progress.on_compiled(compilation)
     owners = {test.test_class for test in placed.declared if test.method.partition("(")[0] == method}
     if not test_class and len(owners) != 1:
         return _refuse(compilation, placed, name)
@@ -57,7 +57,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         placed.files,
         work.options,
         room,
-        jars_of(work.program),
+        list_jars(work.program),
         opening,
     )
     outcome: JobResult = yield record(work, task, partial(_execute, work, compilation, placed))
@@ -82,9 +82,9 @@ class _OutputListener:
     stdout: bytes = b""
     stderr: bytes = b""
 
-    def heard(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
+    def on_event(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
         self.keep(stdout, stderr)
-        return self.results.heard(event, stdout, cpu_s, stderr)
+        return self.results.on_event(event, stdout, cpu_s, stderr)
 
     def keep(self, stdout: bytes, stderr: bytes) -> None:
         self.stdout += stdout[: self.bytes_max - len(self.stdout)]

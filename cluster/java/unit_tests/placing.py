@@ -16,7 +16,7 @@ from cluster.java.compile.cache import key_of
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
 from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import jars_of, may_vary, with_binaries
+from cluster.java.execution.support_files import add_binaries, list_jars, may_vary
 from cluster.java.unit_tests.forbidden_uses import PASSES, list_uses
 from cluster.java.unit_tests.ignored_tests import describe_ignored, warn_of_ignored
 from cluster.java.unit_tests.integrity import Analysis, add_clashes, add_stubbed, analyze
@@ -36,7 +36,7 @@ from cluster.java.vm.protocol import (
     CompilerOptions,
     DeclaredTest,
     Omission,
-    first_error,
+    describe_first_error,
 )
 from cluster.source.declarations import list_classes
 from cluster.wire.jobs import (
@@ -121,12 +121,14 @@ def compiled_with_tests(
     left_out = (*chosen.left_out, *answer.replaced)
     if answer.status in {CRASHED, FAILED}:
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
-        compilation, why = add_jar_hint(program, compilation, answer.crash or first_error(answer))
+        compilation, why = add_jar_hint(program, compilation, answer.crash or describe_first_error(answer))
         return JobResult(Verdict.COMPILE_ERROR, why, compilation, left_out=left_out)
     found = yield work.entry_finder.with_tests(answer, tuple(map(place, tests.sources)))
     compilation = msgspec.structs.replace(compilation, varies=may_vary(program, answer))
     has_errors = answer.omitted or any(each.severity == "error" for each in answer.diagnostics)
-    compilation, error = add_jar_hint(program, compilation, first_error(answer) if has_errors else "")
+    compilation, error = add_jar_hint(
+        program, compilation, describe_first_error(answer) if has_errors else ""
+    )
     compilation = yield work.entry_finder.complete(
         answer, warn_of_ignored(compilation, answer, found, sources)
     )
@@ -153,7 +155,7 @@ def compiled_with_tests(
         classes = {name: data for name, data in answer.classes.items() if name not in dropped}
         return compilation, Placed(
             {**classes, **answer.beside},
-            with_binaries(program, chosen.files),
+            add_binaries(program, chosen.files),
             tuple(name for name in wanted if name.replace(".", "/") in answer.classes),
             left_out,
             answer.omitted,
@@ -186,7 +188,7 @@ def _analyze(
         strict=tests.strict,
     )
     analysis: Analysis = yield work.entry_finder.complete(answer, start())
-    if not tests.protected or not jars_of(work.program):
+    if not tests.protected or not list_jars(work.program):
         return analysis
     read = partial(read_with_superclasses, work.program.support or Support(), work.jar_cache)
     if analysis.foreign:

@@ -199,7 +199,7 @@ class Results:
         done = (f"-{key}" for key, test in self._tests.items() if test.ended is not None)
         return (*(f"+{name}" for name in self._groups[0]), *done)
 
-    def heard(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
+    def on_event(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
         """Take an event; see `TestListener`. One that is none fails with RemoteProtocolError."""
         told = decode(event)
         if isinstance(told, Ended | InvocationFinished) and told.verdict is TestVerdict.TIME_LIMIT:

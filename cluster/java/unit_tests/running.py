@@ -15,7 +15,7 @@ from cluster.api.protection import NOT_ALLOWED
 from cluster.java.compile.cache import key_of
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import jars_of
+from cluster.java.execution.support_files import list_jars
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.engine_check import create_control, describe_fault, has_suspect_class
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
@@ -28,8 +28,8 @@ from cluster.java.vm.protocol import (
     CompilerOptions,
     JarFile,
     SupportWithJars,
+    describe_first_error,
     encode_opening,
-    first_error,
     jar_files,
 )
 from cluster.wire.jobs import Compilation, Input, JobResult, Options, Source, TestVerdict, UnitTest, Verdict
@@ -56,7 +56,7 @@ def perform(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]:
         return compiled
     compilation, placed = compiled
     if work.progress is not None:
-        work.progress.compiled(compilation)
+        work.progress.on_compiled(compilation)
     tests = work.program.unit_tests
     if tests is not None and tests.protected and (refusal := describe_refusal(placed.unverified)):
         return _refuse(work, compilation, placed, refusal)
@@ -80,7 +80,7 @@ def check_engines(work: JobRun, opening: bytes) -> Generator[Deferred[Any], Any,
     digest = hashlib.sha256(key_of(control.sources, control.options) + opening).digest()
     if digest in work.passed_controls:
         return None
-    helper = work.helper(control)
+    helper = work.create_helper(control)
     compiled = yield compiled_with_tests(helper)
     if isinstance(compiled, JobResult) or compiled[1].error:
         return None
@@ -101,7 +101,7 @@ def _refuse(work: JobRun, compilation: Compilation, placed: Placed, message: str
 
 def create_results(work: JobRun, placed: Placed) -> Results:
     """Return the empty results of a job's tests."""
-    checks_later = bool(jars_of(work.program)) or any(map(_LATER_CHECK.search, placed.classes.values()))
+    checks_later = bool(list_jars(work.program)) or any(map(_LATER_CHECK.search, placed.classes.values()))
     tests = work.program.unit_tests
     is_protected = tests is not None and tests.protected
     progress = work.progress if tests is not None and tests.live_results else None
@@ -132,7 +132,7 @@ def prepare_opening(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | b
     _, answer = compiled
     if answer.status != SUCCEEDED:
         why = f"this worker can't run unit tests with the libraries {', '.join(libraries) or 'none'}"
-        return JobResult(Verdict.INTERNAL_ERROR, f"{why}: {answer.crash or first_error(answer)}")
+        return JobResult(Verdict.INTERNAL_ERROR, f"{why}: {answer.crash or describe_first_error(answer)}")
     return encode_opening(libraries, answer.classes)
 
 
@@ -149,7 +149,7 @@ def _open_own_junit(
     _, answer = compiled
     if answer.status != SUCCEEDED:
         why = "`unit_tests.junit` can't run tests: list all jars of JUnit 5.9 or newer, with its launcher"
-        return JobResult(Verdict.COMPILE_ERROR, f"{why} ({answer.crash or first_error(answer)})")
+        return JobResult(Verdict.COMPILE_ERROR, f"{why} ({answer.crash or describe_first_error(answer)})")
     return encode_opening((*(jar.path for jar in jars), *work.options.libraries), answer.classes)
 
 
@@ -171,7 +171,7 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
                 placed.files,
                 work.options,
                 room,
-                jars_of(work.program),
+                list_jars(work.program),
                 opening,
                 results,
             )

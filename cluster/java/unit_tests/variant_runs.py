@@ -18,7 +18,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
-from cluster.java.execution.support_files import jars_of
+from cluster.java.execution.support_files import list_jars
 from cluster.java.unit_tests.engine_check import has_suspect_class
 from cluster.java.unit_tests.events import RunFinished, decode
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
@@ -93,7 +93,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     allowance = Allowance.of(work.limits, work.options)
     if allowance is None:
         raise _Undecided("the time limits are too short")
-    if jars_of(work.program) or any(name.startswith("junit.") for name, _value in work.options.properties):
+    if list_jars(work.program) or any(name.startswith("junit.") for name, _value in work.options.properties):
         raise _Undecided("jars or properties may configure JUnit")
     variants: list[Placed] = []
     for number, changes in enumerate(tests.variants):
@@ -140,7 +140,7 @@ def _compile(
     """Return the classes of a variant, if they may share a JVM."""
     sources = {source.name: source for source in (*tests.sources, *changes)}
     own = replace(tests, sources=tuple(sources[name] for name in sorted(sources)), variants=())
-    compiled = yield compiled_with_tests(work.helper(replace(work.program, unit_tests=own)))
+    compiled = yield compiled_with_tests(work.create_helper(replace(work.program, unit_tests=own)))
     if isinstance(compiled, JobResult):
         raise _Undecided(compiled.message, number)
     placed: Placed = compiled[1]
@@ -192,7 +192,7 @@ class _Follower:
         self._undecided: _Undecided | None = None
         self.has_suspect_class = False
 
-    def heard(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
+    def on_event(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
         """Take an event; see `TestListener`."""
         variant = self._order[len(self._runs)]
         self._first_cpu_s = self._first_cpu_s or cpu_s
@@ -205,7 +205,7 @@ class _Follower:
                 raise _Undecided("the stack overflowed", variant)
             if self._work.remaining_s < self._reserve_s:
                 raise _Undecided("the job's deadline is near")
-            if self._results.heard(event, b"", cpu_s):
+            if self._results.on_event(event, b"", cpu_s):
                 return True
             if not isinstance(decode(event), RunFinished):
                 raise _Undecided("a test left something behind", variant)

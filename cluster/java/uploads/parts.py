@@ -113,7 +113,7 @@ def with_uploads(
         return _lacking(missing)
     try:
         parts = Parts(work, store, sent)
-        work.complete = parts.test
+        work.load_test = parts.test
         files = yield parts.files()
         if work.cancelled:
             return JobResult(Verdict.CANCELLED, "cancelled")

@@ -46,18 +46,18 @@ class FileCollection:
         directory = self._directory
         share = self._wanted.bytes_max
         if directory is None:
-            return succeed(_with_files(UNREADABLE, run))
+            return succeed(_attach_files(UNREADABLE, run))
         outputs = sum(min(len(data), share) for data in (run.stdout, run.stderr, run.value or b""))
         wanted = msgspec.structs.replace(self._wanted, bytes_max=min(share, _SHARES * share - outputs))
 
         def finish(collected: Collected) -> Run:
             directory.close()
             self._clean()
-            return _with_files(collected, run)
+            return _attach_files(collected, run)
 
         reading = in_thread(self._reactor, directory.collect, wanted, self._given)
         return reading.addErrback(lambda _no_thread: UNREADABLE).addCallback(finish)
 
 
-def _with_files(collected: Collected, run: Run) -> Run:
+def _attach_files(collected: Collected, run: Run) -> Run:
     return msgspec.structs.replace(run, files=collected[0], files_omitted=collected[1])

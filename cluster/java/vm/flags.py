@@ -62,7 +62,7 @@ DESCRIPTORS = 512
 
 
 @attrs.frozen
-class Budget:
+class MemoryLayout:
     """Division of a program's memory: bytes for each part of the JVM."""
 
     heap: int
@@ -72,18 +72,18 @@ class Budget:
     code: int
 
 
-def budget(memory_bytes: int) -> Budget:
+def divide_memory(memory_bytes: int) -> MemoryLayout:
     """Return the sizes for a memory limit: as with plain `java -Xmx`, the limit is the size of the heap."""
     heap = memory = max(memory_bytes, MEMORY_MIN)
-    side = max(memory // 8, 16 * MIB)
+    side_bytes = max(memory // 8, 16 * MIB)
     region = MIB
     while 2 * region * _REGIONS <= heap and region < _REGION_MAX:
         region *= 2
-    return Budget(
+    return MemoryLayout(
         heap=heap // region * region,
         region=region,
-        metaspace=min(side, 256 * MIB),
-        direct=side,
+        metaspace=min(side_bytes, 256 * MIB),
+        direct=side_bytes,
         code=min(max(memory // 8, 16 * MIB), 64 * MIB),
     )
 
@@ -185,22 +185,27 @@ _CARRIERS_SINCE = 19
 _SILENT = ("-Xlog:disable", "-XX:-PrintWarnings")
 """Flags that keep the JVM's own warnings out of a program's output."""
 
-_SPEAKS_APART = ("-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr")
+_MESSAGES_TO_STDERR = ("-XX:+DisplayVMOutputToStderr", "-Xlog:disable", "-Xlog:all=warning,cds*=off:stderr")
 """Flags that send the JVM's own messages, such as why it does not start, to standard error: standard output
 carries the compiler's responses."""
 
 
 def archive_flags() -> tuple[str, ...]:
     """Return the flags for making the CDS archive: those that the archive depends on."""
-    return ("-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", *_heap(budget(Limits().memory_bytes)), *_ARCHIVE)
+    return (
+        "-XX:-UsePerfData",
+        "-XX:TieredStopAtLevel=1",
+        *_build_heap_flags(divide_memory(Limits().memory_bytes)),
+        *_ARCHIVE,
+    )
 
 
-def _heap(parts: Budget) -> tuple[str, ...]:
+def _build_heap_flags(sizes: MemoryLayout) -> tuple[str, ...]:
     """Return flags for a heap of full size from the start: a growing heap is collected before each growth."""
-    return (*_COLLECTOR, f"-Xmx{parts.heap}", f"-Xms{parts.heap}", f"-XX:G1HeapRegionSize={parts.region}")
+    return (*_COLLECTOR, f"-Xmx{sizes.heap}", f"-Xms{sizes.heap}", f"-XX:G1HeapRegionSize={sizes.region}")
 
 
-def bounded_stack(stack_bytes: int, caps: Limits) -> int:
+def clamp_stack_bytes(stack_bytes: int, caps: Limits) -> int:
     """Return the stack size that a program gets which asks for this one; 0 stays the default.
 
     The highest is the highest memory.
@@ -211,12 +216,12 @@ def bounded_stack(stack_bytes: int, caps: Limits) -> int:
     return max(steps * _STACK_STEP, STACK_MIN)
 
 
-def stack_of(options: Options) -> int:
+def get_main_stack_bytes(options: Options) -> int:
     """Return the size of the main thread's stack, in bytes."""
     return options.stack_bytes or MAIN_STACK_BYTES
 
 
-def thread_stack_of(options: Options) -> int:
+def get_thread_stack_bytes(options: Options) -> int:
     """Return the stack size of the threads that a program starts, in bytes."""
     return options.thread_stack_bytes or STACK_BYTES
 
@@ -250,11 +255,11 @@ def program_flags(
         preview: whether the JVM runs classes that use preview features.
         uses_c2: whether the optimizing JIT compiler is on.
     """
-    parts = budget(limits.memory_bytes)
+    sizes = divide_memory(limits.memory_bytes)
     carriers = f"-Djdk.virtualThreadScheduler.parallelism={max(processors, _CARRIERS)}"
     return (
-        *_heap(parts),
-        f"-XX:MaxNewSize={parts.heap // _YOUNG_DIVISOR}",
+        *_build_heap_flags(sizes),
+        f"-XX:MaxNewSize={sizes.heap // _YOUNG_DIVISOR}",
         *_COMMON,
         *_ARCHIVE,
         *_SILENT,
@@ -266,10 +271,10 @@ def program_flags(
         # The `java` program makes the main thread, and reads only the first; the JVM reads the last.
         f"-Xss{stack_bytes}",
         f"-XX:ThreadStackSize={thread_stack_bytes // 1024}",
-        f"-XX:MaxMetaspaceSize={parts.metaspace}",
-        f"-XX:CompressedClassSpaceSize={parts.metaspace}",
-        f"-XX:MaxDirectMemorySize={parts.direct}",
-        f"-XX:ReservedCodeCacheSize={parts.code}",
+        f"-XX:MaxMetaspaceSize={sizes.metaspace}",
+        f"-XX:CompressedClassSpaceSize={sizes.metaspace}",
+        f"-XX:MaxDirectMemorySize={sizes.direct}",
+        f"-XX:ReservedCodeCacheSize={sizes.code}",
         f"-XX:ActiveProcessorCount={processors}",
         _COMMON_POOL,
         *((carriers,) if java >= _CARRIERS_SINCE else ()),
@@ -296,7 +301,7 @@ def compiler_flags(memory_bytes: int) -> tuple[str, ...]:
         "-XX:ReservedCodeCacheSize=64m",
         "-XX:ActiveProcessorCount=1",
         "-XX:+ExitOnOutOfMemoryError",
-        *_SPEAKS_APART,
+        *_MESSAGES_TO_STDERR,
         "--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED",
         "--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED",
         "--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED",

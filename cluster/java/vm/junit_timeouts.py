@@ -70,7 +70,7 @@ class JunitTimeouts:
     @property
     def undecided(self) -> str:
         """The message of the job's outcome if the JVM ended now; empty if all timeouts are decided."""
-        return next((each.timing.describe(SUBJECT) for each in self._abandoned.values()), "")
+        return next((thread.timing.describe(SUBJECT) for thread in self._abandoned.values()), "")
 
     def review(self, event: bytes) -> None:
         """Take the driver's report of a timeout.

@@ -24,63 +24,63 @@ PAUSE_S = 0.05
 BATCH_MAX = 64 * 1024
 """Maximum bytes of output in one message."""
 
-Tell = Callable[[RunProgressed], None]
+OnProgress = Callable[[RunProgressed], None]
 
 
 @attrs.define
-class _Written:
+class _RunOutput:
     """The output of one run, and how much of each stream was sent.
 
     Attributes:
         sizes: as `Run.interleaving`; it may still grow.
-        most: bytes of each stream that the client gets.
+        bytes_max: bytes of each stream that the client gets.
         index: the first segment that may have unsent bytes.
         starts: bytes of each stream in the segments before that one.
     """
 
     streams: Mapping[Stream, bytes | bytearray]
     sizes: Sequence[int]
-    most: int
+    bytes_max: int
     sent: dict[Stream, int] = attrs.Factory(lambda: dict.fromkeys(Stream, 0))
     index: int = 0
     starts: dict[Stream, int] = attrs.Factory(lambda: dict.fromkeys(Stream, 0))
 
-    def ends(self) -> Iterator[tuple[Stream, int]]:
+    def iterate_segment_ends(self) -> Iterator[tuple[Stream, int]]:
         """Yield the end offsets of the segments in order; one counts as sent when the next is asked for."""
         while self.index < len(self.sizes):
             stream = Stream.STDERR if self.index % 2 else Stream.STDOUT
             end = self.starts[stream] + self.sizes[self.index]
-            yield stream, min(end, self.most)
+            yield stream, min(end, self.bytes_max)
             if self.index == len(self.sizes) - 1:
                 break
             self.starts[stream] = end
             self.index += 1
         for stream, data in self.streams.items():
-            yield stream, min(len(data), self.most)
+            yield stream, min(len(data), self.bytes_max)
 
 
 class LiveOutput:
-    """Sends one job's live output through `tell` as it arrives, at most once every `PAUSE_S`."""
+    """Sends one job's live output through `on_progress` as it arrives, at most once every `PAUSE_S`."""
 
-    def __init__(self, clock: IReactorTime, job: str, tell: Tell) -> None:
+    def __init__(self, clock: IReactorTime, job: str, on_progress: OnProgress) -> None:
         """Send nothing yet; the first message follows the first change."""
         self._clock = clock
         self._job = job
-        self._tell = tell
+        self._on_progress = on_progress
         self._compilation: Compilation | None = None
-        self._compiled_told = False
-        self._runs: dict[int, _Written] = {}
+        self._is_compilation_sent = False
+        self._runs: dict[int, _RunOutput] = {}
         self._listed: dict[str, int] = {}
         self._tests: deque[UnitTest] = deque()
         self._timer: IDelayedCall | None = None
         self._ended = False
 
-    def compiled(self, compilation: Compilation) -> None:
+    def on_compiled(self, compilation: Compilation) -> None:
         """Report that the program is compiled and about to run."""
         self._compilation = compilation
-        self.changed()
+        self.on_change()
 
-    def runs(
+    def set_output(
         self,
         run: int,
         streams: Mapping[Stream, bytes | bytearray],
@@ -91,27 +91,29 @@ class LiveOutput:
 
         `interleaving` is as in `Run`, `returned_bytes` as in `Judging`.
         """
-        written = _Written(streams, interleaving, returned_bytes or FRAME_MAX)
+        output = _RunOutput(streams, interleaving, returned_bytes or FRAME_MAX)
         if run in self._runs:
-            written.sent = self._runs[run].sent
-        self._runs[run] = written
+            output.sent = self._runs[run].sent
+        self._runs[run] = output
 
     def add_results(self, results: LiveResults) -> None:
         """Report the progress of unit tests. Unlike output, it is sent only once."""
         self._listed = results.listed or self._listed
         self._tests.extend(results.tests)
-        self.changed()
+        self.on_change()
 
-    def changed(self) -> None:
+    def on_change(self) -> None:
         """Send new output: at once if `PAUSE_S` have passed since the last message, else when they have."""
         if self._timer is None and not self._ended:
             self._send()
 
-    def again(self) -> None:
+    def resend(self) -> None:
         """Send everything again from the beginning."""
-        self._compiled_told = False
-        self._runs = {run: _Written(old.streams, old.sizes, old.most) for run, old in self._runs.items()}
-        self.changed()
+        self._is_compilation_sent = False
+        self._runs = {
+            run: _RunOutput(old.streams, old.sizes, old.bytes_max) for run, old in self._runs.items()
+        }
+        self.on_change()
 
     def end(self) -> None:
         """Stop sending; the job's outcome contains the rest."""
@@ -122,14 +124,14 @@ class LiveOutput:
 
     def _send(self) -> None:
         self._timer = None
-        compilation = None if self._compiled_told else self._compilation
-        pieces = self._unsent()
+        compilation = None if self._is_compilation_sent else self._compilation
+        pieces = self._take_pieces()
         results = self._take_results()
         if compilation is None and not pieces and results is None:
             return
-        self._compiled_told = self._compilation is not None
+        self._is_compilation_sent = self._compilation is not None
         self._timer = self._clock.callLater(PAUSE_S, self._send)
-        self._tell(RunProgressed(self._job, compilation, pieces, results=results))
+        self._on_progress(RunProgressed(self._job, compilation, pieces, results=results))
 
     def _take_results(self) -> LiveResults | None:
         """Return unsent results of at most `BATCH_MAX` bytes. A larger result comes only with the outcome."""
@@ -147,7 +149,7 @@ class LiveOutput:
         self._listed = {}
         return LiveResults(listed, tuple(tests)) if listed or tests else None
 
-    def _unsent(self) -> tuple[Piece, ...]:
+    def _take_pieces(self) -> tuple[Piece, ...]:
         """Return unsent output in the order of writing, at most `BATCH_MAX` bytes in `PIECES_MAX` pieces.
 
         A run's pieces begin with an empty one at the offset of its other stream. By that the gateway notices
@@ -155,11 +157,11 @@ class LiveOutput:
         """
         room = BATCH_MAX
         pieces: list[Piece] = []
-        for run, written in self._runs.items():
-            sent = written.sent
-            for stream, end in written.ends():
+        for run, output in self._runs.items():
+            sent = output.sent
+            for stream, end in output.iterate_segment_ends():
                 start = sent[stream]
-                if data := bytes(memoryview(written.streams[stream])[start : min(end, start + room)]):
+                if data := bytes(memoryview(output.streams[stream])[start : min(end, start + room)]):
                     if not pieces or pieces[-1].run != run:
                         others = (other for other in Stream if other is not stream and sent[other])
                         pieces.extend(Piece(run, other, sent[other], b"") for other in others)

@@ -20,7 +20,13 @@ from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.file_collection import FileCollection
-from cluster.java.vm.flags import budget, data_limit, resident_limit, stack_of, thread_stack_of
+from cluster.java.vm.flags import (
+    data_limit,
+    divide_memory,
+    get_main_stack_bytes,
+    get_thread_stack_bytes,
+    resident_limit,
+)
 from cluster.java.vm.junit_timeouts import REPORT_PREFIX, JunitTimeouts
 from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, Usage
@@ -36,7 +42,7 @@ from cluster.java.vm.protocol import (
 from cluster.java.vm.shutdown_meter import ShutdownMeter
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
 from cluster.java.vm.thread_dump import ThreadDump
-from cluster.java.vm.verdict import Cause, Evidence, judge, killed_externally, memory_kind
+from cluster.java.vm.verdict import Cause, Evidence, get_memory_kind, judge, was_killed_externally
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.limits import MIB, Limits
 from cluster.wire.interleaving import Interleaving
@@ -51,7 +57,7 @@ The limits of a test are for the program's code, which does not run before that.
 WATCH_S = 0.1
 """Seconds between two checks of a running program's CPU time and memory; deadlines have own timers."""
 _WATCH_MIN_S = 0.01
-_FILLED_BYTES_S = 4096 * MIB
+_FILL_BYTES_PER_S = 4096 * MIB
 """Bytes of memory that threads of a program can fill in a second on a fast host.
 
 By this, a program near a limit is checked again before it could exceed the limit by much."""
@@ -63,20 +69,20 @@ DUMP_CPU_S = 0.1
 _DEADLINE_MARGIN_S = 3 * WATCH_S
 """An extension ends this long before the job's deadline, so that the limit decides the run."""
 
-_OF_TIME = frozenset({Cause.CPU, Cause.WALL, Cause.EXPIRED})
-_PRINTED = {"O": Stream.STDOUT, "P": Stream.STDERR}
+_TIME_CAUSES = frozenset({Cause.CPU, Cause.WALL, Cause.EXPIRED})
+_OUTPUT_STREAMS = {"O": Stream.STDOUT, "P": Stream.STDERR}
 """The stream of each record with output of unit tests."""
 _MESSAGE_MAX = 4 * 4096 + 64
 _EVENT_MAX = 4 * MIB
 """Bytes of one event of unit tests: the driver cuts each text, and lists a few tests at a time."""
-_COMPLAINT_MAX = 2000
-_NEAR = 0.9
+_STARTUP_OUTPUT_MAX = 2000
+_NEAR_LIMIT = 0.9
 
 
 class TestListener(Protocol):
     """Follows unit tests while they run."""
 
-    def heard(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
+    def on_event(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
         """Take an event, and return whether the JVM is to go on.
 
         Args:
@@ -127,34 +133,34 @@ class Task:
     recording: StepListener | None = None
 
 
-def _of_listing(limits: Limits) -> Limits:
+def _widen_for_listing(limits: Limits) -> Limits:
     """Return the limits that hold until JUnit lists the first test."""
     cpu_s = max(limits.cpu_s, LISTING_S)
     wall_s = max(limits.wall_s, LISTING_S)
     return msgspec.structs.replace(limits, cpu_s=cpu_s, wall_s=wall_s)
 
 
-def _until_check(cpu_s: float, free_bytes: int) -> float:
+def _choose_check_delay(cpu_s: float, free_bytes: int) -> float:
     """Return the seconds until the next check of a program with this CPU time and memory left."""
-    return min(WATCH_S, max(min(cpu_s, free_bytes / _FILLED_BYTES_S), _WATCH_MIN_S))
+    return min(WATCH_S, max(min(cpu_s, free_bytes / _FILL_BYTES_PER_S), _WATCH_MIN_S))
 
 
 @attrs.define
-class _Stream:
+class _OutputBuffer:
     """A program's output on one descriptor, up to the limit."""
 
     cause: Cause
     data: bytearray = attrs.Factory(bytearray)
     truncated: bool = False
 
-    def take(self, data: bytes, limit: int) -> bool:
+    def append(self, data: bytes, limit: int) -> bool:
         """Append what fits within the limit; return False once something did not fit."""
         room = limit - len(self.data)
         self.data += data[:room] if room > 0 else b""
         self.truncated = self.truncated or len(data) > room
         return not self.truncated
 
-    def cut(self) -> bytes:
+    def pop_all(self) -> bytes:
         """Return the output until now, and begin anew."""
         data = bytes(self.data)
         self.data.clear()
@@ -173,16 +179,16 @@ class OneShot:
     Attributes:
         ready: the JVM waits for its program; `on_ready` is called when this becomes true, and after each
             warm-up step.
-        warmed: how many warm-up steps the JVM has performed.
+        warmup_steps_done: how many warm-up steps the JVM has performed.
         on_exit: called when the JVM has ended; its run follows later if it returns files.
         on_output: called whenever the program has written something.
-        stays_open: whether the program's standard input is a pipe that goes on after what its task has:
+        keeps_stdin_open: whether the program's standard input is a pipe that goes on after what its task has:
             `feed` and `end_input` write the rest. Otherwise it is a file.
         on_read: if set, called with the bytes read so far whenever the program waits for `System.in`.
         interleaving: the order of the program's output so far.
         uncharged_s: seconds that do not count as the program's wall time.
         on_wall_limit: called before the program is ended for its wall time; may raise `uncharged_s`.
-        complaint: output of the JVM before it had a program, such as why it did not start.
+        startup_output: output of the JVM before it had a program, such as why it did not start.
         killed_externally: the JVM was killed after it got its program: neither for a limit nor by this node,
             nor by itself, which the first process of a namespace can't do.
         meter: of the JVM's CPU wait. Its first reading is at the first check, which a short run never has.
@@ -194,15 +200,18 @@ class OneShot:
         self._clock = clock
         self._jvm = jvm
         self._opening = opening
-        self._opened = False
+        self._is_opening_sent = False
         self._jar_warmup = jar_warmup
-        self._steps = STEPS + bool(opening) + bool(jar_warmup)
+        self._warmup_steps = STEPS + bool(opening) + bool(jar_warmup)
         self._reader = RecordReader(64)
         self._task: Task | None = None
         self._limits = Limits()
-        self._handed = False
+        self._has_program = False
         self._cause: Cause | None = None
-        self._streams = {Stream.STDOUT: _Stream(Cause.STDOUT), Stream.STDERR: _Stream(Cause.STDERR)}
+        self._streams = {
+            Stream.STDOUT: _OutputBuffer(Cause.STDOUT),
+            Stream.STDERR: _OutputBuffer(Cause.STDERR),
+        }
         self._demultiplexer = Demultiplexer(make_marker())
         self._dump: ThreadDump | None = None
         self._outcome: Record | None = None
@@ -211,39 +220,39 @@ class OneShot:
         self._halted = False
         self._shutdown_meter: ShutdownMeter | None = None
         self._left = False
-        self._collecting = False
-        self._collected_s = 0.0
+        self._was_gc_thrashing = False
+        self._gc_before_s = 0.0
         self._usage = Usage()
         self._usage_before = Usage()
         self._cgroup_cpu_before = 0.0
-        self._began = clock.seconds()
+        self._began_at = clock.seconds()
         self._deadline = 0.0
         self._paused_at: float | None = None
         self._timers: list[IDelayedCall] = []
         self._done: Deferred[Run] = Deferred()
         self._detaching: Deferred[Jvm | None] | None = None
         self.ready = False
-        self.warmed = 0
+        self.warmup_steps_done = 0
         self._warming_up = False
         self.on_ready: Callable[[], None] = lambda: None
         self.on_output: Callable[[], None] = lambda: None
         self.on_exit: Callable[[], None] = lambda: None
         self._files: FileCollection | None = None
-        self.stays_open = False
+        self.keeps_stdin_open = False
         self.on_read: Callable[[int], None] | None = None
         self.interleaving = Interleaving()
         self.uncharged_s = 0.0
         self.on_wall_limit: Callable[[], None] = lambda: None
-        self.complaint = ""
+        self.startup_output = ""
         self.killed_externally = False
         self.meter = WaitMeter(clock, jvm)
         self.budget = WaitBudget()
         self.starvation = ""
         self._timeouts = JunitTimeouts(clock, jvm, self.meter)
         self._left_at = 0.0
-        jvm.on_data = self._received
-        jvm.ended.addCallback(self._handle_end)
-        self._start_timer = clock.callLater(START_S, self._late)
+        jvm.on_data = self._on_data
+        jvm.ended.addCallback(self._on_end)
+        self._start_timer = clock.callLater(START_S, self._on_start_timeout)
 
     @property
     def alive(self) -> bool:
@@ -256,19 +265,19 @@ class OneShot:
         return self.ready and not self._warming_up
 
     @property
-    def fully_warm(self) -> bool:
+    def is_fully_warm(self) -> bool:
         """Whether the JVM has performed all warm-up steps."""
-        return self.warmed >= self._steps
+        return self.warmup_steps_done >= self._warmup_steps
 
     @property
-    def handed(self) -> bool:
+    def has_program(self) -> bool:
         """Whether the JVM was given its program: from then on the program may have run."""
-        return self._handed
+        return self._has_program
 
     @property
     def running(self) -> bool:
         """Whether the JVM has its program, and neither has ended nor is being ended."""
-        return self._handed and self._jvm.alive and self._cause is None
+        return self._has_program and self._jvm.alive and self._cause is None
 
     @property
     def jvm(self) -> Jvm:
@@ -278,7 +287,7 @@ class OneShot:
     @property
     def lost(self) -> bool:
         """Whether the JVM ended by itself before it was given its program."""
-        return not self._jvm.alive and not self._handed and self._cause in {None, Cause.BROKEN}
+        return not self._jvm.alive and not self._has_program and self._cause in {None, Cause.BROKEN}
 
     @property
     def pid(self) -> int:
@@ -288,14 +297,14 @@ class OneShot:
     @property
     def working(self) -> bool:
         """Whether the program does not wait for input, or has written output that is yet to be read."""
-        return self._jvm.working() or self._jvm.unread(STDOUT) > 0
+        return self._jvm.is_working() or self._jvm.count_unread(STDOUT) > 0
 
     def run(self, task: Task, remaining_s: float) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
         self._deadline = self._clock.seconds() + remaining_s
         if not self._jvm.alive:
-            self._clock.callLater(0, self._done.callback, self._broken())
+            self._clock.callLater(0, self._done.callback, self._build_start_failure())
         elif self.idle:
             self._hand_over()
         return self._done
@@ -309,13 +318,13 @@ class OneShot:
             self._hand_over()
         return detached
 
-    def warm(self) -> None:
+    def warm_up(self) -> None:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
             self._warming_up = True
-            if self._opening and not self._opened:
+            if self._opening and not self._is_opening_sent:
                 order = self._opening + WARM_TESTS_ORDER
-                self._opened = True
+                self._is_opening_sent = True
             else:
                 order = self._jar_warmup or WARM_ORDER
                 self._jar_warmup = b""
@@ -326,11 +335,11 @@ class OneShot:
         return self._streams[stream].data
 
     def feed(self, data: bytes) -> None:
-        """Send more standard input to a program with `stays_open`."""
+        """Send more standard input to a program with `keeps_stdin_open`."""
         self._jvm.write(STDIN, data)
 
     def end_input(self) -> None:
-        """End the standard input of a program with `stays_open`."""
+        """End the standard input of a program with `keeps_stdin_open`."""
         self._jvm.close(STDIN)
 
     def cancel(self) -> None:
@@ -350,8 +359,8 @@ class OneShot:
             self.uncharged_s += now - self._paused_at
         self._paused_at = now if paused else None
         self._timers[0].cancel()
-        self._timers[0] = self._end_in_time(
-            math.inf if paused else max(self._limits.wall_s - self._wall(), 0)
+        self._timers[0] = self._schedule_wall_check(
+            math.inf if paused else max(self._limits.wall_s - self._measure_wall(), 0)
         )
 
     def pause_watchdog(self, *, paused: bool) -> None:
@@ -361,42 +370,44 @@ class OneShot:
         if paused and self._timers[1].active():
             self._timers[1].cancel()
         elif not paused and not self._timers[1].active():
-            self._watch()
+            self._run_watchdog()
 
-    def _late(self) -> None:
-        self.complaint += f" it did not answer for {START_S:g} s while it started"
+    def _on_start_timeout(self) -> None:
+        self.startup_output += f" it did not answer for {START_S:g} s while it started"
         self._kill(Cause.BROKEN)
 
-    def _received(self, descriptor: int, data: bytes) -> None:
+    def _on_data(self, descriptor: int, data: bytes) -> None:
         if self._dump is not None:  # nothing that the program does after its limit counts
             if descriptor == STDOUT and self._dump.feed(data):
                 self._jvm.kill()
         elif descriptor == CHANNEL:
             for record in self._reader.feed(data):
-                self._handle_record(record)
+                self._on_record(record)
             if self._reader.broken:
-                self._kill(Cause.CHANNEL if self._handed else Cause.BROKEN)
-        elif self._task is None or not self._handed:
-            self.complaint = (self.complaint + data.decode("utf-8", "replace"))[:_COMPLAINT_MAX]
+                self._kill(Cause.CHANNEL if self._has_program else Cause.BROKEN)
+        elif self._task is None or not self._has_program:
+            self.startup_output = (self.startup_output + data.decode("utf-8", "replace"))[
+                :_STARTUP_OUTPUT_MAX
+            ]
         elif descriptor == STDOUT:
             segments = self._demultiplexer.feed(data)
-            if self._demultiplexer.pending and not self._jvm.unread(STDOUT):
+            if self._demultiplexer.pending and not self._jvm.count_unread(STDOUT):
                 segments += self._demultiplexer.flush()
-            self._take_output(segments)
+            self._append_output(segments)
             if self._demultiplexer.forged:
                 self._kill(Cause.CHANNEL)
         elif descriptor == STDERR:
             self._jvm.drain(STDOUT)  # once the launcher uses this pipe, it sends no more frames in that one
-            self._take_output([(Stream.STDERR, data)])
+            self._append_output([(Stream.STDERR, data)])
 
-    def _take_output(self, segments: Iterable[tuple[Stream, bytes]]) -> None:
+    def _append_output(self, segments: Iterable[tuple[Stream, bytes]]) -> None:
         if self._task is None:
             return
         exceeded = None
         for name, data in segments:
             stream = self._streams[name]
             before = len(stream.data)
-            if not stream.take(data, self._task.limits.output_bytes):
+            if not stream.append(data, self._task.limits.output_bytes):
                 exceeded = exceeded or stream.cause
             if self._task.listener is None:
                 self.interleaving.add(name, len(stream.data) - before)
@@ -404,13 +415,13 @@ class OneShot:
         if exceeded is not None:
             self._kill(exceeded)
 
-    def _handle_record(self, record: Record) -> None:
-        if not self._handed:
+    def _on_record(self, record: Record) -> None:
+        if not self._has_program:
             self.ready = self.ready or record.kind == "R"
-            self.warmed += record.kind == "W"
+            self.warmup_steps_done += record.kind == "W"
             self._warming_up = False
             if self._task is None and self._detaching is None:  # slow, but no job waits for it
-                self._collected_s = self._jvm.collector().cpu_s
+                self._gc_before_s = self._jvm.read_collector().cpu_s
             if self._start_timer.active():
                 self._start_timer.cancel()
             self._hand_over()
@@ -420,15 +431,15 @@ class OneShot:
             if self._cause is None:
                 self.on_read(int.from_bytes(record.payload, "big"))
             return
-        if record.kind in _PRINTED:
-            self._take_output([(_PRINTED[record.kind], record.payload)])
+        if record.kind in _OUTPUT_STREAMS:
+            self._append_output([(_OUTPUT_STREAMS[record.kind], record.payload)])
             return
         if record.kind == "S" and self._task is not None and self._task.recording is not None:
             self._task.recording.feed(record.payload)
             return
         if record.kind == "T":
             self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
-            self._follow(record.payload)
+            self._on_test_event(record.payload)
             return
         if record.kind == "H":
             self._halted = True
@@ -443,11 +454,11 @@ class OneShot:
             self._outcome = record
             if record.kind == "L":
                 self._kill(Cause.VALUE)
-            elif memory_kind(record):
+            elif get_memory_kind(record):
                 # The program's other threads could run for ever, but its stack trace may still arrive.
                 self._timers.append(self._clock.callLater(DYING_S, self._kill, Cause.MEMORY))
 
-    def _follow(self, event: bytes) -> None:
+    def _on_test_event(self, event: bytes) -> None:
         """Pass on an event of unit tests, and let the limits count anew from here on."""
         if self._task is None or self._task.listener is None or self._cause is not None or self._left:
             return
@@ -456,28 +467,28 @@ class OneShot:
                 self._timeouts.review(event)
                 self._check_timeouts()
                 return
-            stdout = self._streams[Stream.STDOUT].cut()
-            stderr = self._streams[Stream.STDERR].cut()
-            goes_on = self._task.listener.heard(event, stdout, self._usage.cpu_s, stderr)
+            stdout = self._streams[Stream.STDOUT].pop_all()
+            stderr = self._streams[Stream.STDERR].pop_all()
+            should_continue = self._task.listener.on_event(event, stdout, self._usage.cpu_s, stderr)
         except RemoteProtocolError:
             self._kill(Cause.CHANNEL)
             return
         self.budget.spare_s -= self._measure_overtime()
-        if goes_on:
+        if should_continue:
             self.meter.restart()
             self._shutdown_meter = None
             self._usage_before = self._usage
             self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
-            self._began = self._clock.seconds()
+            self._began_at = self._clock.seconds()
             self._limits = self._task.limits
             self._timers[0].cancel()
-            self._timers[0] = self._end_in_time(self._limits.wall_s)
+            self._timers[0] = self._schedule_wall_check(self._limits.wall_s)
         else:
             self._left = True
             self._left_at = self._clock.seconds()
             self._update_usage()
             self._timers[0].cancel()
-            self._timers[0] = self._end_in_time(math.inf)
+            self._timers[0] = self._schedule_wall_check(math.inf)
             self._check_timeouts()
 
     def _check_timeouts(self) -> None:
@@ -489,22 +500,22 @@ class OneShot:
             self._jvm.kill()
 
     def _hand_over(self) -> None:
-        if self._detaching is not None and self._cause is None and not self._jvm.gone():
+        if self._detaching is not None and self._cause is None and not self._jvm.has_exited():
             detached = self._detaching
             self._detaching = None
-            self._handed = True
+            self._has_program = True
             detached.callback(self._jvm)
         if self._task is None or self._cause is not None:
             return
-        if self._jvm.gone():
-            return  # the JVM died while it waited: `_ended` follows, and the program can use another
+        if self._jvm.has_exited():
+            return  # the JVM died while it waited: `_finish` follows, and the program can use another
         task = self._task
         limits = self._task.limits
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
-        self._limits = limits if task.listener is None else _of_listing(limits)
+        self._limits = limits if task.listener is None else _widen_for_listing(limits)
         self._usage_before = self._usage = self._jvm.usage() or Usage()
         if task.listener is None:  # the limit counts for each unit test, and the kernel can't count anew
-            self._jvm.bound_cpu(self._usage_before.cpu_s + limits.cpu_s)
+            self._jvm.limit_cpu_time(self._usage_before.cpu_s + limits.cpu_s)
         self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
         if task.listener is None:
             self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX), reads=self.on_read is not None)
@@ -518,11 +529,11 @@ class OneShot:
             if not self._jvm.confined:  # then its classes are in its working directory
                 given |= {f"{name}.class": data for name, data in task.classes.items()}
             self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
-        self._handed = True
-        self._began = self._clock.seconds()
+        self._has_program = True
+        self._began_at = self._clock.seconds()
         self._jvm.write(
             CONTROL,
-            (b"" if self._opened else task.opening)
+            (b"" if self._is_opening_sent else task.opening)
             + encode_task(
                 nonces,
                 task.entry.kind,
@@ -534,18 +545,20 @@ class OneShot:
                 task.options,
                 task.jars,
                 marker=self._demultiplexer.marker if task.listener is None else b"",
-                stdin=None if self.stays_open else task.given.stdin,
+                stdin=None if self.keeps_stdin_open else task.given.stdin,
                 reports_reads=self.on_read is not None,
             ),
         )
         self._jvm.close(CONTROL)
         self._jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
-        if not self.stays_open:
+        if not self.keeps_stdin_open:
             self._jvm.close(STDIN)
-        check = self._clock.callLater(_until_check(self._limits.cpu_s, self._free(task)), self._begin_watch)
-        self._timers = [self._end_in_time(self._limits.wall_s), check]
+        check = self._clock.callLater(
+            _choose_check_delay(self._limits.cpu_s, self._measure_free_memory(task)), self._start_watchdog
+        )
+        self._timers = [self._schedule_wall_check(self._limits.wall_s), check]
 
-    def _end_in_time(self, wall_s: float) -> IDelayedCall:
+    def _schedule_wall_check(self, wall_s: float) -> IDelayedCall:
         """End the run when it has used `wall_s` more seconds, or the job's deadline is reached."""
         remaining = self._deadline - self._clock.seconds()  # less than `run` got, if the JVM had yet to start
         if wall_s <= remaining:
@@ -554,16 +567,16 @@ class OneShot:
 
     def _check_wall(self) -> None:
         self.on_wall_limit()
-        left = self._limits.wall_s - self._wall()
+        left = self._limits.wall_s - self._measure_wall()
         if self.uncharged_s and left > 0:
-            self._timers[0] = self._end_in_time(max(left, _WATCH_MIN_S))
+            self._timers[0] = self._schedule_wall_check(max(left, _WATCH_MIN_S))
         else:
             self._expire_wall()
 
     def _expire_wall(self) -> None:
         """Extend the wall time limit by the CPU wait, or end the run."""
         limit_s = self._limits.wall_s
-        timing = Timing(self._wall(), self.meter.read())
+        timing = Timing(self._measure_wall(), self.meter.read())
         spare_s = self._measure_spare()
         if self._shutdown_meter is not None:
             # Samples take a hook that yields on a busy host for starved, so they may only extend the limit.
@@ -572,7 +585,7 @@ class OneShot:
                 timing = sampled
         match decide_expiry(limit_s, timing, spare_s) if self.running else Expiry.EXCEEDED:
             case Expiry.EXTENDED:
-                self._timers[0] = self._end_in_time(measure_extension(limit_s, timing, spare_s))
+                self._timers[0] = self._schedule_wall_check(measure_extension(limit_s, timing, spare_s))
             case Expiry.STARVED:
                 self._end_starved(timing.describe("the program"))
             case Expiry.EXCEEDED:
@@ -586,24 +599,24 @@ class OneShot:
         """Return the seconds of the current extension so far."""
         if self._left:
             return self._clock.seconds() - self._left_at
-        return max(self._wall() - self._limits.wall_s, 0.0)
+        return max(self._measure_wall() - self._limits.wall_s, 0.0)
 
     def _measure_spare(self) -> float:
         """Return the seconds that are available for a further extension."""
         remaining_s = self._deadline - self._clock.seconds() - _DEADLINE_MARGIN_S
         return min(self.budget.spare_s - self._measure_overtime(), remaining_s)
 
-    def _wall(self) -> float:
+    def _measure_wall(self) -> float:
         now = self._clock.seconds() if self._paused_at is None else self._paused_at
-        return max(now - self._began - self.uncharged_s, 0.0)
+        return max(now - self._began_at - self.uncharged_s, 0.0)
 
-    def _begin_watch(self) -> None:
+    def _start_watchdog(self) -> None:
         self.meter.start(self._timers[1].getTime(), self._jvm.cpu_s() - self._usage_before.cpu_s)
-        self._watch()
+        self._run_watchdog()
 
-    def _watch(self) -> None:
+    def _run_watchdog(self) -> None:
         if delay := self.check_limits():
-            self._timers[1] = self._clock.callLater(delay, self._watch)
+            self._timers[1] = self._clock.callLater(delay, self._run_watchdog)
             self._check_timeouts()
 
     def check_limits(self) -> float:
@@ -612,8 +625,8 @@ class OneShot:
             return 0.0
         self._update_usage()
         limits = self._limits
-        left = limits.cpu_s - self._cpu()
-        free = self._free(self._task)
+        left = limits.cpu_s - self._measure_cpu()
+        free = self._measure_free_memory(self._task)
         if left <= 0:
             self._stop_at_time_limit(Cause.CPU)
         elif free < 0:
@@ -622,10 +635,10 @@ class OneShot:
             self.meter.poll()
             if self._shutdown_meter is not None:
                 self._shutdown_meter.sample()
-            return _until_check(left, free)
+            return _choose_check_delay(left, free)
         return 0.0
 
-    def _free(self, task: Task) -> int:
+    def _measure_free_memory(self, task: Task) -> int:
         """Return how many bytes of memory are left until the watchdog ends the run."""
         return resident_limit(self._limits, task.stack_room) - self._usage.resident - self._jvm.file_bytes()
 
@@ -634,7 +647,7 @@ class OneShot:
             peak = max(self._usage.peak, now.peak)
             self._usage = attrs.evolve(now, peak=peak, cpu_s=max(now.cpu_s, self._usage.cpu_s))
 
-    def _cpu(self) -> float:
+    def _measure_cpu(self) -> float:
         return max(self._usage.cpu_s - self._usage_before.cpu_s, 0.0)
 
     def _kill(self, cause: Cause) -> None:
@@ -644,10 +657,10 @@ class OneShot:
     def _record_cause(self, cause: Cause) -> None:
         if self._cause is None and self._jvm.alive:
             self._update_usage()
-            if cause in _OF_TIME:
+            if cause in _TIME_CAUSES:
                 self.meter.read()
             self._cause = cause
-            self._collecting = cause in _OF_TIME and self._only_collects()
+            self._was_gc_thrashing = cause in _TIME_CAUSES and self._is_gc_thrashing()
 
     def _stop_at_time_limit(self, cause: Cause) -> None:
         """End the run. Its verdict, output and times are final now, even if a thread dump follows."""
@@ -656,7 +669,7 @@ class OneShot:
         task = self._task
         was_running = self.running and not self._left
         self._record_cause(cause)
-        if task is None or not task.reports_stack or not was_running or self._collecting:
+        if task is None or not task.reports_stack or not was_running or self._was_gc_thrashing:
             self._jvm.kill()
             return
         for descriptor in (STDOUT, STDERR, CHANNEL):
@@ -671,31 +684,32 @@ class OneShot:
     def _watch_dump(self, task: Task) -> None:
         """Keep a JVM from using much more than its limits while its dump is awaited."""
         now = self._jvm.usage() or self._usage
-        if now.cpu_s - self._usage.cpu_s > DUMP_CPU_S or now.resident - self._usage.resident > self._free(
-            task
+        if (
+            now.cpu_s - self._usage.cpu_s > DUMP_CPU_S
+            or now.resident - self._usage.resident > self._measure_free_memory(task)
         ):
             self._jvm.kill()
         else:
             self._timers.append(self._clock.callLater(_WATCH_MIN_S, self._watch_dump, task))
 
-    def _only_collects(self) -> bool:
+    def _is_gc_thrashing(self) -> bool:
         """Return whether the heap is full and the garbage collector used most of the CPU time.
 
         A program that fills its memory with small objects spends its time in the collector long before the
         JVM gives up. A program that waits for something while its memory is full does not.
         """
-        if self._task is None or self._usage.resident < budget(self._task.limits.memory_bytes).heap:
+        if self._task is None or self._usage.resident < divide_memory(self._task.limits.memory_bytes).heap:
             return False
-        collector = self._jvm.collector()
+        collector = self._jvm.read_collector()
         busy = collector.working or self._cause is Cause.CPU
-        return busy and collector.cpu_s - self._collected_s > self._cpu() / 2
+        return busy and collector.cpu_s - self._gc_before_s > self._measure_cpu() / 2
 
-    def _handle_end(self, ending: Ending) -> Ending:
+    def _on_end(self, ending: Ending) -> Ending:
         """Pass the ending on: the new owner of a detached JVM reads it too."""
-        self._ended(ending)
+        self._finish(ending)
         return ending
 
-    def _ended(self, ending: Ending) -> None:
+    def _finish(self, ending: Ending) -> None:
         self._ending = ending
         self.on_exit()
         for timer in (*self._timers, self._start_timer):
@@ -705,10 +719,10 @@ class OneShot:
             self._detaching.callback(None)
         if self._task is None:
             return
-        if not self._handed and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
-            self._done.callback(self._broken())
+        if not self._has_program and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
+            self._done.callback(self._build_start_failure())
             return
-        run = self._finished(self._task, ending)
+        run = self._build_run(self._task, ending)
         self._settle_waits()
         # This object is part of reference cycles: a large input would stay until a full garbage collection.
         self._task = attrs.evolve(self._task, given=Input(), files=())
@@ -718,14 +732,14 @@ class OneShot:
             self._files.add_to(run).addCallback(self._done.callback)
 
     def _settle_waits(self) -> None:
-        if self._handed:
+        if self._has_program:
             self.budget.spare_s -= self._measure_overtime()
             self.budget.waited_s += self.meter.total_s
         if self._cause is None and self._timeouts.undecided:
             self.starvation = self._timeouts.undecided
 
-    def _broken(self) -> Run:
-        why = self._jvm.complaint or self.complaint.strip()
+    def _build_start_failure(self) -> Run:
+        why = self._jvm.setup_error or self.startup_output.strip()
         number = None
         if not why and self._ending is not None and self._cause is None:
             code = self._ending.exit_code
@@ -736,18 +750,24 @@ class OneShot:
         message = f"the JVM did not start: {why or 'it printed nothing'}"
         return Run(Verdict.INTERNAL_ERROR, message=message, signal=number)
 
-    def _prefer_counted(self, counted: CgroupUsage) -> None:
+    def _apply_cgroup_usage(self, cgroup_usage: CgroupUsage) -> None:
         """Prefer the cgroup's figures: they count to the end, not only until the last check."""
-        used = self._usage_before.cpu_s + counted.cpu_s - self._cgroup_cpu_before if self._handed else 0.0
+        used = (
+            self._usage_before.cpu_s + cgroup_usage.cpu_s - self._cgroup_cpu_before
+            if self._has_program
+            else 0.0
+        )
         self._usage = attrs.evolve(
-            self._usage, cpu_s=max(used, self._usage.cpu_s), peak=counted.peak or self._usage.peak
+            self._usage, cpu_s=max(used, self._usage.cpu_s), peak=cgroup_usage.peak or self._usage.peak
         )
 
-    def _finished(self, task: Task, ending: Ending) -> Run:
-        limits = self._limits if self._handed else task.limits
-        counted = self._jvm.cgroup_usage or CgroupUsage()
+    def _build_run(self, task: Task, ending: Ending) -> Run:
+        limits = self._limits if self._has_program else task.limits
+        cgroup_usage = self._jvm.cgroup_usage or CgroupUsage()
         # The CPU time of a thread dump is not the program's.
-        self._prefer_counted(counted if self._dump is None else attrs.evolve(counted, cpu_s=0.0))
+        self._apply_cgroup_usage(
+            cgroup_usage if self._dump is None else attrs.evolve(cgroup_usage, cpu_s=0.0)
+        )
         # The report of an exit may be inside an unfinished record, and a test is retried after a kill.
         may_hide_exit = task.listener is not None and self._reader.has_partial_record
         is_exiting = self._exit is not None or may_hide_exit
@@ -759,14 +779,15 @@ class OneShot:
             exiting=is_exiting,
             reports_halt=self._exit is not None and self._exit.payload == REPORTS_HALT,
             halted=self._halted or (is_exiting and self._reader.has_partial_record),
-            data_full=self._usage.data
-            > _NEAR * data_limit(limits, stack_of(task.options), thread_stack_of(task.options)),
-            cpu_spent=self._cpu() > _NEAR * limits.cpu_s,
-            cpu_passed=self._cpu() > limits.cpu_s,
-            out_of_memory=counted.out_of_memory > 0,
-            collecting=self._collecting,
+            near_data_limit=self._usage.data
+            > _NEAR_LIMIT
+            * data_limit(limits, get_main_stack_bytes(task.options), get_thread_stack_bytes(task.options)),
+            near_cpu_limit=self._measure_cpu() > _NEAR_LIMIT * limits.cpu_s,
+            over_cpu_limit=self._measure_cpu() > limits.cpu_s,
+            out_of_memory=cgroup_usage.out_of_memory > 0,
+            gc_thrashing=self._was_gc_thrashing,
         )
-        self.killed_externally = killed_externally(evidence) and not self._left
+        self.killed_externally = was_killed_externally(evidence) and not self._left
         out = self._streams[Stream.STDOUT]
         err = self._streams[Stream.STDERR]
         stack = self._dump.format_stack(task.classes) if self._dump is not None else ""
@@ -778,7 +799,7 @@ class OneShot:
             interleaving=self.interleaving.freeze(),
             stdout_truncated=out.truncated,
             stderr_truncated=err.truncated,
-            wall_s=round(self._wall(), 6) if self._handed else 0.0,
-            cpu_s=round(self._cpu(), 6),
+            wall_s=round(self._measure_wall(), 6) if self._has_program else 0.0,
+            cpu_s=round(self._measure_cpu(), 6),
             peak_memory_bytes=self._usage.peak,
         )

@@ -26,20 +26,20 @@ from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import encode_jar_warmup
 from cluster.limits import Limits
 
-AFTER_S = 0.002
+REFILL_DELAY_S = 0.002
 """Seconds from the taking of a JVM, or the end of its job, to the start of another. A start blocks the node
 for a millisecond, so messages that others wait for are sent first."""
-PATIENCE_S = 0.05
+BUSY_REFILL_DELAY_S = 0.05
 """Seconds that a program runs undisturbed before the JVM that it took is replaced, on a host whose CPU cores
 are all busy."""
-CALM_S = 0.25
+WARMUP_DELAY_S = 0.25
 """Seconds that a node must have been without work before a JVM warms up. Under steady load a warm-up costs
 more CPU time than it saves: the next programs would wait for JVMs that are yet to start."""
-LOOK_S = 0.01
+IDLE_CHECK_S = 0.01
 """Seconds between two checks whether the host has CPU time for the warm-up."""
-QUIET_LOOK_S = 0.25
-"""Seconds between two such checks after `LOOKS` of them found no time: a busy host is checked rarely."""
-LOOKS = 20
+SLOW_IDLE_CHECK_S = 0.25
+"""Seconds between two such checks once `FAST_IDLE_CHECKS` of them have found the host busy."""
+FAST_IDLE_CHECKS = 20
 
 OPENINGS_MAX = 16
 """Different sets of libraries with which JVMs warm up unit tests."""
@@ -47,7 +47,7 @@ OPENINGS_MAX = 16
 JAR_WARMUP_S = 600.0
 """Seconds after a program with jars in which new JVMs also warm up for jars."""
 
-DEAD = 2
+FAILED_STARTS_MAX = 2
 """If this many JVMs with one key died in a row before they were ready, and no other with it is ready, that
 key is considered unable to start."""
 
@@ -63,17 +63,17 @@ class PoolSnapshot:
 
     Attributes:
         lost: JVMs that died by themselves before they had a program, including those that a job had taken.
-        rehearsed: how many of the waiting JVMs have done the whole warm-up.
+        fully_warm: how many of the waiting JVMs have done the whole warm-up.
     """
 
     waiting: int
     warm_starts: int
     cold_starts: int
     lost: int
-    rehearsed: int = 0
+    fully_warm: int = 0
 
 
-def host_idle() -> bool:
+def has_idle_core() -> bool:
     """Return whether a CPU core is idle: the warm-up uses only CPU time that would be wasted."""
     try:
         runnable = read_kernel_file("/proc/loadavg").split()[3].partition(b"/")[0]
@@ -94,7 +94,7 @@ class RunnerPool:
         size: how many JVMs wait.
         default: the key for programs that ask for nothing special.
         cpu_s: the most CPU time that any program may have.
-        idle: whether the host has CPU time to spare.
+        is_host_idle: whether the host has CPU time to spare.
 
     Attributes:
         sandboxes: what starts JVMs, by the feature release of the JDK.
@@ -108,7 +108,7 @@ class RunnerPool:
         size: int,
         default: PoolKey,
         cpu_s: float,
-        idle: Callable[[], bool] = host_idle,
+        is_host_idle: Callable[[], bool] = has_idle_core,
     ) -> None:
         self._clock = clock
         self.sandboxes: dict[int, Sandbox] = {}
@@ -116,37 +116,37 @@ class RunnerPool:
         self._jar_warmups: dict[int, tuple[bytes, float]] = {}
         self._demand = Demand(size, default)
         self._cpu_s = cpu_s
-        self._idle = idle
+        self._is_host_idle = is_host_idle
         self._waiting: dict[OneShot, PoolKey] = {}
         self._live: dict[Jvm, OneShot] = {}
         self._stopping = False
         self._timer: IDelayedCall | None = None
-        self._busy = 0
+        self._active_jobs = 0
         self._taken_at = 0.0
-        self._worked_at = -CALM_S
-        self._refused_at = 0.0
+        self._job_ended_at = -WARMUP_DELAY_S
+        self._spawn_failed_at = 0.0
         self._idle_checks = 0
-        self._warm = self._cold = self._lost = 0
-        self._dead = Counter[PoolKey]()
+        self._warm_starts = self._cold_starts = self._lost = 0
+        self._failed_starts = Counter[PoolKey]()
         self.trouble = ""
         """Why no JVM can be started now; empty if one can, as far as is known."""
-        self.on_trouble: Callable[[str], None] = lambda _why: None
+        self.on_trouble: Callable[[str], None] = lambda _reason: None
 
     def fill(self) -> None:
         """Begin to start the missing JVMs."""
-        self._maintain_in(0)
+        self._schedule_maintenance(0)
 
     def begin(self) -> None:
         """Note that work on a job begins, with its compilation."""
-        self._busy += 1
+        self._active_jobs += 1
 
     def end(self) -> None:
         """Note that a job is done."""
-        self._busy -= 1
-        self._worked_at = self._clock.seconds()
-        if not self._busy:
+        self._active_jobs -= 1
+        self._job_ended_at = self._clock.seconds()
+        if not self._active_jobs:
             self._idle_checks = 0
-            self._maintain_in(AFTER_S)
+            self._schedule_maintenance(REFILL_DELAY_S)
 
     def take(self, key: PoolKey, *, fresh: bool = False) -> OneShot:
         """Return a JVM with this key: a waiting one if there is any, else a new one.
@@ -160,17 +160,17 @@ class RunnerPool:
             OSError: no JVM waits and no process can be started.
         """
         self._taken_at = self._clock.seconds()
-        self._demand.ask(key)
-        self._maintain_in(AFTER_S)
-        if not fresh and (found := self._waiting_of(key)):
-            self._warm += 1
+        self._demand.record_request(key)
+        self._schedule_maintenance(REFILL_DELAY_S)
+        if not fresh and (found := self._pop_waiting(key)):
+            self._warm_starts += 1
             return found
-        self._cold += 1
+        self._cold_starts += 1
         try:
             return self._start(key)
         except OSError as error:
-            self._refused_at = self._clock.seconds()
-            self._report(f"no process can be started: {error}")
+            self._spawn_failed_at = self._clock.seconds()
+            self._set_trouble(f"no process can be started: {error}")
             raise
 
     def warm_up_tests(self, key: PoolKey, opening: bytes) -> None:
@@ -183,10 +183,12 @@ class RunnerPool:
         """Have the next JVMs of this JDK open the warm-up jar at `path` while they wait."""
         self._jar_warmups[java] = encode_jar_warmup(path), self._clock.seconds() + JAR_WARMUP_S
 
-    def _waiting_of(self, key: PoolKey) -> OneShot | None:
+    def _pop_waiting(self, key: PoolKey) -> OneShot | None:
         """Remove and return the waiting JVM with this key that would start a program soonest, or None."""
-        alike = [one for one, its_key in self._waiting.items() if its_key == key]
-        for found in sorted(alike, key=lambda one: (one.idle, one.warmed), reverse=True):
+        same_key = [one_shot for one_shot, waiting_key in self._waiting.items() if waiting_key == key]
+        for found in sorted(
+            same_key, key=lambda one_shot: (one_shot.idle, one_shot.warmup_steps_done), reverse=True
+        ):
             del self._waiting[found]
             if found.alive:
                 return found
@@ -199,17 +201,17 @@ class RunnerPool:
 
     def withdraw(self, java: int) -> None:
         """Keep no JVM of this JDK waiting until programs ask for it again."""
-        for one, key in list(self._waiting.items()):
+        for one_shot, key in list(self._waiting.items()):
             if key.java == java:
-                self._end(one)
+                self._discard(one_shot)
         self._demand.forget_jdk(java)
         self.fill()
 
-    def _end(self, one: OneShot) -> None:
-        del self._waiting[one]
-        one.cancel()
+    def _discard(self, one_shot: OneShot) -> None:
+        del self._waiting[one_shot]
+        one_shot.cancel()
 
-    def _maintain_in(self, delay: float) -> None:
+    def _schedule_maintenance(self, delay: float) -> None:
         """Call `_maintain` after `delay` seconds, or earlier if that is planned already."""
         if self._stopping:
             return
@@ -220,49 +222,49 @@ class RunnerPool:
         self._timer = self._clock.callLater(delay, self._maintain)
 
     def _maintain(self) -> None:
-        if self._stopping or any(not one.ready for one in self._waiting):
-            return  # `_is_ready` or `_jvm_ended` follows for the JVM that is starting
+        if self._stopping or any(not one_shot.ready for one_shot in self._waiting):
+            return  # `_on_ready` or `_on_jvm_end` follows for the JVM that is starting
         change = self._demand.next_change(Counter(self._waiting.values()))
         if change is None:
             self._clear_trouble()
             self._warm_up()
             return
-        patience = self._taken_at + PATIENCE_S - self._clock.seconds()
-        if self._busy and patience > 0 and not self._idle():
-            self._maintain_in(patience)
+        delay_s = self._taken_at + BUSY_REFILL_DELAY_S - self._clock.seconds()
+        if self._active_jobs and delay_s > 0 and not self._is_host_idle():
+            self._schedule_maintenance(delay_s)
             return
         if change.end is not None:
-            unneeded = [one for one, key in self._waiting.items() if key == change.end]
-            self._end(min(unneeded, key=lambda one: one.warmed))
+            unneeded = [one_shot for one_shot, key in self._waiting.items() if key == change.end]
+            self._discard(min(unneeded, key=lambda one_shot: one_shot.warmup_steps_done))
         try:
-            one = self._start(change.start)
+            one_shot = self._start(change.start)
         except OSError as error:
             self._log.error("can't start a JVM: {error}", error=error)
             if not self._waiting:
-                self._report(f"no process can be started: {error}")
-            self._maintain_in(_RETRY_S)
+                self._set_trouble(f"no process can be started: {error}")
+            self._schedule_maintenance(_RETRY_S)
             return
-        self._waiting[one] = change.start
-        one.on_ready = partial(self._is_ready, change.start)
+        self._waiting[one_shot] = change.start
+        one_shot.on_ready = partial(self._on_ready, change.start)
 
     def _clear_trouble(self) -> None:
         """Clear the trouble after `_RETRY_S` without a refused start.
 
         All waiting JVMs are ready, so no further start will prove that starting works again.
         """
-        pause = self._refused_at + _RETRY_S - self._clock.seconds()
+        pause = self._spawn_failed_at + _RETRY_S - self._clock.seconds()
         if self.trouble and pause > 0:
-            self._maintain_in(pause)
+            self._schedule_maintenance(pause)
         else:
-            self._report("")
+            self._set_trouble("")
 
-    def _is_ready(self, key: PoolKey) -> None:
-        del self._dead[key]
-        if self._dead[self._demand.default] < DEAD:
-            self._report("")
-        self._maintain_in(0)
+    def _on_ready(self, key: PoolKey) -> None:
+        del self._failed_starts[key]
+        if self._failed_starts[self._demand.default] < FAILED_STARTS_MAX:
+            self._set_trouble("")
+        self._schedule_maintenance(0)
 
-    def _report(self, trouble: str) -> None:
+    def _set_trouble(self, trouble: str) -> None:
         """Report the trouble when it changes."""
         if trouble != self.trouble:
             self.trouble = trouble
@@ -270,19 +272,21 @@ class RunnerPool:
 
     def _warm_up(self) -> None:
         """Start the next warm-up step of the JVM that has done most; so each is finished before the next."""
-        unfinished = [one for one in self._waiting if not one.fully_warm]
-        if not unfinished or self._busy:  # `end` calls `_maintain` again
+        unfinished = [one_shot for one_shot in self._waiting if not one_shot.is_fully_warm]
+        if not unfinished or self._active_jobs:  # `end` calls `_maintain` again
             return
-        wait = self._worked_at + CALM_S - self._clock.seconds()
+        wait = self._job_ended_at + WARMUP_DELAY_S - self._clock.seconds()
         if wait > 0:
-            self._maintain_in(max(wait, LOOK_S))
+            self._schedule_maintenance(max(wait, IDLE_CHECK_S))
             return
-        if not self._idle():
+        if not self._is_host_idle():
             self._idle_checks += 1
-            self._maintain_in(LOOK_S if self._idle_checks < LOOKS else QUIET_LOOK_S)
+            self._schedule_maintenance(
+                IDLE_CHECK_S if self._idle_checks < FAST_IDLE_CHECKS else SLOW_IDLE_CHECK_S
+            )
             return
         self._idle_checks = 0
-        max(unfinished, key=lambda one: one.warmed).warm()
+        max(unfinished, key=lambda one_shot: one_shot.warmup_steps_done).warm_up()
 
     def _start(self, key: PoolKey) -> OneShot:
         sandbox = self.sandboxes[key.java]
@@ -301,38 +305,42 @@ class RunnerPool:
         jvm = Jvm(confined=sandbox.confined)
         opening = self._openings.get((key.java, key.tested_with), b"")
         jar_warmup, until = self._jar_warmups.get(key.java, (b"", 0.0))
-        one = OneShot(self._clock, jvm, opening, jar_warmup if self._clock.seconds() < until else b"")
+        one_shot = OneShot(self._clock, jvm, opening, jar_warmup if self._clock.seconds() < until else b"")
         jvm.confinement = sandbox.spawn(
             jvm, (*flags, LAUNCHER), kernel_limits, for_program=True, tested_with=key.tested_with
         )
-        self._live[jvm] = one
-        jvm.ended.addCallback(self._jvm_ended, jvm)
-        return one
+        self._live[jvm] = one_shot
+        jvm.ended.addCallback(self._on_jvm_end, jvm)
+        return one_shot
 
-    def _jvm_ended(self, ending: Ending, jvm: Jvm) -> Ending:
-        one = self._live.pop(jvm)
-        self._lost += one.lost and not self._stopping
-        key = self._waiting.pop(one, None)
+    def _on_jvm_end(self, ending: Ending, jvm: Jvm) -> Ending:
+        one_shot = self._live.pop(jvm)
+        self._lost += one_shot.lost and not self._stopping
+        key = self._waiting.pop(one_shot, None)
         if key is not None and not self._stopping:
-            self._log.warn("a waiting JVM ended: {why}; another one replaces it", why=one.complaint.strip())
-            self._dead[key] += not one.ready
-            alike = (other for other, its_key in self._waiting.items() if its_key == key)
-            if self._dead[key] >= DEAD and not any(other.ready for other in alike):
-                self._handle_no_start(key, one.complaint.strip() or "a JVM was killed while it started")
-            self._maintain_in(_RETRY_S)
+            self._log.warn(
+                "a waiting JVM ended: {why}; another one replaces it", why=one_shot.startup_output.strip()
+            )
+            self._failed_starts[key] += not one_shot.ready
+            same_key = (other for other, waiting_key in self._waiting.items() if waiting_key == key)
+            if self._failed_starts[key] >= FAILED_STARTS_MAX and not any(other.ready for other in same_key):
+                self._on_repeated_start_failure(
+                    key, one_shot.startup_output.strip() or "a JVM was killed while it started"
+                )
+            self._schedule_maintenance(_RETRY_S)
         return ending
 
-    def _handle_no_start(self, key: PoolKey, why: str) -> None:
+    def _on_repeated_start_failure(self, key: PoolKey, reason: str) -> None:
         """Handle that no JVM with a key starts.
 
         With a key that programs asked for, the key may be the cause: none of it waits until it is asked for
         again. With the default key, the host is the cause: report it.
         """
         if key == self._demand.default:
-            self._report(why)
+            self._set_trouble(reason)
         else:
             self._demand.forget(key)
-            del self._dead[key]
+            del self._failed_starts[key]
 
     def stop(self) -> Deferred[None]:
         """Kill all JVMs, waiting or running; fires when all are reaped."""
@@ -340,20 +348,20 @@ class RunnerPool:
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
         endings: list[Deferred[Ending]] = []
-        for jvm, one in list(self._live.items()):
+        for jvm, one_shot in list(self._live.items()):
             ended: Deferred[Ending] = Deferred()
-            jvm.ended.addCallback(_pass_on, ended)
+            jvm.ended.addCallback(_forward_ending, ended)
             endings.append(ended)
-            one.cancel()
+            one_shot.cancel()
         self._waiting.clear()
         return DeferredList(endings).addCallback(lambda _: None)
 
     def snapshot(self) -> PoolSnapshot:
         """Figures for status and metrics."""
-        rehearsed = sum(one.fully_warm for one in self._waiting)
-        return PoolSnapshot(len(self._waiting), self._warm, self._cold, self._lost, rehearsed)
+        fully_warm = sum(one_shot.is_fully_warm for one_shot in self._waiting)
+        return PoolSnapshot(len(self._waiting), self._warm_starts, self._cold_starts, self._lost, fully_warm)
 
 
-def _pass_on(ending: Ending, to: Deferred[Ending]) -> Ending:
-    to.callback(ending)
+def _forward_ending(ending: Ending, target: Deferred[Ending]) -> Ending:
+    target.callback(ending)
     return ending

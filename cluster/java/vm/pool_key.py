@@ -6,16 +6,16 @@ from collections.abc import Mapping
 
 import attrs
 
-from cluster.java.vm.flags import STACK_BYTES, stack_of, stack_room, thread_stack_of
+from cluster.java.vm.flags import STACK_BYTES, get_main_stack_bytes, get_thread_stack_bytes, stack_room
 from cluster.limits import Limits
 from cluster.wire.jobs import Options
 
-REGULAR = 1.5
+REGULAR_COUNT = 1.5
 """A key is worth a waiting JVM once it was asked for so often: more than once among the last programs."""
-GAIN = 2.0
+REPLACEMENT_GAIN = 2.0
 """A waiting JVM is ended for one with another key only if that one is so many times as likely to be taken:
 each such exchange costs the start of a JVM."""
-_FORGOTTEN = 0.01
+_COUNT_MIN = 0.01
 
 
 @attrs.frozen
@@ -64,9 +64,9 @@ class PoolKey:
             limits.tmp_bytes,
             limits.processes,
             options.preview,
-            stack_of(options),
-            stack_room(limits, max(stack_of(options), thread_stack_of(options)), caps),
-            thread_stack_bytes=thread_stack_of(options),
+            get_main_stack_bytes(options),
+            stack_room(limits, max(get_main_stack_bytes(options), get_thread_stack_bytes(options)), caps),
+            thread_stack_bytes=get_thread_stack_bytes(options),
             is_traced=options.trace is not None,
         )
 
@@ -93,8 +93,8 @@ class Demand:
     def __init__(self, size: int, default: PoolKey) -> None:
         self._size = size
         self._default = default
-        self._kept = 1 - 1 / (4 + 2 * size)
-        self._counts = {default: 1 / (1 - self._kept)}
+        self._decay = 1 - 1 / (4 + 2 * size)
+        self._counts = {default: 1 / (1 - self._decay)}
 
     @property
     def default(self) -> PoolKey:
@@ -107,11 +107,11 @@ class Demand:
         self._counts[key] = self._counts.get(key, 0.0) + count
         self._default = key
 
-    def ask(self, key: PoolKey) -> None:
+    def record_request(self, key: PoolKey) -> None:
         """Note that a program needs a JVM with this key."""
-        counts = {other: count * self._kept for other, count in self._counts.items()}
+        counts = {other: count * self._decay for other, count in self._counts.items()}
         counts[key] = counts.get(key, 0.0) + 1
-        self._counts = {other: count for other, count in counts.items() if count > _FORGOTTEN}
+        self._counts = {other: count for other, count in counts.items() if count > _COUNT_MIN}
 
     def forget(self, key: PoolKey) -> None:
         """Forget what was asked with this key: none of its JVMs starts now."""
@@ -123,25 +123,29 @@ class Demand:
 
     def next_change(self, waiting: Mapping[PoolKey, int]) -> Change | None:
         """Return what to change, given how many JVMs with each key wait; None if nothing is to be changed."""
-        missing = self._size > sum(waiting.values())
+        has_room = self._size > sum(waiting.values())
         if self._size > 1 and not waiting.get(self._default):
-            return Change(self._default, None if missing else self._least_useful(waiting))
-        regular = [key for key, count in self._counts.items() if count >= REGULAR]
-        start = max((self._default, *regular), key=lambda key: self._use(key, waiting.get(key, 0) + 1))
-        if missing:
+            return Change(self._default, None if has_room else self._find_least_useful(waiting))
+        regular = [key for key, count in self._counts.items() if count >= REGULAR_COUNT]
+        start = max(
+            (self._default, *regular), key=lambda key: self._rate_usefulness(key, waiting.get(key, 0) + 1)
+        )
+        if has_room:
             return Change(start)
-        end = self._least_useful(waiting)
-        if end is None or self._use(start, waiting.get(start, 0) + 1) <= GAIN * self._use(end, waiting[end]):
+        end = self._find_least_useful(waiting)
+        if end is None or self._rate_usefulness(
+            start, waiting.get(start, 0) + 1
+        ) <= REPLACEMENT_GAIN * self._rate_usefulness(end, waiting[end]):
             return None
         return Change(start, end)
 
-    def _least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
+    def _find_least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
         """Return the key whose last JVM is the least likely to be taken; the default key keeps one."""
-        kept = 1 if self._size > 1 else 0
-        spare = [key for key, count in waiting.items() if count > (kept if key == self._default else 0)]
-        return min(spare, key=lambda key: self._use(key, waiting[key]), default=None)
+        reserved = 1 if self._size > 1 else 0
+        spare = [key for key, count in waiting.items() if count > (reserved if key == self._default else 0)]
+        return min(spare, key=lambda key: self._rate_usefulness(key, waiting[key]), default=None)
 
-    def _use(self, key: PoolKey, number: int) -> float:
+    def _rate_usefulness(self, key: PoolKey, number: int) -> float:
         """Return how useful the JVM with a key is that waits as its `number`th."""
         count = self._counts.get(key, 0.0)
         return (max(count, 1.0) if key == self._default else count) / number

@@ -40,11 +40,11 @@ FILE_BYTES = 1536
 """Kernel memory for a file, beside its content: inode, directory entry, name of up to 255 bytes."""
 _INFO_MAX = 4096
 _SIGNAL_BASE = 128
-_TICKS = os.sysconf("SC_CLK_TCK")
-_SCHEDULED = 2
+_TICKS_PER_S = os.sysconf("SC_CLK_TCK")
+_CPUCLOCK_SCHED = 2
 """Type of a process's clock: the scheduler's count, in nanoseconds, for all threads that it ever had."""
 _MEMORY_LINE = re.compile(rb"\n(Vm(?:HWM|RSS|Data|PTE)):\s+(\d+) kB")
-_COLLECTORS = (b"GC Thread", b"G1 ", b"VM Thread")
+_COLLECTOR_PREFIXES = (b"GC Thread", b"G1 ", b"VM Thread")
 """Prefixes of the names of the JVM's garbage collection threads."""
 READING = (b"pipe_read", b"pipe_wait")
 """Kernel functions in which a thread waits for input from a pipe; the second one before Linux 5.6."""
@@ -83,19 +83,19 @@ class Ending:
         return self.signal == signal.SIGKILL or self.exit_code == _SIGNAL_BASE + signal.SIGKILL
 
 
-def files_in(pid: int) -> int:
+def count_files(pid: int) -> int:
     """Count the files, directories and links in a confined process's memory file systems; 0 if it is gone.
 
     A program can't redirect these paths: their parents are read-only to it, and no path below them is used.
     """
-    held = 0
+    count = 0
     for directory in MEMORY_DIRECTORIES:
         try:
-            system = os.statvfs(f"/proc/{pid}/root{directory}")
+            statistics = os.statvfs(f"/proc/{pid}/root{directory}")
         except OSError:
             continue
-        held += system.f_files - system.f_ffree
-    return held
+        count += statistics.f_files - statistics.f_ffree
+    return count
 
 
 def _kill_family(pid: int) -> None:
@@ -114,19 +114,19 @@ def _kill_family(pid: int) -> None:
 
 def _read_cpu_clock(pid: int) -> float | None:
     try:
-        return time.clock_gettime(~pid << 3 | _SCHEDULED)
+        return time.clock_gettime(~pid << 3 | _CPUCLOCK_SCHED)
     except OSError:
         return None
 
 
-def usage_of(pid: int) -> Usage | None:
+def read_usage(pid: int) -> Usage | None:
     """Read a process's usage from `/proc`; None when the process is gone."""
     try:
         status = read_kernel_file(f"/proc/{pid}/status")
         cpu = _read_cpu_clock(pid)
         if cpu is None:
             stat = read_kernel_file(f"/proc/{pid}/stat").rpartition(b")")[2].split()
-            cpu = (int(stat[11]) + int(stat[12])) / _TICKS
+            cpu = (int(stat[11]) + int(stat[12])) / _TICKS_PER_S
     except OSError:
         return None
     kib = {name: int(value) * 1024 for name, value in _MEMORY_LINE.findall(status)}
@@ -147,7 +147,7 @@ class Collector:
     working: bool = False
 
 
-def collector_of(pid: int) -> Collector:
+def read_collector(pid: int) -> Collector:
     """Read the clocks of the collector's threads from `/proc`; zeros when the process is gone.
 
     Only the threads with the lowest ids are read, which are those that a JVM starts with. So a program's own
@@ -162,9 +162,9 @@ def collector_of(pid: int) -> Collector:
             name, _, rest = stat.partition(b"(")[2].rpartition(b")")
             fields = rest.split()
             working = working or fields[0] == b"R"
-            if name.startswith(_COLLECTORS):
+            if name.startswith(_COLLECTOR_PREFIXES):
                 ticks += int(fields[11]) + int(fields[12])
-    return Collector(ticks / _TICKS, working)
+    return Collector(ticks / _TICKS_PER_S, working)
 
 
 def is_working(pid: int) -> bool:
@@ -172,16 +172,16 @@ def is_working(pid: int) -> bool:
 
     Where the kernel does not report what threads wait for, only a process that computes is working.
     """
-    known = running = False
+    has_wait_channels = is_running = False
     with contextlib.suppress(OSError):
         for thread in Path(f"/proc/{pid}/task").iterdir():
             with contextlib.suppress(OSError):  # the thread has ended, or the kernel has no `wchan`
-                running |= (thread / "stat").read_bytes().rpartition(b")")[2].split()[0] == b"R"
+                is_running |= (thread / "stat").read_bytes().rpartition(b")")[2].split()[0] == b"R"
                 function = (thread / "wchan").read_bytes()
                 if any(name in function for name in READING):
                     return False
-                known |= function not in {b"", b"0"}
-    return known or running
+                has_wait_channels |= function not in {b"", b"0"}
+    return has_wait_channels or is_running
 
 
 class Jvm(ProcessProtocol):
@@ -197,7 +197,7 @@ class Jvm(ProcessProtocol):
         stolen_s: steal time that the kernel has counted as the JVM's, as of the last reading. The CPU times
             that this class returns are without it, except the counters of single threads.
         cgroup_usage: usage counted by the JVM's cgroup until the end; None without a cgroup.
-        complaint: why the JVM's limits or cgroup could not be set, if so.
+        setup_error: why the JVM's limits or cgroup could not be set, if so.
         ended: fires with an `Ending` when all processes of the JVM are dead and reaped.
     """
 
@@ -212,8 +212,8 @@ class Jvm(ProcessProtocol):
         self.cgroup_usage: CgroupUsage | None = None
         self._steal_filter = StealFilter() if accounting.kernel_charges_steal() else None
         self.stolen_s = 0.0
-        self.complaint = ""
-        self._doomed = self._exited = self._info_over = False
+        self.setup_error = ""
+        self._is_kill_pending = self._has_child_exited = self._is_info_closed = False
         self.ended: Deferred[Ending] = Deferred()
 
     def connectionMade(self) -> None:
@@ -241,7 +241,7 @@ class Jvm(ProcessProtocol):
             self._pidfd = pidfd_open(pid)
         except OSError:
             self._pidfd = -1
-        if self._doomed:
+        if self._is_kill_pending:
             self.kill()
         elif self.confinement is not None and self.confined:
             self._confine(self.confinement)
@@ -254,16 +254,18 @@ class Jvm(ProcessProtocol):
         except ProcessLookupError:
             return  # it is dead already; `processEnded` reports how it ended
         except OSError as error:
-            self.complaint = f"can't limit it: {error}"
+            self.setup_error = f"can't limit it: {error}"
             self.kill()
             return
         if confinement.cgroup is None:
             confinement.open_gate()
         else:
-            confinement.cgroup.admit(self.pid).addCallbacks(lambda _: confinement.open_gate(), self._refused)
+            confinement.cgroup.admit(self.pid).addCallbacks(
+                lambda _: confinement.open_gate(), self._on_cgroup_error
+            )
 
-    def _refused(self, failure: Failure) -> None:
-        self.complaint = f"no control group for it: {failure.getErrorMessage()}"
+    def _on_cgroup_error(self, failure: Failure) -> None:
+        self.setup_error = f"no control group for it: {failure.getErrorMessage()}"
         self.kill()
 
     def write(self, child_fd: int, data: bytes) -> None:
@@ -272,7 +274,7 @@ class Jvm(ProcessProtocol):
             with contextlib.suppress(KeyError):  # Twisted raises this for a broken pipe
                 self._process.writeToChild(child_fd, data)
 
-    def unread(self, child_fd: int) -> int:
+    def count_unread(self, child_fd: int) -> int:
         """Return how many bytes the process has written to a descriptor that this node has not read yet."""
         pipe = getattr(self.transport, "pipes", {}).get(child_fd)
         if pipe is None:
@@ -288,15 +290,15 @@ class Jvm(ProcessProtocol):
 
     def drain(self, child_fd: int) -> None:
         """Pass all unread bytes of a descriptor to `on_data` now."""
-        if count := self.unread(child_fd):
+        if count := self.count_unread(child_fd):
             pipe = getattr(self.transport, "pipes", {})[child_fd]
             self.on_data(child_fd, os.read(pipe.fileno(), count))
 
-    def working(self) -> bool:
+    def is_working(self) -> bool:
         """Return whether the JVM is alive and does not wait for input; see `is_working`."""
         return bool(self.pid) and self.alive and is_working(self.pid)
 
-    def gone(self) -> bool:
+    def has_exited(self) -> bool:
         """Return whether the process has ended, even if `ended` has not fired yet."""
         if not self.alive or self._pidfd < 0:
             return not self.alive
@@ -310,7 +312,7 @@ class Jvm(ProcessProtocol):
         if pipe is not None:
             pipe.loseConnection()
 
-    def bound_cpu(self, seconds: float) -> None:
+    def limit_cpu_time(self, seconds: float) -> None:
         """Have the kernel end the JVM at that much CPU time in all, in case the watchdog could not.
 
         The limit is rounded up. The wider limit from the start stays in force if this node may not change the
@@ -324,7 +326,7 @@ class Jvm(ProcessProtocol):
 
     def usage(self) -> Usage | None:
         """Return the resources that the JVM has used until now; None if it is gone or has no known id."""
-        usage = usage_of(self.pid) if self.pid and self.alive else None
+        usage = read_usage(self.pid) if self.pid and self.alive else None
         return None if usage is None else attrs.evolve(usage, cpu_s=self._subtract_steal(usage.cpu_s))
 
     def cpu_s(self) -> float:
@@ -364,9 +366,9 @@ class Jvm(ProcessProtocol):
             elif self.pid and self.alive:
                 os.kill(self.pid, number)
 
-    def collector(self) -> Collector:
+    def read_collector(self) -> Collector:
         """Return the activity of the JVM's garbage collector."""
-        collector = collector_of(self.pid) if self.pid and self.alive else Collector()
+        collector = read_collector(self.pid) if self.pid and self.alive else Collector()
         if not self.stolen_s:
             return collector
         return attrs.evolve(collector, cpu_s=scale_run_time(collector.cpu_s, self.cpu_s(), self.stolen_s))
@@ -374,8 +376,8 @@ class Jvm(ProcessProtocol):
     def file_bytes(self) -> int:
         """Return the kernel memory for its files, even empty ones; 0 where a cgroup counts it."""
         has_cgroup = self.confinement is not None and self.confinement.cgroup is not None
-        watched = self.confined and self.alive and self.pid and not has_cgroup
-        return files_in(self.pid) * FILE_BYTES if watched else 0
+        is_counted = self.confined and self.alive and self.pid and not has_cgroup
+        return count_files(self.pid) * FILE_BYTES if is_counted else 0
 
     def cgroup_cpu_s(self) -> float:
         """Return the CPU time that the JVM's cgroup counted until now; 0 without one."""
@@ -399,8 +401,8 @@ class Jvm(ProcessProtocol):
                 os.kill(self.pid, signal.SIGKILL)
             elif not self.confined:
                 self._process.signalProcess("KILL")
-            elif not self._doomed:
-                self._doomed = True
+            elif not self._is_kill_pending:
+                self._is_kill_pending = True
             elif number := self._process.pid:
                 _kill_family(number)
         except (ProcessLookupError, ProcessExitedAlready):
@@ -409,19 +411,19 @@ class Jvm(ProcessProtocol):
     def childConnectionLost(self, childFD: int) -> None:
         """Handle the end of a descriptor: nothing more arrives on it. Only descriptor 5 matters here."""
         if childFD == INFO:
-            self._info_over = True
+            self._is_info_closed = True
             self._end_orphan()
 
     def processExited(self, reason: Failure) -> None:
         """Handle bubblewrap's exit: its child dies with it, or is killed here if it was still in setup."""
-        self._exited = self._doomed = True
+        self._has_child_exited = self._is_kill_pending = True
         if self._pidfd >= 0:
             self.kill()
         self._end_orphan()
 
     def _end_orphan(self) -> None:
         """Kill a child that bubblewrap had created, but not yet reported, when it died."""
-        if self.confined and self._exited and self._info_over and self._pidfd < 0:
+        if self.confined and self._has_child_exited and self._is_info_closed and self._pidfd < 0:
             pipes = getattr(self.transport, "pipes", {}).values()
             end_holders(pipe.fileno() for pipe in pipes)
 

@@ -46,24 +46,24 @@ SHARE_ORDER = b"s"
 """Order to a waiting launcher: read a program, and then any number of its tests."""
 REPORTS_HALT = b"\x01"
 """The payload of `E` in a JVM that also sends `H`: its JDK has the patch of `shutdown_patch.py`."""
-_LENGTH = 4
+_LENGTH_BYTES = 4
 _NO_TESTS = -1
 """In place of the number of the unit tests' own sources."""
 
 SUCCEEDED, FAILED, CRASHED = range(3)
 
 
-def _packed(data: bytes) -> bytes:
+def _encode_bytes(data: bytes) -> bytes:
     return struct.pack(">I", len(data)) + data
 
 
-def _text(text: str) -> bytes:
-    return _packed(text.encode("utf-8", "replace"))
+def _encode_text(text: str) -> bytes:
+    return _encode_bytes(text.encode("utf-8", "replace"))
 
 
 def encode_jar_warmup(path: str) -> bytes:
     """Return the order to a waiting launcher to open the warm-up jar at this path."""
-    return b"j" + _text(path)
+    return b"j" + _encode_text(path)
 
 
 class _Cursor:
@@ -71,23 +71,23 @@ class _Cursor:
 
     def __init__(self, data: bytes) -> None:
         self._data = memoryview(data)
-        self._at = 0
+        self._position = 0
 
     @property
     def is_at_end(self) -> bool:
-        return self._at == len(self._data)
+        return self._position == len(self._data)
 
     def take(self, count: int) -> bytes:
-        if count > len(self._data) - self._at:
+        if count > len(self._data) - self._position:
             raise RemoteProtocolError("truncated")
-        self._at += count
-        return bytes(self._data[self._at - count : self._at])
+        self._position += count
+        return bytes(self._data[self._position - count : self._position])
 
-    def number(self) -> int:
+    def read_number(self) -> int:
         return int.from_bytes(self.take(4), "big")
 
-    def text(self) -> str:
-        return self.take(self.number()).decode("utf-8", "replace")
+    def read_text(self) -> str:
+        return self.take(self.read_number()).decode("utf-8", "replace")
 
 
 class JarFile(msgspec.Struct, frozen=True):
@@ -218,17 +218,17 @@ class Answer:
     varies: bool | None = attrs.field(default=None, eq=False, repr=False)
 
 
-def first_error(answer: Answer) -> str:
+def describe_first_error(answer: Answer) -> str:
     """Return the first error in the sources, on one line."""
     for found in answer.diagnostics:
         if found.severity == "error":
-            said = found.message.splitlines()[0] if found.message else found.code
-            return f"{found.file}:{found.line}: {said}" if found.file else said
+            summary = found.message.splitlines()[0] if found.message else found.code
+            return f"{found.file}:{found.line}: {summary}" if found.file else summary
     return answer.omitted[0].message if answer.omitted else "the source does not compile"
 
 
-def _names(names: Sequence[str]) -> bytes:
-    return struct.pack(">I", len(names)) + b"".join(map(_text, names))
+def _encode_texts(names: Sequence[str]) -> bytes:
+    return struct.pack(">I", len(names)) + b"".join(map(_encode_text, names))
 
 
 def encode_request(number: int, sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> bytes:
@@ -240,36 +240,59 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = DE
         struct.pack(">II???", number, options.release, options.preview, options.parameters, options.werror),
         struct.pack("?", options.trace is not None),
     ]
-    parts += [_names(options.libraries), _names([name for name in options.lint if name in LINTS])]
-    roles = options if isinstance(options, CompilerOptions) else CompilerOptions()
-    support = roles.support
-    parts.append(struct.pack(">i", roles.own))
-    parts.append(struct.pack(">i", -1) if roles.submitted is None else _names(roles.submitted))
-    parts += [struct.pack("?", roles.protected), _names(roles.helpers), _text(roles.trusted_key)]
-    parts.append(struct.pack(">I", len(roles.forbidden)))
-    for uses in roles.forbidden:
-        parts += [struct.pack(">I", len(uses)), *map(_forbidden_use, uses)]
+    parts += [
+        _encode_texts(options.libraries),
+        _encode_texts([name for name in options.lint if name in LINTS]),
+    ]
+    compiler_options = options if isinstance(options, CompilerOptions) else CompilerOptions()
+    support = compiler_options.support
+    parts.append(struct.pack(">i", compiler_options.own))
+    parts.append(
+        struct.pack(">i", -1)
+        if compiler_options.submitted is None
+        else _encode_texts(compiler_options.submitted)
+    )
+    parts += [
+        struct.pack("?", compiler_options.protected),
+        _encode_texts(compiler_options.helpers),
+        _encode_text(compiler_options.trusted_key),
+    ]
+    parts.append(struct.pack(">I", len(compiler_options.forbidden)))
+    for uses in compiler_options.forbidden:
+        parts += [struct.pack(">I", len(uses)), *map(_encode_forbidden_use, uses)]
     search = options.uses or UseSearch(())
-    parts += [_names(search.apis), _names(search.provided), struct.pack("?", search.check_names)]
+    parts += [
+        _encode_texts(search.apis),
+        _encode_texts(search.provided),
+        struct.pack("?", search.check_names),
+    ]
     parts.append(struct.pack(">I", len(sources)))
-    parts.extend(map(_source, sources))
+    parts.extend(map(_encode_source, sources))
     beside = support or Support()
     parts.append(struct.pack(">I", len(beside.sources)))
-    parts.extend(map(_source, beside.sources))
+    parts.extend(map(_encode_source, beside.sources))
     parts.append(struct.pack(">I", len(beside.binaries)))
-    parts.extend(_text(file.name) + _packed(file.data) for file in beside.binaries)
+    parts.extend(_encode_text(file.name) + _encode_bytes(file.data) for file in beside.binaries)
     parts.append(struct.pack(">I", len(jar_files(support))))
-    parts.extend(_text(jar.name) + _text(jar.key) + _text(jar.path) for jar in jar_files(support))
-    return _packed(b"".join(parts))
+    parts.extend(
+        _encode_text(jar.name) + _encode_text(jar.key) + _encode_text(jar.path) for jar in jar_files(support)
+    )
+    return _encode_bytes(b"".join(parts))
 
 
-def _forbidden_use(use: ForbiddenUse) -> bytes:
+def _encode_forbidden_use(use: ForbiddenUse) -> bytes:
     place = struct.pack(">II", use.source, use.line)
-    return _text(use.extent) + place + _text(use.method) + _text(use.name) + _text(use.message)
+    return (
+        _encode_text(use.extent)
+        + place
+        + _encode_text(use.method)
+        + _encode_text(use.name)
+        + _encode_text(use.message)
+    )
 
 
-def _source(source: Source) -> bytes:
-    return _text(source.name) + _text(source.text.removeprefix("\ufeff"))
+def _encode_source(source: Source) -> bytes:
+    return _encode_text(source.name) + _encode_text(source.text.removeprefix("\ufeff"))
 
 
 def decode_answer(data: bytes) -> Answer:
@@ -279,57 +302,68 @@ def decode_answer(data: bytes) -> Answer:
         RemoteProtocolError: the bytes are not a valid response.
     """
     cursor = _Cursor(data)
-    number = cursor.number()
+    number = cursor.read_number()
     status = cursor.take(1)[0]
-    crash = cursor.text()
+    crash = cursor.read_text()
     if status > CRASHED:
         raise RemoteProtocolError("bad_status")
-    diagnostics = tuple(_diagnostic(cursor) for _ in range(cursor.number()))
-    text = cursor.text()
-    omitted = tuple(Omission(cursor.text(), cursor.text(), cursor.text()) for _ in range(cursor.number()))
-    replaced = tuple(cursor.text() for _ in range(cursor.number()))
+    diagnostics = tuple(_read_diagnostic(cursor) for _ in range(cursor.read_number()))
+    text = cursor.read_text()
+    omitted = tuple(
+        Omission(cursor.read_text(), cursor.read_text(), cursor.read_text())
+        for _ in range(cursor.read_number())
+    )
+    replaced = tuple(cursor.read_text() for _ in range(cursor.read_number()))
     classes, beside = (
-        {cursor.text(): cursor.take(cursor.number()) for _ in range(cursor.number())} for _ in range(2)
+        {cursor.read_text(): cursor.take(cursor.read_number()) for _ in range(cursor.read_number())}
+        for _ in range(2)
     )
     answer = Answer(number, status, crash, diagnostics, text, classes, omitted, replaced, beside)
     if not cursor.is_at_end:
-        answer.origins = {cursor.text(): cursor.number() for _ in range(cursor.number())}
+        answer.origins = {cursor.read_text(): cursor.read_number() for _ in range(cursor.read_number())}
         answer.declared = tuple(
-            DeclaredTest(cursor.text(), cursor.text(), tuple(cursor.text().split()))
-            for _ in range(cursor.number())
+            DeclaredTest(cursor.read_text(), cursor.read_text(), tuple(cursor.read_text().split()))
+            for _ in range(cursor.read_number())
         )
         answer.ties = tuple(
-            Tie(cursor.text(), cursor.text(), cursor.number(), cursor.text()) for _ in range(cursor.number())
+            Tie(cursor.read_text(), cursor.read_text(), cursor.read_number(), cursor.read_text())
+            for _ in range(cursor.read_number())
         )
     if not cursor.is_at_end:
-        answer.uses = _use_report(cursor)
+        answer.uses = _read_use_report(cursor)
     return answer
 
 
-def _use_report(cursor: _Cursor) -> UseReport:
+def _read_use_report(cursor: _Cursor) -> UseReport:
     is_complete = bool(cursor.take(1)[0])
     found = tuple(
-        ApiUse(cursor.text(), cursor.text(), cursor.text(), cursor.text(), cursor.number())
-        for _ in range(cursor.number())
+        ApiUse(
+            cursor.read_text(),
+            cursor.read_text(),
+            cursor.read_text(),
+            cursor.read_text(),
+            cursor.read_number(),
+        )
+        for _ in range(cursor.read_number())
     )
     try:
         remarks = tuple(
-            ApiRemark(cursor.text(), ApiRemarkKind(cursor.text()), cursor.text())
-            for _ in range(cursor.number())
+            ApiRemark(cursor.read_text(), ApiRemarkKind(cursor.read_text()), cursor.read_text())
+            for _ in range(cursor.read_number())
         )
     except ValueError as error:
         raise RemoteProtocolError("bad_remark") from error
     return UseReport(found, is_complete, remarks)
 
 
-def _diagnostic(cursor: _Cursor) -> Diagnostic:
+def _read_diagnostic(cursor: _Cursor) -> Diagnostic:
     return Diagnostic(
-        file=cursor.text(),
-        line=cursor.number(),
-        column=cursor.number(),
-        severity=cursor.text(),
-        code=cursor.text(),
-        message=cursor.text(),
+        file=cursor.read_text(),
+        line=cursor.read_number(),
+        column=cursor.read_number(),
+        severity=cursor.read_text(),
+        code=cursor.read_text(),
+        message=cursor.read_text(),
     )
 
 
@@ -346,14 +380,14 @@ class AnswerBuffer:
             RemoteProtocolError: the announced length of a payload is above `ANSWER_MAX`.
         """
         self._data += data
-        while len(self._data) >= _LENGTH:
-            length = int.from_bytes(self._data[:_LENGTH], "big")
+        while len(self._data) >= _LENGTH_BYTES:
+            length = int.from_bytes(self._data[:_LENGTH_BYTES], "big")
             if length > ANSWER_MAX:
                 raise RemoteProtocolError("oversize")
-            if len(self._data) < _LENGTH + length:
+            if len(self._data) < _LENGTH_BYTES + length:
                 return
-            payload = bytes(self._data[_LENGTH : _LENGTH + length])
-            del self._data[: _LENGTH + length]
+            payload = bytes(self._data[_LENGTH_BYTES : _LENGTH_BYTES + length])
+            del self._data[: _LENGTH_BYTES + length]
             yield payload
 
 
@@ -364,9 +398,9 @@ def encode_opening(libraries: Sequence[str], driver: Mapping[str, bytes]) -> byt
         libraries: names of the libraries on the class path, or absolute paths of jars.
         driver: the classes that run tests with JUnit, by internal name.
     """
-    parts = [_names(libraries), struct.pack(">I", len(driver))]
-    parts.extend(_text(name) + _packed(data) for name, data in driver.items())
-    return OPEN_ORDER + _packed(b"".join(parts))
+    parts = [_encode_texts(libraries), struct.pack(">I", len(driver))]
+    parts.extend(_encode_text(name) + _encode_bytes(data) for name, data in driver.items())
+    return OPEN_ORDER + _encode_bytes(b"".join(parts))
 
 
 def encode_task(
@@ -394,26 +428,26 @@ def encode_task(
     pipe. `stdin` becomes a file, which replaces the pipe of standard input; None: the pipe stays.
     `reports_reads`: the launcher sends a record when `System.in` is about to block, or is polled.
     """
-    arguments = [_text(argument) for argument in args]
+    arguments = [_encode_text(argument) for argument in args]
     parts = [
         RUN_ORDER,
         nonces,
         b"r" if kind == "run" else b"m",
         struct.pack("?", options.assertions),
-        _names(options.libraries),
-        _names(jars),
-        _names([text for pair in options.properties for text in pair]),
+        _encode_texts(options.libraries),
+        _encode_texts(jars),
+        _encode_texts([text for pair in options.properties for text in pair]),
         struct.pack(">I", min(value_max, 2**31 - 1)),
-        _text(main_class),
+        _encode_text(main_class),
         struct.pack(">I", len(arguments)),
         *arguments,
         struct.pack(">I", len(classes)),
     ]
     for name, data in classes.items():
-        parts.append(_text(name) + _packed(data))
+        parts.append(_encode_text(name) + _encode_bytes(data))
     parts.append(struct.pack(">I", len(files)))
-    parts.extend(_text(file.name) + _packed(file.data) for file in files)
-    parts += [_packed(marker), struct.pack("??", reports_reads, stdin is not None)]
+    parts.extend(_encode_text(file.name) + _encode_bytes(file.data) for file in files)
+    parts += [_encode_bytes(marker), struct.pack("??", reports_reads, stdin is not None)]
     if stdin is not None:
         parts += [struct.pack(">I", len(stdin)), stdin]
     return b"".join(parts)
@@ -433,17 +467,17 @@ def encode_shared_program(
         nonce,
         b"r" if entry.kind == "run" else b"m",
         struct.pack(">?II", options.assertions, output_max, stack_bytes),
-        _text(entry.main_class),
-        _names([text for pair in options.properties for text in pair]),
+        _encode_text(entry.main_class),
+        _encode_texts([text for pair in options.properties for text in pair]),
         struct.pack(">I", len(classes)),
     ]
-    parts.extend(_text(name) + _packed(data) for name, data in classes.items())
+    parts.extend(_encode_text(name) + _encode_bytes(data) for name, data in classes.items())
     return b"".join(parts)
 
 
 def encode_shared_test(given: Input) -> bytes:
     """Encode the next test of a shared JVM."""
-    return _names(given.args) + _packed(given.stdin)
+    return _encode_texts(given.args) + _encode_bytes(given.stdin)
 
 
 def decode_shared_result(payload: bytes, output_max: int) -> Run:
@@ -454,7 +488,7 @@ def decode_shared_result(payload: bytes, output_max: int) -> Run:
     """
     cursor = _Cursor(payload)
     has_returned, has_value = cursor.take(2)
-    value, stdout, stderr, marks = (cursor.take(cursor.number()) for _ in range(4))
+    value, stdout, stderr, marks = (cursor.take(cursor.read_number()) for _ in range(4))
     if not cursor.is_at_end or len(marks) % 8 or max(len(value), len(stdout), len(stderr)) > output_max:
         raise RemoteProtocolError("bad_result")
     if not _is_valid(Record("V", value)):
@@ -500,7 +534,7 @@ class Record:
     payload: bytes
 
 
-_BEFORE = b"RW"
+_IDLE_KINDS = b"RW"
 _OUTCOMES = b"VLDX"
 _EXIT = b"E"
 _EVENT = b"T"
@@ -508,7 +542,7 @@ _OUTPUT = b"OP"
 _HALT = b"H"
 _READ = b"I"
 _STEPS = b"S"
-_HEADER = 5
+_HEADER_BYTES = 5
 
 
 class RecordReader:
@@ -527,9 +561,9 @@ class RecordReader:
 
     def __init__(self, payload_max: int) -> None:
         self._data = bytearray()
-        self._max = payload_max
-        self._kinds = _BEFORE
-        self._outcome = self._exit = b""
+        self._length_max = payload_max
+        self._allowed_kinds = _IDLE_KINDS
+        self._outcome_nonce = self._exit_nonce = b""
         self.broken = False
         """Whether something arrived that no launcher writes: then nothing more is read."""
 
@@ -542,55 +576,55 @@ class RecordReader:
         self, nonces: bytes, payload_max: int, *, unit_tests: bool = False, reads: bool = False
     ) -> None:
         """Expect the records that follow a task: a nonce, then at most `payload_max` bytes."""
-        self._outcome = nonces[:NONCE_BYTES]
-        self._exit = nonces[NONCE_BYTES:]
-        self._kinds = (
+        self._outcome_nonce = nonces[:NONCE_BYTES]
+        self._exit_nonce = nonces[NONCE_BYTES:]
+        self._allowed_kinds = (
             _OUTCOMES + _EXIT + _HALT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
         )
-        self._max = payload_max + NONCE_BYTES
+        self._length_max = payload_max + NONCE_BYTES
 
     def allow_steps(self) -> None:
         """After `allow`, also expect the records of the tracer, which have no nonce."""
-        self._kinds += _STEPS
+        self._allowed_kinds += _STEPS
 
     def feed(self, data: bytes) -> Iterator[Record]:
         """Add received bytes; yield each complete record."""
         if self.broken:
             return
         self._data += data
-        while len(self._data) >= _HEADER:
+        while len(self._data) >= _HEADER_BYTES:
             kind = self._data[0]
-            length = int.from_bytes(self._data[1:_HEADER], "big")
+            length = int.from_bytes(self._data[1:_HEADER_BYTES], "big")
             nonce = (
-                self._exit
+                self._exit_nonce
                 if kind in _EXIT
                 else b""
                 if kind in _OUTPUT + _READ + _STEPS + _HALT
-                else self._outcome
+                else self._outcome_nonce
             )
-            begun = self._data[_HEADER : _HEADER + len(nonce)]
+            received_nonce = self._data[_HEADER_BYTES : _HEADER_BYTES + len(nonce)]
             if (
-                kind not in self._kinds
-                or not len(nonce) <= length <= self._max
-                or not nonce.startswith(begun)
+                kind not in self._allowed_kinds
+                or not len(nonce) <= length <= self._length_max
+                or not nonce.startswith(received_nonce)
             ):
-                self._break()
+                self._reject_stream()
                 return
-            end = _HEADER + length
+            end = _HEADER_BYTES + length
             if len(self._data) < end:
                 return
-            payload = bytes(self._data[_HEADER:end])
+            payload = bytes(self._data[_HEADER_BYTES:end])
             del self._data[:end]
             record = Record(chr(kind), payload[len(nonce) :])
             if not _is_valid(record):
-                self._break()
+                self._reject_stream()
                 return
             if kind in _OUTCOMES + _EXIT + _HALT:
                 used = _OUTCOMES if kind in _OUTCOMES else bytes([kind])
-                self._kinds = bytes(other for other in self._kinds if other not in used)
+                self._allowed_kinds = bytes(other for other in self._allowed_kinds if other not in used)
             yield record
 
-    def _break(self) -> None:
+    def _reject_stream(self) -> None:
         self.broken = True
         self._data.clear()
 

@@ -70,7 +70,7 @@ class _Collector:
         self._count_max = wanted.count_max
         self._free_bytes = wanted.bytes_max
         self._unchanged = unchanged
-        self._steps = STEPS_MAX
+        self._steps_left = STEPS_MAX
         self._is_incomplete = False
         self._files: list[DataFile] = []
         self._omitted: list[OmittedFile] = []
@@ -83,24 +83,24 @@ class _Collector:
         self, folder: int, path: tuple[str, ...], patterns: _Patterns, skipped: Collection[str] = ()
     ) -> None:
         patterns = frozenset(variant for pattern in patterns for variant in _expand(pattern))
-        count = self._steps // len(patterns)
+        count = self._steps_left // len(patterns)
         with os.scandir(folder) as entries:
             names = [entry.name for entry in islice(entries, count + 1)]
         self._is_incomplete |= len(names) > count
-        self._steps -= min(len(names), count) * len(patterns)
+        self._steps_left -= min(len(names), count) * len(patterns)
         for name in sorted(names[:count]):
-            rests = frozenset(rest for pattern in patterns for rest in _advance(pattern, name))
-            if rests and name not in skipped:
+            remainders = frozenset(rest for pattern in patterns for rest in _advance(pattern, name))
+            if remainders and name not in skipped:
                 try:
-                    self._visit_entry(folder, (*path, name), rests)
+                    self._visit_entry(folder, (*path, name), remainders)
                 except OSError:
                     self._omit((*path, name), OmissionReason.UNREADABLE)
 
-    def _visit_entry(self, folder: int, path: tuple[str, ...], rests: _Patterns) -> None:
+    def _visit_entry(self, folder: int, path: tuple[str, ...], remainders: _Patterns) -> None:
         mode = os.stat(path[-1], dir_fd=folder, follow_symlinks=False).st_mode
-        below = rests - {()}
+        below = remainders - {()}
         if stat.S_ISREG(mode):
-            if () in rests:
+            if () in remainders:
                 self._add(folder, path)
         elif not stat.S_ISDIR(mode):
             self._omit(path, OmissionReason.NOT_REGULAR)
@@ -139,7 +139,9 @@ class _Collector:
             self._is_incomplete = True
             return
         name = "/".join(path)[:NAME_CHARACTERS_MAX]
-        self._omitted.append(OmittedFile("".join(c if c.isprintable() else "?" for c in name), reason))
+        self._omitted.append(
+            OmittedFile("".join(character if character.isprintable() else "?" for character in name), reason)
+        )
 
 
 def _expand(pattern: tuple[str, ...]) -> Iterator[tuple[str, ...]]:

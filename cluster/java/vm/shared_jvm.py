@@ -15,7 +15,7 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.flags import stack_of
+from cluster.java.vm.flags import get_main_stack_bytes
 from cluster.java.vm.one_shot import WATCH_S, Task
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
@@ -39,7 +39,7 @@ CPU_S_MAX = 0.5
 DIVISOR = 4
 """A test gets a quarter of its time and its stack: the JDK's code is faster and has smaller frames once an
 earlier test has had it compiled."""
-_REFUSED = 2
+_REFUSED_EXIT_CODE = 2
 """The JVM's exit code for `SharedJvm.has_refused`."""
 _ALLOCATED_BYTES = 8
 """A result begins with the number of bytes that the test has allocated."""
@@ -71,7 +71,7 @@ class Allowance:
             (limits.wall_s - COLD_S) / DIVISOR,
             limits.memory_bytes // 2,
             min(limits.output_bytes, STREAM_BYTES_MAX),
-            stack_of(options) // DIVISOR,
+            get_main_stack_bytes(options) // DIVISOR,
         )
 
 
@@ -124,9 +124,9 @@ class SharedJvm:
         self._clock = clock
         self._jvm = jvm
         self._allowance = allowance
-        self._first = self._usage = jvm.usage() or Usage()
-        self._peaks = PeakEstimator(self._first.resident)
-        self._cpu_before = self._began = self._deadline = 0.0
+        self._initial_usage = self._usage = jvm.usage() or Usage()
+        self._peaks = PeakEstimator(self._initial_usage.resident)
+        self._cpu_before_s = self._began_at = self._deadline = 0.0
         self._pending: Deferred[Run | None] | None = None
         self._timer: IDelayedCall | None = None
         self._killed = False
@@ -144,13 +144,13 @@ class SharedJvm:
             allowance.output_bytes,
             allowance.stack_bytes,
         )
-        jvm.on_data = self._receive
-        jvm.ended.addCallback(self._handle_end)
+        jvm.on_data = self._on_data
+        jvm.ended.addCallback(self._on_end)
 
     @property
     def cpu_s(self) -> float:
         """CPU time of all tests so far."""
-        return self._usage.cpu_s - self._first.cpu_s
+        return self._usage.cpu_s - self._initial_usage.cpu_s
 
     def run(self, given: Input, remaining_s: float) -> Deferred[Run | None]:
         """Run a test. The result is None if a JVM of its own must decide it; this JVM is then dead."""
@@ -158,9 +158,9 @@ class SharedJvm:
         if not self._jvm.alive:
             return succeed(None)
         self._pending = Deferred()
-        self._cpu_before = self._jvm.cpu_s()
-        self._began = self._clock.seconds()
-        self._deadline = self._began + min(self._allowance.wall_s, remaining_s)
+        self._cpu_before_s = self._jvm.cpu_s()
+        self._began_at = self._clock.seconds()
+        self._deadline = self._began_at + min(self._allowance.wall_s, remaining_s)
         self._jvm.write(CONTROL, self._unsent + encode_shared_test(given))
         self._unsent = b""
         self._schedule_check()
@@ -180,29 +180,29 @@ class SharedJvm:
         return self._pending
 
     def _schedule_check(self) -> None:
-        left = min(self._allowance.cpu_s - self.test_cpu_s, self._deadline - self._clock.seconds())
-        self._timer = self._clock.callLater(min(max(left, WATCH_S / 10), WATCH_S), self._check)
+        left_s = min(self._allowance.cpu_s - self.test_cpu_s, self._deadline - self._clock.seconds())
+        self._timer = self._clock.callLater(min(max(left_s, WATCH_S / 10), WATCH_S), self._check)
 
     def _check(self) -> None:
-        if self._measure():
+        if self._check_allowance():
             self._schedule_check()
         else:
             self.kill()
 
-    def _measure(self) -> bool:
+    def _check_allowance(self) -> bool:
         """Read the JVM's usage, and return whether the test is within its allowance."""
         usage = self._jvm.usage()
         if usage is None:
             return False
         self._usage = usage
-        self.test_cpu_s = usage.cpu_s - self._cpu_before
+        self.test_cpu_s = usage.cpu_s - self._cpu_before_s
         return (
             self.test_cpu_s <= self._allowance.cpu_s
             and self._clock.seconds() <= self._deadline
-            and usage.peak - self._first.resident <= self._allowance.memory_bytes
+            and usage.peak - self._initial_usage.resident <= self._allowance.memory_bytes
         )
 
-    def _receive(self, descriptor: int, data: bytes) -> None:
+    def _on_data(self, descriptor: int, data: bytes) -> None:
         if self._killed:
             return
         if descriptor != CHANNEL or self._pending is None:  # only the JVM itself can write to the pipes
@@ -218,7 +218,7 @@ class SharedJvm:
             self._finish(run)
 
     def _decode(self, payload: bytes) -> Run | None:
-        if not self._measure() or _LOADER in payload:
+        if not self._check_allowance() or _LOADER in payload:
             return None
         try:
             run = decode_shared_result(payload[_ALLOCATED_BYTES:], self._allowance.output_bytes)
@@ -227,13 +227,13 @@ class SharedJvm:
         allocated = int.from_bytes(payload[:_ALLOCATED_BYTES], signed=True)
         return msgspec.structs.replace(
             run,
-            wall_s=round(self._clock.seconds() - self._began, 6),
+            wall_s=round(self._clock.seconds() - self._began_at, 6),
             cpu_s=round(self.test_cpu_s, 6),
             peak_memory_bytes=self._peaks.estimate(self._usage.peak, allocated),
         )
 
-    def _handle_end(self, ending: Ending) -> Ending:
-        self.has_refused = ending.exit_code == _REFUSED
+    def _on_end(self, ending: Ending) -> Ending:
+        self.has_refused = ending.exit_code == _REFUSED_EXIT_CODE
         self._finish(None)
         return ending
 

@@ -33,7 +33,7 @@ class ShutdownMeter:
         """Take a sample, and return the JVM's whole CPU wait."""
         now = self._clock.seconds()
         # After the JVM's exit, only bubblewrap and this node still need a CPU.
-        if self._jvm.has_runnable_thread() or self._jvm.gone():
+        if self._jvm.has_runnable_thread() or self._jvm.has_exited():
             self._runnable_s += now - self._sampled_at
         self._sampled_at = now
         self._last_cpu_s = max(self._jvm.cpu_s(), self._last_cpu_s)

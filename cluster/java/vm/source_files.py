@@ -27,7 +27,7 @@ def add_sources(files: tuple[DataFile, ...], sources: Iterable[Source]) -> tuple
     return (*files, *added)
 
 
-def extra_tmp_bytes(sources: Iterable[Source]) -> int:
+def measure_extra_tmp_bytes(sources: Iterable[Source]) -> int:
     """Return the space that the sources need beyond `SOURCES_BYTES`, in multiples of that.
 
     Most programs need none, and so can share the waiting JVMs.
@@ -38,6 +38,6 @@ def extra_tmp_bytes(sources: Iterable[Source]) -> int:
 
 def _is_valid(path: PurePosixPath) -> bool:
     name = str(path).encode("utf-8", "replace")
-    inside = bool(path.parts) and not path.is_absolute() and ".." not in path.parts
-    short = len(name) <= _PATH_BYTES_MAX and max(map(len, name.split(b"/"))) <= _NAME_BYTES_MAX
-    return inside and short and b"\0" not in name
+    is_inside = bool(path.parts) and not path.is_absolute() and ".." not in path.parts
+    is_short = len(name) <= _PATH_BYTES_MAX and max(map(len, name.split(b"/"))) <= _NAME_BYTES_MAX
+    return is_inside and is_short and b"\0" not in name

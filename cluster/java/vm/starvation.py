@@ -93,7 +93,7 @@ class WaitBudget:
     waited_s: float = 0.0
 
     @classmethod
-    def of_job(cls, remaining_s: float) -> WaitBudget:
+    def for_job(cls, remaining_s: float) -> WaitBudget:
         """Return the budget of a job with this time until its deadline."""
         return cls(min(JOB_SHARE * remaining_s, JOB_EXTENSION_MAX_S))
 

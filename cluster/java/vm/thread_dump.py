@@ -51,15 +51,19 @@ def _describe_thread(text: str, classes: Container[str]) -> Iterator[str]:
     name = _THREAD.match(lines[0])
     state = _STATE.match("".join(lines[1:2]))
     frames = [frame for line in lines if (frame := _FRAME.fullmatch(line))]
-    hooks = [at for at, frame in enumerate(frames) if frame[1].startswith(_TRACE_HOOKS)]
+    hooks = [index for index, frame in enumerate(frames) if frame[1].startswith(_TRACE_HOOKS)]
     frames = frames[max(hooks, default=-1) + 1 :]
-    own = [at for at, frame in enumerate(frames) if frame[1].rpartition(".")[0].replace(".", "/") in classes]
+    own = [
+        index
+        for index, frame in enumerate(frames)
+        if frame[1].rpartition(".")[0].replace(".", "/") in classes
+    ]
     if name is None or state is None or not own:
         return
     yield f'Thread "{name[1]}" ({state[1].lower().replace("_", " ")})'
     shown = [own[0] - 1, *own] if own[0] else own
-    for at in shown[:FRAMES_MAX]:
-        method, module, place = frames[at].groups()
+    for index in shown[:FRAMES_MAX]:
+        method, module, place = frames[index].groups()
         yield f"\tat {module}/{method}({place})" if module else f"\tat {method}({place})"
     if len(shown) > FRAMES_MAX:
         yield f"\t... {len(shown) - FRAMES_MAX} more"

@@ -40,11 +40,11 @@ class Evidence:
         exiting: the launcher saw an orderly exit begin.
         reports_halt: the launcher has announced that it reports a halt with the exit code of a kill.
         halted: the launcher has reported such a halt.
-        data_full: the last check saw private memory near its limit.
-        cpu_spent: the last check saw the CPU time near its limit.
-        cpu_passed: the last check saw the CPU time above its limit.
+        near_data_limit: the last check saw private memory near its limit.
+        near_cpu_limit: the last check saw the CPU time near its limit.
+        over_cpu_limit: the last check saw the CPU time above its limit.
         out_of_memory: the kernel killed the process because its cgroup's memory was used up.
-        collecting: the time was up, the heap was full, and the garbage collector had used most of the
+        gc_thrashing: the time was up, the heap was full, and the garbage collector had used most of the
             CPU time.
     """
 
@@ -53,23 +53,23 @@ class Evidence:
     signal: int | None
     outcome: Record | None = None
     exiting: bool = False
-    data_full: bool = False
-    cpu_spent: bool = False
-    cpu_passed: bool = False
+    near_data_limit: bool = False
+    near_cpu_limit: bool = False
+    over_cpu_limit: bool = False
     out_of_memory: bool = False
-    collecting: bool = False
+    gc_thrashing: bool = False
     reports_halt: bool = False
     halted: bool = False
 
 
 _MEMORY_KINDS = {b"h": "heap", b"m": "metaspace", b"d": "direct", b"t": "threads", b"n": "native"}
-_AFTER_MEMORY = frozenset({None, Cause.WALL, Cause.CPU, Cause.MEMORY, Cause.EXPIRED})
+_MEMORY_SYMPTOMS = frozenset({None, Cause.WALL, Cause.CPU, Cause.MEMORY, Cause.EXPIRED})
 """Causes that running out of memory may lead to: if the program did, the verdict is the memory limit."""
-_ABORTED = 127
+_ABORT_EXIT_CODE = 127
 """Exit code of `abort()` in the first process of a namespace, which its own signals don't end."""
 
 _SIGNAL_BASE = 128
-_DEADLY = frozenset(
+_FAULT_SIGNALS = frozenset(
     {
         signal.SIGSEGV,
         signal.SIGBUS,
@@ -87,59 +87,73 @@ def judge(evidence: Evidence, limits: Limits) -> Run:
     outcome = evidence.outcome
     kind = outcome.kind if outcome else ""
     message = outcome.payload[1:].decode("utf-8", "replace") if outcome is not None and kind == "X" else ""
-    memory = memory_kind(outcome)
-    code, number = _exit(evidence)
-    if memory and evidence.cause in _AFTER_MEMORY:
-        return Run(Verdict.MEMORY_LIMIT, memory, message or _memory(limits), exit_code=code, signal=number)
-    if evidence.out_of_memory and evidence.cause in _AFTER_MEMORY:
-        return Run(Verdict.MEMORY_LIMIT, "native", _memory(limits), exit_code=code, signal=number)
-    if evidence.collecting and evidence.cause in _AFTER_MEMORY:
-        return Run(Verdict.MEMORY_LIMIT, "heap", _memory(limits), exit_code=code, signal=number)
+    memory_kind = get_memory_kind(outcome)
+    code, signal_number = _decode_exit(evidence)
+    if memory_kind and evidence.cause in _MEMORY_SYMPTOMS:
+        return Run(
+            Verdict.MEMORY_LIMIT,
+            memory_kind,
+            message or _describe_memory_limit(limits),
+            exit_code=code,
+            signal=signal_number,
+        )
+    if evidence.out_of_memory and evidence.cause in _MEMORY_SYMPTOMS:
+        return Run(
+            Verdict.MEMORY_LIMIT,
+            "native",
+            _describe_memory_limit(limits),
+            exit_code=code,
+            signal=signal_number,
+        )
+    if evidence.gc_thrashing and evidence.cause in _MEMORY_SYMPTOMS:
+        return Run(
+            Verdict.MEMORY_LIMIT, "heap", _describe_memory_limit(limits), exit_code=code, signal=signal_number
+        )
     if evidence.cause is not None:
-        return _ended_by_us(evidence.cause, limits)
-    if evidence.cpu_passed:  # the program ended by itself before the watchdog checked
-        return msgspec.structs.replace(_ended_by_us(Cause.CPU, limits), exit_code=code, signal=number)
-    if number is not None:
-        return _signalled(number, evidence, limits)
+        return _judge_kill(evidence.cause, limits)
+    if evidence.over_cpu_limit:  # the program ended by itself before the watchdog checked
+        return msgspec.structs.replace(_judge_kill(Cause.CPU, limits), exit_code=code, signal=signal_number)
+    if signal_number is not None:
+        return _judge_signal(signal_number, evidence, limits)
     if kind == "X" and code:
         return Run(Verdict.RUNTIME_ERROR, message=message, exit_code=code)
     if kind == "L":
-        return Run(Verdict.OUTPUT_LIMIT, "value", _output("the value", limits), exit_code=code)
+        return Run(Verdict.OUTPUT_LIMIT, "value", _describe_output_limit("the value", limits), exit_code=code)
     if code:
-        if not kind and not evidence.exiting and evidence.data_full:
-            return Run(Verdict.MEMORY_LIMIT, "native", _memory(limits), exit_code=code)
-        return Run(Verdict.RUNTIME_ERROR, message=_exited(code), exit_code=code)
+        if not kind and not evidence.exiting and evidence.near_data_limit:
+            return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), exit_code=code)
+        return Run(Verdict.RUNTIME_ERROR, message=_describe_exit(code), exit_code=code)
     value = outcome.payload if outcome is not None and kind == "V" else None
     return Run(Verdict.OK, value=value, exit_code=code, exited_early=kind not in {"V", "D"})
 
 
-def own_exit_code(run: Run) -> int | None:
+def find_own_exit_code(run: Run) -> int | None:
     """Return the exit code that a program chose; None if an exception, a signal or a limit ended it."""
-    chosen = run.verdict is Verdict.OK or (
+    is_own = run.verdict is Verdict.OK or (
         run.verdict is Verdict.RUNTIME_ERROR
         and run.exit_code is not None
-        and run.message == _exited(run.exit_code)
+        and run.message == _describe_exit(run.exit_code)
     )
-    return run.exit_code if chosen else None
+    return run.exit_code if is_own else None
 
 
-def _exited(code: int) -> str:
+def _describe_exit(code: int) -> str:
     return f"exit code {code}"
 
 
-def killed_externally(evidence: Evidence) -> bool:
+def was_killed_externally(evidence: Evidence) -> bool:
     """Return whether a SIGKILL ended the run that came neither from this node nor from a kernel limit."""
-    bounded = evidence.out_of_memory or evidence.data_full or evidence.cpu_spent
-    is_decided = evidence.cause is not None or bool(memory_kind(evidence.outcome))
-    return _exit(evidence)[1] == signal.SIGKILL and not bounded and not is_decided
+    is_at_limit = evidence.out_of_memory or evidence.near_data_limit or evidence.near_cpu_limit
+    is_decided = evidence.cause is not None or bool(get_memory_kind(evidence.outcome))
+    return _decode_exit(evidence)[1] == signal.SIGKILL and not is_at_limit and not is_decided
 
 
-def memory_kind(record: Record | None) -> str:
+def get_memory_kind(record: Record | None) -> str:
     """Return which part of memory ran out, according to the launcher's record; empty if none did."""
     return _MEMORY_KINDS.get(record.payload[:1], "") if record is not None and record.kind == "X" else ""
 
 
-def _exit(evidence: Evidence) -> tuple[int | None, int | None]:
+def _decode_exit(evidence: Evidence) -> tuple[int | None, int | None]:
     """Return the exit code or the signal; the other one is None.
 
     A code above 128 without an orderly exit is a signal reported by bubblewrap, if it is one of those that
@@ -153,14 +167,14 @@ def _exit(evidence: Evidence) -> tuple[int | None, int | None]:
     if code == _SIGNAL_BASE + signal.SIGKILL:
         is_own_code = evidence.halted or (evidence.exiting and not evidence.reports_halt)
         return (code, None) if is_own_code else (None, signal.SIGKILL)
-    if code == _ABORTED and not evidence.exiting and evidence.outcome is None:
+    if code == _ABORT_EXIT_CODE and not evidence.exiting and evidence.outcome is None:
         return None, signal.SIGABRT
-    if code is not None and not evidence.exiting and code - _SIGNAL_BASE in _DEADLY:
+    if code is not None and not evidence.exiting and code - _SIGNAL_BASE in _FAULT_SIGNALS:
         return None, code - _SIGNAL_BASE
     return code, None
 
 
-def _ended_by_us(cause: Cause, limits: Limits) -> Run:
+def _judge_kill(cause: Cause, limits: Limits) -> Run:
     match cause:
         case Cause.WALL:
             return Run(
@@ -170,10 +184,17 @@ def _ended_by_us(cause: Cause, limits: Limits) -> Run:
             message = f"used more than {limits.cpu_s:g} s of processor time"
             return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal.SIGKILL)
         case Cause.MEMORY:
-            return Run(Verdict.MEMORY_LIMIT, "native", _memory(limits), signal=signal.SIGKILL)
+            return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), signal=signal.SIGKILL)
         case Cause.STDOUT | Cause.STDERR | Cause.VALUE:
-            what = {Cause.STDOUT: "standard output", Cause.STDERR: "standard error"}.get(cause, "the value")
-            return Run(Verdict.OUTPUT_LIMIT, cause.value, _output(what, limits), signal=signal.SIGKILL)
+            subject = {Cause.STDOUT: "standard output", Cause.STDERR: "standard error"}.get(
+                cause, "the value"
+            )
+            return Run(
+                Verdict.OUTPUT_LIMIT,
+                cause.value,
+                _describe_output_limit(subject, limits),
+                signal=signal.SIGKILL,
+            )
         case Cause.CHANNEL:
             message = "the program wrote to a file descriptor that it did not open"
             return Run(Verdict.RUNTIME_ERROR, message=message, signal=signal.SIGKILL)
@@ -185,22 +206,22 @@ def _ended_by_us(cause: Cause, limits: Limits) -> Run:
             return Run(Verdict.INTERNAL_ERROR, message="the JVM could not be started")
 
 
-def _signalled(number: int, evidence: Evidence, limits: Limits) -> Run:
-    if number == signal.SIGXCPU or (number == signal.SIGKILL and evidence.cpu_spent):
+def _judge_signal(signal_number: int, evidence: Evidence, limits: Limits) -> Run:
+    if signal_number == signal.SIGXCPU or (signal_number == signal.SIGKILL and evidence.near_cpu_limit):
         message = f"used more than {limits.cpu_s:g} s of processor time"
-        return Run(Verdict.TIME_LIMIT, "cpu", message, signal=number)
-    if evidence.data_full:
-        return Run(Verdict.MEMORY_LIMIT, "native", _memory(limits), signal=number)
+        return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal_number)
+    if evidence.near_data_limit:
+        return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), signal=signal_number)
     try:
-        name = signal.Signals(number).name
+        name = signal.Signals(signal_number).name
     except ValueError:
-        name = f"signal {number}"
-    return Run(Verdict.SIGNALLED, message=f"the JVM was ended by {name}", signal=number)
+        name = f"signal {signal_number}"
+    return Run(Verdict.SIGNALLED, message=f"the JVM was ended by {name}", signal=signal_number)
 
 
-def _memory(limits: Limits) -> str:
+def _describe_memory_limit(limits: Limits) -> str:
     return f"used more memory than {limits.memory_bytes / MIB:g} MiB"
 
 
-def _output(what: str, limits: Limits) -> str:
-    return f"{what} is longer than {limits.output_bytes} bytes"
+def _describe_output_limit(subject: str, limits: Limits) -> str:
+    return f"{subject} is longer than {limits.output_bytes} bytes"

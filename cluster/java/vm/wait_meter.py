@@ -153,4 +153,4 @@ class WaitMeter:
         if self._first is None or self._last is None:
             return None
         demands = measure_demands(self._first.accounting, self._last.accounting)
-        return next((each for each in reversed(demands) if demands[each] >= self.waited_s / 2), None)
+        return next((thread for thread in reversed(demands) if demands[thread] >= self.waited_s / 2), None)

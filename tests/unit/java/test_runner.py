@@ -230,7 +230,7 @@ def test_a_jvm_that_no_thread_lets_into_its_control_group_ends_and_says_why(tmp_
     finally:
         child.kill()
         child.wait(10)
-    assert "can't start new thread" in jvm.complaint
+    assert "can't start new thread" in jvm.setup_error
 
 
 @pytest.fixture

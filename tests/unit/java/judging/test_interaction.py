@@ -126,7 +126,7 @@ def test_the_turns_of_the_interactor_are_not_charged_to_the_program(talk: Talk) 
 
 
 def test_an_interactor_that_never_answers_is_to_blame(talk: Talk) -> None:
-    cast(Any, talk.scene.started[talk.interactor]).working = lambda: True
+    cast(Any, talk.scene.started[talk.interactor]).is_working = lambda: True
     talk.scene.clock.pump([5.0] * 7)
     talk.finish_one(talk.interactor, 137)
     talk.finish_one(talk.program, 137)

@@ -45,7 +45,7 @@ class Scene:
         self.jvms: list[list[str]] = []
 
     def tell(self, event: str, stdout: bytes = b"", cpu_s: float = 0.1, **fields: Any) -> bool:
-        return self.results.heard(msgspec.json.encode({"event": event, **fields}), stdout, cpu_s)
+        return self.results.on_event(msgspec.json.encode({"event": event, **fields}), stdout, cpu_s)
 
     def enter(self) -> list[str]:
         """Begin the next JVM; return the tests that it lists."""
@@ -275,7 +275,7 @@ def test_standard_error_is_bounded_and_passed_tests_use_none_of_its_capacity() -
         scene.tell("began", number=each)
         ended = {"event": "ended", "number": each, "test_class": "A"}
         ended["verdict"] = "passed" if each < count // 2 else "failed"
-        scene.results.heard(msgspec.json.encode(ended), b"", 0.1, b"x" * STDERR_MAX + b"end")
+        scene.results.on_event(msgspec.json.encode(ended), b"", 0.1, b"x" * STDERR_MAX + b"end")
     kept = [test.stderr for test in scene.results.unit_tests()]
     assert (any(kept[: count // 2]), kept[count // 2][-3:], sum(map(len, kept))) == (
         False,
@@ -290,7 +290,7 @@ def test_tests_beyond_the_limit_do_not_pass_unseen():
     tests = tuple(Found("A", f"t{number}()", "") for number in range(TESTS_MAX + 1))
     ends = [Ended(number, "A", TestVerdict.PASSED) for number in range(TESTS_MAX)]
     for event in (Listed(tests), *ends, Ended(TESTS_MAX, "A", TestVerdict.FAILED), RunFinished()):
-        results.heard(msgspec.json.encode(event), b"", 0.0)
+        results.on_event(msgspec.json.encode(event), b"", 0.0)
     outcome = outcome_of(Compilation(), Placed({}, (), ("A",)), results)
     assert outcome.verdict is Verdict.TESTS_FAILED
     assert outcome.message.startswith(f"only {TESTS_MAX} tests fit")

@@ -9,14 +9,14 @@ from hypothesis import strategies as st
 from cluster.java.vm.flags import (
     STACK_MIN,
     archive_flags,
-    bounded_stack,
-    budget,
+    clamp_stack_bytes,
     compiler_flags,
     compiler_kernel_limits,
+    divide_memory,
+    get_main_stack_bytes,
     program_flags,
     program_kernel_limits,
     resident_limit,
-    stack_of,
     stack_room,
 )
 from cluster.limits import MIB, Limits
@@ -25,7 +25,7 @@ from cluster.wire.jobs import Options
 
 @given(st.integers(1, 64 * 1024 * MIB))
 def test_the_parts_of_the_memory_are_positive_and_the_heap_is_most(memory: int) -> None:
-    parts = budget(memory)
+    parts = divide_memory(memory)
     assert min(parts.heap, parts.metaspace, parts.direct, parts.code) >= MIB
     assert max(memory, 32 * MIB) * 7 // 8 <= parts.heap <= max(memory, 32 * MIB)
 
@@ -57,8 +57,8 @@ def test_a_program_gets_the_stack_that_it_asks_for_within_bounds() -> None:
     caps = Limits(memory_bytes=512 * MIB)
     assert f"-Xss{64 * MIB}" in program_flags(Limits(), stack_bytes=64 * MIB)
     asked = {0: 0, -1: 0, 1: STACK_MIN, 64 * MIB: 64 * MIB, 2**40: 512 * MIB}
-    assert {asks: bounded_stack(asks, caps) for asks in asked} == asked
-    assert bounded_stack(2**40, Limits(memory_bytes=2**40)) < 1024 * MIB, "or the JVM does not start"
+    assert {asks: clamp_stack_bytes(asks, caps) for asks in asked} == asked
+    assert clamp_stack_bytes(2**40, Limits(memory_bytes=2**40)) < 1024 * MIB, "or the JVM does not start"
 
 
 @given(st.integers(32, 512), st.integers(0, 2**40))
@@ -66,7 +66,7 @@ def test_memory_and_stack_together_stay_below_the_highest_memory(memory: int, as
     """A host is sized by the highest limits, and no option of a program changes that."""
     caps = Limits(memory_bytes=512 * MIB)
     limits = Limits(memory_bytes=memory * MIB)
-    stack = stack_of(Options(stack_bytes=bounded_stack(asked, caps)))
+    stack = get_main_stack_bytes(Options(stack_bytes=clamp_stack_bytes(asked, caps)))
     room = stack_room(limits, stack, caps)
     assert resident_limit(limits) <= resident_limit(limits, room) <= resident_limit(caps)
     kernel_limits = program_kernel_limits(limits, stack_bytes=stack, room=room)

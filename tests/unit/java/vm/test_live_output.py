@@ -19,11 +19,11 @@ class Watched:
         self.told: list[RunProgressed] = []
         self.out = bytearray()
         self.progress = LiveOutput(self.clock, "a", self.told.append)
-        self.progress.runs(0, {Stream.STDOUT: self.out, Stream.STDERR: bytearray()})
+        self.progress.set_output(0, {Stream.STDOUT: self.out, Stream.STDERR: bytearray()})
 
     def write(self, data: bytes) -> None:
         self.out += data
-        self.progress.changed()
+        self.progress.on_change()
 
     def take(self) -> list[RunProgressed]:
         told, self.told[:] = self.told[:], []
@@ -59,12 +59,12 @@ def test_a_message_is_bounded_and_nothing_is_left_out() -> None:
 
 def test_the_compilation_is_reported_once_and_everything_again_on_request() -> None:
     run = Watched()
-    run.progress.compiled(COMPILED)
+    run.progress.on_compiled(COMPILED)
     run.clock.advance(PAUSE_S)
     run.write(b"x")
     assert run.take() == [RunProgressed("a", COMPILED), piece(0, b"x")]
     run.clock.advance(PAUSE_S)
-    run.progress.again()
+    run.progress.resend()
     assert run.take() == [RunProgressed("a", COMPILED, (Piece(0, Stream.STDOUT, 0, b"x"),))]
 
 
@@ -72,10 +72,10 @@ def test_each_input_has_streams_of_its_own() -> None:
     run = Watched()
     run.write(b"first")
     run.clock.advance(PAUSE_S)
-    run.progress.runs(0, {Stream.STDOUT: b"first", Stream.STDERR: b""})
+    run.progress.set_output(0, {Stream.STDOUT: b"first", Stream.STDERR: b""})
     second = bytearray(b"second")
-    run.progress.runs(1, {Stream.STDOUT: second, Stream.STDERR: bytearray()})
-    run.progress.changed()
+    run.progress.set_output(1, {Stream.STDOUT: second, Stream.STDERR: bytearray()})
+    run.progress.on_change()
     assert run.take()[-1].pieces == (Piece(1, Stream.STDOUT, 0, b"second"),)
 
 
@@ -85,7 +85,7 @@ def test_after_the_end_nothing_is_told() -> None:
     run.write(b"two ")
     run.progress.end()
     run.write(b"three")
-    run.progress.again()
+    run.progress.resend()
     run.clock.advance(1.0)
     assert run.take() == [piece(0, b"one ")]
     assert run.clock.getDelayedCalls() == []
@@ -94,8 +94,8 @@ def test_after_the_end_nothing_is_told() -> None:
 def test_a_message_is_bounded_whatever_its_streams() -> None:
     """The limit holds for both streams together, and neither keeps the other from being sent (W13)."""
     run = Watched()
-    run.progress.runs(0, {stream: bytes(BATCH_MAX * 3 // 4) for stream in Stream})
-    run.progress.changed()
+    run.progress.set_output(0, {stream: bytes(BATCH_MAX * 3 // 4) for stream in Stream})
+    run.progress.on_change()
     run.clock.pump([PAUSE_S] * 3)
     told = run.take()
     assert [sum(len(part.data) for part in one.pieces) for one in told] == [BATCH_MAX, BATCH_MAX // 2]

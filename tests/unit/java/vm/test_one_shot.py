@@ -13,7 +13,7 @@ from cluster.java.compile.entry_point import Entry
 from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
-from cluster.java.vm.flags import budget, data_limit, resident_limit
+from cluster.java.vm.flags import data_limit, divide_memory, resident_limit
 from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, OneShot, Task
 from cluster.java.vm.process import Collector, Usage
 from cluster.java.vm.protocol import NONCE_BYTES, REPORTS_HALT, WARM_ORDER, WARM_TESTS_ORDER
@@ -23,16 +23,16 @@ from tests.support.fake_jvm import FakeJvm
 from tests.support.one_shot_scene import READY, Scene
 
 
-class Following:
+class Listener:
     """Takes events until one says `stop`."""
 
     def __init__(self) -> None:
-        self.told: list[tuple[bytes, bytes]] = []
+        self.events: list[tuple[bytes, bytes]] = []
 
-    def heard(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
+    def on_event(self, event: bytes, stdout: bytes, cpu_s: float, stderr: bytes = b"") -> bool:
         if event == b"malformed":
             raise RemoteProtocolError("malformed")
-        self.told.append((event, stdout))
+        self.events.append((event, stdout))
         return event != b"stop"
 
 
@@ -43,11 +43,11 @@ class Tests(Scene):
 
     def __init__(self) -> None:
         super().__init__()
-        self.listener = Following()
+        self.listener = Listener()
         task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
         self.clock, self.jvm, self.results = Clock(), FakeJvm(), []
-        self.one = OneShot(self.clock, self.jvm)
-        self.one.run(task, 60.0).addCallback(self.results.append)
+        self.one_shot = OneShot(self.clock, self.jvm)
+        self.one_shot.run(task, 60.0).addCallback(self.results.append)
         self.ready()
 
     def event(self, event: bytes) -> None:
@@ -66,7 +66,7 @@ def test_the_limits_count_for_each_unit_test() -> None:
         scene.jvm.say(CHANNEL, b"O\0\0\0\x06output")
         scene.event(b"next")
     assert scene.jvm.kills == 0
-    assert scene.listener.told == [(b"next", b"output")] * 3
+    assert scene.listener.events == [(b"next", b"output")] * 3
     assert scene.jvm.bound is None, "the kernel can't count anew"
     scene.clock.advance(2.0)
     assert scene.jvm.kills == 1
@@ -92,10 +92,10 @@ def test_a_jvm_of_unit_tests_is_left_when_they_say_so() -> None:
     scene = Tests()
     scene.event(b"stop")
     scene.event(b"more")
-    assert (scene.jvm.kills, len(scene.listener.told)) == (1, 1)
+    assert (scene.jvm.kills, len(scene.listener.events)) == (1, 1)
     scene.jvm.end()
     assert scene.result.signal == 9
-    assert not scene.one.killed_externally
+    assert not scene.one_shot.killed_externally
 
 
 def test_an_event_that_no_driver_sends_ends_the_jvm() -> None:
@@ -107,16 +107,16 @@ def test_an_event_that_no_driver_sends_ends_the_jvm() -> None:
 
 def test_unit_tests_are_warmed_up_first() -> None:
     jvm = FakeJvm()
-    one = OneShot(Clock(), jvm, b"open")
+    one_shot = OneShot(Clock(), jvm, b"open")
     jvm.say(CHANNEL, READY)
     for _ in range(STEPS + 1):
-        assert not one.fully_warm
-        one.warm()
+        assert not one_shot.is_fully_warm
+        one_shot.warm_up()
         jvm.say(CHANNEL, b"W\0\0\0\0")
-    assert one.fully_warm
+    assert one_shot.is_fully_warm
     assert jvm.written[CONTROL] == b"open" + WARM_TESTS_ORDER + STEPS * WARM_ORDER
-    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Following())
-    one.run(task, 60.0)
+    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Listener())
+    one_shot.run(task, 60.0)
     assert jvm.written[CONTROL].count(b"open") == 1
 
 
@@ -235,7 +235,7 @@ def test_output_over_the_limit_is_cut_and_ends_it(descriptor: int, name: str) ->
 def test_the_first_cause_is_the_one_that_counts() -> None:
     scene = Scene()
     scene.ready()
-    scene.one.cancel()
+    scene.one_shot.cancel()
     scene.jvm.say(STDOUT, b"123456789")
     scene.jvm.end()
     assert scene.result.verdict is Verdict.CANCELLED
@@ -243,7 +243,7 @@ def test_the_first_cause_is_the_one_that_counts() -> None:
 
 def test_cancelling_before_the_hand_over_is_cancelled_too() -> None:
     scene = Scene()
-    scene.one.cancel()
+    scene.one_shot.cancel()
     scene.ready()
     assert CONTROL not in scene.jvm.written
     scene.jvm.end()
@@ -258,7 +258,7 @@ def test_a_jvm_that_does_not_start_is_our_failure_and_says_why() -> None:
     scene.jvm.end()
     assert scene.result.verdict is Verdict.INTERNAL_ERROR
     assert "no such thing" in scene.result.message
-    assert not scene.one.handed
+    assert not scene.one_shot.has_program
 
 
 def test_a_jvm_that_never_waits_for_its_program_says_how_long_it_was_waited_for() -> None:
@@ -286,11 +286,11 @@ def test_a_jvm_that_dies_without_a_word_is_told_by_how_it_ended(
 def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -> None:
     waiting = OneShot(Clock(), jvm := FakeJvm())
     jvm.say(CHANNEL, READY)
-    waiting.warm()
+    waiting.warm_up()
     waiting.run(Task(Entry("A", "run"), {}, Input(), Limits()), 60.0)
-    before = waiting.handed, jvm.written[CONTROL]
+    before = waiting.has_program, jvm.written[CONTROL]
     jvm.say(CHANNEL, b"W" + bytes(4))
-    assert (before, waiting.handed, waiting.warmed) == ((False, WARM_ORDER), True, 1)
+    assert (before, waiting.has_program, waiting.warmup_steps_done) == ((False, WARM_ORDER), True, 1)
 
 
 def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
@@ -301,7 +301,7 @@ def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
     assert scene.jvm.written == {}
     scene.jvm.end(137)
     assert scene.result.verdict is Verdict.INTERNAL_ERROR
-    assert (scene.one.handed, scene.one.killed_externally) == (False, False)
+    assert (scene.one_shot.has_program, scene.one_shot.killed_externally) == (False, False)
 
 
 @pytest.mark.parametrize(
@@ -322,7 +322,7 @@ def test_exit_code_137_during_the_shutdown_is_a_kill_only_without_a_halt(
     scene.record(b"E", exit_payload)
     scene.jvm.say(CHANNEL, then)
     scene.jvm.end(137)
-    assert scene.one.killed_externally is is_kill
+    assert scene.one_shot.killed_externally is is_kill
     assert scene.result.verdict is (Verdict.SIGNALLED if is_kill else Verdict.RUNTIME_ERROR)
 
 
@@ -451,7 +451,10 @@ def test_a_kill_near_the_processor_time_is_the_kernels_and_an_earlier_one_is_not
     scene.clock.advance(WATCH_S)
     scene.jvm.end(137)
     expected = (Verdict.SIGNALLED, "") if externally else (Verdict.TIME_LIMIT, "cpu")
-    assert (scene.result.verdict, scene.result.detail, scene.one.killed_externally) == (*expected, externally)
+    assert (scene.result.verdict, scene.result.detail, scene.one_shot.killed_externally) == (
+        *expected,
+        externally,
+    )
 
 
 @pytest.mark.parametrize(
@@ -469,7 +472,7 @@ def test_time_that_went_into_collecting_a_full_heap_is_the_memory_limit(
     for cpu_s, wanted in ((1.01, by_cpu), (0.99, by_wall)):
         scene = Scene()
         scene.ready()
-        resident = int(heap * budget(scene.limits.memory_bytes).heap)
+        resident = int(heap * divide_memory(scene.limits.memory_bytes).heap)
         scene.jvm.used, scene.jvm.collects = Usage(cpu_s=cpu_s, resident=resident), collector
         scene.clock.advance(WATCH_S)
         scene.clock.advance(scene.limits.wall_s)
@@ -479,15 +482,15 @@ def test_time_that_went_into_collecting_a_full_heap_is_the_memory_limit(
 
 def test_what_the_collector_did_before_the_program_is_not_the_programs() -> None:
     clock, jvm = Clock(), FakeJvm()
-    one = OneShot(clock, jvm)
+    one_shot = OneShot(clock, jvm)
     jvm.say(CHANNEL, READY)
-    one.warm()
+    one_shot.warm_up()
     jvm.collects = Collector(0.9, working=True)
     jvm.say(CHANNEL, b"W" + bytes(4))
     results: list[Run] = []
     limits = Limits(wall_s=2.0, cpu_s=1.0)
-    one.run(Task(Entry("A", "run"), {"A": b"class"}, Input(), limits), 60.0).addCallback(results.append)
-    jvm.used = Usage(cpu_s=1.01, resident=2 * budget(limits.memory_bytes).heap)
+    one_shot.run(Task(Entry("A", "run"), {"A": b"class"}, Input(), limits), 60.0).addCallback(results.append)
+    jvm.used = Usage(cpu_s=1.01, resident=2 * divide_memory(limits.memory_bytes).heap)
     jvm.collects = Collector(1.0, working=True)
     clock.advance(WATCH_S)
     jvm.end()

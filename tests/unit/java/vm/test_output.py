@@ -20,7 +20,7 @@ KEY = DispatchKey("a", 1, 1)
 def _started(**limits):
     scene = Scene(**limits)
     scene.ready()
-    return scene, scene.one._demultiplexer.marker
+    return scene, scene.one_shot._demultiplexer.marker
 
 
 def test_the_record_covers_only_the_output_within_the_limit():
@@ -33,7 +33,7 @@ def test_the_record_covers_only_the_output_within_the_limit():
 def test_output_that_ends_like_a_marker_is_not_held_back():
     scene, marker = _started()
     scene.jvm.say(STDOUT, marker[:1])
-    assert scene.one.written(Stream.STDOUT) == marker[:1]
+    assert scene.one_shot.written(Stream.STDOUT) == marker[:1]
 
 
 def test_a_flood_of_empty_frames_ends_the_run():
@@ -51,11 +51,11 @@ def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
     clock, messages, assembler, events = Clock(), [], OutputAssembler(1, MIB), []
     streams, record = {stream: bytearray() for stream in Stream}, Interleaving()
     live = LiveOutput(clock, "a", messages.append)
-    live.runs(0, streams, record.sizes)
+    live.set_output(0, streams, record.sizes)
     for number, (stream, fate) in enumerate(steps):
         streams[stream] += b"%4d" % number
         record.add(stream, 4)
-        (live.again if fate == "again" else live.changed)()
+        (live.resend if fate == "again" else live.on_change)()
         clock.advance(0 if fate == "wait" else PAUSE_S)
         for message in messages if fate != "lose" else ():
             events += assembler.take(Progressed(1, 7, KEY, pieces=message.pieces))
@@ -71,8 +71,8 @@ def test_messages_and_events_are_bounded_and_complete():
     run = Run(Verdict.OK, stdout=b"o" * half, stderr=b"e" * half, interleaving=(1,) * SEGMENTS_MAX)
     clock, messages = Clock(), []
     live = LiveOutput(clock, "a", messages.append)
-    live.runs(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
-    live.changed()
+    live.set_output(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
+    live.on_change()
     clock.pump([PAUSE_S] * 40)
     assert max(len(message.pieces) for message in messages) <= PIECES_MAX
     assert b"".join(piece.data for message in messages for piece in message.pieces) == b"oe" * half

@@ -13,7 +13,15 @@ from twisted.python.failure import Failure
 
 from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.confinement import Confinement
-from cluster.java.vm.pool import AFTER_S, CALM_S, DEAD, JAR_WARMUP_S, LOOK_S, PATIENCE_S, RunnerPool
+from cluster.java.vm.pool import (
+    BUSY_REFILL_DELAY_S,
+    FAILED_STARTS_MAX,
+    IDLE_CHECK_S,
+    JAR_WARMUP_S,
+    REFILL_DELAY_S,
+    WARMUP_DELAY_S,
+    RunnerPool,
+)
 from cluster.java.vm.protocol import WARM_ORDER, encode_jar_warmup
 from cluster.limits import MIB
 from tests.support.pool_scene import USUAL, Scene
@@ -40,7 +48,7 @@ def test_a_jvm_that_dies_between_its_job_and_its_program_counts_as_lost() -> Non
     scene = Scene()
     scene.full()
     taken = scene.pool.take(SMALL)
-    assert not taken.handed
+    assert not taken.has_program
     scene.started[2].processEnded(Failure(ProcessTerminated(signal=9)))
     assert scene.pool.snapshot().lost == 1
 
@@ -56,12 +64,12 @@ def test_a_jvm_that_nobody_wants_any_more_is_not_lost() -> None:
 def test_a_taken_jvm_is_replaced_when_its_job_is_done() -> None:
     scene = Scene()
     scene.taken()
-    scene.clock.advance(PATIENCE_S / 2)
+    scene.clock.advance(BUSY_REFILL_DELAY_S / 2)
     assert len(scene.started) == 2
     scene.pool.end()
     scene.clock.advance(0)
     assert len(scene.started) == 2, "its answer leaves first"
-    scene.clock.advance(AFTER_S)
+    scene.clock.advance(REFILL_DELAY_S)
     assert len(scene.started) == 3
 
 
@@ -71,30 +79,30 @@ def test_a_host_with_a_cpu_to_spare_replaces_it_at_once() -> None:
     scene.idle = True
     scene.clock.advance(0)
     assert len(scene.started) == 2, "the program gets its machine first"
-    scene.clock.advance(AFTER_S)
+    scene.clock.advance(REFILL_DELAY_S)
     assert len(scene.started) == 3
 
 
 def test_a_long_job_holds_the_replacement_back_for_a_moment_only() -> None:
     scene = Scene()
     scene.taken()
-    scene.clock.advance(PATIENCE_S)
+    scene.clock.advance(BUSY_REFILL_DELAY_S)
     assert len(scene.started) == 3
 
 
 def test_the_warm_up_waits_for_an_idle_host_and_finishes_one_jvm_first() -> None:
     scene = Scene()
     scene.full()
-    scene.clock.advance(LOOK_S)
+    scene.clock.advance(IDLE_CHECK_S)
     assert scene.orders(0) + scene.orders(1) == b""
     scene.idle = True
-    scene.clock.advance(LOOK_S)
+    scene.clock.advance(IDLE_CHECK_S)
     for step in range(1, STEPS + 1):
         assert scene.orders(0) == WARM_ORDER * step
         assert scene.orders(1) == b""
         scene.say(0, b"W")
     assert scene.orders(1) == WARM_ORDER
-    assert scene.pool.snapshot().rehearsed == 1
+    assert scene.pool.snapshot().fully_warm == 1
 
 
 @pytest.mark.parametrize(("later_s", "first"), [(0, encode_jar_warmup("/w.jar")), (JAR_WARMUP_S, WARM_ORDER)])
@@ -104,7 +112,7 @@ def test_jvms_warm_up_for_jars_only_after_a_recent_program_with_jars(later_s, fi
     scene.clock.advance(later_s)
     scene.full()
     scene.idle = True
-    scene.clock.advance(LOOK_S)
+    scene.clock.advance(IDLE_CHECK_S)
     scene.say(0, b"W")
     assert scene.orders(0) == first + WARM_ORDER
 
@@ -125,10 +133,10 @@ def test_the_warmest_idle_jvm_is_taken_first() -> None:
     scene = Scene()
     scene.full()
     scene.idle = True
-    scene.clock.advance(LOOK_S)
+    scene.clock.advance(IDLE_CHECK_S)
     scene.say(0, b"W")  # its second warm-up step begins
-    assert scene.pool.take(USUAL).warmed == 0
-    assert scene.pool.take(USUAL).warmed == 1
+    assert scene.pool.take(USUAL).warmup_steps_done == 0
+    assert scene.pool.take(USUAL).warmup_steps_done == 1
     assert scene.pool.snapshot().warm_starts == 2
 
 
@@ -139,22 +147,22 @@ def test_an_empty_pool_is_a_cold_start_and_counted() -> None:
     assert len(scene.started) == 1
 
 
-def adopting() -> tuple[Scene, list[str]]:
+def adopt_small_key() -> tuple[Scene, list[str]]:
     """Return a pool that has just ended one of two JVMs for the kind that programs ask for, and its troubles.
 
     The JVM of the usual kind that still waits is the second that was started.
     """
-    scene, told = Scene(), list[str]()
-    scene.pool.on_trouble = told.append
+    scene, troubles = Scene(), list[str]()
+    scene.pool.on_trouble = troubles.append
     scene.full()
     for _ in range(ADOPT):
         scene.pool.take(SMALL)
-    scene.clock.advance(PATIENCE_S)
-    return scene, told
+    scene.clock.advance(BUSY_REFILL_DELAY_S)
+    return scene, troubles
 
 
 def test_a_key_that_programs_ask_for_waits_beside_the_usual_one() -> None:
-    scene, _ = adopting()
+    scene, _ = adopt_small_key()
     scene.say(2 + ADOPT, b"R")
     scene.pool.take(SMALL)
     scene.pool.take(USUAL)
@@ -166,12 +174,12 @@ def test_a_key_of_which_no_jvm_starts_is_given_up_again() -> None:
 
     Otherwise programs that ask for another kind could take away the slots of every node.
     """
-    scene, told = adopting()
-    for number in range(DEAD):
+    scene, troubles = adopt_small_key()
+    for number in range(FAILED_STARTS_MAX):
         scene.started[2 + ADOPT + number].processEnded(Failure(ProcessTerminated(1)))
         scene.clock.advance(1.0)
-    assert told == []
-    scene.say(2 + ADOPT + DEAD, b"R")
+    assert troubles == []
+    scene.say(2 + ADOPT + FAILED_STARTS_MAX, b"R")
     scene.pool.take(USUAL)
     scene.pool.take(USUAL)
     assert scene.pool.snapshot().warm_starts == 2
@@ -192,18 +200,18 @@ def test_no_jvm_warms_up_until_the_node_has_been_without_work_for_a_while() -> N
     scene.full()
     scene.idle = True
     scene.pool.begin()
-    scene.clock.advance(10 * CALM_S)
+    scene.clock.advance(10 * WARMUP_DELAY_S)
     scene.pool.end()
-    scene.clock.pump([CALM_S / 10] * 9)
+    scene.clock.pump([WARMUP_DELAY_S / 10] * 9)
     assert scene.orders(0) + scene.orders(1) == b""
-    scene.clock.advance(CALM_S / 5)
+    scene.clock.advance(WARMUP_DELAY_S / 5)
     assert scene.orders(0) == WARM_ORDER
 
 
 def test_a_host_that_can_start_no_jvm_says_so_until_it_can() -> None:
     scene = Scene()
-    told: list[str] = []
-    scene.pool.on_trouble = told.append
+    troubles: list[str] = []
+    scene.pool.on_trouble = troubles.append
     spawn = scene.spawn
 
     def refuse(*_: Any, **__: Any) -> Confinement:
@@ -212,28 +220,28 @@ def test_a_host_that_can_start_no_jvm_says_so_until_it_can() -> None:
     scene.spawn = refuse
     with pytest.raises(BlockingIOError):
         scene.pool.take(USUAL)
-    assert told == ["no process can be started: [Errno 11] Resource temporarily unavailable"]
+    assert troubles == ["no process can be started: [Errno 11] Resource temporarily unavailable"]
     scene.clock.advance(3.0)
-    assert len(told) == 1, "once"
+    assert len(troubles) == 1, "once"
     scene.spawn = spawn
     scene.clock.advance(1.0)
-    assert len(told) == 1, "one that starts is no proof yet"
+    assert len(troubles) == 1, "one that starts is no proof yet"
     scene.say(0, b"R")
-    assert told[-1] == ""
+    assert troubles[-1] == ""
 
 
 def test_a_full_pool_is_no_trouble_though_a_process_of_another_shape_was_refused_once() -> None:
     """No further start would prove that the trouble is over, so the slots come back after a pause."""
     scene = Scene()
-    told: list[str] = []
+    troubles: list[str] = []
     scene.full()
     scene.idle = True
-    scene.clock.advance(LOOK_S)
+    scene.clock.advance(IDLE_CHECK_S)
     for which in range(2):
         for _ in range(STEPS):
             scene.say(which, b"W")
-    assert scene.pool.snapshot().rehearsed == 2
-    scene.pool.on_trouble = told.append
+    assert scene.pool.snapshot().fully_warm == 2
+    scene.pool.on_trouble = troubles.append
 
     def refuse(*_: Any, **__: Any) -> Confinement:
         raise BlockingIOError(errno.EAGAIN, "Resource temporarily unavailable")
@@ -244,26 +252,26 @@ def test_a_full_pool_is_no_trouble_though_a_process_of_another_shape_was_refused
         scene.pool.take(SMALL)
     scene.pool.end()
     scene.clock.pump([0.05] * 10)
-    assert told == ["no process can be started: [Errno 11] Resource temporarily unavailable"]
+    assert troubles == ["no process can be started: [Errno 11] Resource temporarily unavailable"]
     scene.clock.pump([0.05] * 12)
-    assert told[1:] == [""]
+    assert troubles[1:] == [""]
 
 
 def test_jvms_that_die_while_they_start_are_trouble_unless_another_waits() -> None:
     scene = Scene()
-    told: list[str] = []
-    scene.pool.on_trouble = told.append
+    troubles: list[str] = []
+    scene.pool.on_trouble = troubles.append
     scene.full()
     scene.started[0].processEnded(Failure(ProcessTerminated(1)))
     scene.clock.advance(2.0)
     scene.started[2].processEnded(Failure(ProcessTerminated(1)))
     scene.clock.advance(2.0)
     scene.started[3].processEnded(Failure(ProcessTerminated(1)))
-    assert told == [], "one still waits"
+    assert troubles == [], "one still waits"
     scene.started[1].processEnded(Failure(ProcessTerminated(1)))
     scene.clock.advance(2.0)
     scene.started[4].processEnded(Failure(ProcessTerminated(1)))
-    assert told == ["a JVM was killed while it started"]
+    assert troubles == ["a JVM was killed while it started"]
 
 
 def test_three_odd_programs_change_nothing() -> None:
@@ -271,20 +279,20 @@ def test_three_odd_programs_change_nothing() -> None:
     scene.full()
     for _ in range(3):
         scene.pool.take(SMALL)
-        scene.clock.advance(PATIENCE_S)
+        scene.clock.advance(BUSY_REFILL_DELAY_S)
     assert len(scene.started) == 2 + 3
     assert (scene.pool.snapshot().waiting, scene.pool.snapshot().warm_starts) == (2, 0)
 
 
 def test_the_deaths_of_one_key_say_nothing_of_another() -> None:
-    """The usual kind is in trouble only after `DEAD` deaths of its own JVMs (decision 9)."""
-    scene, told = adopting()
+    """The usual kind is in trouble only after `FAILED_STARTS_MAX` deaths of its own JVMs (decision 9)."""
+    scene, troubles = adopt_small_key()
     scene.started[1].processEnded(Failure(ProcessTerminated(1)))
-    for number in range(1 + DEAD):
-        assert told == []
+    for number in range(1 + FAILED_STARTS_MAX):
+        assert troubles == []
         scene.started[2 + ADOPT + number].processEnded(Failure(ProcessTerminated(1)))
         scene.clock.advance(1.0)
-    assert told == ["a JVM was killed while it started"]
+    assert troubles == ["a JVM was killed while it started"]
 
 
 def test_a_jvm_starts_with_time_for_any_program() -> None:
@@ -297,16 +305,16 @@ def test_a_jvm_starts_with_time_for_any_program() -> None:
 
 
 def test_no_jvm_of_a_withdrawn_jdk_waits() -> None:
-    scene, _ = adopting()
+    scene, _ = adopt_small_key()
     other = attrs.evolve(USUAL, java=21)
     scene.pool.sandboxes[21] = scene
     scene.say(2 + ADOPT, b"R")
     for _ in range(ADOPT + 2):
         scene.pool.take(other)
-    scene.clock.advance(PATIENCE_S)
+    scene.clock.advance(BUSY_REFILL_DELAY_S)
     scene.say(len(scene.started) - 1, b"R")
     scene.pool.withdraw(21)
-    scene.clock.advance(PATIENCE_S)
+    scene.clock.advance(BUSY_REFILL_DELAY_S)
     cold = scene.pool.snapshot().cold_starts
     scene.pool.take(other)
     assert scene.pool.snapshot().cold_starts == cold + 1

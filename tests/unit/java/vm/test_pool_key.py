@@ -51,7 +51,7 @@ class Waiting:
     def run(self, kinds: Iterable[PoolKey]) -> None:
         """Let a program of each kind take its JVM."""
         for kind in kinds:
-            self.demand.ask(kind)
+            self.demand.record_request(kind)
             if self.waiting[kind]:
                 self.waiting[kind] -= 1
                 self.warm += 1

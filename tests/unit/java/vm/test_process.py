@@ -20,14 +20,14 @@ from twisted.python.failure import Failure
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.rlimits import NICE
 from cluster.java.sandbox.sandbox import CONTROL, INFO
-from cluster.java.vm.process import Jvm, files_in, usage_of
+from cluster.java.vm.process import Jvm, count_files, read_usage
 from cluster.limits import MIB
 
 
 def test_no_bound_is_set_before_the_jvms_number_is_known() -> None:
     """The kernel takes process id 0 for the caller: the node would limit, and in the end kill, itself."""
     before = resource.getrlimit(resource.RLIMIT_CPU)
-    Jvm(confined=True).bound_cpu(1.0)
+    Jvm(confined=True).limit_cpu_time(1.0)
     assert resource.getrlimit(resource.RLIMIT_CPU) == before
 
 
@@ -37,7 +37,7 @@ def test_the_kernels_bound_is_set_from_outside_and_leaves_the_watchdog_the_first
     jvm = Jvm(confined=True)
     try:
         jvm.childDataReceived(INFO, b'{ "child-pid": %d }' % child.pid)
-        jvm.bound_cpu(9.5)
+        jvm.limit_cpu_time(9.5)
         assert resource.prlimit(child.pid, resource.RLIMIT_CPU) == (11, 11)
     finally:
         child.kill()
@@ -58,10 +58,10 @@ def test_a_jvm_is_known_to_be_gone_before_anybody_told() -> None:
     jvm = Jvm(confined=True)
     jvm.transport = pipes = _Pipes()
     jvm.childDataReceived(INFO, b'{ "child-pid": %d }' % child.pid)
-    assert not jvm.gone()
+    assert not jvm.has_exited()
     child.kill()
     os.waitid(os.P_PID, child.pid, os.WEXITED | os.WNOWAIT)
-    assert jvm.gone()
+    assert jvm.has_exited()
     pipes.broken = True
     jvm.write(CONTROL, b"late")
     child.wait()
@@ -155,7 +155,7 @@ def test_a_jvm_waits_at_its_gate_until_its_control_group_has_it(fault: OSError |
         else:
             gate.let_in.errback(fault)
             assert child.wait(10) == -signal.SIGKILL
-            assert "No space left" in jvm.complaint
+            assert "No space left" in jvm.setup_error
     finally:
         child.kill()
         child.wait(10)
@@ -208,7 +208,7 @@ def test_a_jvm_that_cannot_be_limited_never_starts(monkeypatch: pytest.MonkeyPat
     with subprocess.Popen(["sleep", "60"]) as child:
         jvm.childDataReceived(INFO, b'{ "child-pid": %d }' % child.pid)
         assert child.wait(10) == -signal.SIGKILL
-    assert "can't limit it: " in jvm.complaint
+    assert "can't limit it: " in jvm.setup_error
     assert select.select([waits], [], [], 0)[0] == []
     jvm.confinement.leave_gate()
     os.close(waits)
@@ -234,7 +234,7 @@ def test_the_tables_of_what_was_only_read_count_as_resident() -> None:
     ) as child:
         assert child.stdout is not None
         assert child.stdout.readline() == b"held\n"
-        used = usage_of(child.pid)
+        used = read_usage(child.pid)
         pages = int(Path(f"/proc/{child.pid}/statm").read_text().split()[1])
         child.kill()
     assert used is not None
@@ -244,9 +244,9 @@ def test_the_tables_of_what_was_only_read_count_as_resident() -> None:
 def test_files_are_counted_where_a_confined_program_can_write(monkeypatch: pytest.MonkeyPatch) -> None:
     """F6 in `tests/hostile` tests the same with the directories of a real confined program."""
     monkeypatch.setattr("cluster.java.vm.process.MEMORY_DIRECTORIES", ("/dev/shm", "/nowhere"))
-    before = files_in(os.getpid())
+    before = count_files(os.getpid())
     with tempfile.TemporaryDirectory(dir="/dev/shm") as directory:
         for number in range(1000):
             (Path(directory) / str(number)).touch()
-        assert files_in(os.getpid()) - before > 900  # other processes make and remove files too
-    assert files_in(4_194_305) == 0
+        assert count_files(os.getpid()) - before > 900  # other processes make and remove files too
+    assert count_files(4_194_305) == 0

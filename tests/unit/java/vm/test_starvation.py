@@ -75,7 +75,7 @@ def test_a_short_wait_starves_no_job():
     ],
 )
 def test_only_the_time_without_any_running_thread_is_a_wait(threads, waited_s):
-    after = Accounting(sum(each.run_s for each in threads), dict(enumerate(threads)))
+    after = Accounting(sum(thread.run_s for thread in threads), dict(enumerate(threads)))
     assert measure_wait(Accounting(0, {}), after, 10) == pytest.approx(waited_s, abs=1e-9)
 
 
@@ -107,7 +107,7 @@ def test_the_limit_is_read_from_each_of_junits_messages(message, limit_s):
 
 
 class Listener:
-    def heard(self, event, stdout, cpu_s, stderr=b""):
+    def on_event(self, event, stdout, cpu_s, stderr=b""):
         return event != b"over"
 
 
@@ -118,12 +118,12 @@ class Host:
         self.clock = Clock()
         self.jvm = FakeJvm()
         self.jvm.schedule(MAIN_THREAD, 0.05, 0)
-        self.one = OneShot(self.clock, self.jvm)
-        self.one.budget = WaitBudget.of_job(remaining_s)
+        self.one_shot = OneShot(self.clock, self.jvm)
+        self.one_shot.budget = WaitBudget.for_job(remaining_s)
         self.runs = []
         self.thread_ids = itertools.count(TEST_THREAD)
         task = Task(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
-        self.one.run(task, remaining_s).addCallback(self.runs.append)
+        self.one_shot.run(task, remaining_s).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 
     def compute(self, seconds, share, thread=MAIN_THREAD):
@@ -177,7 +177,7 @@ def test_an_endless_loop_has_its_time_limit_after_the_time_that_it_waited(share)
     host.compute(60, share)
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one.starvation
+    assert not host.one_shot.starvation
     assert host.clock.seconds() * share == pytest.approx(2, abs=0.15)
 
 
@@ -209,7 +209,7 @@ def test_the_waits_of_successive_threads_add_up():
     host.compute(4, 0.2, TEST_THREAD)
     host.jvm.end_thread(TEST_THREAD)
     host.compute(60, 0.2)
-    assert not host.one.starvation
+    assert not host.one_shot.starvation
     assert host.clock.seconds() * 0.2 == pytest.approx(2, abs=0.15)
 
 
@@ -220,22 +220,22 @@ def test_a_program_that_sleeps_after_a_starved_thread_has_its_time_limit():
     host.clock.pump([STEP_S] * round(4 / STEP_S))
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one.starvation
+    assert not host.one_shot.starvation
 
 
 def test_a_run_that_waits_beyond_the_extension_is_starved():
     host = Host()
     host.compute(60, 0.06)
-    assert "waited for a CPU for 10.0 s" in host.one.starvation
+    assert "waited for a CPU for 10.0 s" in host.one_shot.starvation
 
 
 def test_extensions_use_only_the_jobs_budget():
     host = Host(remaining_s=8)
     host.compute(60, 0.06)
     host.jvm.end()
-    assert host.one.starvation
+    assert host.one_shot.starvation
     assert host.clock.seconds() == pytest.approx(4, abs=0.05)
-    assert host.one.budget.spare_s == pytest.approx(0, abs=0.05)
+    assert host.one_shot.budget.spare_s == pytest.approx(0, abs=0.05)
 
 
 def begin_shutdown(after_s):
@@ -278,7 +278,7 @@ def test_a_shutdown_hook_that_is_always_runnable_can_not_starve_its_job():
     host.take_turns(60, share=0.001)
     host.jvm.end()
     assert host.runs[0].verdict is Verdict.TIME_LIMIT
-    assert not host.one.starvation
+    assert not host.one_shot.starvation
 
 
 def test_the_wait_of_one_unit_test_does_not_extend_the_next():
@@ -294,7 +294,7 @@ def test_the_wait_of_one_unit_test_does_not_extend_the_next():
 def test_a_junit_timeout_is_the_hosts_fault_if_the_test_mostly_waited(share, is_starved):
     host = Host(Listener())
     host.time_out(share, MAIN_THREAD, b"false")
-    assert bool(host.one.starvation) is is_starved
+    assert bool(host.one_shot.starvation) is is_starved
     assert bool(host.jvm.kills) is is_starved
 
 
@@ -305,7 +305,7 @@ def test_a_starved_node_that_reads_a_tests_start_and_timeout_together_still_sees
     host.clock.advance(1.2)
     host.send(b"began")
     host.send(b'{"event":"timeout","message":"timed out after 1 second","accompanied":false}')
-    assert host.one.starvation
+    assert host.one_shot.starvation
 
 
 def test_a_junit_timeout_stands_if_the_abandoned_thread_uses_up_its_time():
@@ -314,7 +314,7 @@ def test_a_junit_timeout_stands_if_the_abandoned_thread_uses_up_its_time():
     host.send(b"over")
     host.compute(60, 0.2, TEST_THREAD)
     host.jvm.end()
-    assert not host.one.starvation
+    assert not host.one_shot.starvation
     assert host.clock.seconds() == pytest.approx(5, abs=0.2)
 
 
@@ -326,5 +326,5 @@ def test_a_junit_timeout_is_the_hosts_fault_if_the_abandoned_thread_ends_in_time
     assert not host.jvm.kills
     host.jvm.end_thread(TEST_THREAD)
     host.clock.advance(0.1)
-    assert "a unit test waited for a CPU" in host.one.starvation
+    assert "a unit test waited for a CPU" in host.one_shot.starvation
     assert host.jvm.kills

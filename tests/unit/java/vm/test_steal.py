@@ -86,7 +86,7 @@ class MeteredJvm(FakeJvm):
     usage = Jvm.usage
     cpu_s = Jvm.cpu_s
     cgroup_cpu_s = Jvm.cgroup_cpu_s
-    collector = Jvm.collector
+    read_collector = Jvm.read_collector
     read_accounting = Jvm.read_accounting
 
 
@@ -105,14 +105,14 @@ class Guest:
         monkeypatch.setattr(accounting, "os", SimpleNamespace(listdir=lambda _path: ["1"]))
         monkeypatch.setattr(accounting, "read_thread", lambda _pid, thread: self.jvm.threads[thread])
         monkeypatch.setattr(process, "_read_cpu_clock", lambda _pid: self.run_s)
-        monkeypatch.setattr(process, "usage_of", lambda _pid: Usage(self.run_s))
-        monkeypatch.setattr(process, "collector_of", lambda _pid: Collector(self.run_s / 4))
+        monkeypatch.setattr(process, "read_usage", lambda _pid: Usage(self.run_s))
+        monkeypatch.setattr(process, "read_collector", lambda _pid: Collector(self.run_s / 4))
         self.jvm = MeteredJvm()
         self.jvm.threads[1] = ThreadTimes(self.run_s)
         cgroup = SimpleNamespace(cpu_s=lambda: self.run_s, usage=lambda: CgroupUsage(cpu_s=self.run_s))
         self.jvm.confinement = Confinement(cgroup=cgroup)
         self.one_shot = OneShot(self.clock, self.jvm)
-        self.one_shot.budget = WaitBudget.of_job(120)
+        self.one_shot.budget = WaitBudget.for_job(120)
 
     def read_host_ticks(self):
         return HostTicks(round(self.busy_s * TICKS_PER_S), round(self.stolen_s * TICKS_PER_S))
@@ -196,11 +196,11 @@ def test_a_probe_sees_the_share_that_was_not_stolen(guest, stolen_share):
 def test_the_collectors_time_keeps_its_proportion(guest):
     guest.start()
     guest.advance(2, 0.8)
-    assert guest.jvm.collector().cpu_s == pytest.approx(guest.jvm.cpu_s() / 4)
+    assert guest.jvm.read_collector().cpu_s == pytest.approx(guest.jvm.cpu_s() / 4)
 
 
 def test_the_abandoned_thread_of_a_unit_test_gets_its_whole_timeout(guest):
-    guest.start(SimpleNamespace(heard=lambda event, *_output: event != b"over"))
+    guest.start(SimpleNamespace(on_event=lambda event, *_output: event != b"over"))
     guest.send(b"T", b"began")
     guest.advance(1, 0.8)
     guest.send(b"T", b'{"event":"timeout","message":"timed out after 1 second","accompanied":true}')

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.java.vm.protocol import Record
-from cluster.java.vm.verdict import Cause, Evidence, judge, killed_externally
+from cluster.java.vm.verdict import Cause, Evidence, judge, was_killed_externally
 from cluster.limits import Limits
 from cluster.wire.jobs import Verdict
 
@@ -28,25 +28,25 @@ THROWN = Record("X", b"\x00java.lang.IllegalStateException: no")
         (Evidence(Cause.STDERR, 0, None), (Verdict.OUTPUT_LIMIT, "stderr")),
         (Evidence(Cause.CANCELLED, 137, None, OOM), (Verdict.CANCELLED, "")),
         (Evidence(Cause.EXPIRED, 137, None), (Verdict.EXPIRED, "")),
-        (Evidence(None, None, 9, cpu_spent=True), (Verdict.TIME_LIMIT, "cpu")),
+        (Evidence(None, None, 9, near_cpu_limit=True), (Verdict.TIME_LIMIT, "cpu")),
         (Evidence(None, 152, None), (Verdict.TIME_LIMIT, "cpu")),
         (Evidence(None, 134, None), (Verdict.SIGNALLED, "")),
-        (Evidence(None, 134, None, data_full=True), (Verdict.MEMORY_LIMIT, "native")),
+        (Evidence(None, 134, None, near_data_limit=True), (Verdict.MEMORY_LIMIT, "native")),
         (Evidence(None, 137, None, out_of_memory=True), (Verdict.MEMORY_LIMIT, "native")),
         (Evidence(Cause.WALL, 137, None, out_of_memory=True), (Verdict.MEMORY_LIMIT, "native")),
         (Evidence(Cause.CANCELLED, 137, None, out_of_memory=True), (Verdict.CANCELLED, "")),
-        (Evidence(Cause.CPU, 137, None, collecting=True), (Verdict.MEMORY_LIMIT, "heap")),
-        (Evidence(Cause.WALL, 137, None, collecting=True), (Verdict.MEMORY_LIMIT, "heap")),
+        (Evidence(Cause.CPU, 137, None, gc_thrashing=True), (Verdict.MEMORY_LIMIT, "heap")),
+        (Evidence(Cause.WALL, 137, None, gc_thrashing=True), (Verdict.MEMORY_LIMIT, "heap")),
         (Evidence(Cause.STDOUT, 137, None, out_of_memory=True), (Verdict.OUTPUT_LIMIT, "stdout")),
-        (Evidence(None, 1, None, data_full=True), (Verdict.MEMORY_LIMIT, "native")),
-        (Evidence(None, 1, None, exiting=True, data_full=True), (Verdict.RUNTIME_ERROR, "")),
-        (Evidence(None, 1, None, Record("D", b""), data_full=True), (Verdict.RUNTIME_ERROR, "")),
+        (Evidence(None, 1, None, near_data_limit=True), (Verdict.MEMORY_LIMIT, "native")),
+        (Evidence(None, 1, None, exiting=True, near_data_limit=True), (Verdict.RUNTIME_ERROR, "")),
+        (Evidence(None, 1, None, Record("D", b""), near_data_limit=True), (Verdict.RUNTIME_ERROR, "")),
         (Evidence(None, 127, None), (Verdict.SIGNALLED, "")),
         (Evidence(None, 127, None, exiting=True), (Verdict.RUNTIME_ERROR, "")),
         (Evidence(None, 0, None, Record("L", b"")), (Verdict.OUTPUT_LIMIT, "value")),
-        (Evidence(None, 0, None, Record("D", b""), cpu_passed=True), (Verdict.TIME_LIMIT, "cpu")),
-        (Evidence(None, 1, None, OOM, cpu_passed=True), (Verdict.MEMORY_LIMIT, "heap")),
-        (Evidence(Cause.CANCELLED, 137, None, cpu_passed=True), (Verdict.CANCELLED, "")),
+        (Evidence(None, 0, None, Record("D", b""), over_cpu_limit=True), (Verdict.TIME_LIMIT, "cpu")),
+        (Evidence(None, 1, None, OOM, over_cpu_limit=True), (Verdict.MEMORY_LIMIT, "heap")),
+        (Evidence(Cause.CANCELLED, 137, None, over_cpu_limit=True), (Verdict.CANCELLED, "")),
         # As with plain `java`, another thread or the program's own handler decides how the program ends.
         (Evidence(None, 0, None, THROWN, exiting=True), (Verdict.OK, "")),
     ],
@@ -89,13 +89,13 @@ def test_the_message_is_the_exception_itself() -> None:
         (Evidence(None, 137, None, exiting=True, reports_halt=True, halted=True), False),
         (Evidence(None, 137, None, halted=True), False),
         (Evidence(None, 137, None, OOM, exiting=True, reports_halt=True), False),
-        (Evidence(None, 137, None, exiting=True, reports_halt=True, cpu_spent=True), False),
+        (Evidence(None, 137, None, exiting=True, reports_halt=True, near_cpu_limit=True), False),
         (Evidence(None, 137, None, exiting=True, reports_halt=True, out_of_memory=True), False),
         (Evidence(Cause.WALL, 137, None), False),
         (Evidence(None, 137, None, out_of_memory=True), False),
-        (Evidence(None, 137, None, data_full=True), False),
-        (Evidence(None, None, 9, cpu_spent=True), False),
+        (Evidence(None, 137, None, near_data_limit=True), False),
+        (Evidence(None, None, 9, near_cpu_limit=True), False),
     ],
 )
 def test_a_kill_by_nobody_we_know_is_no_doing_of_the_program(evidence: Evidence, expected: bool) -> None:
-    assert killed_externally(evidence) is expected
+    assert was_killed_externally(evidence) is expected
