@@ -43,13 +43,13 @@ class CompiledProgram:
         files = add_binaries(work.program, files)
         jars = list_jars(work.program)
         return Task(
-            entry,
-            self.classes,
-            given,
-            work.limits,
-            files,
-            work.options,
-            key.stack_room,
+            entry=entry,
+            classes=self.classes,
+            given=given,
+            limits=work.limits,
+            files=files,
+            options=work.options,
+            stack_room=key.stack_room,
             jars=jars,
             return_files=work.program.return_files,
         )
@@ -57,7 +57,7 @@ class CompiledProgram:
 
 @inlineCallbacks
 def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | CompiledProgram]:
-    """Compile the program of a job; the result is an outcome if it can't be started.
+    """Compile the program of a job; return the job's result instead if it can't be started.
 
     Fails with WorkerUnavailable as `JobRun.compile` does.
     """
@@ -94,7 +94,8 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
         return JobResult(Verdict.COMPILE_ERROR, entry_point.message, compilation)
     hints = describe_other_mains(entry_point)
     options = program.options
-    if not (options.assertions or options.assertions_off) and has_assertions(answer.classes.values()):
+    has_chosen_assertions = options.assertions or options.assertions_off
+    if not has_chosen_assertions and has_assertions(answer.classes.values()):
         hints += yield work.in_thread(describe_assertions, program.sources)
     compilation = msgspec.structs.replace(
         add_module_warnings(program, compilation),
@@ -112,9 +113,9 @@ def _is_compiled(name: str, answer: Answer) -> bool:
 
 
 def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
-    """Whether the main class may be that of a jar, as a test runner's is: its JVM will report.
+    """Return whether the main class may be in a jar, like a test runner. If it is not, the JVM reports that.
 
-    A library's class has a package: a mistyped name without one is answered with the program's classes.
+    A library's class has a package. A name without one is mistyped, and gets a list of the program's classes.
     """
     wanted = wanted.replace(".", "/")
     if not wanted or _is_compiled(wanted, answer):

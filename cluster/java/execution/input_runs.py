@@ -61,10 +61,10 @@ def _run_tests(
         if tests.should_return(number):
             return runs, len(runs)
         case = cases[number] if number < len(cases) else TestCase()
-        test = yield work.load_test(number, given, case)
-        if _is_over(work):  # since a thread read the test's parts
+        loaded_input, loaded_case = yield work.load_test(number, given, case)
+        if _is_over(work):  # the job may have ended while a thread read the test's parts
             break
-        run = yield tests.run(number, *test)
+        run = yield tests.run(number, loaded_input, loaded_case)
         if run is None:
             return runs, len(runs)
         runs.append(run)
@@ -87,7 +87,8 @@ def _name_sources(
 ) -> Generator[Deferred[Any], Any, tuple[Source, ...]]:
     """Return the program's sources; one that came without a name gets the name that the compiler chose."""
     sources = work.program.sources
-    if sum(not source.name for source in sources) != 1:
+    unnamed = [source for source in sources if not source.name]
+    if len(unnamed) != 1:
         return sources
     main = compiled.classes.get(compiled.compilation.main_class.replace(".", "/"), b"")
     name = (
@@ -95,8 +96,9 @@ def _name_sources(
         if len(main) > _INLINE_PARSE_MAX
         else _read_source_name(main)
     )
-    others = (*sources, *(work.program.support.sources if work.program.support else ()))
-    if any(source.name.rpartition("/")[2] == name for source in others):  # the main class is in another file
+    support_sources = work.program.support.sources if work.program.support else ()
+    is_in_other_file = any(source.name.rpartition("/")[2] == name for source in (*sources, *support_sources))
+    if is_in_other_file:
         return sources
     return tuple(Source(source.name or name, source.text) for source in sources)
 
@@ -115,9 +117,9 @@ def _is_over(work: JobRun) -> bool:
 def _build_result(
     compilation: Compilation, runs: Sequence[Run], inputs: int, *, cancelled: bool
 ) -> JobResult:
-    """Return the outcome of a compiled program; `runs` are those that were begun, of so many `inputs`.
+    """Return the result of a compiled program; `runs` are those that were begun, of so many `inputs`.
 
-    A job that did not come to all its inputs has the verdict of the reason, whatever those of its runs are.
+    A job that was stopped before its last input is cancelled or expired, whatever the verdicts of its runs.
     """
     decisive = next((run for run in runs if run.verdict in _FINAL), None)
     if decisive is None and len(runs) < inputs:

@@ -1,6 +1,6 @@
 """One job on one JDK: compiles its sources and takes the JVMs that run its classes.
 
-What is compiled and run for a job is decided by `input_runs` and `unit_tests`.
+`input_runs` and `unit_tests` decide which sources are compiled, and which programs run.
 """
 
 from __future__ import annotations
@@ -62,11 +62,11 @@ LoadTest = Callable[[int, Input, TestCase], Deferred[tuple[Input, TestCase]]]
 
 
 class WorkerUnavailable(Exception):
-    """This host can't work on the job now; the next worker starts it anew, whatever was run of it here."""
+    """This host can't work on the job now; the next worker starts it again from the beginning."""
 
 
 class JobStarved(Exception):
-    """A time limit expired while the job waited for a CPU; the argument is the message of its outcome."""
+    """A time limit expired while the job waited for a CPU; the argument is the message of its result."""
 
 
 @attrs.frozen
@@ -95,14 +95,14 @@ class JobRun:
         context: the worker's parts.
         job: the job.
         remaining_s: seconds until its deadline.
-        progress: takes live output; None if no client wants any (W13).
+        progress: takes live output; None if the client has not asked for it.
 
     Attributes:
         limits, options: those of the program, none above its cap.
-        program: what is to be run.
-        cancelled: its client does not want it any longer.
+        program: the job's program.
+        cancelled: whether `cancel` was called.
         dialogue: set for an interactive job; `progress` is its `reports`.
-        load_test: returns a test, by its number, with the parts that the program names by their hash alone.
+        load_test: returns a test, by its number, with the uploaded parts that it names by hash.
 
     Raises:
         WorkerUnavailable: this worker does not have the JDK now.
@@ -190,7 +190,7 @@ class JobRun:
         return attrs.evolve(key, input_room=INPUT_MAX) if is_large else key
 
     def cancel(self) -> None:
-        """Stop what is compiled or run now, and run nothing more."""
+        """Stop the current compilation or run, and start no other."""
         self.cancelled = True
         if self.dialogue is not None:
             self.dialogue.cancel()
@@ -203,7 +203,7 @@ class JobRun:
         self._stop = stop
 
     def create_helper(self, program: Program) -> JobRun:
-        """Return what compiles and runs another program of the job's client, and is cancelled with this one.
+        """Return a `JobRun` for another program of this job, such as a checker; `cancel` ends both.
 
         Raises:
             WorkerUnavailable: this worker does not have the JDK of that program now.
@@ -216,7 +216,7 @@ class JobRun:
         return helper
 
     def attribute_starvation(self, result: JobResult | Failure) -> JobResult:
-        """Return the job's outcome, or the host's fault if a time limit or the deadline expired by it."""
+        """Return the job's result, or the host's fault if a time limit or the deadline expired by it."""
         if isinstance(result, Failure):
             result.trap(JobStarved)
             return build_host_fault(HostFault.STARVED, result.getErrorMessage())
@@ -237,7 +237,7 @@ class JobRun:
         self._context.on_killed()
 
     def recheck_jdk(self) -> None:
-        """Have the JDK checked, as no JVM lives to take a program; it is not offered until it works."""
+        """Repeat the JDK's self-test, because its JVMs don't start; it is not offered until it passes."""
         self._context.toolchains.doubt(self._toolchain, compiles=True)
 
     @inlineCallbacks
@@ -258,14 +258,14 @@ class JobRun:
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
     ) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, Answer]]:
-        """Compile sources; return the compiler's response, which may have errors, or else an outcome.
+        """Compile sources; return the compiler's response, which may have errors, or else a result.
 
         Fails with WorkerUnavailable if this worker has no compiler now, and with JobStarved.
 
         Args:
-            sources: what to compile.
-            options: those of the compiler, and the libraries, count.
-            limit_s: 0: the program's own limit.
+            sources: the files to compile.
+            options: only those of the compiler and the libraries are used.
+            limit_s: the time limit; 0 for the program's own.
             shared: the sources are the worker's own, so all tenants may use the cached classes.
         """
         scope = "" if shared else self.cache_scope
@@ -324,14 +324,14 @@ class JobRun:
             test_names = {source.name for source in tests.sources}
             own = (source for source in self.program.sources if source.name not in test_names)
             task = attrs.evolve(task, files=add_sources(task.files, own))
-        return self._run(attrs.evolve(task, reports_stack=True), key, None, TRIES, 0)
+        return self._run(attrs.evolve(task, reports_stack=True), key, number=None, reruns=0)
 
     def take(self, key: PoolKey, number: int | None = None, *, fresh: bool = False) -> OneShot:
         """Return a JVM for one run, which `cancel` ends from then on.
 
         Args:
             key: of the JVM.
-            number: the number of the run whose live output this is; None: nobody is shown any.
+            number: the run's number in the live output; None for a run without live output.
             fresh: see `RunnerPool.take`.
 
         Raises:
@@ -357,20 +357,27 @@ class JobRun:
     def run(self, task: Task, key: PoolKey, number: int | None = None) -> Deferred[Run]:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
 
-        So no job is lost when something kills processes on this host. Running a program twice is safe: it has
-        no effect outside its JVM. Fails with WorkerUnavailable or JobStarved.
+        A kill from outside therefore loses no job. Running a program twice is safe, because it has no effect
+        outside its JVM. Fails with WorkerUnavailable or JobStarved.
 
         Args:
             task: the program.
             key: of the JVM.
-            number: the number of the run whose live output this is; None: nobody is shown any.
+            number: the run's number in the live output; None for a run without live output.
         """
         if self.dialogue is not None:
-            return self.dialogue.run(lambda: self._run(task, key, number, TRIES, RERUNS))
-        return self._run(task, key, number, TRIES, RERUNS)
+            return self.dialogue.run(lambda: self._run(task, key, number))
+        return self._run(task, key, number)
 
     def _run(
-        self, task: Task, key: PoolKey, number: int | None, tries: int, reruns: int, *, fresh: bool = False
+        self,
+        task: Task,
+        key: PoolKey,
+        number: int | None,
+        *,
+        tries: int = TRIES,
+        reruns: int = RERUNS,
+        fresh: bool = False,
     ) -> Deferred[Run]:
         remaining_s = self.remaining_s
         if self.cancelled:
@@ -385,20 +392,25 @@ class JobRun:
         def on_run_end(run: Run) -> Run | Deferred[Run]:
             self.raise_if_starved(one_shot)
             not_started = run.verdict is Verdict.INTERNAL_ERROR and not one_shot.has_program
-            left_s = tries - not_started, reruns - one_shot.killed_externally
-            if not_started and left_s[0] < 1:  # responding now would free the slot and attract the next job
+            was_killed = one_shot.killed_externally
+            tries_left = tries - 1 if not_started else tries
+            reruns_left = reruns - 1 if was_killed else reruns
+            if not_started and tries_left == 0:  # responding now would free the slot and attract the next job
                 self._log.error("no JVM started for a program: {why}", why=run.message)
-                self._context.toolchains.doubt(self._toolchain, compiles=True)
+                self.recheck_jdk()
                 raise WorkerUnavailable
-            if not (not_started or one_shot.killed_externally) or left_s[1] < 0 or self.cancelled:
+            may_retry = (not_started or was_killed) and reruns_left >= 0
+            if self.cancelled or not may_retry:
                 return run
-            if one_shot.killed_externally:
-                self._context.on_killed()
+            if was_killed:
+                self.count_external_kill()
             self._log.warn(
                 "the JVM did not start, or was killed from outside: {why}; running the program again",
                 why=run.message,
             )
-            return self._run(task, key, number, *left_s, fresh=fresh or one_shot.killed_externally)
+            return self._run(
+                task, key, number, tries=tries_left, reruns=reruns_left, fresh=fresh or was_killed
+            )
 
         return one_shot.run(task, remaining_s).addCallback(on_run_end)
 

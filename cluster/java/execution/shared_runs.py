@@ -149,7 +149,10 @@ def prepare_sharing(
     if work.dialogue is not None or list_jars(program):
         return None
     allowance = Allowance.of(work.limits, work.options)
-    if allowance is None or (yield work.entry_finder.finish(find_obstacle(compiled.classes.values()))):
+    if allowance is None:
+        return None
+    obstacle = yield work.entry_finder.finish(find_obstacle(compiled.classes.values()))
+    if obstacle:
         return None
     classes = yield work.entry_finder.finish(add_guards(compiled.classes))
     return None if classes is None else Shareable(attrs.evolve(compiled, classes=classes), allowance)

@@ -53,7 +53,7 @@ def _contains(jar: bytes, name: str) -> bool:
 
 
 def add_binaries(program: Program, files: tuple[DataFile, ...]) -> tuple[DataFile, ...]:
-    """Return what lies in a program's working directory: these files, and its classes and jars."""
+    """Return the files of a program's working directory: these, and its support classes and jars."""
     if program.support is None:
         return files
     names = {file.name for file in files}

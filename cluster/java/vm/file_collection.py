@@ -39,7 +39,8 @@ class FileCollection:
         except OSError:
             return
         if not jvm.confined and jvm.confinement is not None:  # its cleanup deletes the directory
-            self._clean, jvm.confinement.clean = jvm.confinement.clean, self._clean
+            self._clean = jvm.confinement.clean
+            jvm.confinement.clean = lambda: None
 
     def add_to(self, run: Run) -> Deferred[Run]:
         """Return the run with its files; call this once, after the JVM's end. Never fails."""
@@ -60,4 +61,5 @@ class FileCollection:
 
 
 def _attach_files(collected: Collected, run: Run) -> Run:
-    return msgspec.structs.replace(run, files=collected[0], files_omitted=collected[1])
+    files, omitted = collected
+    return msgspec.structs.replace(run, files=files, files_omitted=omitted)

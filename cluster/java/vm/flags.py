@@ -18,7 +18,7 @@ STACK_BYTES = MIB
 """Stack size of a thread that asks for no other: that of plain `java` on 64-bit Linux."""
 
 MAIN_STACK_BYTES = 8 * MIB
-"""Stack size of the main thread: what judges give Java, as recursive solutions go 50,000 calls deep."""
+"""Stack size of the main thread, as on contest judges: recursive solutions go 50,000 calls deep."""
 
 LARGE_STACKS = 48
 """Threads, the JVM's own among them, for whose larger stacks (`thread_stack_bytes`) RLIMIT_DATA has room."""
@@ -74,8 +74,8 @@ class MemoryLayout:
 
 def divide_memory(memory_bytes: int) -> MemoryLayout:
     """Return the sizes for a memory limit: as with plain `java -Xmx`, the limit is the size of the heap."""
-    heap = memory = max(memory_bytes, MEMORY_MIN)
-    side_bytes = max(memory // 8, 16 * MIB)
+    heap = max(memory_bytes, MEMORY_MIN)
+    side_bytes = max(heap // 8, 16 * MIB)
     region = MIB
     while 2 * region * _REGIONS <= heap and region < _REGION_MAX:
         region *= 2
@@ -84,7 +84,7 @@ def divide_memory(memory_bytes: int) -> MemoryLayout:
         region=region,
         metaspace=min(side_bytes, 256 * MIB),
         direct=side_bytes,
-        code=min(max(memory // 8, 16 * MIB), 64 * MIB),
+        code=min(side_bytes, 64 * MIB),
     )
 
 
@@ -208,7 +208,7 @@ def _build_heap_flags(sizes: MemoryLayout) -> tuple[str, ...]:
 def clamp_stack_bytes(stack_bytes: int, caps: Limits) -> int:
     """Return the stack size that a program gets which asks for this one; 0 stays the default.
 
-    The highest is the highest memory.
+    The maximum is the highest memory limit.
     """
     if stack_bytes <= 0:
         return 0

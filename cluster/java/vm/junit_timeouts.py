@@ -1,7 +1,7 @@
 """Reviews the timeouts of JUnit's own timers, which the node can't extend (`TimeoutReport.java`).
 
 JUnit abandons the thread of a test that ignores its interrupt. If that thread still runs after the time that
-it lost to the host, the timeout stands. So an endless loop fails its test on a busy host too.
+it lost to the host, the timeout stands. An endless loop therefore fails its test on a busy host too.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ class JunitTimeouts:
     """The timeouts in one JVM.
 
     Attributes:
-        starvation: the message of the job's outcome, once a timeout was the host's fault.
+        starvation: the message of the job's result, once a timeout was the host's fault.
     """
 
     def __init__(self, clock: IReactorTime, jvm: Jvm, meter: WaitMeter) -> None:
@@ -69,7 +69,7 @@ class JunitTimeouts:
 
     @property
     def undecided(self) -> str:
-        """The message of the job's outcome if the JVM ended now; empty if all timeouts are decided."""
+        """The message of the job's result if the JVM ended now; empty if all timeouts are decided."""
         return next((thread.timing.describe(SUBJECT) for thread in self._abandoned.values()), "")
 
     def review(self, event: bytes) -> None:

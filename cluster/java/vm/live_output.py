@@ -1,4 +1,4 @@
-"""Live output of running jobs that ask for it (W13), sent in batches limited in time and size.
+"""Live output of running jobs that ask for it, sent in batches limited in time and size.
 
 Nothing is copied before it is sent: the streams are the buffers that collect the JVM's output, which only
 grow, and a number records how much of each was sent. To send everything again, the numbers are set to zero.
@@ -116,7 +116,7 @@ class LiveOutput:
         self.on_change()
 
     def end(self) -> None:
-        """Stop sending; the job's outcome contains the rest."""
+        """Stop sending; the job's result contains the rest."""
         self._ended = True
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
@@ -134,7 +134,7 @@ class LiveOutput:
         self._on_progress(RunProgressed(self._job, compilation, pieces, results=results))
 
     def _take_results(self) -> LiveResults | None:
-        """Return unsent results of at most `BATCH_MAX` bytes. A larger result comes only with the outcome."""
+        """Return unsent results of at most `BATCH_MAX` bytes. A larger one waits for the end of the job."""
         room = BATCH_MAX
         tests: list[UnitTest] = []
         while self._tests:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 import math
 import secrets
 from collections.abc import Callable, Iterable, Mapping
@@ -36,6 +37,7 @@ from cluster.java.vm.protocol import (
     WARM_ORDER,
     WARM_TESTS_ORDER,
     Record,
+    RecordKind,
     RecordReader,
     encode_task,
 )
@@ -60,7 +62,7 @@ _WATCH_MIN_S = 0.01
 _FILL_BYTES_PER_S = 4096 * MIB
 """Bytes of memory that threads of a program can fill in a second on a fast host.
 
-By this, a program near a limit is checked again before it could exceed the limit by much."""
+A program near its limit is checked again before it could exceed the limit by much at this rate."""
 DYING_S = 0.5
 """Seconds that a program that ran out of memory still has to print its stack trace."""
 DUMP_S = 1.0
@@ -70,13 +72,26 @@ _DEADLINE_MARGIN_S = 3 * WATCH_S
 """An extension ends this long before the job's deadline, so that the limit decides the run."""
 
 _TIME_CAUSES = frozenset({Cause.CPU, Cause.WALL, Cause.EXPIRED})
-_OUTPUT_STREAMS = {"O": Stream.STDOUT, "P": Stream.STDERR}
-"""The stream of each record with output of unit tests."""
+_IDLE_PAYLOAD_MAX = 64
 _MESSAGE_MAX = 4 * 4096 + 64
 _EVENT_MAX = 4 * MIB
 """Bytes of one event of unit tests: the driver cuts each text, and lists a few tests at a time."""
 _STARTUP_OUTPUT_MAX = 2000
 _NEAR_LIMIT = 0.9
+"""A JVM that dies above this share of a limit, as of the last check, has died of that limit."""
+
+
+class _State(enum.Enum):
+    """The progress of a JVM. A kill (`Cause`) and the end of the process may come in any state."""
+
+    STARTING = enum.auto()
+    IDLE = enum.auto()
+    WARMING_UP = enum.auto()
+    """The JVM performs one warm-up step, and then is idle again."""
+    RUNNING = enum.auto()
+    """The JVM has its program, or was detached."""
+    TESTS_OVER = enum.auto()
+    """The listener wants no more unit tests. The JVM lives on only until JUnit's timeouts are decided."""
 
 
 class TestListener(Protocol):
@@ -93,7 +108,7 @@ class TestListener(Protocol):
 
 
 class StepListener(Protocol):
-    """Takes what the tracer sends."""
+    """Receives the steps of a traced program."""
 
     def restart(self) -> None:
         """Expect the steps of another JVM."""
@@ -145,6 +160,11 @@ def _choose_check_delay(cpu_s: float, free_bytes: int) -> float:
     return min(WATCH_S, max(min(cpu_s, free_bytes / _FILL_BYTES_PER_S), _WATCH_MIN_S))
 
 
+def _cancel(timer: IDelayedCall | None) -> None:
+    if timer is not None and timer.active():
+        timer.cancel()
+
+
 @attrs.define
 class _OutputBuffer:
     """A program's output on one descriptor, up to the limit."""
@@ -154,7 +174,7 @@ class _OutputBuffer:
     truncated: bool = False
 
     def append(self, data: bytes, limit: int) -> bool:
-        """Append what fits within the limit; return False once something did not fit."""
+        """Append bytes up to the limit; return False once any were dropped."""
         room = limit - len(self.data)
         self.data += data[:room] if room > 0 else b""
         self.truncated = self.truncated or len(data) > room
@@ -173,16 +193,15 @@ class OneShot:
     Args:
         clock: for deadlines.
         jvm: a process that was just started; its `on_data` is replaced.
-        opening: that of the unit tests which this JVM runs as its first warm-up step; empty for none.
+        opening: the order that prepares the JVM for unit tests, sent with the first warm-up step; or empty.
         jar_warmup: the order of a further warm-up step, for programs with jars; empty for none.
 
     Attributes:
-        ready: the JVM waits for its program; `on_ready` is called when this becomes true, and after each
-            warm-up step.
+        on_ready: called when the JVM has started, and after each warm-up step.
         warmup_steps_done: how many warm-up steps the JVM has performed.
         on_exit: called when the JVM has ended; its run follows later if it returns files.
         on_output: called whenever the program has written something.
-        keeps_stdin_open: whether the program's standard input is a pipe that goes on after what its task has:
+        keeps_stdin_open: whether standard input is a pipe that continues after the task's input:
             `feed` and `end_input` write the rest. Otherwise it is a file.
         on_read: if set, called with the bytes read so far whenever the program waits for `System.in`.
         interleaving: the order of the program's output so far.
@@ -199,57 +218,67 @@ class OneShot:
     def __init__(self, clock: IReactorTime, jvm: Jvm, opening: bytes = b"", jar_warmup: bytes = b"") -> None:
         self._clock = clock
         self._jvm = jvm
+        self._state = _State.STARTING
+        self._reader = RecordReader(_IDLE_PAYLOAD_MAX)
+
+        # The start and the warm-up.
         self._opening = opening
         self._is_opening_sent = False
         self._jar_warmup = jar_warmup
-        self._warmup_steps = STEPS + bool(opening) + bool(jar_warmup)
-        self._reader = RecordReader(64)
+        self._warmup_steps = STEPS + len([order for order in (opening, jar_warmup) if order])
+        self.warmup_steps_done = 0
+        self.startup_output = ""
+
+        # The program, its input and its output.
         self._task: Task | None = None
-        self._limits = Limits()
-        self._has_program = False
-        self._cause: Cause | None = None
+        self._done: Deferred[Run] = Deferred()
+        self._detaching: Deferred[Jvm | None] | None = None
         self._streams = {
             Stream.STDOUT: _OutputBuffer(Cause.STDOUT),
             Stream.STDERR: _OutputBuffer(Cause.STDERR),
         }
         self._demultiplexer = Demultiplexer(make_marker())
-        self._dump: ThreadDump | None = None
-        self._outcome: Record | None = None
-        self._ending: Ending | None = None
-        self._exit: Record | None = None
-        self._halted = False
-        self._shutdown_meter: ShutdownMeter | None = None
-        self._left = False
-        self._was_gc_thrashing = False
-        self._gc_before_s = 0.0
-        self._usage = Usage()
-        self._usage_before = Usage()
-        self._cgroup_cpu_before = 0.0
-        self._began_at = clock.seconds()
-        self._deadline = 0.0
-        self._paused_at: float | None = None
-        self._timers: list[IDelayedCall] = []
-        self._done: Deferred[Run] = Deferred()
-        self._detaching: Deferred[Jvm | None] | None = None
-        self.ready = False
-        self.warmup_steps_done = 0
-        self._warming_up = False
-        self.on_ready: Callable[[], None] = lambda: None
-        self.on_output: Callable[[], None] = lambda: None
-        self.on_exit: Callable[[], None] = lambda: None
         self._files: FileCollection | None = None
         self.keeps_stdin_open = False
-        self.on_read: Callable[[int], None] | None = None
         self.interleaving = Interleaving()
+
+        # The limits, and the usage that counts against them.
+        self._limits = Limits()
+        self._deadline = 0.0
+        self._began_at = clock.seconds()
+        self._paused_at: float | None = None
+        self._tests_ended_at = 0.0
+        self._usage = Usage()
+        self._usage_before = Usage()
+        self._cgroup_cpu_before_s = 0.0
+        self._gc_before_s = 0.0
+        self._wall_timer: IDelayedCall | None = None
+        self._watchdog_timer: IDelayedCall | None = None
+        self._kill_timers: list[IDelayedCall] = []
         self.uncharged_s = 0.0
-        self.on_wall_limit: Callable[[], None] = lambda: None
-        self.startup_output = ""
-        self.killed_externally = False
+
+        # The waits for a CPU.
         self.meter = WaitMeter(clock, jvm)
         self.budget = WaitBudget()
         self.starvation = ""
+        self._shutdown_meter: ShutdownMeter | None = None
         self._timeouts = JunitTimeouts(clock, jvm, self.meter)
-        self._left_at = 0.0
+
+        # The evidence for the verdict.
+        self._cause: Cause | None = None
+        self._outcome: Record | None = None
+        self._exit: Record | None = None
+        self._has_halted = False
+        self._was_gc_thrashing = False
+        self._dump: ThreadDump | None = None
+        self._ending: Ending | None = None
+        self.killed_externally = False
+
+        self.on_ready: Callable[[], None] = lambda: None
+        self.on_output: Callable[[], None] = lambda: None
+        self.on_read: Callable[[int], None] | None = None
+        self.on_wall_limit: Callable[[], None] = lambda: None
+        self.on_exit: Callable[[], None] = lambda: None
         jvm.on_data = self._on_data
         jvm.ended.addCallback(self._on_end)
         self._start_timer = clock.callLater(START_S, self._on_start_timeout)
@@ -260,9 +289,14 @@ class OneShot:
         return self._jvm.alive
 
     @property
+    def ready(self) -> bool:
+        """Whether the JVM has finished its start."""
+        return self._state is not _State.STARTING
+
+    @property
     def idle(self) -> bool:
         """Whether a program would start at once: the JVM is ready, and performs no warm-up step."""
-        return self.ready and not self._warming_up
+        return self._state is _State.IDLE
 
     @property
     def is_fully_warm(self) -> bool:
@@ -272,12 +306,12 @@ class OneShot:
     @property
     def has_program(self) -> bool:
         """Whether the JVM was given its program: from then on the program may have run."""
-        return self._has_program
+        return self._state in {_State.RUNNING, _State.TESTS_OVER}
 
     @property
     def running(self) -> bool:
         """Whether the JVM has its program, and neither has ended nor is being ended."""
-        return self._has_program and self._jvm.alive and self._cause is None
+        return self.has_program and self._jvm.alive and self._cause is None
 
     @property
     def jvm(self) -> Jvm:
@@ -287,7 +321,7 @@ class OneShot:
     @property
     def lost(self) -> bool:
         """Whether the JVM ended by itself before it was given its program."""
-        return not self._jvm.alive and not self._has_program and self._cause in {None, Cause.BROKEN}
+        return not self._jvm.alive and not self.has_program and self._cause in {None, Cause.BROKEN}
 
     @property
     def pid(self) -> int:
@@ -313,7 +347,8 @@ class OneShot:
         """Instead of `run`, give up the JVM as soon as it is idle; the result is None if it ends before."""
         if not self._jvm.alive:
             return succeed(None)
-        detached = self._detaching = Deferred()
+        detached: Deferred[Jvm | None] = Deferred()
+        self._detaching = detached
         if self.idle:
             self._hand_over()
         return detached
@@ -321,7 +356,7 @@ class OneShot:
     def warm_up(self) -> None:
         """Start the next warm-up step; `on_ready` is called after it."""
         if self.idle and self._task is None:
-            self._warming_up = True
+            self._state = _State.WARMING_UP
             if self._opening and not self._is_opening_sent:
                 order = self._opening + WARM_TESTS_ORDER
                 self._is_opening_sent = True
@@ -357,19 +392,20 @@ class OneShot:
         now = self._clock.seconds()
         if self._paused_at is not None:
             self.uncharged_s += now - self._paused_at
-        self._paused_at = now if paused else None
-        self._timers[0].cancel()
-        self._timers[0] = self._schedule_wall_check(
-            math.inf if paused else max(self._limits.wall_s - self._measure_wall(), 0)
-        )
+        if paused:
+            self._paused_at = now
+            self._schedule_wall_check(math.inf)
+        else:
+            self._paused_at = None
+            self._schedule_wall_check(max(self._limits.wall_s - self._measure_wall(), 0))
 
     def pause_watchdog(self, *, paused: bool) -> None:
         """Stop or continue the periodic checks; while they are stopped, the caller calls `check_limits`."""
-        if not self.running:
+        if not self.running or self._watchdog_timer is None:
             return
-        if paused and self._timers[1].active():
-            self._timers[1].cancel()
-        elif not paused and not self._timers[1].active():
+        if paused:
+            _cancel(self._watchdog_timer)
+        elif not self._watchdog_timer.active():
             self._run_watchdog()
 
     def _on_start_timeout(self) -> None:
@@ -384,11 +420,10 @@ class OneShot:
             for record in self._reader.feed(data):
                 self._on_record(record)
             if self._reader.broken:
-                self._kill(Cause.CHANNEL if self._has_program else Cause.BROKEN)
-        elif self._task is None or not self._has_program:
-            self.startup_output = (self.startup_output + data.decode("utf-8", "replace"))[
-                :_STARTUP_OUTPUT_MAX
-            ]
+                self._kill(Cause.CHANNEL if self.has_program else Cause.BROKEN)
+        elif self._task is None or not self.has_program:
+            output = self.startup_output + data.decode("utf-8", "replace")
+            self.startup_output = output[:_STARTUP_OUTPUT_MAX]
         elif descriptor == STDOUT:
             segments = self._demultiplexer.feed(data)
             if self._demultiplexer.pending and not self._jvm.count_unread(STDOUT):
@@ -416,51 +451,65 @@ class OneShot:
             self._kill(exceeded)
 
     def _on_record(self, record: Record) -> None:
-        if not self._has_program:
-            self.ready = self.ready or record.kind == "R"
-            self.warmup_steps_done += record.kind == "W"
-            self._warming_up = False
-            if self._task is None and self._detaching is None:  # slow, but no job waits for it
-                self._gc_before_s = self._jvm.read_collector().cpu_s
-            if self._start_timer.active():
-                self._start_timer.cancel()
-            self._hand_over()
-            self.on_ready()
+        """Handle a record; the reader lets through only the kinds that this JVM's task expects."""
+        match record.kind:
+            case RecordKind.READY | RecordKind.WARMED_UP:
+                self._on_idle(record)
+            case RecordKind.READ:
+                if self.on_read is not None and self._cause is None:
+                    self.on_read(int.from_bytes(record.payload, "big"))
+            case RecordKind.TEST_STDOUT:
+                self._append_output([(Stream.STDOUT, record.payload)])
+            case RecordKind.TEST_STDERR:
+                self._append_output([(Stream.STDERR, record.payload)])
+            case RecordKind.TRACE_STEPS:
+                if self._task is not None and self._task.recording is not None:
+                    self._task.recording.feed(record.payload)
+            case RecordKind.TEST_EVENT:
+                self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
+                self._on_test_event(record.payload)
+            case RecordKind.HALT:
+                self._has_halted = True
+            case RecordKind.EXIT:
+                self._on_shutdown()
+                self._exit = record
+            case _:
+                self._on_shutdown()
+                self._on_outcome(record)
+
+    def _on_idle(self, record: Record) -> None:
+        """Handle the end of the JVM's start, or of a warm-up step."""
+        if self.has_program:  # the JVM was detached earlier in the same chunk of data
             return
-        if record.kind == "I" and self.on_read is not None:
-            if self._cause is None:
-                self.on_read(int.from_bytes(record.payload, "big"))
-            return
-        if record.kind in _OUTPUT_STREAMS:
-            self._append_output([(_OUTPUT_STREAMS[record.kind], record.payload)])
-            return
-        if record.kind == "S" and self._task is not None and self._task.recording is not None:
-            self._task.recording.feed(record.payload)
-            return
-        if record.kind == "T":
-            self._usage = attrs.evolve(self._usage, cpu_s=max(self._jvm.cpu_s(), self._usage.cpu_s))
-            self._on_test_event(record.payload)
-            return
-        if record.kind == "H":
-            self._halted = True
-            return
-        self._update_usage()  # twice at most: the reader yields only one outcome and one exit record
+        self._state = _State.IDLE
+        if record.kind is RecordKind.WARMED_UP:
+            self.warmup_steps_done += 1
+        if self._task is None and self._detaching is None:  # slow, but no job waits for it
+            self._gc_before_s = self._jvm.read_collector().cpu_s
+        _cancel(self._start_timer)
+        self._hand_over()
+        self.on_ready()
+
+    def _on_shutdown(self) -> None:
+        """Measure while the process exists. The reader yields only one outcome and one exit record."""
+        self._update_usage()
         if self._shutdown_meter is None:
             waited_s = self.meter.read() if self.meter.window_s else 0.0
             self._shutdown_meter = ShutdownMeter(self._clock, self._jvm, waited_s)
-        if record.kind == "E":
-            self._exit = record
-        else:
-            self._outcome = record
-            if record.kind == "L":
-                self._kill(Cause.VALUE)
-            elif get_memory_kind(record):
-                # The program's other threads could run for ever, but its stack trace may still arrive.
-                self._timers.append(self._clock.callLater(DYING_S, self._kill, Cause.MEMORY))
+
+    def _on_outcome(self, record: Record) -> None:
+        self._outcome = record
+        if record.kind is RecordKind.VALUE_TOO_LONG:
+            self._kill(Cause.VALUE)
+        elif get_memory_kind(record):
+            # The program's other threads could run for ever, but its stack trace may still arrive.
+            self._kill_timers.append(self._clock.callLater(DYING_S, self._kill, Cause.MEMORY))
 
     def _on_test_event(self, event: bytes) -> None:
-        """Pass on an event of unit tests, and let the limits count anew from here on."""
-        if self._task is None or self._task.listener is None or self._cause is not None or self._left:
+        """Pass an event of unit tests to their listener."""
+        task = self._task
+        is_over = self._cause is not None or self._state is _State.TESTS_OVER
+        if task is None or task.listener is None or is_over:
             return
         try:
             if event.startswith(REPORT_PREFIX):
@@ -469,107 +518,123 @@ class OneShot:
                 return
             stdout = self._streams[Stream.STDOUT].pop_all()
             stderr = self._streams[Stream.STDERR].pop_all()
-            should_continue = self._task.listener.on_event(event, stdout, self._usage.cpu_s, stderr)
+            should_continue = task.listener.on_event(event, stdout, self._usage.cpu_s, stderr)
         except RemoteProtocolError:
             self._kill(Cause.CHANNEL)
             return
         self.budget.spare_s -= self._measure_overtime()
         if should_continue:
-            self.meter.restart()
-            self._shutdown_meter = None
-            self._usage_before = self._usage
-            self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
-            self._began_at = self._clock.seconds()
-            self._limits = self._task.limits
-            self._timers[0].cancel()
-            self._timers[0] = self._schedule_wall_check(self._limits.wall_s)
+            self._restart_limits(task.limits)
         else:
-            self._left = True
-            self._left_at = self._clock.seconds()
-            self._update_usage()
-            self._timers[0].cancel()
-            self._timers[0] = self._schedule_wall_check(math.inf)
-            self._check_timeouts()
+            self._end_tests()
+
+    def _restart_limits(self, limits: Limits) -> None:
+        """Let these limits count from now on, for the next unit test."""
+        self.meter.restart()
+        self._shutdown_meter = None
+        self._usage_before = self._usage
+        self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
+        self._began_at = self._clock.seconds()
+        self._limits = limits
+        self._schedule_wall_check(limits.wall_s)
+
+    def _end_tests(self) -> None:
+        self._state = _State.TESTS_OVER
+        self._tests_ended_at = self._clock.seconds()
+        self._update_usage()
+        self._schedule_wall_check(math.inf)
+        self._check_timeouts()
 
     def _check_timeouts(self) -> None:
         """End a JVM whose test was starved, or that has no more tests and no undecided timeout."""
         self._timeouts.check(self._measure_spare())
         if self._timeouts.starvation:
             self._end_starved(self._timeouts.starvation)
-        elif self._left and not self._timeouts.undecided:
+        elif self._state is _State.TESTS_OVER and not self._timeouts.undecided:
             self._jvm.kill()
 
     def _hand_over(self) -> None:
-        if self._detaching is not None and self._cause is None and not self._jvm.has_exited():
+        """Give the idle JVM to the caller of `detach`, or start its task, if either waits."""
+        is_wanted = self._detaching is not None or self._task is not None
+        # If the JVM has died while it waited, `_on_end` follows, and the program can use another.
+        if not is_wanted or self._cause is not None or self._jvm.has_exited():
+            return
+        if self._detaching is not None:
             detached = self._detaching
             self._detaching = None
-            self._has_program = True
+            self._state = _State.RUNNING
             detached.callback(self._jvm)
-        if self._task is None or self._cause is not None:
-            return
-        if self._jvm.has_exited():
-            return  # the JVM died while it waited: `_finish` follows, and the program can use another
-        task = self._task
-        limits = self._task.limits
+        elif self._task is not None:
+            self._start_task(self._task)
+
+    def _start_task(self, task: Task) -> None:
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
-        self._limits = limits if task.listener is None else _widen_for_listing(limits)
-        self._usage_before = self._usage = self._jvm.usage() or Usage()
+        self._limits = task.limits if task.listener is None else _widen_for_listing(task.limits)
+        self._usage = self._jvm.usage() or Usage()
+        self._usage_before = self._usage
         if task.listener is None:  # the limit counts for each unit test, and the kernel can't count anew
-            self._jvm.limit_cpu_time(self._usage_before.cpu_s + limits.cpu_s)
-        self._cgroup_cpu_before = self._jvm.cgroup_cpu_s()
-        if task.listener is None:
-            self._reader.allow(nonces, max(limits.output_bytes, _MESSAGE_MAX), reads=self.on_read is not None)
-        else:
-            self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
-        if task.recording is not None:
-            task.recording.restart()
-            self._reader.allow_steps()
+            self._jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
+        self._cgroup_cpu_before_s = self._jvm.cgroup_cpu_s()
+        self._expect_records(task, nonces)
         if task.return_files is not None:
             given = {file.name: file.data for file in task.files}
             if not self._jvm.confined:  # then its classes are in its working directory
                 given |= {f"{name}.class": data for name, data in task.classes.items()}
             self._files = FileCollection(self._clock, self._jvm, task.return_files, given)
-        self._has_program = True
+        self._state = _State.RUNNING
         self._began_at = self._clock.seconds()
-        self._jvm.write(
-            CONTROL,
-            (b"" if self._is_opening_sent else task.opening)
-            + encode_task(
-                nonces,
-                task.entry.kind,
-                limits.output_bytes,
-                task.entry.main_class,
-                task.given.args,
-                task.classes,
-                task.files,
-                task.options,
-                task.jars,
-                marker=self._demultiplexer.marker if task.listener is None else b"",
-                stdin=None if self.keeps_stdin_open else task.given.stdin,
-                reports_reads=self.on_read is not None,
-            ),
+        self._send_task(task, nonces)
+        delay_s = _choose_check_delay(self._limits.cpu_s, self._measure_free_memory(task))
+        due = self._clock.seconds() + delay_s
+        self._watchdog_timer = self._clock.callLater(delay_s, self._start_watchdog, due)
+        self._schedule_wall_check(self._limits.wall_s)
+
+    def _expect_records(self, task: Task, nonces: bytes) -> None:
+        if task.listener is None:
+            payload_max = max(task.limits.output_bytes, _MESSAGE_MAX)
+            self._reader.allow(nonces, payload_max, reads=self.on_read is not None)
+        else:
+            self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
+        if task.recording is not None:
+            task.recording.restart()
+            self._reader.allow_steps()
+
+    def _send_task(self, task: Task, nonces: bytes) -> None:
+        opening = b"" if self._is_opening_sent else task.opening
+        order = encode_task(
+            nonces=nonces,
+            kind=task.entry.kind,
+            value_max=task.limits.output_bytes,
+            main_class=task.entry.main_class,
+            args=task.given.args,
+            classes=task.classes,
+            files=task.files,
+            options=task.options,
+            jars=task.jars,
+            marker=self._demultiplexer.marker if task.listener is None else b"",
+            stdin=None if self.keeps_stdin_open else task.given.stdin,
+            reports_reads=self.on_read is not None,
         )
+        self._jvm.write(CONTROL, opening + order)
         self._jvm.close(CONTROL)
         self._jvm.write(STDIN, task.given.stdin)  # also beside the file: native code reads descriptor 0
         if not self.keeps_stdin_open:
             self._jvm.close(STDIN)
-        check = self._clock.callLater(
-            _choose_check_delay(self._limits.cpu_s, self._measure_free_memory(task)), self._start_watchdog
-        )
-        self._timers = [self._schedule_wall_check(self._limits.wall_s), check]
 
-    def _schedule_wall_check(self, wall_s: float) -> IDelayedCall:
-        """End the run when it has used `wall_s` more seconds, or the job's deadline is reached."""
-        remaining = self._deadline - self._clock.seconds()  # less than `run` got, if the JVM had yet to start
-        if wall_s <= remaining:
-            return self._clock.callLater(wall_s, self._check_wall)
-        return self._clock.callLater(max(remaining, 0), self._kill, Cause.EXPIRED)
+    def _schedule_wall_check(self, wall_s: float) -> None:
+        """Check the wall time after `wall_s`, unless the job's deadline ends the run before."""
+        _cancel(self._wall_timer)
+        remaining_s = self._deadline - self._clock.seconds()
+        if wall_s <= remaining_s:
+            self._wall_timer = self._clock.callLater(wall_s, self._check_wall)
+        else:
+            self._wall_timer = self._clock.callLater(max(remaining_s, 0), self._kill, Cause.EXPIRED)
 
     def _check_wall(self) -> None:
         self.on_wall_limit()
-        left = self._limits.wall_s - self._measure_wall()
-        if self.uncharged_s and left > 0:
-            self._timers[0] = self._schedule_wall_check(max(left, _WATCH_MIN_S))
+        left_s = self._limits.wall_s - self._measure_wall()
+        if self.uncharged_s and left_s > 0:
+            self._schedule_wall_check(max(left_s, _WATCH_MIN_S))
         else:
             self._expire_wall()
 
@@ -585,7 +650,7 @@ class OneShot:
                 timing = sampled
         match decide_expiry(limit_s, timing, spare_s) if self.running else Expiry.EXCEEDED:
             case Expiry.EXTENDED:
-                self._timers[0] = self._schedule_wall_check(measure_extension(limit_s, timing, spare_s))
+                self._schedule_wall_check(measure_extension(limit_s, timing, spare_s))
             case Expiry.STARVED:
                 self._end_starved(timing.describe("the program"))
             case Expiry.EXCEEDED:
@@ -597,8 +662,8 @@ class OneShot:
 
     def _measure_overtime(self) -> float:
         """Return the seconds of the current extension so far."""
-        if self._left:
-            return self._clock.seconds() - self._left_at
+        if self._state is _State.TESTS_OVER:
+            return self._clock.seconds() - self._tests_ended_at
         return max(self._measure_wall() - self._limits.wall_s, 0.0)
 
     def _measure_spare(self) -> float:
@@ -610,13 +675,13 @@ class OneShot:
         now = self._clock.seconds() if self._paused_at is None else self._paused_at
         return max(now - self._began_at - self.uncharged_s, 0.0)
 
-    def _start_watchdog(self) -> None:
-        self.meter.start(self._timers[1].getTime(), self._jvm.cpu_s() - self._usage_before.cpu_s)
+    def _start_watchdog(self, due: float) -> None:
+        self.meter.start(due, self._jvm.cpu_s() - self._usage_before.cpu_s)
         self._run_watchdog()
 
     def _run_watchdog(self) -> None:
         if delay := self.check_limits():
-            self._timers[1] = self._clock.callLater(delay, self._run_watchdog)
+            self._watchdog_timer = self._clock.callLater(delay, self._run_watchdog)
             self._check_timeouts()
 
     def check_limits(self) -> float:
@@ -624,18 +689,17 @@ class OneShot:
         if self._task is None or not self._jvm.alive or self._cause is not None:
             return 0.0
         self._update_usage()
-        limits = self._limits
-        left = limits.cpu_s - self._measure_cpu()
-        free = self._measure_free_memory(self._task)
-        if left <= 0:
+        cpu_left_s = self._limits.cpu_s - self._measure_cpu()
+        free_bytes = self._measure_free_memory(self._task)
+        if cpu_left_s <= 0:
             self._stop_at_time_limit(Cause.CPU)
-        elif free < 0:
+        elif free_bytes < 0:
             self._kill(Cause.MEMORY)
         else:
             self.meter.poll()
             if self._shutdown_meter is not None:
                 self._shutdown_meter.sample()
-            return _choose_check_delay(left, free)
+            return _choose_check_delay(cpu_left_s, free_bytes)
         return 0.0
 
     def _measure_free_memory(self, task: Task) -> int:
@@ -667,9 +731,10 @@ class OneShot:
         if self._dump is not None:
             return
         task = self._task
-        was_running = self.running and not self._left
+        was_running = self.running and self._state is _State.RUNNING
         self._record_cause(cause)
-        if task is None or not task.reports_stack or not was_running or self._was_gc_thrashing:
+        can_dump = was_running and not self._was_gc_thrashing
+        if task is None or not task.reports_stack or not can_dump:
             self._jvm.kill()
             return
         for descriptor in (STDOUT, STDERR, CHANNEL):
@@ -678,19 +743,17 @@ class OneShot:
             self._paused_at = self._clock.seconds()
         self._dump = ThreadDump()
         self._jvm.send_signal(SIGQUIT)
-        self._timers.append(self._clock.callLater(DUMP_S, self._jvm.kill))
+        self._kill_timers.append(self._clock.callLater(DUMP_S, self._jvm.kill))
         self._watch_dump(task)
 
     def _watch_dump(self, task: Task) -> None:
         """Keep a JVM from using much more than its limits while its dump is awaited."""
         now = self._jvm.usage() or self._usage
-        if (
-            now.cpu_s - self._usage.cpu_s > DUMP_CPU_S
-            or now.resident - self._usage.resident > self._measure_free_memory(task)
-        ):
+        is_over_cpu = now.cpu_s - self._usage.cpu_s > DUMP_CPU_S
+        if is_over_cpu or now.resident - self._usage.resident > self._measure_free_memory(task):
             self._jvm.kill()
         else:
-            self._timers.append(self._clock.callLater(_WATCH_MIN_S, self._watch_dump, task))
+            self._kill_timers.append(self._clock.callLater(_WATCH_MIN_S, self._watch_dump, task))
 
     def _is_gc_thrashing(self) -> bool:
         """Return whether the heap is full and the garbage collector used most of the CPU time.
@@ -701,8 +764,8 @@ class OneShot:
         if self._task is None or self._usage.resident < divide_memory(self._task.limits.memory_bytes).heap:
             return False
         collector = self._jvm.read_collector()
-        busy = collector.working or self._cause is Cause.CPU
-        return busy and collector.cpu_s - self._gc_before_s > self._measure_cpu() / 2
+        is_busy = collector.working or self._cause is Cause.CPU
+        return is_busy and collector.cpu_s - self._gc_before_s > self._measure_cpu() / 2
 
     def _on_end(self, ending: Ending) -> Ending:
         """Pass the ending on: the new owner of a detached JVM reads it too."""
@@ -712,14 +775,16 @@ class OneShot:
     def _finish(self, ending: Ending) -> None:
         self._ending = ending
         self.on_exit()
-        for timer in (*self._timers, self._start_timer):
-            if timer.active():
-                timer.cancel()
+        _cancel(self._start_timer)
+        _cancel(self._wall_timer)
+        _cancel(self._watchdog_timer)
+        for timer in self._kill_timers:
+            _cancel(timer)
         if self._detaching is not None:
             self._detaching.callback(None)
         if self._task is None:
             return
-        if not self._has_program and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
+        if not self.has_program and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
             self._done.callback(self._build_start_failure())
             return
         run = self._build_run(self._task, ending)
@@ -732,74 +797,74 @@ class OneShot:
             self._files.add_to(run).addCallback(self._done.callback)
 
     def _settle_waits(self) -> None:
-        if self._has_program:
+        if self.has_program:
             self.budget.spare_s -= self._measure_overtime()
             self.budget.waited_s += self.meter.total_s
         if self._cause is None and self._timeouts.undecided:
             self.starvation = self._timeouts.undecided
 
     def _build_start_failure(self) -> Run:
-        why = self._jvm.setup_error or self.startup_output.strip()
-        number = None
-        if not why and self._ending is not None and self._cause is None:
-            code = self._ending.exit_code
-            why = f"it printed nothing and ended with exit code {code}" if code else "it printed nothing"
+        reason = self._jvm.setup_error or self.startup_output.strip()
+        signal_number = None
+        if not reason and self._ending is not None and self._cause is None:
             if self._ending.killed:
-                why = "it was killed"
-                number = SIGKILL.value
-        message = f"the JVM did not start: {why or 'it printed nothing'}"
-        return Run(Verdict.INTERNAL_ERROR, message=message, signal=number)
+                reason = "it was killed"
+                signal_number = SIGKILL.value
+            elif self._ending.exit_code:
+                reason = f"it printed nothing and ended with exit code {self._ending.exit_code}"
+        message = f"the JVM did not start: {reason or 'it printed nothing'}"
+        return Run(Verdict.INTERNAL_ERROR, message=message, signal=signal_number)
 
     def _apply_cgroup_usage(self, cgroup_usage: CgroupUsage) -> None:
         """Prefer the cgroup's figures: they count to the end, not only until the last check."""
-        used = (
-            self._usage_before.cpu_s + cgroup_usage.cpu_s - self._cgroup_cpu_before
-            if self._has_program
-            else 0.0
-        )
-        self._usage = attrs.evolve(
-            self._usage, cpu_s=max(used, self._usage.cpu_s), peak=cgroup_usage.peak or self._usage.peak
-        )
+        cpu_s = self._usage.cpu_s
+        if self.has_program and self._dump is None:  # the CPU time of a thread dump is not the program's
+            cpu_s = max(self._usage_before.cpu_s + cgroup_usage.cpu_s - self._cgroup_cpu_before_s, cpu_s)
+        self._usage = attrs.evolve(self._usage, cpu_s=cpu_s, peak=cgroup_usage.peak or self._usage.peak)
 
-    def _build_run(self, task: Task, ending: Ending) -> Run:
-        limits = self._limits if self._has_program else task.limits
-        cgroup_usage = self._jvm.cgroup_usage or CgroupUsage()
-        # The CPU time of a thread dump is not the program's.
-        self._apply_cgroup_usage(
-            cgroup_usage if self._dump is None else attrs.evolve(cgroup_usage, cpu_s=0.0)
-        )
+    def _collect_evidence(
+        self, task: Task, limits: Limits, ending: Ending, cgroup_usage: CgroupUsage
+    ) -> Evidence:
         # The report of an exit may be inside an unfinished record, and a test is retried after a kill.
         may_hide_exit = task.listener is not None and self._reader.has_partial_record
         is_exiting = self._exit is not None or may_hide_exit
-        evidence = Evidence(
+        data_max = data_limit(
+            limits, get_main_stack_bytes(task.options), get_thread_stack_bytes(task.options)
+        )
+        return Evidence(
             cause=self._cause,
             exit_code=ending.exit_code,
             signal=ending.signal,
             outcome=self._outcome,
             exiting=is_exiting,
             reports_halt=self._exit is not None and self._exit.payload == REPORTS_HALT,
-            halted=self._halted or (is_exiting and self._reader.has_partial_record),
-            near_data_limit=self._usage.data
-            > _NEAR_LIMIT
-            * data_limit(limits, get_main_stack_bytes(task.options), get_thread_stack_bytes(task.options)),
+            halted=self._has_halted or (is_exiting and self._reader.has_partial_record),
+            near_data_limit=self._usage.data > _NEAR_LIMIT * data_max,
             near_cpu_limit=self._measure_cpu() > _NEAR_LIMIT * limits.cpu_s,
             over_cpu_limit=self._measure_cpu() > limits.cpu_s,
             out_of_memory=cgroup_usage.out_of_memory > 0,
             gc_thrashing=self._was_gc_thrashing,
         )
-        self.killed_externally = was_killed_externally(evidence) and not self._left
-        out = self._streams[Stream.STDOUT]
-        err = self._streams[Stream.STDERR]
+
+    def _build_run(self, task: Task, ending: Ending) -> Run:
+        limits = self._limits if self.has_program else task.limits
+        cgroup_usage = self._jvm.cgroup_usage or CgroupUsage()
+        self._apply_cgroup_usage(cgroup_usage)
+        evidence = self._collect_evidence(task, limits, ending, cgroup_usage)
+        is_killed_after_tests = self._state is _State.TESTS_OVER
+        self.killed_externally = was_killed_externally(evidence) and not is_killed_after_tests
+        stdout = self._streams[Stream.STDOUT]
+        stderr = self._streams[Stream.STDERR]
         stack = self._dump.format_stack(task.classes) if self._dump is not None else ""
         return msgspec.structs.replace(
             judge(evidence, limits),
             stack=stack or msgspec.UNSET,
-            stdout=bytes(out.data),
-            stderr=bytes(err.data),
+            stdout=bytes(stdout.data),
+            stderr=bytes(stderr.data),
             interleaving=self.interleaving.freeze(),
-            stdout_truncated=out.truncated,
-            stderr_truncated=err.truncated,
-            wall_s=round(self._measure_wall(), 6) if self._has_program else 0.0,
+            stdout_truncated=stdout.truncated,
+            stderr_truncated=stderr.truncated,
+            wall_s=round(self._measure_wall(), 6) if self.has_program else 0.0,
             cpu_s=round(self._measure_cpu(), 6),
             peak_memory_bytes=self._usage.peak,
         )

@@ -28,7 +28,7 @@ from cluster.limits import Limits
 
 REFILL_DELAY_S = 0.002
 """Seconds from the taking of a JVM, or the end of its job, to the start of another. A start blocks the node
-for a millisecond, so messages that others wait for are sent first."""
+for a millisecond, so pending messages are sent first."""
 BUSY_REFILL_DELAY_S = 0.05
 """Seconds that a program runs undisturbed before the JVM that it took is replaced, on a host whose CPU cores
 are all busy."""
@@ -97,7 +97,7 @@ class RunnerPool:
         is_host_idle: whether the host has CPU time to spare.
 
     Attributes:
-        sandboxes: what starts JVMs, by the feature release of the JDK.
+        sandboxes: the sandboxes that start JVMs, by the feature release of the JDK.
     """
 
     _log = Logger()
@@ -126,7 +126,9 @@ class RunnerPool:
         self._job_ended_at = -WARMUP_DELAY_S
         self._spawn_failed_at = 0.0
         self._idle_checks = 0
-        self._warm_starts = self._cold_starts = self._lost = 0
+        self._warm_starts = 0
+        self._cold_starts = 0
+        self._lost = 0
         self._failed_starts = Counter[PoolKey]()
         self.trouble = ""
         """Why no JVM can be started now; empty if one can, as far as is known."""
@@ -174,7 +176,7 @@ class RunnerPool:
             raise
 
     def warm_up_tests(self, key: PoolKey, opening: bytes) -> None:
-        """Have waiting JVMs with this key, warm up for unit tests from now on; see `OneShot`."""
+        """Have waiting JVMs with this key warm up for unit tests from now on; see `OneShot`."""
         self._openings[key.java, key.tested_with] = opening
         if len(self._openings) > OPENINGS_MAX:
             del self._openings[next(iter(self._openings))]
@@ -195,7 +197,7 @@ class RunnerPool:
         return None
 
     def expect(self, default: PoolKey) -> None:
-        """Take another key as that for programs that ask for nothing special."""
+        """Change the default key, which programs without special needs have."""
         self._demand.default = default
         self.fill()
 
@@ -315,13 +317,15 @@ class RunnerPool:
 
     def _on_jvm_end(self, ending: Ending, jvm: Jvm) -> Ending:
         one_shot = self._live.pop(jvm)
-        self._lost += one_shot.lost and not self._stopping
+        if one_shot.lost and not self._stopping:
+            self._lost += 1
         key = self._waiting.pop(one_shot, None)
         if key is not None and not self._stopping:
             self._log.warn(
                 "a waiting JVM ended: {why}; another one replaces it", why=one_shot.startup_output.strip()
             )
-            self._failed_starts[key] += not one_shot.ready
+            if not one_shot.ready:
+                self._failed_starts[key] += 1
             same_key = (other for other, waiting_key in self._waiting.items() if waiting_key == key)
             if self._failed_starts[key] >= FAILED_STARTS_MAX and not any(other.ready for other in same_key):
                 self._on_repeated_start_failure(
@@ -357,9 +361,15 @@ class RunnerPool:
         return DeferredList(endings).addCallback(lambda _: None)
 
     def snapshot(self) -> PoolSnapshot:
-        """Figures for status and metrics."""
-        fully_warm = sum(one_shot.is_fully_warm for one_shot in self._waiting)
-        return PoolSnapshot(len(self._waiting), self._warm_starts, self._cold_starts, self._lost, fully_warm)
+        """Return the figures for status and metrics."""
+        fully_warm = [one_shot for one_shot in self._waiting if one_shot.is_fully_warm]
+        return PoolSnapshot(
+            waiting=len(self._waiting),
+            warm_starts=self._warm_starts,
+            cold_starts=self._cold_starts,
+            lost=self._lost,
+            fully_warm=len(fully_warm),
+        )
 
 
 def _forward_ending(ending: Ending, target: Deferred[Ending]) -> Ending:

@@ -59,13 +59,15 @@ class PoolKey:
             caps: the highest limits.
         """
         return cls(
-            java,
-            limits.memory_bytes,
-            limits.tmp_bytes,
-            limits.processes,
-            options.preview,
-            get_main_stack_bytes(options),
-            stack_room(limits, max(get_main_stack_bytes(options), get_thread_stack_bytes(options)), caps),
+            java=java,
+            memory_bytes=limits.memory_bytes,
+            tmp_bytes=limits.tmp_bytes,
+            processes=limits.processes,
+            preview=options.preview,
+            stack_bytes=get_main_stack_bytes(options),
+            stack_room=stack_room(
+                limits, max(get_main_stack_bytes(options), get_thread_stack_bytes(options)), caps
+            ),
             thread_stack_bytes=get_thread_stack_bytes(options),
             is_traced=options.trace is not None,
         )
@@ -80,7 +82,7 @@ class Change:
 
 
 class Demand:
-    """Counts what programs ask for, and says with which keys JVMs are to wait.
+    """Counts the requests for each key, with exponential decay, and chooses the keys of the waiting JVMs.
 
     Each program lowers the counts of earlier ones, so that the last `4 + 2 * size` programs or so decide.
 
@@ -114,15 +116,15 @@ class Demand:
         self._counts = {other: count for other, count in counts.items() if count > _COUNT_MIN}
 
     def forget(self, key: PoolKey) -> None:
-        """Forget what was asked with this key: none of its JVMs starts now."""
+        """Forget the requests for this key, because none of its JVMs starts now."""
         self._counts.pop(key, None)
 
     def forget_jdk(self, java: int) -> None:
-        """Forget what was asked of this JDK."""
+        """Forget the requests for this JDK."""
         self._counts = {key: count for key, count in self._counts.items() if key.java != java}
 
     def next_change(self, waiting: Mapping[PoolKey, int]) -> Change | None:
-        """Return what to change, given how many JVMs with each key wait; None if nothing is to be changed."""
+        """Return the next change, given how many JVMs with each key wait; None if none is needed."""
         has_room = self._size > sum(waiting.values())
         if self._size > 1 and not waiting.get(self._default):
             return Change(self._default, None if has_room else self._find_least_useful(waiting))
@@ -133,9 +135,11 @@ class Demand:
         if has_room:
             return Change(start)
         end = self._find_least_useful(waiting)
-        if end is None or self._rate_usefulness(
-            start, waiting.get(start, 0) + 1
-        ) <= REPLACEMENT_GAIN * self._rate_usefulness(end, waiting[end]):
+        if end is None:
+            return None
+        gain = self._rate_usefulness(start, waiting.get(start, 0) + 1)
+        loss = self._rate_usefulness(end, waiting[end])
+        if gain <= REPLACEMENT_GAIN * loss:
             return None
         return Change(start, end)
 

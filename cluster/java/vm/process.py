@@ -1,4 +1,4 @@
-"""A JVM as a process: its streams, its end, and what the host sees of it from outside."""
+"""A JVM as a process: its streams, its end, and its resource usage."""
 
 from __future__ import annotations
 
@@ -172,7 +172,8 @@ def is_working(pid: int) -> bool:
 
     Where the kernel does not report what threads wait for, only a process that computes is working.
     """
-    has_wait_channels = is_running = False
+    has_wait_channels = False
+    is_running = False
     with contextlib.suppress(OSError):
         for thread in Path(f"/proc/{pid}/task").iterdir():
             with contextlib.suppress(OSError):  # the thread has ended, or the kernel has no `wchan`
@@ -213,7 +214,9 @@ class Jvm(ProcessProtocol):
         self._steal_filter = StealFilter() if accounting.kernel_charges_steal() else None
         self.stolen_s = 0.0
         self.setup_error = ""
-        self._is_kill_pending = self._has_child_exited = self._is_info_closed = False
+        self._is_kill_pending = False
+        self._has_child_exited = False
+        self._is_info_closed = False
         self.ended: Deferred[Ending] = Deferred()
 
     def connectionMade(self) -> None:
@@ -389,7 +392,7 @@ class Jvm(ProcessProtocol):
 
         While bubblewrap has not reported the JVM's process id, it may have created that process already. The
         process would wait for ever if bubblewrap died now. So the first call only marks the JVM, to be killed
-        when its id arrives, which takes but a moment. A second call kills bubblewrap and its children, the
+        when its id arrives, which is within a moment. A second call kills bubblewrap and its children, the
         future JVM among them.
         """
         if not self.alive:
@@ -416,14 +419,16 @@ class Jvm(ProcessProtocol):
 
     def processExited(self, reason: Failure) -> None:
         """Handle bubblewrap's exit: its child dies with it, or is killed here if it was still in setup."""
-        self._has_child_exited = self._is_kill_pending = True
+        self._has_child_exited = True
+        self._is_kill_pending = True
         if self._pidfd >= 0:
             self.kill()
         self._end_orphan()
 
     def _end_orphan(self) -> None:
         """Kill a child that bubblewrap had created, but not yet reported, when it died."""
-        if self.confined and self._has_child_exited and self._is_info_closed and self._pidfd < 0:
+        is_unreported = self._is_info_closed and self._pidfd < 0
+        if self.confined and self._has_child_exited and is_unreported:
             pipes = getattr(self.transport, "pipes", {}).values()
             end_holders(pipe.fileno() for pipe in pipes)
 

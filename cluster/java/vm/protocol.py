@@ -7,6 +7,7 @@ here, because the launcher shares its JVM with the program that it runs.
 
 from __future__ import annotations
 
+import enum
 import struct
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
@@ -37,20 +38,27 @@ ANSWER_MAX = 32 * MIB
 NONCE_BYTES = 16
 """Length of each of a task's two nonces: the outcome's is well hidden from programs, the exit's less so."""
 WARM_ORDER = b"w"
+"""Order to a waiting launcher: perform the next warm-up step."""
 RUN_ORDER = b"t"
-"""Orders to a waiting launcher: perform the next warm-up step; read the task, which follows."""
+"""Order to a waiting launcher: read the task, which follows."""
 OPEN_ORDER = b"o"
+"""Order to a launcher for unit tests: open the libraries, and define the driver that follows."""
 WARM_TESTS_ORDER = b"u"
-"""Orders to a launcher for unit tests: open the libraries and define the driver that follows; run samples."""
+"""Order to a launcher for unit tests: run sample tests as a warm-up step."""
 SHARE_ORDER = b"s"
 """Order to a waiting launcher: read a program, and then any number of its tests."""
 REPORTS_HALT = b"\x01"
-"""The payload of `E` in a JVM that also sends `H`: its JDK has the patch of `shutdown_patch.py`."""
+"""The payload of an exit record in a JVM that also sends halt records, thanks to `shutdown_patch.py`."""
 _LENGTH_BYTES = 4
 _NO_TESTS = -1
 """In place of the number of the unit tests' own sources."""
 
-SUCCEEDED, FAILED, CRASHED = range(3)
+_MARK = struct.Struct(">II")
+"""The offsets in standard error and standard output at which a test in a shared JVM changed between them."""
+
+SUCCEEDED = 0
+FAILED = 1
+CRASHED = 2
 
 
 def _encode_bytes(data: bytes) -> bytes:
@@ -86,8 +94,11 @@ class _Cursor:
     def read_number(self) -> int:
         return int.from_bytes(self.take(4), "big")
 
+    def read_bytes(self) -> bytes:
+        return self.take(self.read_number())
+
     def read_text(self) -> str:
-        return self.take(self.read_number()).decode("utf-8", "replace")
+        return self.read_bytes().decode("utf-8", "replace")
 
 
 class JarFile(msgspec.Struct, frozen=True):
@@ -127,16 +138,16 @@ class ForbiddenUse(msgspec.Struct, frozen=True):
 
 
 class CompilerOptions(Options, frozen=True):
-    """All that decides what the compiler makes of the sources.
+    """All options that affect the result of a compilation.
 
     Attributes:
-        own: how many of the sources, from the first one on, are the tests' own: what does not compile is left
-            out then, and the rest is tested. Negative for a program without unit tests.
+        own: how many of the sources, from the first one on, belong to the tests. Code that does not compile
+            is then left out, and the rest is tested. Negative for a program without unit tests.
         support: files beside the sources.
         submitted, protected: see `UnitTests`.
         helpers: qualified names of the tests' classes that count as test classes although they have no tests.
-        trusted_key: under which the compiler caches what the tests' names mean without the program.
-        forbidden: what is to become a stub although it compiles, in passes.
+        trusted_key: the cache key of the tests' name resolution without the program.
+        forbidden: the code that becomes a stub although it compiles, for each pass of the compiler.
     """
 
     own: int = _NO_TESTS
@@ -191,9 +202,9 @@ class Answer:
         status: `SUCCEEDED`, `FAILED`, or `CRASHED` (the compiler gave up; `crash` says why).
         classes: class file by internal name (`demo/Main`), of the program.
         beside: those of its support files, without the ones in jars.
-        omitted: what was left out to compile the rest, only with unit tests; the errors in it are among the
+        omitted: code that was left out to compile the rest, only with unit tests; its errors are among the
             diagnostics.
-        replaced: names of sources that declare what the tests' own sources declare, too; those count.
+        replaced: names of sources whose classes the tests' own sources declare too, and so replace.
         origins, declared, ties: only with unit tests. `origins` has the number of each class's source.
         uses: the result of `Options.uses`.
         chosen: the program's entry point, by the main class that the client named; stored, so that it is
@@ -314,11 +325,19 @@ def decode_answer(data: bytes) -> Answer:
         for _ in range(cursor.read_number())
     )
     replaced = tuple(cursor.read_text() for _ in range(cursor.read_number()))
-    classes, beside = (
-        {cursor.read_text(): cursor.take(cursor.read_number()) for _ in range(cursor.read_number())}
-        for _ in range(2)
+    classes = _read_classes(cursor)
+    beside = _read_classes(cursor)
+    answer = Answer(
+        number=number,
+        status=status,
+        crash=crash,
+        diagnostics=diagnostics,
+        text=text,
+        classes=classes,
+        omitted=omitted,
+        replaced=replaced,
+        beside=beside,
     )
-    answer = Answer(number, status, crash, diagnostics, text, classes, omitted, replaced, beside)
     if not cursor.is_at_end:
         answer.origins = {cursor.read_text(): cursor.read_number() for _ in range(cursor.read_number())}
         answer.declared = tuple(
@@ -332,6 +351,10 @@ def decode_answer(data: bytes) -> Answer:
     if not cursor.is_at_end:
         answer.uses = _read_use_report(cursor)
     return answer
+
+
+def _read_classes(cursor: _Cursor) -> dict[str, bytes]:
+    return {cursor.read_text(): cursor.read_bytes() for _ in range(cursor.read_number())}
 
 
 def _read_use_report(cursor: _Cursor) -> UseReport:
@@ -488,15 +511,21 @@ def decode_shared_result(payload: bytes, output_max: int) -> Run:
     """
     cursor = _Cursor(payload)
     has_returned, has_value = cursor.take(2)
-    value, stdout, stderr, marks = (cursor.take(cursor.read_number()) for _ in range(4))
-    if not cursor.is_at_end or len(marks) % 8 or max(len(value), len(stdout), len(stderr)) > output_max:
+    value = cursor.read_bytes()
+    stdout = cursor.read_bytes()
+    stderr = cursor.read_bytes()
+    marks = cursor.read_bytes()
+    is_too_long = max(len(value), len(stdout), len(stderr)) > output_max
+    if not cursor.is_at_end or len(marks) % _MARK.size or is_too_long:
         raise RemoteProtocolError("bad_result")
-    if not _is_valid(Record("V", value)):
+    if not _is_valid(Record(RecordKind.VALUE, value)):
         raise RemoteProtocolError("bad_value")
     interleaving = Interleaving()
     errors_before = 0
     output_before = 0
-    for errors, output in (*struct.iter_unpack(">II", marks), (len(stderr), len(stdout))):
+    offsets = list(_MARK.iter_unpack(marks))
+    offsets.append((len(stderr), len(stdout)))
+    for errors, output in offsets:
         if errors < errors_before or output < output_before:
             raise RemoteProtocolError("bad_order")
         interleaving.add(Stream.STDERR, errors - errors_before)
@@ -515,33 +544,46 @@ def decode_shared_result(payload: bytes, output_max: int) -> Run:
     )
 
 
+class RecordKind(enum.StrEnum):
+    """The first byte of a message from the launcher."""
+
+    READY = "R"
+    WARMED_UP = "W"
+    """A warm-up step is done."""
+    VALUE = "V"
+    """The entry method returned a value; the payload is that value in UTF-8."""
+    VALUE_TOO_LONG = "L"
+    DONE = "D"
+    """The entry method returned without a value."""
+    EXCEPTION = "X"
+    """The entry method threw; the payload is one byte for the kind of memory that ran out, and a message."""
+    EXIT = "E"
+    """An orderly exit has begun; the payload is `REPORTS_HALT` or a zero."""
+    HALT = "H"
+    """Java code ends the JVM with the exit code of a kill."""
+    TEST_EVENT = "T"
+    """See `cluster.java.unit_tests.events`, or `decode_shared_result` in a shared JVM."""
+    TEST_STDOUT = "O"
+    TEST_STDERR = "P"
+    READ = "I"
+    """An interactive program reads on empty input; the payload is the number of bytes read before."""
+    TRACE_STEPS = "S"
+
+
 @attrs.frozen
 class Record:
-    """A message from the launcher.
+    """A message from the launcher."""
 
-    Attributes:
-        kind: `R` ready, `W` a warm-up step is done; then `V` value, `L` value too long, `D` done,
-            `X` uncaught exception, `E` exiting, `H` halting with the exit code of a kill;
-            and for unit tests `T` an event, `O` and `P` standard
-            output and error of the tests; for interactive programs `I`, a read on empty input; for
-            traces `S`, a part of the steps.
-        payload: for `V`, the value in UTF-8; for `X`, one byte for the kind of memory that ran out, and a
-            message; for `T`, see `cluster.java.unit_tests.events`, or `decode_shared_result` in a shared
-            JVM; for `I`, the number of bytes read before; for `E`, `REPORTS_HALT` or a zero.
-    """
-
-    kind: str
+    kind: RecordKind
     payload: bytes
 
 
-_IDLE_KINDS = b"RW"
-_OUTCOMES = b"VLDX"
-_EXIT = b"E"
-_EVENT = b"T"
-_OUTPUT = b"OP"
-_HALT = b"H"
-_READ = b"I"
-_STEPS = b"S"
+_IDLE_KINDS = frozenset({RecordKind.READY, RecordKind.WARMED_UP})
+_OUTCOME_KINDS = frozenset(
+    {RecordKind.VALUE, RecordKind.VALUE_TOO_LONG, RecordKind.DONE, RecordKind.EXCEPTION}
+)
+_SHUTDOWN_KINDS = frozenset({RecordKind.EXIT, RecordKind.HALT})
+_UNIT_TEST_KINDS = frozenset({RecordKind.TEST_EVENT, RecordKind.TEST_STDOUT, RecordKind.TEST_STDERR})
 _HEADER_BYTES = 5
 
 
@@ -563,7 +605,8 @@ class RecordReader:
         self._data = bytearray()
         self._length_max = payload_max
         self._allowed_kinds = _IDLE_KINDS
-        self._outcome_nonce = self._exit_nonce = b""
+        self._outcome_nonce = b""
+        self._exit_nonce = b""
         self.broken = False
         """Whether something arrived that no launcher writes: then nothing more is read."""
 
@@ -578,14 +621,16 @@ class RecordReader:
         """Expect the records that follow a task: a nonce, then at most `payload_max` bytes."""
         self._outcome_nonce = nonces[:NONCE_BYTES]
         self._exit_nonce = nonces[NONCE_BYTES:]
-        self._allowed_kinds = (
-            _OUTCOMES + _EXIT + _HALT + (_EVENT + _OUTPUT if unit_tests else b"") + (_READ if reads else b"")
-        )
+        self._allowed_kinds = _OUTCOME_KINDS | _SHUTDOWN_KINDS
+        if unit_tests:
+            self._allowed_kinds |= _UNIT_TEST_KINDS
+        if reads:
+            self._allowed_kinds |= {RecordKind.READ}
         self._length_max = payload_max + NONCE_BYTES
 
     def allow_steps(self) -> None:
         """After `allow`, also expect the records of the tracer, which have no nonce."""
-        self._allowed_kinds += _STEPS
+        self._allowed_kinds |= {RecordKind.TRACE_STEPS}
 
     def feed(self, data: bytes) -> Iterator[Record]:
         """Add received bytes; yield each complete record."""
@@ -593,21 +638,15 @@ class RecordReader:
             return
         self._data += data
         while len(self._data) >= _HEADER_BYTES:
-            kind = self._data[0]
+            if chr(self._data[0]) not in self._allowed_kinds:
+                self._reject_stream()
+                return
+            kind = RecordKind(chr(self._data[0]))
             length = int.from_bytes(self._data[1:_HEADER_BYTES], "big")
-            nonce = (
-                self._exit_nonce
-                if kind in _EXIT
-                else b""
-                if kind in _OUTPUT + _READ + _STEPS + _HALT
-                else self._outcome_nonce
-            )
+            nonce = self._get_nonce(kind)
             received_nonce = self._data[_HEADER_BYTES : _HEADER_BYTES + len(nonce)]
-            if (
-                kind not in self._allowed_kinds
-                or not len(nonce) <= length <= self._length_max
-                or not nonce.startswith(received_nonce)
-            ):
+            has_valid_length = len(nonce) <= length <= self._length_max
+            if not has_valid_length or not nonce.startswith(received_nonce):
                 self._reject_stream()
                 return
             end = _HEADER_BYTES + length
@@ -615,14 +654,22 @@ class RecordReader:
                 return
             payload = bytes(self._data[_HEADER_BYTES:end])
             del self._data[:end]
-            record = Record(chr(kind), payload[len(nonce) :])
+            record = Record(kind, payload[len(nonce) :])
             if not _is_valid(record):
                 self._reject_stream()
                 return
-            if kind in _OUTCOMES + _EXIT + _HALT:
-                used = _OUTCOMES if kind in _OUTCOMES else bytes([kind])
-                self._allowed_kinds = bytes(other for other in self._allowed_kinds if other not in used)
+            if kind in _OUTCOME_KINDS:
+                self._allowed_kinds -= _OUTCOME_KINDS
+            elif kind in _SHUTDOWN_KINDS:
+                self._allowed_kinds -= {kind}
             yield record
+
+    def _get_nonce(self, kind: RecordKind) -> bytes:
+        if kind is RecordKind.EXIT:
+            return self._exit_nonce
+        if kind is RecordKind.TEST_EVENT or kind in _OUTCOME_KINDS:
+            return self._outcome_nonce
+        return b""
 
     def _reject_stream(self) -> None:
         self.broken = True
@@ -630,9 +677,9 @@ class RecordReader:
 
 
 def _is_valid(record: Record) -> bool:
-    if record.kind == "V":
+    if record.kind is RecordKind.VALUE:
         try:
             record.payload.decode("utf-8")
         except UnicodeDecodeError:
             return False
-    return record.kind != "X" or bool(record.payload)
+    return record.kind is not RecordKind.EXCEPTION or bool(record.payload)

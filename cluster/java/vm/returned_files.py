@@ -153,7 +153,7 @@ def _expand(pattern: tuple[str, ...]) -> Iterator[tuple[str, ...]]:
 
 
 def _advance(pattern: tuple[str, ...], name: str) -> Iterator[tuple[str, ...]]:
-    """Yield what remains of a pattern after a name; as in a shell, no wildcard matches a leading dot."""
+    """Yield the remainders of a pattern after a name; as in a shell, no wildcard matches a leading dot."""
     first = pattern[0]
     rest = pattern[1:]
     if name.startswith(".") and not first.startswith("."):

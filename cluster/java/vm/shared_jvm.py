@@ -1,6 +1,6 @@
 """A JVM that runs several tests of one program in turn (`harness/launcher/SharedJvm.java`).
 
-It decides only tests that end normally and stay far below their limits. Any other test ends it.
+The JVM decides only tests that end normally and stay far below their limits. Any other test ends it.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from cluster.java.vm.one_shot import WATCH_S, Task
 from cluster.java.vm.process import Ending, Jvm, Usage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
+    RecordKind,
     RecordReader,
     decode_shared_result,
     encode_shared_program,
@@ -67,11 +68,11 @@ class Allowance:
         if min(limits.cpu_s, limits.wall_s) < LIMIT_S_MIN:
             return None
         return cls(
-            min((limits.cpu_s - COLD_S) / DIVISOR, CPU_S_MAX),
-            (limits.wall_s - COLD_S) / DIVISOR,
-            limits.memory_bytes // 2,
-            min(limits.output_bytes, STREAM_BYTES_MAX),
-            get_main_stack_bytes(options) // DIVISOR,
+            cpu_s=min((limits.cpu_s - COLD_S) / DIVISOR, CPU_S_MAX),
+            wall_s=(limits.wall_s - COLD_S) / DIVISOR,
+            memory_bytes=limits.memory_bytes // 2,
+            output_bytes=min(limits.output_bytes, STREAM_BYTES_MAX),
+            stack_bytes=get_main_stack_bytes(options) // DIVISOR,
         )
 
 
@@ -85,7 +86,8 @@ class PeakEstimator:
     """
 
     def __init__(self, resident: int) -> None:
-        self._base = self._peak = resident
+        self._base = resident
+        self._peak = resident
         self._is_first = True
 
     def estimate(self, peak: int, allocated: int) -> int:
@@ -124,9 +126,12 @@ class SharedJvm:
         self._clock = clock
         self._jvm = jvm
         self._allowance = allowance
-        self._initial_usage = self._usage = jvm.usage() or Usage()
+        self._initial_usage = jvm.usage() or Usage()
+        self._usage = self._initial_usage
         self._peaks = PeakEstimator(self._initial_usage.resident)
-        self._cpu_before_s = self._began_at = self._deadline = 0.0
+        self._cpu_before_s = 0.0
+        self._began_at = 0.0
+        self._deadline = 0.0
         self._pending: Deferred[Run | None] | None = None
         self._timer: IDelayedCall | None = None
         self._killed = False
@@ -137,12 +142,12 @@ class SharedJvm:
         # Three outputs, and eight bytes for each change between two of them.
         self._reader.allow(nonces, 11 * allowance.output_bytes + 64, unit_tests=True)
         self._unsent = encode_shared_program(
-            nonces[:NONCE_BYTES],
-            task.entry,
-            task.classes,
-            task.options,
-            allowance.output_bytes,
-            allowance.stack_bytes,
+            nonce=nonces[:NONCE_BYTES],
+            entry=task.entry,
+            classes=task.classes,
+            options=task.options,
+            output_max=allowance.output_bytes,
+            stack_bytes=allowance.stack_bytes,
         )
         jvm.on_data = self._on_data
         jvm.ended.addCallback(self._on_end)
@@ -211,7 +216,8 @@ class SharedJvm:
         records = list(self._reader.feed(data))
         if not records and not self._reader.broken:
             return
-        run = self._decode(records[0].payload) if [record.kind for record in records] == ["T"] else None
+        is_single_result = len(records) == 1 and records[0].kind is RecordKind.TEST_EVENT
+        run = self._decode(records[0].payload) if is_single_result else None
         if run is None:
             self.kill()
         else:

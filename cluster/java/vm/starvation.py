@@ -151,8 +151,8 @@ def measure_demands(before: Accounting, after: Accounting) -> dict[int, float]:
 def measure_wait(before: Accounting, after: Accounting, elapsed_s: float) -> float:
     """Return a lower bound of the CPU wait between two readings.
 
-    It is the longest demand of one thread, less the CPU time of all. So threads that wait for each other, or
-    for the quota of their own cgroup, add nothing. With a sum of delays, a program could starve itself.
+    The bound is the longest demand of one thread, less the CPU time of all. Threads that wait for each other,
+    or for the quota of their own cgroup, add nothing. With a sum of delays, a program could starve itself.
     """
     longest_s = min(max(measure_demands(before, after).values(), default=0.0), elapsed_s)
     return max(longest_s - (after.cpu_s - before.cpu_s), 0.0)

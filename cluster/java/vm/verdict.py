@@ -8,7 +8,7 @@ import signal
 import attrs
 import msgspec
 
-from cluster.java.vm.protocol import Record
+from cluster.java.vm.protocol import Record, RecordKind
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Run, Verdict
 
@@ -84,47 +84,55 @@ _FAULT_SIGNALS = frozenset(
 
 def judge(evidence: Evidence, limits: Limits) -> Run:
     """Return the verdict with detail, message, value and exit; the caller fills in streams and figures."""
-    outcome = evidence.outcome
-    kind = outcome.kind if outcome else ""
-    message = outcome.payload[1:].decode("utf-8", "replace") if outcome is not None and kind == "X" else ""
-    memory_kind = get_memory_kind(outcome)
-    code, signal_number = _decode_exit(evidence)
-    if memory_kind and evidence.cause in _MEMORY_SYMPTOMS:
-        return Run(
-            Verdict.MEMORY_LIMIT,
-            memory_kind,
-            message or _describe_memory_limit(limits),
-            exit_code=code,
-            signal=signal_number,
-        )
-    if evidence.out_of_memory and evidence.cause in _MEMORY_SYMPTOMS:
-        return Run(
-            Verdict.MEMORY_LIMIT,
-            "native",
-            _describe_memory_limit(limits),
-            exit_code=code,
-            signal=signal_number,
-        )
-    if evidence.gc_thrashing and evidence.cause in _MEMORY_SYMPTOMS:
-        return Run(
-            Verdict.MEMORY_LIMIT, "heap", _describe_memory_limit(limits), exit_code=code, signal=signal_number
-        )
+    exit_code, signal_number = _decode_exit(evidence)
+    if memory_run := _judge_memory(evidence, limits):
+        return msgspec.structs.replace(memory_run, exit_code=exit_code, signal=signal_number)
     if evidence.cause is not None:
         return _judge_kill(evidence.cause, limits)
     if evidence.over_cpu_limit:  # the program ended by itself before the watchdog checked
-        return msgspec.structs.replace(_judge_kill(Cause.CPU, limits), exit_code=code, signal=signal_number)
+        cpu_run = _judge_kill(Cause.CPU, limits)
+        return msgspec.structs.replace(cpu_run, exit_code=exit_code, signal=signal_number)
     if signal_number is not None:
         return _judge_signal(signal_number, evidence, limits)
-    if kind == "X" and code:
-        return Run(Verdict.RUNTIME_ERROR, message=message, exit_code=code)
-    if kind == "L":
-        return Run(Verdict.OUTPUT_LIMIT, "value", _describe_output_limit("the value", limits), exit_code=code)
-    if code:
-        if not kind and not evidence.exiting and evidence.near_data_limit:
-            return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), exit_code=code)
-        return Run(Verdict.RUNTIME_ERROR, message=_describe_exit(code), exit_code=code)
-    value = outcome.payload if outcome is not None and kind == "V" else None
-    return Run(Verdict.OK, value=value, exit_code=code, exited_early=kind not in {"V", "D"})
+    return _judge_exit(exit_code, evidence, limits)
+
+
+def _judge_memory(evidence: Evidence, limits: Limits) -> Run | None:
+    """Return the verdict on a program that ran out of memory; None for any other."""
+    if evidence.cause not in _MEMORY_SYMPTOMS:
+        return None
+    message = _describe_memory_limit(limits)
+    if memory_kind := get_memory_kind(evidence.outcome):
+        return Run(Verdict.MEMORY_LIMIT, memory_kind, _get_exception_message(evidence.outcome) or message)
+    if evidence.out_of_memory:
+        return Run(Verdict.MEMORY_LIMIT, "native", message)
+    if evidence.gc_thrashing:
+        return Run(Verdict.MEMORY_LIMIT, "heap", message)
+    return None
+
+
+def _judge_exit(exit_code: int | None, evidence: Evidence, limits: Limits) -> Run:
+    outcome = evidence.outcome
+    kind = None if outcome is None else outcome.kind
+    if kind == RecordKind.EXCEPTION and exit_code:
+        return Run(Verdict.RUNTIME_ERROR, message=_get_exception_message(outcome), exit_code=exit_code)
+    if kind == RecordKind.VALUE_TOO_LONG:
+        message = _describe_output_limit("the value", limits)
+        return Run(Verdict.OUTPUT_LIMIT, "value", message, exit_code=exit_code)
+    if exit_code:
+        is_abrupt = outcome is None and not evidence.exiting
+        if is_abrupt and evidence.near_data_limit:
+            return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), exit_code=exit_code)
+        return Run(Verdict.RUNTIME_ERROR, message=_describe_exit(exit_code), exit_code=exit_code)
+    value = outcome.payload if outcome is not None and kind == RecordKind.VALUE else None
+    has_returned = kind in {RecordKind.VALUE, RecordKind.DONE}
+    return Run(Verdict.OK, value=value, exit_code=exit_code, exited_early=not has_returned)
+
+
+def _get_exception_message(record: Record | None) -> str:
+    if record is None or record.kind != RecordKind.EXCEPTION:
+        return ""
+    return record.payload[1:].decode("utf-8", "replace")
 
 
 def find_own_exit_code(run: Run) -> int | None:
@@ -150,7 +158,9 @@ def was_killed_externally(evidence: Evidence) -> bool:
 
 def get_memory_kind(record: Record | None) -> str:
     """Return which part of memory ran out, according to the launcher's record; empty if none did."""
-    return _MEMORY_KINDS.get(record.payload[:1], "") if record is not None and record.kind == "X" else ""
+    if record is None or record.kind != RecordKind.EXCEPTION:
+        return ""
+    return _MEMORY_KINDS.get(record.payload[:1], "")
 
 
 def _decode_exit(evidence: Evidence) -> tuple[int | None, int | None]:

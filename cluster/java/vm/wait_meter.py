@@ -14,7 +14,7 @@ from cluster.java.vm.starvation import WAIT_MIN_S, Accounting, measure_demands, 
 FRESH_S = 0.15
 """Age up to which a reading can begin a new window."""
 PAUSE_PER_THREAD_S = 0.001
-"""Pause after a reading, for each thread in it. It keeps a program from occupying the node with readings."""
+"""Pause after a reading, for each thread in it, so that no program occupies the node with readings."""
 _READINGS_KEPT = 4
 
 
@@ -65,12 +65,13 @@ class WaitMeter:
         """Begin a new window; it may include the last `FRESH_S`."""
         if self._last is None or self._clock.seconds() - self._last.time > FRESH_S:
             self.read()
-        self._first = self._baseline = self._last
+        self._first = self._last
+        self._baseline = self._last
         self._before_baseline_s = 0.0
         self.waited_s = 0.0
 
     def widen(self, seconds: float) -> None:
-        """Let the window cover at least this time, as far as earlier readings allow. A late node needs it."""
+        """Let the window cover at least this time, as far as earlier readings allow, for a late node."""
         for reading in reversed(self._recent):
             if self._first is not None and self.window_s < seconds and reading.time < self._first.time:
                 if self._baseline is self._first:
@@ -102,7 +103,8 @@ class WaitMeter:
         self._last = _Reading(self._clock.seconds(), accounting)
         self._recent.append(self._last)
         if self._first is None:
-            self._first = self._baseline = self._last
+            self._first = self._last
+            self._baseline = self._last
         elif has_ended:
             self._baseline = self._last
             self._before_baseline_s = self.waited_s
