@@ -28,7 +28,7 @@ def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Performing:
     return Performing(tmp_path)
 
 
-def test_a_program_whose_jvms_all_die_before_they_have_it_is_handed_back(work: Performing) -> None:
+def test_a_job_is_handed_back_if_none_of_its_jvms_starts(work: Performing) -> None:
     """An answer at once would draw more jobs to this node (W10, decision 9).
 
     The waiting JVMs do not show whether one of another shape can start.
@@ -55,7 +55,7 @@ def test_a_program_that_no_compiler_takes_is_handed_back(work: Performing) -> No
     assert work.java._toolchains.doubted == [(work.java._own, False)]
 
 
-def test_the_outcome_names_the_jdk_that_ran(work: Performing) -> None:
+def test_the_result_names_the_jdk_that_ran(work: Performing) -> None:
     work.run()
     work.end(work.taken(), exitCode=0)
     assert work.outcome.compilation is not None
@@ -68,7 +68,7 @@ def test_a_program_that_asks_for_another_stack_gets_a_jvm_with_it(work: Performi
     assert f"-Xss{Limits().memory_bytes}" in work.scene.flags[-1], "at most the highest memory"
 
 
-def test_a_killed_program_runs_again_on_a_jvm_that_was_not_there_when_it_was_killed(
+def test_a_killed_program_runs_again_in_a_newly_started_jvm(
     work: Performing,
 ) -> None:
     """Whatever kills one JVM may kill the waiting ones as well, and their ends are reported later."""
@@ -76,7 +76,8 @@ def test_a_killed_program_runs_again_on_a_jvm_that_was_not_there_when_it_was_kil
     first = work.taken()
     for which in (first, 1 - first):
         work.end(which, signal=signal.SIGKILL)
-    assert (work.outcomes, len(work.scene.started)) == ([], 3)
+    assert work.outcomes == []
+    assert len(work.scene.started) == 3
     work.scene.say(2, b"R")
     assert work.scene.orders(2)
     work.end(2, exitCode=0)
@@ -84,11 +85,12 @@ def test_a_killed_program_runs_again_on_a_jvm_that_was_not_there_when_it_was_kil
     assert work.java.snapshot().struck == 1
 
 
-def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_once(
+def test_many_classes_are_searched_once_and_without_blocking_the_reactor(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A leader that examines 2,000 classes in one turn of the reactor loses its lease."""
-    scene, looks = Scene(), list[str]()
+    scene = Scene()
+    looks = list[str]()
     scene.full()
     names = [f"C{number}" for number in range(2000)]
     java = started(scene, tmp_path, Compiled({name: class_without_entry(name) for name in names}))
@@ -107,8 +109,10 @@ def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_on
         java.run(Job(f"{number:032x}", 1, program), 60.0).addCallback(found.append)
         return found
 
-    first, other = outcomes(1), outcomes(2, "C7")
-    assert (first, other) == ([], []), "others have their turn first"
+    first = outcomes(1)
+    other = outcomes(2, "C7")
+    assert first == [], "others have their turn first"
+    assert other == [], "others have their turn first"
     scene.clock.pump([0.0] * 10_000)
     for outcome in (*first, *other, *outcomes(3), *outcomes(4, "C7")):
         assert outcome is not None
@@ -117,17 +121,18 @@ def test_a_program_of_many_classes_does_not_hold_up_its_node_and_is_looked_at_on
     assert looks == ["", "C7"]
 
 
-def test_a_job_has_no_more_than_its_node_grants_whoever_sent_it(work: Performing) -> None:
+def test_a_jobs_limits_are_capped_by_its_worker(work: Performing) -> None:
     """The gateway checks limits by its own configuration, which may allow more than this node's."""
     greedy = Limits(wall_s=1e6, memory_bytes=2**40, processes=10**5, tmp_bytes=2**40)
     work.run(1e7, limits=greedy)
     assert work.scene.pool.snapshot().cold_starts == 0, "of another shape than the node's own most"
     work.scene.clock.advance(Limits().wall_s)
     work.end(work.taken(), exitCode=137)
-    assert (work.outcome.verdict, work.outcome.runs[0].detail) == (Verdict.TIME_LIMIT, "wall")
+    assert work.outcome.verdict is Verdict.TIME_LIMIT
+    assert work.outcome.runs[0].detail == "wall"
 
 
-def test_what_is_over_for_a_job_is_over_for_its_other_inputs(work: Performing) -> None:
+def test_an_expired_job_runs_no_further_input(work: Performing) -> None:
     """After the deadline, the outcome contains no runs for inputs that were not run."""
     work.run(1.0, inputs=(Input(), Input(), Input()))
     work.scene.clock.advance(1.0)
@@ -135,7 +140,7 @@ def test_what_is_over_for_a_job_is_over_for_its_other_inputs(work: Performing) -
     assert [run.verdict for run in work.outcome.runs] == [Verdict.EXPIRED]
 
 
-def test_a_job_at_its_deadline_gives_back_the_runs_that_it_has(work: Performing) -> None:
+def test_an_expired_job_returns_its_finished_runs(work: Performing) -> None:
     """The verdict is that of the job, not that of a run before, as the other inputs were not run."""
     work.run(1.0, inputs=(Input(),) * 3)
     first = work.taken()
@@ -147,7 +152,7 @@ def test_a_job_at_its_deadline_gives_back_the_runs_that_it_has(work: Performing)
     assert work.outcome.message == "stopped at the job's deadline after 1 of 3 runs"
 
 
-def test_nobody_gets_another_jvm_for_a_job_that_was_cancelled_meanwhile(work: Performing) -> None:
+def test_a_cancelled_job_gets_no_further_jvm(work: Performing) -> None:
     """The JVM, broken before it had the program, is still dying when the cancellation arrives (W9)."""
     work.run(limits=Limits(memory_bytes=64 * MIB))
     work.scene.say(2, b"?")

@@ -24,7 +24,7 @@ from cluster.wire.jobs import Options
 
 
 @given(st.integers(1, 64 * 1024 * MIB))
-def test_the_parts_of_the_memory_are_positive_and_the_heap_is_most(memory: int) -> None:
+def test_all_memory_areas_are_positive_and_the_heap_is_the_largest(memory: int) -> None:
     parts = divide_memory(memory)
     assert min(parts.heap, parts.metaspace, parts.direct, parts.code) >= MIB
     assert max(memory, 32 * MIB) * 7 // 8 <= parts.heap <= max(memory, 32 * MIB)
@@ -40,7 +40,7 @@ def test_flags_follow_the_limits() -> None:
 
 
 @pytest.mark.parametrize("flags", [program_flags(Limits()), compiler_flags(512 * MIB)])
-def test_a_jvm_leaves_no_file_and_has_the_size_it_is_told(
+def test_the_flags_disable_jvm_files_and_container_sizing(
     flags: tuple[str, ...],
 ) -> None:
     """A JVM writes no attach, performance or dump files, and sizes itself by its limits, not by the host."""
@@ -97,8 +97,8 @@ def test_classes_and_machine_code_have_their_parts_of_the_memory(
 ) -> None:
     """Each part is an eighth, but neither less than a JVM needs to start nor more than it can use (M17)."""
     flags = program_flags(Limits(memory_bytes=memory * MIB))
-    told = [flag for flag in flags if "Metaspace" in flag or "ClassSpace" in flag or "CodeCache" in flag]
-    assert sorted(told) == [
+    sizes = [flag for flag in flags if "Metaspace" in flag or "ClassSpace" in flag or "CodeCache" in flag]
+    assert sorted(sizes) == [
         f"-XX:CompressedClassSpaceSize={classes * MIB}",
         f"-XX:MaxMetaspaceSize={classes * MIB}",
         f"-XX:ReservedCodeCacheSize={code * MIB}",
@@ -106,7 +106,7 @@ def test_classes_and_machine_code_have_their_parts_of_the_memory(
 
 
 @pytest.mark.parametrize(("memory", "classes"), [(64, 64), (512, 128), (1024, 256)])
-def test_the_compilers_parts_follow_its_memory(memory: int, classes: int) -> None:
+def test_the_compilers_memory_areas_scale_with_its_limit(memory: int, classes: int) -> None:
     """A compiler that has used up a part ends, with an exit status that says so."""
     flags = compiler_flags(memory * MIB)
     assert "-XX:+ExitOnOutOfMemoryError" in flags
@@ -115,7 +115,7 @@ def test_the_compilers_parts_follow_its_memory(memory: int, classes: int) -> Non
 
 
 @pytest.mark.parametrize(("tmp", "file"), [(1, 64), (64, 64), (200, 200)])
-def test_one_file_may_fill_what_there_is_to_write_to(tmp: int, file: int) -> None:
+def test_the_file_size_limit_allows_one_file_to_fill_tmp(tmp: int, file: int) -> None:
     """The limit is never less than the archive of a small program's classes takes."""
     assert program_kernel_limits(Limits(tmp_bytes=tmp * MIB)).rlimits["fsize"] == file * MIB
     assert compiler_kernel_limits(512 * MIB).rlimits["fsize"] == 64 * MIB

@@ -16,9 +16,9 @@ class Watched:
 
     def __init__(self) -> None:
         self.clock = Clock()
-        self.told: list[RunProgressed] = []
+        self.messages: list[RunProgressed] = []
         self.out = bytearray()
-        self.progress = LiveOutput(self.clock, "a", self.told.append)
+        self.progress = LiveOutput(self.clock, "a", self.messages.append)
         self.progress.set_output(0, {Stream.STDOUT: self.out, Stream.STDERR: bytearray()})
 
     def write(self, data: bytes) -> None:
@@ -26,15 +26,16 @@ class Watched:
         self.progress.on_change()
 
     def take(self) -> list[RunProgressed]:
-        told, self.told[:] = self.told[:], []
-        return told
+        messages = self.messages[:]
+        self.messages[:] = []
+        return messages
 
 
 def piece(offset: int, data: bytes) -> RunProgressed:
     return RunProgressed("a", pieces=(Piece(0, Stream.STDOUT, offset, data),))
 
 
-def test_the_first_word_is_told_at_once_and_the_rest_in_batches() -> None:
+def test_the_first_output_is_sent_at_once_and_the_rest_in_batches() -> None:
     run = Watched()
     run.write(b"one ")
     assert run.take() == [piece(0, b"one ")]
@@ -54,7 +55,7 @@ def test_a_message_is_bounded_and_nothing_is_left_out() -> None:
     run = Watched()
     run.write(bytes(2 * BATCH_MAX + 5))
     run.clock.pump([PAUSE_S] * 4)
-    assert [len(told.pieces[0].data) for told in run.take()] == [BATCH_MAX, BATCH_MAX, 5]
+    assert [len(message.pieces[0].data) for message in run.take()] == [BATCH_MAX, BATCH_MAX, 5]
 
 
 def test_the_compilation_is_reported_once_and_everything_again_on_request() -> None:
@@ -79,7 +80,7 @@ def test_each_input_has_streams_of_its_own() -> None:
     assert run.take()[-1].pieces == (Piece(1, Stream.STDOUT, 0, b"second"),)
 
 
-def test_after_the_end_nothing_is_told() -> None:
+def test_no_output_is_sent_after_the_end() -> None:
     run = Watched()
     run.write(b"one ")
     run.write(b"two ")
@@ -97,9 +98,12 @@ def test_a_message_is_bounded_whatever_its_streams() -> None:
     run.progress.set_output(0, {stream: bytes(BATCH_MAX * 3 // 4) for stream in Stream})
     run.progress.on_change()
     run.clock.pump([PAUSE_S] * 3)
-    told = run.take()
-    assert [sum(len(part.data) for part in one.pieces) for one in told] == [BATCH_MAX, BATCH_MAX // 2]
-    assert {part.stream for part in told[0].pieces} == set(Stream)
+    messages = run.take()
+    assert [sum(len(part.data) for part in message.pieces) for message in messages] == [
+        BATCH_MAX,
+        BATCH_MAX // 2,
+    ]
+    assert {part.stream for part in messages[0].pieces} == set(Stream)
 
 
 def test_live_results_are_sent_in_bounded_batches_without_oversized_ones() -> None:
@@ -110,5 +114,5 @@ def test_live_results_are_sent_in_bounded_batches_without_oversized_ones() -> No
     run = Watched()
     run.progress.add_results(LiveResults({"A": 4}, tuple(tests)))
     run.clock.pump([PAUSE_S] * 3)
-    batches = [each.results for each in run.take()]
+    batches = [message.results for message in run.take()]
     assert batches == [LiveResults({"A": 4}, (tests[0],)), LiveResults({}, (tests[1], tests[3]))]

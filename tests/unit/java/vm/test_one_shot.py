@@ -37,7 +37,7 @@ class Listener:
 
 
 class Tests(Scene):
-    """A run of unit tests, with 2 s of wall time and 1 s of processor time for each."""
+    """A run of unit tests, with 2 s of wall time and 1 s of CPU time for each."""
 
     __test__ = False
 
@@ -45,7 +45,9 @@ class Tests(Scene):
         super().__init__()
         self.listener = Listener()
         task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
-        self.clock, self.jvm, self.results = Clock(), FakeJvm(), []
+        self.clock = Clock()
+        self.jvm = FakeJvm()
+        self.results = []
         self.one_shot = OneShot(self.clock, self.jvm)
         self.one_shot.run(task, 60.0).addCallback(self.results.append)
         self.ready()
@@ -71,11 +73,9 @@ def test_the_limits_count_for_each_unit_test() -> None:
     scene.clock.advance(2.0)
     assert scene.jvm.kills == 1
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail, scene.result.wall_s) == (
-        Verdict.TIME_LIMIT,
-        "wall",
-        2.0,
-    )
+    assert scene.result.verdict is Verdict.TIME_LIMIT
+    assert scene.result.detail == "wall"
+    assert scene.result.wall_s == 2.0
 
 
 def test_junit_has_time_to_list_the_tests_whatever_their_limits() -> None:
@@ -88,11 +88,12 @@ def test_junit_has_time_to_list_the_tests_whatever_their_limits() -> None:
     assert scene.result.message == "ran longer than 10 s"
 
 
-def test_a_jvm_of_unit_tests_is_left_when_they_say_so() -> None:
+def test_a_jvm_of_unit_tests_is_killed_when_the_listener_stops() -> None:
     scene = Tests()
     scene.event(b"stop")
     scene.event(b"more")
-    assert (scene.jvm.kills, len(scene.listener.events)) == (1, 1)
+    assert scene.jvm.kills == 1
+    assert len(scene.listener.events) == 1
     scene.jvm.end()
     assert scene.result.signal == 9
     assert not scene.one_shot.killed_externally
@@ -132,7 +133,7 @@ def test_a_program_is_handed_over_when_the_jvm_waits_for_it() -> None:
     assert scene.jvm.looks == 1
 
 
-def test_the_answer_waits_for_the_end_of_the_process() -> None:
+def test_the_result_waits_for_the_end_of_the_process() -> None:
     """The program's value alone does not free the slot."""
     scene = Scene()
     scene.ready()
@@ -140,13 +141,15 @@ def test_the_answer_waits_for_the_end_of_the_process() -> None:
     scene.record(b"V", b"value")
     assert scene.results == []
     scene.jvm.end(0)
-    assert (scene.result.verdict, scene.result.value, scene.result.stdout) == (Verdict.OK, b"value", b"text")
+    assert scene.result.verdict is Verdict.OK
+    assert scene.result.value == b"value"
+    assert scene.result.stdout == b"text"
 
 
 @pytest.mark.parametrize(
     ("remaining_s", "expected"), [(60.0, (Verdict.TIME_LIMIT, "wall")), (1.0, (Verdict.EXPIRED, ""))]
 )
-def test_the_nearer_of_wall_limit_and_deadline_ends_it(
+def test_the_earlier_of_wall_limit_and_deadline_ends_the_run(
     remaining_s: float, expected: tuple[Verdict, str]
 ) -> None:
     scene = Scene(remaining_s)
@@ -157,7 +160,7 @@ def test_the_nearer_of_wall_limit_and_deadline_ends_it(
     assert (scene.result.verdict, scene.result.detail) == expected
 
 
-def test_processor_time_before_the_program_is_not_its_own() -> None:
+def test_cpu_time_before_the_program_is_not_charged() -> None:
     scene = Scene()
     scene.jvm.used = Usage(cpu_s=5.0)
     scene.ready()
@@ -168,11 +171,12 @@ def test_processor_time_before_the_program_is_not_its_own() -> None:
     scene.clock.advance(0.1)
     assert scene.jvm.kills
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+    assert scene.result.verdict is Verdict.TIME_LIMIT
+    assert scene.result.detail == "cpu"
     assert scene.result.cpu_s == 1.1, "in microseconds"
 
 
-def test_a_job_s_deadline_does_not_wait_for_a_jvm_that_starts() -> None:
+def test_a_jobs_deadline_includes_the_start_of_its_jvm() -> None:
     """The deadline counts from the call of `run`, not from the start of the program (W4)."""
     scene = Scene(1.0)
     scene.clock.advance(0.9)
@@ -183,14 +187,15 @@ def test_a_job_s_deadline_does_not_wait_for_a_jvm_that_starts() -> None:
     assert scene.result.verdict is Verdict.EXPIRED
 
 
-def test_a_program_that_ended_past_its_processor_time_before_anybody_looked_is_late() -> None:
-    """The result tells how much processor time was used, and must not call that within the limit."""
+def test_a_program_that_exceeds_its_cpu_time_before_the_first_check_has_a_time_limit() -> None:
+    """The result tells how much CPU time was used, and must not call that within the limit."""
     scene = Scene(cpu_s=0.01)
     scene.ready()
     scene.jvm.used = Usage(cpu_s=0.03)
     scene.record(b"D")
     scene.jvm.end(0)
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+    assert scene.result.verdict is Verdict.TIME_LIMIT
+    assert scene.result.detail == "cpu"
     assert scene.result.exit_code == 0
 
 
@@ -198,27 +203,30 @@ def test_memory_that_the_kernel_keeps_for_files_counts() -> None:
     """An empty file takes a thousand bytes of kernel memory, which no process and no size limit counts."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used, scene.jvm.files = Usage(resident=100 * MIB), 100 * MIB
+    scene.jvm.used = Usage(resident=100 * MIB)
+    scene.jvm.files = 100 * MIB
     scene.clock.advance(0.1)
     assert scene.jvm.kills == 0
     scene.jvm.files = 300 * MIB
     scene.clock.advance(0.1)
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+    assert scene.result.verdict is Verdict.MEMORY_LIMIT
+    assert scene.result.detail == "native"
 
 
-def test_resident_memory_over_the_limit_ends_it() -> None:
+def test_resident_memory_over_the_limit_ends_the_run() -> None:
     scene = Scene()
     scene.ready()
     scene.jvm.used = Usage(resident=400 * MIB, peak=400 * MIB)
     scene.clock.advance(0.1)
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+    assert scene.result.verdict is Verdict.MEMORY_LIMIT
+    assert scene.result.detail == "native"
     assert scene.result.peak_memory_bytes == 400 * MIB
 
 
 @pytest.mark.parametrize(("descriptor", "name"), [(STDOUT, "stdout"), (STDERR, "stderr")])
-def test_output_over_the_limit_is_cut_and_ends_it(descriptor: int, name: str) -> None:
+def test_output_over_the_limit_is_truncated_and_ends_the_run(descriptor: int, name: str) -> None:
     scene = Scene()
     scene.ready()
     scene.jvm.say(descriptor, b"12345678")
@@ -227,12 +235,13 @@ def test_output_over_the_limit_is_cut_and_ends_it(descriptor: int, name: str) ->
     assert scene.jvm.kills
     scene.jvm.say(descriptor, b"more")
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.OUTPUT_LIMIT, name)
+    assert scene.result.verdict is Verdict.OUTPUT_LIMIT
+    assert scene.result.detail == name
     assert getattr(scene.result, name) == b"12345678"
     assert getattr(scene.result, f"{name}_truncated")
 
 
-def test_the_first_cause_is_the_one_that_counts() -> None:
+def test_the_first_cause_of_a_kill_decides_the_verdict() -> None:
     scene = Scene()
     scene.ready()
     scene.one_shot.cancel()
@@ -241,7 +250,7 @@ def test_the_first_cause_is_the_one_that_counts() -> None:
     assert scene.result.verdict is Verdict.CANCELLED
 
 
-def test_cancelling_before_the_hand_over_is_cancelled_too() -> None:
+def test_a_run_can_be_cancelled_before_its_jvm_has_the_program() -> None:
     scene = Scene()
     scene.one_shot.cancel()
     scene.ready()
@@ -250,7 +259,7 @@ def test_cancelling_before_the_hand_over_is_cancelled_too() -> None:
     assert scene.result.verdict is Verdict.CANCELLED
 
 
-def test_a_jvm_that_does_not_start_is_our_failure_and_says_why() -> None:
+def test_a_failed_start_is_an_internal_error_with_the_jvms_output() -> None:
     scene = Scene()
     scene.jvm.say(STDERR, b"no such thing")
     scene.clock.advance(START_S)
@@ -261,7 +270,7 @@ def test_a_jvm_that_does_not_start_is_our_failure_and_says_why() -> None:
     assert not scene.one_shot.has_program
 
 
-def test_a_jvm_that_never_waits_for_its_program_says_how_long_it_was_waited_for() -> None:
+def test_a_start_timeout_names_its_duration() -> None:
     scene = Scene()
     scene.clock.advance(START_S)
     scene.jvm.end()
@@ -269,18 +278,16 @@ def test_a_jvm_that_never_waits_for_its_program_says_how_long_it_was_waited_for(
 
 
 @pytest.mark.parametrize(
-    ("code", "said", "number"),
+    ("code", "reason", "number"),
     [(137, "it was killed", 9), (159, "it printed nothing and ended with exit code 159", None)],
 )
-def test_a_jvm_that_dies_without_a_word_is_told_by_how_it_ended(
-    code: int, said: str, number: int | None
+def test_a_failed_start_without_output_names_the_exit_status(
+    code: int, reason: str, number: int | None
 ) -> None:
     scene = Scene()
     scene.jvm.end(code)
-    assert (scene.result.message, scene.result.signal) == (
-        f"the JVM did not start: {said}",
-        number,
-    )
+    assert scene.result.message == f"the JVM did not start: {reason}"
+    assert scene.result.signal == number
 
 
 def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -> None:
@@ -290,7 +297,9 @@ def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -
     waiting.run(Task(Entry("A", "run"), {}, Input(), Limits()), 60.0)
     before = waiting.has_program, jvm.written[CONTROL]
     jvm.say(CHANNEL, b"W" + bytes(4))
-    assert (before, waiting.has_program, waiting.warmup_steps_done) == ((False, WARM_ORDER), True, 1)
+    assert before == (False, WARM_ORDER)
+    assert waiting.has_program is True
+    assert waiting.warmup_steps_done == 1
 
 
 def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
@@ -301,7 +310,8 @@ def test_a_jvm_that_died_while_it_waited_is_given_no_program() -> None:
     assert scene.jvm.written == {}
     scene.jvm.end(137)
     assert scene.result.verdict is Verdict.INTERNAL_ERROR
-    assert (scene.one_shot.has_program, scene.one_shot.killed_externally) == (False, False)
+    assert scene.one_shot.has_program is False
+    assert scene.one_shot.killed_externally is False
 
 
 @pytest.mark.parametrize(
@@ -343,14 +353,16 @@ def test_a_flood_on_the_launchers_channel_ends_the_run_at_once() -> None:
     assert scene.jvm.kills
     assert scene.jvm.looks - looks <= 3
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.signal) == (Verdict.RUNTIME_ERROR, 9)
+    assert scene.result.verdict is Verdict.RUNTIME_ERROR
+    assert scene.result.signal == 9
     assert "file descriptor" in scene.result.message
 
 
-def test_a_control_group_knows_the_use_to_the_end() -> None:
+def test_the_cgroups_usage_counts_until_the_end() -> None:
     """The cgroup also counts what was used after the last check; usage before the program is subtracted."""
     scene = Scene()
-    scene.jvm.used, scene.jvm.cgroup_cpu_used = Usage(cpu_s=5.0, peak=MIB), 4.0
+    scene.jvm.used = Usage(cpu_s=5.0, peak=MIB)
+    scene.jvm.cgroup_cpu_used = 4.0
     scene.ready()
     scene.jvm.used = None  # the process is gone before the next check
     scene.jvm.cgroup_usage = CgroupUsage(cpu_s=4.75, peak=77 * MIB)
@@ -359,16 +371,17 @@ def test_a_control_group_knows_the_use_to_the_end() -> None:
     assert scene.result.peak_memory_bytes == 77 * MIB
 
 
-def test_what_the_kernel_killed_for_its_memory_ran_out_of_it() -> None:
+def test_a_kill_by_the_cgroups_oom_killer_is_a_memory_limit() -> None:
     """The evidence is the kernel's own count of such kills."""
     scene = Scene()
     scene.ready()
     scene.jvm.cgroup_usage = CgroupUsage(out_of_memory=1)
     scene.jvm.end(137)
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+    assert scene.result.verdict is Verdict.MEMORY_LIMIT
+    assert scene.result.detail == "native"
 
 
-def test_threads_that_outlive_a_main_that_died_of_memory_have_a_moment() -> None:
+def test_other_threads_are_killed_shortly_after_main_ran_out_of_memory() -> None:
     """The threads could run for ever, and the verdict would name what ended them, not the lack of memory."""
     scene = Scene(wall_s=60.0)
     scene.ready()
@@ -377,10 +390,11 @@ def test_threads_that_outlive_a_main_that_died_of_memory_have_a_moment() -> None
     scene.clock.advance(DYING_S)
     assert scene.jvm.kills
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "heap")
+    assert scene.result.verdict is Verdict.MEMORY_LIMIT
+    assert scene.result.detail == "heap"
 
 
-def test_a_program_near_its_processor_time_is_looked_at_again_when_that_may_be_used_up() -> None:
+def test_a_program_near_its_cpu_limit_is_checked_sooner() -> None:
     """Otherwise a program could exceed its limit by as much as the time between two checks."""
     scene = Scene()
     scene.ready()
@@ -390,10 +404,11 @@ def test_a_program_near_its_processor_time_is_looked_at_again_when_that_may_be_u
     scene.clock.advance(WATCH_S / 2)
     assert scene.jvm.kills
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.TIME_LIMIT, "cpu")
+    assert scene.result.verdict is Verdict.TIME_LIMIT
+    assert scene.result.detail == "cpu"
 
 
-def test_a_program_near_its_memory_is_looked_at_again_before_it_can_fill_much_more() -> None:
+def test_a_program_near_its_memory_limit_is_checked_sooner() -> None:
     """Otherwise it could take hundreds of megabytes from the host between two checks."""
     scene = Scene()
     scene.ready()
@@ -405,19 +420,21 @@ def test_a_program_near_its_memory_is_looked_at_again_before_it_can_fill_much_mo
     scene.clock.advance(WATCH_S / 10)
     assert scene.jvm.kills
     scene.jvm.end()
-    assert (scene.result.verdict, scene.result.detail) == (Verdict.MEMORY_LIMIT, "native")
+    assert scene.result.verdict is Verdict.MEMORY_LIMIT
+    assert scene.result.detail == "native"
 
 
-def test_a_value_as_long_as_any_output_may_be_is_believed() -> None:
+def test_a_value_may_be_as_long_as_the_output_limit() -> None:
     """The maximum length of an exception's message does not apply to values."""
     scene = Scene(output_bytes=MIB)
     scene.ready()
     scene.record(b"V", b"v" * MIB)
     scene.jvm.end(0)
-    assert (scene.result.verdict, len(scene.result.value or b"")) == (Verdict.OK, MIB)
+    assert scene.result.verdict is Verdict.OK
+    assert len(scene.result.value or b"") == MIB
 
 
-def test_processor_time_that_was_seen_is_not_taken_back() -> None:
+def test_measured_cpu_time_never_decreases() -> None:
     """The kernel's coarse counter, which is read where the fine one is unavailable, may lag behind."""
     scene = Scene()
     scene.ready()
@@ -430,7 +447,7 @@ def test_processor_time_that_was_seen_is_not_taken_back() -> None:
 
 
 @pytest.mark.parametrize(("share", "verdict"), [(0.95, Verdict.MEMORY_LIMIT), (0.85, Verdict.RUNTIME_ERROR)])
-def test_a_jvm_that_gave_up_with_its_memory_full_ran_out_of_it(share: float, verdict: Verdict) -> None:
+def test_a_jvm_that_exits_near_its_data_limit_has_a_memory_limit(share: float, verdict: Verdict) -> None:
     """Without a control group, the last check of the memory is the evidence."""
     scene = Scene()
     scene.ready()
@@ -441,7 +458,7 @@ def test_a_jvm_that_gave_up_with_its_memory_full_ran_out_of_it(share: float, ver
 
 
 @pytest.mark.parametrize(("used", "externally"), [(0.95, False), (0.85, True)])
-def test_a_kill_near_the_processor_time_is_the_kernels_and_an_earlier_one_is_not(
+def test_a_kill_near_the_cpu_limit_is_the_kernels_and_an_earlier_one_is_external(
     used: float, externally: bool
 ) -> None:
     """RLIMIT_CPU kills a program that the watchdog did not end in time."""
@@ -450,11 +467,11 @@ def test_a_kill_near_the_processor_time_is_the_kernels_and_an_earlier_one_is_not
     scene.jvm.used = Usage(cpu_s=used)
     scene.clock.advance(WATCH_S)
     scene.jvm.end(137)
-    expected = (Verdict.SIGNALLED, "") if externally else (Verdict.TIME_LIMIT, "cpu")
-    assert (scene.result.verdict, scene.result.detail, scene.one_shot.killed_externally) == (
-        *expected,
-        externally,
-    )
+    verdict = Verdict.SIGNALLED if externally else Verdict.TIME_LIMIT
+    detail = "" if externally else "cpu"
+    assert scene.result.verdict is verdict
+    assert scene.result.detail == detail
+    assert scene.one_shot.killed_externally is externally
 
 
 @pytest.mark.parametrize(
@@ -473,15 +490,17 @@ def test_time_that_went_into_collecting_a_full_heap_is_the_memory_limit(
         scene = Scene()
         scene.ready()
         resident = int(heap * divide_memory(scene.limits.memory_bytes).heap)
-        scene.jvm.used, scene.jvm.collects = Usage(cpu_s=cpu_s, resident=resident), collector
+        scene.jvm.used = Usage(cpu_s=cpu_s, resident=resident)
+        scene.jvm.collects = collector
         scene.clock.advance(WATCH_S)
         scene.clock.advance(scene.limits.wall_s)
         scene.jvm.end()
         assert scene.result.detail == wanted
 
 
-def test_what_the_collector_did_before_the_program_is_not_the_programs() -> None:
-    clock, jvm = Clock(), FakeJvm()
+def test_garbage_collection_before_the_program_is_not_charged() -> None:
+    clock = Clock()
+    jvm = FakeJvm()
     one_shot = OneShot(clock, jvm)
     jvm.say(CHANNEL, READY)
     one_shot.warm_up()

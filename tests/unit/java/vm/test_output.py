@@ -27,7 +27,8 @@ def test_the_record_covers_only_the_output_within_the_limit():
     scene, marker = _started(output_bytes=3)
     scene.jvm.say(STDOUT, marker.join([b"12", b"a", b"345", b"b", b"6"]))
     scene.jvm.end()
-    assert (scene.result.verdict, merge_output(scene.result)) == (Verdict.OUTPUT_LIMIT, b"12a3b")
+    assert scene.result.verdict is Verdict.OUTPUT_LIMIT
+    assert merge_output(scene.result) == b"12a3b"
 
 
 def test_output_that_ends_like_a_marker_is_not_held_back():
@@ -43,13 +44,17 @@ def test_a_flood_of_empty_frames_ends_the_run():
 
 
 def _merged(assembler, happenings):
-    return b"".join(assembler.text(one) for one in happenings if isinstance(one, Wrote))
+    return b"".join(assembler.text(happening) for happening in happenings if isinstance(happening, Wrote))
 
 
 @given(st.lists(st.tuples(st.sampled_from(Stream), st.sampled_from(["send", "lose", "wait", "again"]))))
 def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
-    clock, messages, assembler, events = Clock(), [], OutputAssembler(1, MIB), []
-    streams, record = {stream: bytearray() for stream in Stream}, Interleaving()
+    clock = Clock()
+    messages = []
+    assembler = OutputAssembler(1, MIB)
+    events = []
+    streams = {stream: bytearray() for stream in Stream}
+    record = Interleaving()
     live = LiveOutput(clock, "a", messages.append)
     live.set_output(0, streams, record.sizes)
     for number, (stream, fate) in enumerate(steps):
@@ -69,7 +74,8 @@ def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
 def test_messages_and_events_are_bounded_and_complete():
     half = SEGMENTS_MAX // 2
     run = Run(Verdict.OK, stdout=b"o" * half, stderr=b"e" * half, interleaving=(1,) * SEGMENTS_MAX)
-    clock, messages = Clock(), []
+    clock = Clock()
+    messages = []
     live = LiveOutput(clock, "a", messages.append)
     live.set_output(0, {Stream.STDOUT: run.stdout, Stream.STDERR: run.stderr}, run.interleaving)
     live.on_change()
@@ -78,5 +84,6 @@ def test_messages_and_events_are_bounded_and_complete():
     assert b"".join(piece.data for message in messages for piece in message.pieces) == b"oe" * half
     assembler = OutputAssembler(1, MIB)
     events = assembler.end(JobResult(Verdict.OK, runs=(run,)))
-    ordered, rest = ORDERED_MAX // 2, half - ORDERED_MAX // 2
+    ordered = ORDERED_MAX // 2
+    rest = half - ORDERED_MAX // 2
     assert _merged(assembler, events) == b"oe" * ordered + b"o" * rest + b"e" * rest

@@ -53,7 +53,7 @@ def test_a_jvm_that_dies_between_its_job_and_its_program_counts_as_lost() -> Non
     assert scene.pool.snapshot().lost == 1
 
 
-def test_a_jvm_that_nobody_wants_any_more_is_not_lost() -> None:
+def test_a_cancelled_jvm_does_not_count_as_lost() -> None:
     scene = Scene()
     scene.full()
     scene.pool.take(SMALL).cancel()
@@ -73,7 +73,7 @@ def test_a_taken_jvm_is_replaced_when_its_job_is_done() -> None:
     assert len(scene.started) == 3
 
 
-def test_a_host_with_a_cpu_to_spare_replaces_it_at_once() -> None:
+def test_a_taken_jvm_is_replaced_at_once_if_a_core_is_idle() -> None:
     scene = Scene()
     scene.taken()
     scene.idle = True
@@ -83,7 +83,7 @@ def test_a_host_with_a_cpu_to_spare_replaces_it_at_once() -> None:
     assert len(scene.started) == 3
 
 
-def test_a_long_job_holds_the_replacement_back_for_a_moment_only() -> None:
+def test_a_long_job_delays_the_replacement_only_briefly() -> None:
     scene = Scene()
     scene.taken()
     scene.clock.advance(BUSY_REFILL_DELAY_S)
@@ -152,7 +152,8 @@ def adopt_small_key() -> tuple[Scene, list[str]]:
 
     The JVM of the usual kind that still waits is the second that was started.
     """
-    scene, troubles = Scene(), list[str]()
+    scene = Scene()
+    troubles = list[str]()
     scene.pool.on_trouble = troubles.append
     scene.full()
     for _ in range(ADOPT):
@@ -166,10 +167,11 @@ def test_a_key_that_programs_ask_for_waits_beside_the_usual_one() -> None:
     scene.say(2 + ADOPT, b"R")
     scene.pool.take(SMALL)
     scene.pool.take(USUAL)
-    assert (scene.pool.snapshot().warm_starts, scene.pool.snapshot().cold_starts) == (2, ADOPT)
+    assert scene.pool.snapshot().warm_starts == 2
+    assert scene.pool.snapshot().cold_starts == ADOPT
 
 
-def test_a_key_of_which_no_jvm_starts_is_given_up_again() -> None:
+def test_a_key_whose_jvms_fail_to_start_is_dropped() -> None:
     """Only failures of JVMs of the usual kind count as trouble.
 
     Otherwise programs that ask for another kind could take away the slots of every node.
@@ -189,13 +191,14 @@ def test_a_jvm_that_dies_waiting_is_counted_and_replaced() -> None:
     scene = Scene()
     scene.full()
     scene.started[0].processEnded(Failure(ConnectionError()))
-    assert (scene.pool.snapshot().waiting, scene.pool.snapshot().lost) == (1, 1)
+    assert scene.pool.snapshot().waiting == 1
+    assert scene.pool.snapshot().lost == 1
     scene.clock.advance(1.0)
     assert len(scene.started) == 3
 
 
 def test_no_jvm_warms_up_until_the_node_has_been_without_work_for_a_while() -> None:
-    """Under load, processor time goes to programs and to the JVMs that they need."""
+    """Under load, CPU time goes to programs and to the JVMs that they need."""
     scene = Scene()
     scene.full()
     scene.idle = True
@@ -208,7 +211,7 @@ def test_no_jvm_warms_up_until_the_node_has_been_without_work_for_a_while() -> N
     assert scene.orders(0) == WARM_ORDER
 
 
-def test_a_host_that_can_start_no_jvm_says_so_until_it_can() -> None:
+def test_the_pool_reports_trouble_until_a_jvm_starts_again() -> None:
     scene = Scene()
     troubles: list[str] = []
     scene.pool.on_trouble = troubles.append
@@ -230,7 +233,7 @@ def test_a_host_that_can_start_no_jvm_says_so_until_it_can() -> None:
     assert troubles[-1] == ""
 
 
-def test_a_full_pool_is_no_trouble_though_a_process_of_another_shape_was_refused_once() -> None:
+def test_a_full_pool_clears_its_trouble_after_one_failed_spawn() -> None:
     """No further start would prove that the trouble is over, so the slots come back after a pause."""
     scene = Scene()
     troubles: list[str] = []
@@ -274,17 +277,18 @@ def test_jvms_that_die_while_they_start_are_trouble_unless_another_waits() -> No
     assert troubles == ["a JVM was killed while it started"]
 
 
-def test_three_odd_programs_change_nothing() -> None:
+def test_three_programs_with_another_key_do_not_change_the_pool() -> None:
     scene = Scene()
     scene.full()
     for _ in range(3):
         scene.pool.take(SMALL)
         scene.clock.advance(BUSY_REFILL_DELAY_S)
     assert len(scene.started) == 2 + 3
-    assert (scene.pool.snapshot().waiting, scene.pool.snapshot().warm_starts) == (2, 0)
+    assert scene.pool.snapshot().waiting == 2
+    assert scene.pool.snapshot().warm_starts == 0
 
 
-def test_the_deaths_of_one_key_say_nothing_of_another() -> None:
+def test_failed_starts_are_counted_for_each_key() -> None:
     """The usual kind is in trouble only after `FAILED_STARTS_MAX` deaths of its own JVMs (decision 9)."""
     scene, troubles = adopt_small_key()
     scene.started[1].processEnded(Failure(ProcessTerminated(1)))
@@ -295,7 +299,7 @@ def test_the_deaths_of_one_key_say_nothing_of_another() -> None:
     assert troubles == ["a JVM was killed while it started"]
 
 
-def test_a_jvm_starts_with_time_for_any_program() -> None:
+def test_a_jvm_starts_with_the_highest_cpu_time_limit() -> None:
     """A limit of the kernel can only be lowered later, and the program may ask for more than is usual."""
     scene = Scene()
     scene.pool = RunnerPool(scene.clock, 1, USUAL, 120.0, lambda: False)

@@ -59,7 +59,7 @@ class Waiting:
 
 
 @given(SIZES, ASKED)
-def test_as_many_wait_as_may_and_one_is_always_of_the_default_key(
+def test_the_pool_stays_full_and_keeps_one_jvm_with_the_default_key(
     size: int, asked: Sequence[PoolKey]
 ) -> None:
     scene = Waiting(size)
@@ -70,7 +70,9 @@ def test_as_many_wait_as_may_and_one_is_always_of_the_default_key(
 
 
 @given(st.integers(2, 16), st.sampled_from(KINDS[1:]), st.integers(0, 3))
-def test_three_odd_programs_do_not_replace_them_all(size: int, odd: PoolKey, before: int) -> None:
+def test_three_programs_with_another_key_do_not_replace_all_jvms(
+    size: int, odd: PoolKey, before: int
+) -> None:
     scene = Waiting(size)
     scene.run([USUAL] * before)
     scene.run([odd] * 3)
@@ -79,7 +81,9 @@ def test_three_odd_programs_do_not_replace_them_all(size: int, odd: PoolKey, bef
 
 @settings(max_examples=20)
 @given(SIZES, ASKED, st.sampled_from(KINDS))
-def test_what_nobody_asks_for_any_more_goes(size: int, asked: Sequence[PoolKey], last: PoolKey) -> None:
+def test_a_key_that_is_no_longer_requested_is_dropped(
+    size: int, asked: Sequence[PoolKey], last: PoolKey
+) -> None:
     scene = Waiting(size)
     scene.run(asked)
     scene.run([last] * 10 * (size + 2))
@@ -99,10 +103,10 @@ def test_most_programs_of_a_mix_find_their_jvm(seed: int) -> None:
 
 @settings(max_examples=20)
 @given(SIZES, st.integers(20, 60))
-def test_keys_that_never_come_again_are_not_started(size: int, number: int) -> None:
+def test_a_key_that_is_requested_once_gets_no_waiting_jvm(size: int, number: int) -> None:
     """Each program asks for another amount of memory, so no JVM can be ready for the next."""
     scene = Waiting(size)
-    scene.run(attrs.evolve(USUAL, memory_bytes=(64 + each) * MIB) for each in range(number))
+    scene.run(attrs.evolve(USUAL, memory_bytes=(64 + index) * MIB) for index in range(number))
     assert scene.waiting == Counter({USUAL: size})
     assert scene.started == size
 

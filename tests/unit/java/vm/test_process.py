@@ -24,14 +24,14 @@ from cluster.java.vm.process import Jvm, count_files, read_usage
 from cluster.limits import MIB
 
 
-def test_no_bound_is_set_before_the_jvms_number_is_known() -> None:
+def test_no_cpu_limit_is_set_before_the_jvms_pid_is_known() -> None:
     """The kernel takes process id 0 for the caller: the node would limit, and in the end kill, itself."""
     before = resource.getrlimit(resource.RLIMIT_CPU)
     Jvm(confined=True).limit_cpu_time(1.0)
     assert resource.getrlimit(resource.RLIMIT_CPU) == before
 
 
-def test_the_kernels_bound_is_set_from_outside_and_leaves_the_watchdog_the_first_word() -> None:
+def test_the_kernels_cpu_limit_is_set_from_outside_and_above_the_watchdogs() -> None:
     """The limit is in whole seconds, rounded up, plus one (`OneShot` adds what the start took)."""
     child = subprocess.Popen(["sleep", "60"])
     jvm = Jvm(confined=True)
@@ -44,7 +44,7 @@ def test_the_kernels_bound_is_set_from_outside_and_leaves_the_watchdog_the_first
         child.wait()
 
 
-def test_the_number_is_taken_when_it_has_come_whole() -> None:
+def test_the_pid_is_parsed_only_when_it_is_complete() -> None:
     jvm = Jvm(confined=True)
     jvm.childDataReceived(INFO, b'{\n    "child-pid": 4194')
     assert jvm.pid == 0
@@ -52,7 +52,7 @@ def test_the_number_is_taken_when_it_has_come_whole() -> None:
     assert jvm.pid == 41943999
 
 
-def test_a_jvm_is_known_to_be_gone_before_anybody_told() -> None:
+def test_a_jvms_exit_is_detected_before_the_reactor_reports_it() -> None:
     """The dead process is not reaped here; data written to its broken pipe is lost silently."""
     child = subprocess.Popen(["sleep", "60"])
     jvm = Jvm(confined=True)
@@ -86,7 +86,7 @@ class _Pipes:
         self.written.append(b"%d %s" % (child_fd, data))
 
 
-def test_a_bubblewrap_that_has_not_answered_is_not_killed_before_its_child_can_be() -> None:
+def test_a_kill_waits_until_bubblewrap_has_reported_its_child() -> None:
     """The death of bubblewrap alone would leave an orphaned sandbox process, which waits for ever."""
     jvm = Jvm(confined=True)
     jvm.transport = pipes = _Pipes()
@@ -114,7 +114,7 @@ def test_a_second_kill_ends_bubblewrap_with_its_children() -> None:
     assert parent.stdout.read() == b""  # the sleeper held it open
 
 
-def test_a_number_that_comes_after_the_end_of_bubblewrap_is_of_a_jvm_to_be_ended() -> None:
+def test_a_jvm_whose_pid_arrives_after_bubblewraps_exit_is_killed() -> None:
     """The child exists, and may not yet have asked the kernel to be killed when bubblewrap dies."""
     jvm = Jvm(confined=True)
     jvm.transport = _Pipes()
@@ -141,7 +141,8 @@ class _Gate:
 @pytest.mark.parametrize("fault", [None, OSError(28, "No space left on device")])
 def test_a_jvm_waits_at_its_gate_until_its_control_group_has_it(fault: OSError | None) -> None:
     """The limits are in force before the JVM does anything."""
-    jvm, gate = Jvm(confined=True), _Gate()
+    jvm = Jvm(confined=True)
+    gate = _Gate()
     jvm.transport = _Pipes()
     waits, ours = os.pipe()
     jvm.confinement = Confinement(cgroup=gate, gate=ours)
@@ -173,12 +174,12 @@ def test_a_jvms_limits_and_priority_hold_before_its_gate_opens() -> None:
         jvm.confinement = Confinement(limits={"nofile": 500, "core": 0, "cpu": 7}, gate=ours)
         jvm.childDataReceived(INFO, b'{ "child-pid": %d }' % child.pid)
         os.close(waits)
-        said, _ = child.communicate(timeout=10)
+        output, _ = child.communicate(timeout=10)
     own = os.getpriority(os.PRIO_PROCESS, 0)
-    assert said.split() == [str(min(own + NICE, 19)), "500", "500", "0", "7"]
+    assert output.split() == [str(min(own + NICE, 19)), "500", "500", "0", "7"]
 
 
-def test_a_jvm_of_which_no_descriptor_could_be_had_is_killed_too(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_jvm_without_a_pidfd_is_killed_by_its_pid(monkeypatch: pytest.MonkeyPatch) -> None:
     """Killing bubblewrap instead would leave the JVM waiting at its gate."""
 
     def none_left(_pid: int) -> int:
@@ -227,7 +228,7 @@ sys.stdin.read()
 """Maps memory and only reads it: the kernel uses one page of zeros for all of it, and page tables."""
 
 
-def test_the_tables_of_what_was_only_read_count_as_resident() -> None:
+def test_page_tables_count_as_resident_memory() -> None:
     """The script needs 4,096 page tables of 4 KiB, which no other figure includes."""
     with subprocess.Popen(
         [sys.executable, "-c", _SPARSE], stdin=subprocess.PIPE, stdout=subprocess.PIPE

@@ -21,7 +21,8 @@ from cluster.java.vm.protocol import (
 )
 from cluster.wire.jobs import Diagnostic, Source
 
-NONCE, EXIT_NONCE = bytes(range(NONCE_BYTES)), b"e" * NONCE_BYTES
+NONCE = bytes(range(NONCE_BYTES))
+EXIT_NONCE = b"e" * NONCE_BYTES
 
 
 def packed(data: bytes) -> bytes:
@@ -32,7 +33,7 @@ def record(kind: bytes, payload: bytes, nonce: bytes = b"") -> bytes:
     return kind + packed((nonce or (EXIT_NONCE if kind == b"E" else NONCE)) + payload)
 
 
-def test_an_answer_carries_diagnostics_and_classes() -> None:
+def test_a_response_carries_diagnostics_and_classes() -> None:
     data = (
         struct.pack(">IB", 7, 1)
         + packed(b"")
@@ -57,7 +58,9 @@ def test_an_answer_carries_diagnostics_and_classes() -> None:
         + packed(b"\xca")
     )
     answer = decode_answer(data)
-    assert (answer.number, answer.status, answer.text) == (7, 1, "all of it")
+    assert answer.number == 7
+    assert answer.status == 1
+    assert answer.text == "all of it"
     assert answer.diagnostics == (Diagnostic("A.java", 3, 9, "error", "some.code", "größer"),)
     assert answer.omitted == (Omission("p.A$B", "run", "A.java:3: no"),)
     assert answer.replaced == ("BTest.java",)
@@ -69,7 +72,7 @@ def test_an_answer_carries_diagnostics_and_classes() -> None:
 
 
 @given(st.binary(max_size=200))
-def test_random_answers_are_refused_or_read(data: bytes) -> None:
+def test_random_responses_are_refused_or_decoded(data: bytes) -> None:
     try:
         decode_answer(data)
     except RemoteProtocolError:
@@ -84,12 +87,12 @@ def test_payloads_come_whole_however_the_stream_is_cut(payloads: list[bytes], st
     assert [found for piece in pieces for found in buffer.feed(piece)] == payloads
 
 
-def test_an_answer_over_the_limit_is_refused_by_its_length_alone() -> None:
+def test_a_response_over_the_limit_is_refused_by_its_length_alone() -> None:
     with pytest.raises(RemoteProtocolError):
         list(AnswerBuffer().feed(struct.pack(">I", ANSWER_MAX + 1)))
 
 
-def test_a_request_survives_what_is_no_valid_text() -> None:
+def test_a_request_with_invalid_text_can_be_encoded() -> None:
     assert b"?" in encode_request(1, [Source("", "\ud800")])
 
 
@@ -105,7 +108,7 @@ def test_records_come_whole_however_the_stream_is_cut(step: int) -> None:
     stream = record(b"V", b"value") + record(b"E", b"")
     subject = reader()
     pieces = [stream[at : at + step] for at in range(0, len(stream), step)]
-    found = [each for piece in pieces for each in subject.feed(piece)]
+    found = [event for piece in pieces for event in subject.feed(piece)]
     assert found == [Record("V", b"value"), Record("E", b"")]
 
 
@@ -121,7 +124,7 @@ def test_records_come_whole_however_the_stream_is_cut(step: int) -> None:
         record(b"V", bytes(101)),
     ],
 )
-def test_a_record_without_the_nonce_silences_the_channel(forged: bytes) -> None:
+def test_a_record_without_the_nonce_stops_the_reader(forged: bytes) -> None:
     """Records that a program writes there by itself are not believed, and neither is what follows."""
     subject = reader()
     assert list(subject.feed(forged + record(b"V", b"late"))) == []
@@ -141,9 +144,7 @@ def test_a_record_without_the_nonce_silences_the_channel(forged: bytes) -> None:
         (record(b"E", b""), record(b"X", b"")),
     ],
 )
-def test_what_no_launcher_writes_breaks_the_reader_though_the_nonce_is_right(
-    first: bytes, more: bytes
-) -> None:
+def test_an_invalid_record_stops_the_reader_despite_the_right_nonce(first: bytes, more: bytes) -> None:
     """A program that found the nonce gets one outcome and one exit record past the reader, no flood."""
     subject = reader()
     assert len(list(subject.feed(first + more * 1000 + record(b"D", b"")))) == 1
@@ -156,22 +157,25 @@ def test_random_records_never_crash(data: bytes) -> None:
 
 
 def test_reader_reports_a_partial_record() -> None:
-    subject, whole = reader(), record(b"V", b"value")
-    assert (list(subject.feed(whole[:-1])), subject.has_partial_record) == ([], True)
-    assert (len(list(subject.feed(whole[-1:]))), subject.has_partial_record) == (1, False)
+    subject = reader()
+    whole = record(b"V", b"value")
+    assert list(subject.feed(whole[:-1])) == []
+    assert subject.has_partial_record is True
+    assert len(list(subject.feed(whole[-1:]))) == 1
+    assert subject.has_partial_record is False
 
 
-def test_a_byte_order_mark_before_the_source_is_taken_off() -> None:
+def test_a_byte_order_mark_before_the_source_is_removed() -> None:
     """Editors write the mark there, and javac refuses it; elsewhere in the text it is the program's own."""
     plain = encode_request(1, [Source("A.java", 'class A { String s = "\ufeff"; }')])
     assert encode_request(1, [Source("A.java", '\ufeffclass A { String s = "\ufeff"; }')]) == plain
 
 
-def test_unit_tests_tell_events_with_the_nonce_and_output_without() -> None:
+def test_unit_tests_send_events_with_the_nonce_and_output_without() -> None:
     subject = RecordReader(64)
     subject.allow(NONCE + EXIT_NONCE, 100, unit_tests=True)
     events = [record(b"T", b"one"), b"O" + packed(b"text"), record(b"T", b"two")]
-    found = [(each.kind, each.payload) for each in subject.feed(b"".join(events))]
+    found = [(event.kind, event.payload) for event in subject.feed(b"".join(events))]
     assert found == [("T", b"one"), ("O", b"text"), ("T", b"two")]
     assert list(subject.feed(b"T" + struct.pack(">I", 50) + b"forged")) == []
     assert subject.broken, "a wrong nonce is seen before the record is whole"

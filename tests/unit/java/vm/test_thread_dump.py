@@ -57,7 +57,8 @@ def test_a_dump_in_any_chunks_gives_the_programs_frames_and_the_call_that_blocks
 
 
 def test_a_forged_endless_dump_is_bounded():
-    dump, thread = ThreadDump(), '\n\n"ä" #1\n   java.lang.Thread.State: NEW\n\tat A.f(A.java:1)'.encode()
+    dump = ThreadDump()
+    thread = '\n\n"ä" #1\n   java.lang.Thread.State: NEW\n\tat A.f(A.java:1)'.encode()
     assert dump.feed(b"Full thread dump " + thread * (DUMP_MAX // len(thread) + 1))
     assert 0 < len(dump.format_stack({"A"}).encode()) <= STACK_MAX
 
@@ -67,11 +68,12 @@ def reach_limit():
     scene.ready()
     scene.jvm.say(STDOUT, b"early")
     scene.clock.advance(2.0)
-    assert (scene.jvm.signals, scene.jvm.kills) == ([SIGQUIT], 0)
+    assert scene.jvm.signals == [SIGQUIT]
+    assert scene.jvm.kills == 0
     return scene
 
 
-def test_nothing_after_the_limit_counts_but_the_dump():
+def test_only_the_thread_dump_counts_after_the_time_limit():
     scene = reach_limit()
     scene.clock.advance(0.5)
     scene.jvm.say(STDOUT, b"late")
@@ -80,7 +82,10 @@ def test_nothing_after_the_limit_counts_but_the_dump():
     assert scene.jvm.kills == 1
     scene.jvm.end(exit_code=0)
     run = scene.result
-    assert (run.verdict, run.stdout, run.value, run.wall_s) == (Verdict.TIME_LIMIT, b"early", None, 2.0)
+    assert run.verdict is Verdict.TIME_LIMIT
+    assert run.stdout == b"early"
+    assert run.value is None
+    assert run.wall_s == 2.0
     assert run.stack == STACK
 
 
@@ -94,4 +99,6 @@ def test_a_jvm_that_prints_no_dump_is_killed_before_it_uses_much_more(used, wait
     scene.clock.advance(wait_s)
     assert scene.jvm.kills == 1
     scene.jvm.end()
-    assert (scene.result.detail, scene.result.cpu_s, bool(scene.result.stack)) == ("wall", 0.0, False)
+    assert scene.result.detail == "wall"
+    assert scene.result.cpu_s == 0.0
+    assert bool(scene.result.stack) is False

@@ -56,17 +56,21 @@ def test_each_piece_of_evidence_has_its_verdict(evidence: Evidence, expected: tu
     assert (run.verdict, run.detail) == expected
 
 
-def test_a_program_that_ran_out_of_memory_died_of_that_however_it_was_ended() -> None:
+def test_an_out_of_memory_error_takes_precedence_over_the_time_limit() -> None:
     run = judge(Evidence(Cause.WALL, 137, None, Record("X", b"tunable to create native thread")), Limits())
-    assert (run.verdict, run.detail, run.signal) == (Verdict.MEMORY_LIMIT, "threads", 9)
+    assert run.verdict is Verdict.MEMORY_LIMIT
+    assert run.detail == "threads"
+    assert run.signal == 9
 
 
 def test_an_exit_code_above_128_after_an_orderly_exit_is_an_exit_code() -> None:
     run = judge(Evidence(None, 137, None, exiting=True), Limits())
-    assert (run.verdict, run.exit_code, run.signal) == (Verdict.RUNTIME_ERROR, 137, None)
+    assert run.verdict is Verdict.RUNTIME_ERROR
+    assert run.exit_code == 137
+    assert run.signal is None
 
 
-def test_a_value_is_given_back_and_a_null_is_none() -> None:
+def test_a_value_is_returned_and_null_becomes_none() -> None:
     assert judge(Evidence(None, 0, None, Record("V", b"")), Limits()).value == b""
     assert judge(Evidence(None, 0, None, Record("D", b"")), Limits()).value is None
 
@@ -97,5 +101,5 @@ def test_the_message_is_the_exception_itself() -> None:
         (Evidence(None, None, 9, near_cpu_limit=True), False),
     ],
 )
-def test_a_kill_by_nobody_we_know_is_no_doing_of_the_program(evidence: Evidence, expected: bool) -> None:
+def test_a_kill_is_external_only_if_no_limit_or_exit_explains_it(evidence: Evidence, expected: bool) -> None:
     assert was_killed_externally(evidence) is expected
