@@ -394,6 +394,7 @@ class OneShot:
             self.uncharged_s += now - self._paused_at
         if paused:
             self._paused_at = now
+            self._shutdown_meter = None  # its next sample would count the whole pause as a wait
             self._schedule_wall_check(math.inf)
         else:
             self._paused_at = None

@@ -260,6 +260,18 @@ def test_the_time_between_the_exit_and_its_report_is_not_charged():
     assert not host.jvm.kills
 
 
+def test_a_pause_for_input_after_the_end_of_main_is_no_wait():
+    host = begin_shutdown(after_s=1)
+    host.one_shot.pause_wall_clock(paused=True)
+    host.one_shot.pause_watchdog(paused=True)
+    host.sleep(5)
+    host.take_turns(STEP_S, share=1)
+    host.one_shot.pause_wall_clock(paused=False)
+    host.one_shot.pause_watchdog(paused=False)
+    host.sleep(60)
+    assert host.clock.seconds() == pytest.approx(7, abs=0.05)
+
+
 def test_a_shutdown_hook_that_sleeps_is_charged():
     host = begin_shutdown(after_s=1.7)
     host.sleep(60)
