@@ -26,13 +26,13 @@ from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import (
     Answer,
     AnswerBuffer,
-    Record,
+    LauncherRecord,
     RecordReader,
     decode_answer,
     decode_shared_result,
 )
 from cluster.java.vm.thread_dump import STACK_MAX, ThreadDump
-from cluster.java.vm.verdict import Evidence, judge
+from cluster.java.vm.verdict import RunEvidence, judge
 from cluster.limits import Limits
 from cluster.wire.jobs import Stream, Verdict
 from cluster.wire.traces import Trace
@@ -178,7 +178,7 @@ def runner(data: bytes) -> None:
     require(outcome is None or OUTCOME in stream, "no outcome without its nonce")
     require(not exiting or EXIT in stream, "no exit without its own")
     for code in (0, 1, 137):
-        run = judge(Evidence(None, code, None, outcome, exiting), Limits())
+        run = judge(RunEvidence(None, code, None, outcome, exiting), Limits())
         require(run.verdict in Verdict, "a verdict")
         require(_is_text(run.value or b""), "a value is UTF-8")
         require(run.verdict is not Verdict.OK or code == 0, "no success without an orderly end")
@@ -193,9 +193,9 @@ def _is_text(data: bytes) -> bool:
     return True
 
 
-def _read(stream: bytes, before: int, step: int) -> tuple[list[Record], bool]:
+def _read(stream: bytes, before: int, step: int) -> tuple[list[LauncherRecord], bool]:
     reader = RecordReader(PAYLOAD_MAX)
-    records: list[Record] = []
+    records: list[LauncherRecord] = []
     for at in range(0, before, step):
         records.extend(reader.feed(stream[:before][at : at + step]))
     reader.allow(NONCES, PAYLOAD_MAX)

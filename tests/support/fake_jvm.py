@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from twisted.internet.defer import Deferred
 
-from cluster.java.vm.process import Collector, Ending, Jvm, Usage
+from cluster.java.vm.process import Collector, Ending, Jvm, ProcessUsage
 from cluster.java.vm.starvation import Accounting, ThreadTimes
 
 
@@ -20,7 +20,7 @@ class FakeJvm(Jvm):
         self.closed: list[int] = []
         self.kills = 0
         self.signals: list[int] = []
-        self.used: Usage | None = Usage()
+        self.used: ProcessUsage | None = ProcessUsage()
         self.looks = 0
         self.bound: float | None = None
         self.cgroup_cpu_used = 0.0
@@ -48,12 +48,12 @@ class FakeJvm(Jvm):
     def cgroup_cpu_s(self) -> float:
         return self.cgroup_cpu_used
 
-    def usage(self) -> Usage | None:
+    def usage(self) -> ProcessUsage | None:
         self.looks += 1
         return self.used if self.alive else None
 
     def cpu_s(self) -> float:
-        return (self.used or Usage()).cpu_s
+        return (self.used or ProcessUsage()).cpu_s
 
     def read_collector(self) -> Collector:
         return self.collects

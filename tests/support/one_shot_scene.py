@@ -8,7 +8,7 @@ from twisted.internet.task import Clock
 
 from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
-from cluster.java.vm.one_shot import OneShot, Task
+from cluster.java.vm.one_shot import JvmTask, OneShot
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Run
@@ -26,7 +26,7 @@ class Scene:
         self.one_shot = OneShot(self.clock, self.jvm)
         self.limits = Limits(**{"wall_s": 2.0, "cpu_s": 1.0, "output_bytes": 8, **limits})
         self.results: list[Run] = []
-        task = Task(
+        task = JvmTask(
             Entry("A", "run"), {"A": b"class"}, Input(("x",), b"in"), self.limits, reports_stack=reports_stack
         )
         self.one_shot.run(task, remaining_s).addCallback(self.results.append)

@@ -22,7 +22,7 @@ from cluster.java.dialogues.reports import DialogueReports
 from cluster.java.sandbox.sandbox import CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.live_output import OnProgress
 from cluster.java.vm.one_shot import WATCH_S, OneShot
-from cluster.java.vm.verdict import Cause
+from cluster.java.vm.verdict import KillCause
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import Job, Run, Verdict
@@ -181,7 +181,7 @@ class DialogueRun:
         if one_shot is None:
             return
         if not self._reported_read < consumed <= fed:  # forged: a flood of reports would occupy the node
-            one_shot.abort(Cause.CHANNEL)
+            one_shot.abort(KillCause.CHANNEL)
             return
         self._reported_read = consumed
         if consumed == fed and not self._state.ended and not self._state.waiting:

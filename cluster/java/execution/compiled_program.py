@@ -24,7 +24,7 @@ from cluster.java.execution.support_files import (
     may_vary,
     provides,
 )
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, FAILED, Answer, describe_first_error
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
@@ -37,12 +37,12 @@ class CompiledProgram:
     compilation: Compilation
     classes: Mapping[str, bytes]
 
-    def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> Task:
+    def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> JvmTask:
         """Return the program with one input and these data files, for a JVM with this key."""
         entry = Entry(self.compilation.main_class, self.compilation.entry)
         files = add_binaries(work.program, files)
         jars = list_jars(work.program)
-        return Task(
+        return JvmTask(
             entry=entry,
             classes=self.classes,
             given=given,

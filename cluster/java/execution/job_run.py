@@ -26,7 +26,7 @@ from cluster.java.toolchains.toolchain import Toolchain
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.vm.flags import CLASSES_BYTES, clamp_stack_bytes
 from cluster.java.vm.live_output import LiveOutput
-from cluster.java.vm.one_shot import OneShot, Task
+from cluster.java.vm.one_shot import JvmTask, OneShot
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import CRASHED, Answer, CompilerOptions, jar_files
@@ -311,7 +311,7 @@ class JobRun:
             return hint
         return self._toolchain.find_hint(errors, sources, options.libraries) if options.libraries else None
 
-    def run_tests(self, task: Task) -> Deferred[Run]:
+    def run_tests(self, task: JvmTask) -> Deferred[Run]:
         """Run unit tests in one JVM, whose end decides nothing here: the task's listener has the results."""
         key = self.pool_key(task.limits, task.options)
         tests = self.program.unit_tests
@@ -354,7 +354,7 @@ class JobRun:
             one_shot.on_output = self.progress.on_change
         return one_shot
 
-    def run(self, task: Task, key: PoolKey, number: int | None = None) -> Deferred[Run]:
+    def run(self, task: JvmTask, key: PoolKey, number: int | None = None) -> Deferred[Run]:
         """Run a program once, and again in another JVM if the first died for a reason outside the program.
 
         A kill from outside therefore loses no job. Running a program twice is safe, because it has no effect
@@ -371,7 +371,7 @@ class JobRun:
 
     def _run(
         self,
-        task: Task,
+        task: JvmTask,
         key: PoolKey,
         number: int | None,
         *,

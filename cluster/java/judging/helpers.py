@@ -14,7 +14,7 @@ from cluster.java.execution.compiled_program import CompiledProgram, compile_pro
 from cluster.java.execution.job_run import JobRun
 from cluster.java.judging.helper_verdict import Judgement, judgement_of
 from cluster.java.judging.icpc_validator import FEEDBACK, FEEDBACK_FILES, FEEDBACK_FOLDER, judge_validator
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
 from cluster.limits import HIGHEST, INPUT_MAX, Limits
 from cluster.wire.features import has_large_input
@@ -45,7 +45,7 @@ class HelperProgram:
     icpc: bool = False
     args: tuple[str, ...] = ()
 
-    def task(self, files: Mapping[str, bytes]) -> Task:
+    def task(self, files: Mapping[str, bytes]) -> JvmTask:
         """Return the helper with these files, whose names are its arguments."""
         given = dict(files)
         if self.icpc:

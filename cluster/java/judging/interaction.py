@@ -26,10 +26,10 @@ from twisted.internet.interfaces import IReactorTime
 from cluster.java.execution.job_run import RERUNS, TRIES, JobRun, WorkerUnavailable
 from cluster.java.judging.helper_verdict import Judgement, failed
 from cluster.java.judging.helpers import HelperProgram
-from cluster.java.vm.one_shot import START_S, OneShot, Task
+from cluster.java.vm.one_shot import START_S, JvmTask, OneShot
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.starvation import Expiry, Timing, bound_extension, decide_expiry
-from cluster.java.vm.verdict import Cause
+from cluster.java.vm.verdict import KillCause
 from cluster.wire.jobs import Run, Stream, Verdict
 
 AFTER_S = 10.0
@@ -157,7 +157,7 @@ def _pass_on(source: OneShot, target: OneShot, passed: Callable[[], None]) -> No
 @inlineCallbacks
 def interact(
     work: JobRun,
-    task: Task,
+    task: JvmTask,
     key: PoolKey,
     number: int | None,
     interactor: HelperProgram,
@@ -197,10 +197,10 @@ def interact(
 @inlineCallbacks
 def _talk(
     work: JobRun,
-    task: Task,
+    task: JvmTask,
     key: PoolKey,
     number: int | None,
-    judging: Task,
+    judging: JvmTask,
     interactor: HelperProgram,
     *,
     fresh: bool,
@@ -285,6 +285,6 @@ def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
 
 def _waiting(run: Run) -> str:
     """Return the run's message; of a program that waited for ever, it says what may be the reason."""
-    if (run.verdict, run.detail) != (Verdict.TIME_LIMIT, Cause.WALL) or run.cpu_s > _WAITED * run.wall_s:
+    if (run.verdict, run.detail) != (Verdict.TIME_LIMIT, KillCause.WALL) or run.cpu_s > _WAITED * run.wall_s:
         return run.message
     return f"{run.message}, and waited for the interactor: it must flush its output and read all answers"

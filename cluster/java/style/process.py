@@ -13,8 +13,8 @@ import msgspec
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
-from cluster.java.vm.one_shot import WATCH_S, OneShot, Task
-from cluster.java.vm.process import Usage
+from cluster.java.vm.one_shot import WATCH_S, JvmTask, OneShot
+from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.shared_jvm import DIVISOR
 from cluster.java.vm.starvation import EXTENSION_MIN_S, WaitBudget
 from cluster.java.vm.wait_meter import WaitMeter
@@ -56,13 +56,15 @@ class StyleProcess:
         ended: fires when the JVM is reaped, with whether it has refused an extension.
     """
 
-    def __init__(self, clock: IReactorTime, one_shot: OneShot, task: Task, compilation: Compilation) -> None:
+    def __init__(
+        self, clock: IReactorTime, one_shot: OneShot, task: JvmTask, compilation: Compilation
+    ) -> None:
         self._clock = clock
         self._one_shot = one_shot
         self._task = task
         self._check: _Check | None = None
         self._checks = 0
-        self._usage = Usage()
+        self._usage = ProcessUsage()
         self.compilation = compilation
         self.ended: Deferred[bool] = Deferred()
         one_shot.keeps_stdin_open = True

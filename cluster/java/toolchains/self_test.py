@@ -13,7 +13,7 @@ from cluster.java.compile.compiler import Compiler
 from cluster.java.compile.entry_point import Entry
 from cluster.java.host.errors import fault_of
 from cluster.java.sandbox.advice import explain_permission
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.protocol import Answer
@@ -133,7 +133,7 @@ def run_probe(
         one_shot = pool.take(key)
     except OSError as error:
         raise fault_of(f"no process can be started: {error}", error) from error
-    run = yield one_shot.run(Task(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)
+    run = yield one_shot.run(JvmTask(Entry("Probe", "run"), answer.classes, Input(), limits), 60.0)
     if run.value != b"alive":
         raise retry_rule.fault(run, one_shot.startup_output, namespaces=namespaces)
 

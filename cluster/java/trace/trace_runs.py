@@ -15,7 +15,7 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.trace.self_test import create_probe, review_probe
 from cluster.java.trace.tracer import record
 from cluster.java.trace.unit_test import trace_unit_test
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.wire.jobs import JobResult, Stream, TestCase, Verdict
 
 
@@ -61,7 +61,7 @@ def _trace_entry_point(work: JobRun) -> Generator[Deferred[Any], Any, JobResult]
     key = work.pool_key(work.limits, work.options)
     may_rerun = work.options.trace is not None and work.options.trace.keeps_last
 
-    def execute(task: Task) -> Deferred[JobResult]:
+    def execute(task: JvmTask) -> Deferred[JobResult]:
         running = work.run(attrs.evolve(task, reports_stack=True), key, None if may_rerun else 0)
         return running.addCallback(lambda run: JobResult(run.verdict, run.message, runs=(run,)))
 

@@ -15,7 +15,7 @@ from twisted.internet.defer import Deferred, inlineCallbacks
 from cluster.java.execution.job_run import JobRun
 from cluster.java.trace.plan import TracedProgram, is_named, prepare_program
 from cluster.java.trace.recording import Recorded, Recording
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.protocol import SUCCEEDED, describe_first_error
 from cluster.wire.jobs import JobResult, Options, Source, TestVerdict, Verdict
 from cluster.wire.traces import Trace, TraceCut, Tracing
@@ -27,7 +27,7 @@ _RERUNS_MAX = 2
 _ENDED_EARLY = frozenset({TraceCut.STEPS, TraceCut.BYTES})
 _REPEATABLE = frozenset({Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TESTS_FAILED})
 
-Execute = Callable[[Task], Deferred[JobResult]]
+Execute = Callable[[JvmTask], Deferred[JobResult]]
 """Runs a task once. The outcome has one run, or the results of a unit test."""
 
 
@@ -41,7 +41,7 @@ def _read_sources() -> tuple[Source, ...]:
 
 
 @inlineCallbacks
-def record(work: JobRun, task: Task, execute: Execute) -> Generator[Deferred[Any], Any, JobResult]:
+def record(work: JobRun, task: JvmTask, execute: Execute) -> Generator[Deferred[Any], Any, JobResult]:
     """Run a task with the steps that its options ask for; fails with WorkerUnavailable as `JobRun` does."""
     tracing = task.options.trace or Tracing()
     compiled = yield work.compile(_read_sources(), Options(), COMPILE_S, shared=True)
@@ -72,7 +72,7 @@ class _TracedRuns:
     """Runs one instrumented program, each time with another plan."""
 
     work: JobRun
-    task: Task
+    task: JvmTask
     execute: Execute
     program: TracedProgram
     tracer: Mapping[str, bytes]

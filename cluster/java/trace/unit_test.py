@@ -18,7 +18,7 @@ from cluster.java.trace.tracer import record
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.results import Results
 from cluster.java.unit_tests.running import create_results, outcome_of, prepare_opening
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.wire.jobs import Compilation, Input, JobResult, UnitTests, Verdict
 
 _NAMED_MAX = 10
@@ -49,7 +49,7 @@ def trace_unit_test(work: JobRun, tests: UnitTests, name: str) -> Generator[Defe
         return msgspec.structs.replace(opening, compilation=compilation)
     placed = placed if test_class else attrs.evolve(placed, test_classes=tuple(owners))
     room = work.pool_key(work.limits, work.options).stack_room
-    task = Task(
+    task = JvmTask(
         Entry("", "main"),
         placed.classes,
         Input((*(("*",) if tests.limits_per_invocation else ()), f"?{method}")),
@@ -93,7 +93,7 @@ class _OutputListener:
 
 @inlineCallbacks
 def _execute(
-    work: JobRun, compilation: Compilation, placed: Placed, task: Task
+    work: JobRun, compilation: Compilation, placed: Placed, task: JvmTask
 ) -> Generator[Deferred[Any], Any, JobResult]:
     results = create_results(work, placed)
     listener = _OutputListener(results, work.limits.output_bytes)

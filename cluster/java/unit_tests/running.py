@@ -22,7 +22,7 @@ from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.protection import describe_refusal, find_suspicions, seal_arguments
 from cluster.java.unit_tests.results import Results
 from cluster.java.vm.flags import START_CPU_S
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.protocol import (
     SUCCEEDED,
     CompilerOptions,
@@ -163,7 +163,7 @@ def _results(work: JobRun, placed: Placed, opening: bytes) -> Generator[Deferred
     room = work.pool_key(limits, work.options).stack_room
     while arguments := results.arguments():
         run = yield work.run_tests(
-            Task(
+            JvmTask(
                 Entry("", "main"),
                 placed.classes,
                 Input((*sealing, *mode, *arguments)),

@@ -26,7 +26,7 @@ from cluster.java.unit_tests.protection import describe_refusal
 from cluster.java.unit_tests.results import NAMES_MAX
 from cluster.java.unit_tests.running import check_engines, create_results, prepare_opening
 from cluster.java.unit_tests.stateless_api import find_obstacle
-from cluster.java.vm.one_shot import Task
+from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.shared_jvm import CPU_S_MAX, Allowance
 from cluster.wire.jobs import (
     Compilation,
@@ -115,7 +115,7 @@ def _run_variants(work: JobRun, tests: UnitTests) -> Generator[Deferred[Any], An
     if tests.limits_per_invocation:
         arguments.append("*")
     run: Run = yield work.run_tests(
-        Task(
+        JvmTask(
             Entry("", "main"),
             {},
             Input(tuple(arguments)),

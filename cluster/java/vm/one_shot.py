@@ -30,13 +30,13 @@ from cluster.java.vm.flags import (
 )
 from cluster.java.vm.junit_timeouts import REPORT_PREFIX, JunitTimeouts
 from cluster.java.vm.output import Demultiplexer, make_marker
-from cluster.java.vm.process import Ending, Jvm, Usage
+from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
     REPORTS_HALT,
     WARM_ORDER,
     WARM_TESTS_ORDER,
-    Record,
+    LauncherRecord,
     RecordKind,
     RecordReader,
     encode_task,
@@ -44,7 +44,7 @@ from cluster.java.vm.protocol import (
 from cluster.java.vm.shutdown_meter import ShutdownMeter
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
 from cluster.java.vm.thread_dump import ThreadDump
-from cluster.java.vm.verdict import Cause, Evidence, get_memory_kind, judge, was_killed_externally
+from cluster.java.vm.verdict import KillCause, RunEvidence, get_memory_kind, judge, was_killed_externally
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.limits import MIB, Limits
 from cluster.wire.interleaving import Interleaving
@@ -71,7 +71,7 @@ DUMP_CPU_S = 0.1
 _DEADLINE_MARGIN_S = 3 * WATCH_S
 """An extension ends this long before the job's deadline, so that the limit decides the run."""
 
-_TIME_CAUSES = frozenset({Cause.CPU, Cause.WALL, Cause.EXPIRED})
+_TIME_CAUSES = frozenset({KillCause.CPU, KillCause.WALL, KillCause.EXPIRED})
 _IDLE_PAYLOAD_MAX = 64
 _MESSAGE_MAX = 4 * 4096 + 64
 _EVENT_MAX = 4 * MIB
@@ -82,7 +82,7 @@ _NEAR_LIMIT = 0.9
 
 
 class _State(enum.Enum):
-    """The progress of a JVM. A kill (`Cause`) and the end of the process may come in any state."""
+    """The progress of a JVM. A kill (`KillCause`) and the end of the process may come in any state."""
 
     STARTING = enum.auto()
     IDLE = enum.auto()
@@ -118,7 +118,7 @@ class StepListener(Protocol):
 
 
 @attrs.frozen
-class Task:
+class JvmTask:
     """A compiled program with one input, its limits, its options, and the files in its working directory.
 
     For `stack_room` see `cluster.java.vm.flags`.
@@ -169,7 +169,7 @@ def _cancel(timer: IDelayedCall | None) -> None:
 class _OutputBuffer:
     """A program's output on one descriptor, up to the limit."""
 
-    cause: Cause
+    cause: KillCause
     data: bytearray = attrs.Factory(bytearray)
     truncated: bool = False
 
@@ -230,12 +230,12 @@ class OneShot:
         self.startup_output = ""
 
         # The program, its input and its output.
-        self._task: Task | None = None
+        self._task: JvmTask | None = None
         self._done: Deferred[Run] = Deferred()
         self._detaching: Deferred[Jvm | None] | None = None
         self._streams = {
-            Stream.STDOUT: _OutputBuffer(Cause.STDOUT),
-            Stream.STDERR: _OutputBuffer(Cause.STDERR),
+            Stream.STDOUT: _OutputBuffer(KillCause.STDOUT),
+            Stream.STDERR: _OutputBuffer(KillCause.STDERR),
         }
         self._demultiplexer = Demultiplexer(make_marker())
         self._files: FileCollection | None = None
@@ -248,8 +248,8 @@ class OneShot:
         self._began_at = clock.seconds()
         self._paused_at: float | None = None
         self._tests_ended_at = 0.0
-        self._usage = Usage()
-        self._usage_before = Usage()
+        self._usage = ProcessUsage()
+        self._usage_before = ProcessUsage()
         self._cgroup_cpu_before_s = 0.0
         self._gc_before_s = 0.0
         self._wall_timer: IDelayedCall | None = None
@@ -265,9 +265,9 @@ class OneShot:
         self._timeouts = JunitTimeouts(clock, jvm, self.meter)
 
         # The evidence for the verdict.
-        self._cause: Cause | None = None
-        self._outcome: Record | None = None
-        self._exit: Record | None = None
+        self._cause: KillCause | None = None
+        self._outcome: LauncherRecord | None = None
+        self._exit: LauncherRecord | None = None
         self._has_halted = False
         self._was_gc_thrashing = False
         self._dump: ThreadDump | None = None
@@ -321,7 +321,7 @@ class OneShot:
     @property
     def lost(self) -> bool:
         """Whether the JVM ended by itself before it was given its program."""
-        return not self._jvm.alive and not self.has_program and self._cause in {None, Cause.BROKEN}
+        return not self._jvm.alive and not self.has_program and self._cause in {None, KillCause.BROKEN}
 
     @property
     def pid(self) -> int:
@@ -333,7 +333,7 @@ class OneShot:
         """Whether the program does not wait for input, or has written output that is yet to be read."""
         return self._jvm.is_working() or self._jvm.count_unread(STDOUT) > 0
 
-    def run(self, task: Task, remaining_s: float) -> Deferred[Run]:
+    def run(self, task: JvmTask, remaining_s: float) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
         self._task = task
         self._deadline = self._clock.seconds() + remaining_s
@@ -379,9 +379,9 @@ class OneShot:
 
     def cancel(self) -> None:
         """Kill the JVM, whether it has a program or not."""
-        self._kill(Cause.CANCELLED)
+        self._kill(KillCause.CANCELLED)
 
-    def abort(self, cause: Cause) -> None:
+    def abort(self, cause: KillCause) -> None:
         """Kill the JVM for this cause."""
         self._kill(cause)
 
@@ -411,7 +411,7 @@ class OneShot:
 
     def _on_start_timeout(self) -> None:
         self.startup_output += f" it did not answer for {START_S:g} s while it started"
-        self._kill(Cause.BROKEN)
+        self._kill(KillCause.BROKEN)
 
     def _on_data(self, descriptor: int, data: bytes) -> None:
         if self._dump is not None:  # nothing that the program does after its limit counts
@@ -421,7 +421,7 @@ class OneShot:
             for record in self._reader.feed(data):
                 self._on_record(record)
             if self._reader.broken:
-                self._kill(Cause.CHANNEL if self.has_program else Cause.BROKEN)
+                self._kill(KillCause.CHANNEL if self.has_program else KillCause.BROKEN)
         elif self._task is None or not self.has_program:
             output = self.startup_output + data.decode("utf-8", "replace")
             self.startup_output = output[:_STARTUP_OUTPUT_MAX]
@@ -431,7 +431,7 @@ class OneShot:
                 segments += self._demultiplexer.flush()
             self._append_output(segments)
             if self._demultiplexer.forged:
-                self._kill(Cause.CHANNEL)
+                self._kill(KillCause.CHANNEL)
         elif descriptor == STDERR:
             self._jvm.drain(STDOUT)  # once the launcher uses this pipe, it sends no more frames in that one
             self._append_output([(Stream.STDERR, data)])
@@ -451,7 +451,7 @@ class OneShot:
         if exceeded is not None:
             self._kill(exceeded)
 
-    def _on_record(self, record: Record) -> None:
+    def _on_record(self, record: LauncherRecord) -> None:
         """Handle a record; the reader lets through only the kinds that this JVM's task expects."""
         match record.kind:
             case RecordKind.READY | RecordKind.WARMED_UP:
@@ -478,7 +478,7 @@ class OneShot:
                 self._on_shutdown()
                 self._on_outcome(record)
 
-    def _on_idle(self, record: Record) -> None:
+    def _on_idle(self, record: LauncherRecord) -> None:
         """Handle the end of the JVM's start, or of a warm-up step."""
         if self.has_program:  # the JVM was detached earlier in the same chunk of data
             return
@@ -498,13 +498,13 @@ class OneShot:
             waited_s = self.meter.read() if self.meter.window_s else 0.0
             self._shutdown_meter = ShutdownMeter(self._clock, self._jvm, waited_s)
 
-    def _on_outcome(self, record: Record) -> None:
+    def _on_outcome(self, record: LauncherRecord) -> None:
         self._outcome = record
         if record.kind is RecordKind.VALUE_TOO_LONG:
-            self._kill(Cause.VALUE)
+            self._kill(KillCause.VALUE)
         elif get_memory_kind(record):
             # The program's other threads could run for ever, but its stack trace may still arrive.
-            self._kill_timers.append(self._clock.callLater(DYING_S, self._kill, Cause.MEMORY))
+            self._kill_timers.append(self._clock.callLater(DYING_S, self._kill, KillCause.MEMORY))
 
     def _on_test_event(self, event: bytes) -> None:
         """Pass an event of unit tests to their listener."""
@@ -521,7 +521,7 @@ class OneShot:
             stderr = self._streams[Stream.STDERR].pop_all()
             should_continue = task.listener.on_event(event, stdout, self._usage.cpu_s, stderr)
         except RemoteProtocolError:
-            self._kill(Cause.CHANNEL)
+            self._kill(KillCause.CHANNEL)
             return
         self.budget.spare_s -= self._measure_overtime()
         if should_continue:
@@ -568,10 +568,10 @@ class OneShot:
         elif self._task is not None:
             self._start_task(self._task)
 
-    def _start_task(self, task: Task) -> None:
+    def _start_task(self, task: JvmTask) -> None:
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
         self._limits = task.limits if task.listener is None else _widen_for_listing(task.limits)
-        self._usage = self._jvm.usage() or Usage()
+        self._usage = self._jvm.usage() or ProcessUsage()
         self._usage_before = self._usage
         if task.listener is None:  # the limit counts for each unit test, and the kernel can't count anew
             self._jvm.limit_cpu_time(self._usage_before.cpu_s + task.limits.cpu_s)
@@ -590,7 +590,7 @@ class OneShot:
         self._watchdog_timer = self._clock.callLater(delay_s, self._start_watchdog, due)
         self._schedule_wall_check(self._limits.wall_s)
 
-    def _expect_records(self, task: Task, nonces: bytes) -> None:
+    def _expect_records(self, task: JvmTask, nonces: bytes) -> None:
         if task.listener is None:
             payload_max = max(task.limits.output_bytes, _MESSAGE_MAX)
             self._reader.allow(nonces, payload_max, reads=self.on_read is not None)
@@ -600,7 +600,7 @@ class OneShot:
             task.recording.restart()
             self._reader.allow_steps()
 
-    def _send_task(self, task: Task, nonces: bytes) -> None:
+    def _send_task(self, task: JvmTask, nonces: bytes) -> None:
         opening = b"" if self._is_opening_sent else task.opening
         order = encode_task(
             nonces=nonces,
@@ -629,7 +629,7 @@ class OneShot:
         if wall_s <= remaining_s:
             self._wall_timer = self._clock.callLater(wall_s, self._check_wall)
         else:
-            self._wall_timer = self._clock.callLater(max(remaining_s, 0), self._kill, Cause.EXPIRED)
+            self._wall_timer = self._clock.callLater(max(remaining_s, 0), self._kill, KillCause.EXPIRED)
 
     def _check_wall(self) -> None:
         self.on_wall_limit()
@@ -655,11 +655,11 @@ class OneShot:
             case Expiry.STARVED:
                 self._end_starved(timing.describe("the program"))
             case Expiry.EXCEEDED:
-                self._stop_at_time_limit(Cause.WALL)
+                self._stop_at_time_limit(KillCause.WALL)
 
     def _end_starved(self, message: str) -> None:
         self.starvation = message
-        self._kill(Cause.WALL)
+        self._kill(KillCause.WALL)
 
     def _measure_overtime(self) -> float:
         """Return the seconds of the current extension so far."""
@@ -693,9 +693,9 @@ class OneShot:
         cpu_left_s = self._limits.cpu_s - self._measure_cpu()
         free_bytes = self._measure_free_memory(self._task)
         if cpu_left_s <= 0:
-            self._stop_at_time_limit(Cause.CPU)
+            self._stop_at_time_limit(KillCause.CPU)
         elif free_bytes < 0:
-            self._kill(Cause.MEMORY)
+            self._kill(KillCause.MEMORY)
         else:
             self.meter.poll()
             if self._shutdown_meter is not None:
@@ -703,7 +703,7 @@ class OneShot:
             return _choose_check_delay(cpu_left_s, free_bytes)
         return 0.0
 
-    def _measure_free_memory(self, task: Task) -> int:
+    def _measure_free_memory(self, task: JvmTask) -> int:
         """Return how many bytes of memory are left until the watchdog ends the run."""
         return resident_limit(self._limits, task.stack_room) - self._usage.resident - self._jvm.file_bytes()
 
@@ -715,11 +715,11 @@ class OneShot:
     def _measure_cpu(self) -> float:
         return max(self._usage.cpu_s - self._usage_before.cpu_s, 0.0)
 
-    def _kill(self, cause: Cause) -> None:
+    def _kill(self, cause: KillCause) -> None:
         self._record_cause(cause)
         self._jvm.kill()
 
-    def _record_cause(self, cause: Cause) -> None:
+    def _record_cause(self, cause: KillCause) -> None:
         if self._cause is None and self._jvm.alive:
             self._update_usage()
             if cause in _TIME_CAUSES:
@@ -727,7 +727,7 @@ class OneShot:
             self._cause = cause
             self._was_gc_thrashing = cause in _TIME_CAUSES and self._is_gc_thrashing()
 
-    def _stop_at_time_limit(self, cause: Cause) -> None:
+    def _stop_at_time_limit(self, cause: KillCause) -> None:
         """End the run. Its verdict, output and times are final now, even if a thread dump follows."""
         if self._dump is not None:
             return
@@ -747,7 +747,7 @@ class OneShot:
         self._kill_timers.append(self._clock.callLater(DUMP_S, self._jvm.kill))
         self._watch_dump(task)
 
-    def _watch_dump(self, task: Task) -> None:
+    def _watch_dump(self, task: JvmTask) -> None:
         """Keep a JVM from using much more than its limits while its dump is awaited."""
         now = self._jvm.usage() or self._usage
         is_over_cpu = now.cpu_s - self._usage.cpu_s > DUMP_CPU_S
@@ -765,7 +765,7 @@ class OneShot:
         if self._task is None or self._usage.resident < divide_memory(self._task.limits.memory_bytes).heap:
             return False
         collector = self._jvm.read_collector()
-        is_busy = collector.working or self._cause is Cause.CPU
+        is_busy = collector.working or self._cause is KillCause.CPU
         return is_busy and collector.cpu_s - self._gc_before_s > self._measure_cpu() / 2
 
     def _on_end(self, ending: Ending) -> Ending:
@@ -785,7 +785,7 @@ class OneShot:
             self._detaching.callback(None)
         if self._task is None:
             return
-        if not self.has_program and self._cause not in {Cause.CANCELLED, Cause.EXPIRED}:
+        if not self.has_program and self._cause not in {KillCause.CANCELLED, KillCause.EXPIRED}:
             self._done.callback(self._build_start_failure())
             return
         run = self._build_run(self._task, ending)
@@ -824,15 +824,15 @@ class OneShot:
         self._usage = attrs.evolve(self._usage, cpu_s=cpu_s, peak=cgroup_usage.peak or self._usage.peak)
 
     def _collect_evidence(
-        self, task: Task, limits: Limits, ending: Ending, cgroup_usage: CgroupUsage
-    ) -> Evidence:
+        self, task: JvmTask, limits: Limits, ending: Ending, cgroup_usage: CgroupUsage
+    ) -> RunEvidence:
         # The report of an exit may be inside an unfinished record, and a test is retried after a kill.
         may_hide_exit = task.listener is not None and self._reader.has_partial_record
         is_exiting = self._exit is not None or may_hide_exit
         data_max = data_limit(
             limits, get_main_stack_bytes(task.options), get_thread_stack_bytes(task.options)
         )
-        return Evidence(
+        return RunEvidence(
             cause=self._cause,
             exit_code=ending.exit_code,
             signal=ending.signal,
@@ -847,7 +847,7 @@ class OneShot:
             gc_thrashing=self._was_gc_thrashing,
         )
 
-    def _build_run(self, task: Task, ending: Ending) -> Run:
+    def _build_run(self, task: JvmTask, ending: Ending) -> Run:
         limits = self._limits if self.has_program else task.limits
         cgroup_usage = self._jvm.cgroup_usage or CgroupUsage()
         self._apply_cgroup_usage(cgroup_usage)

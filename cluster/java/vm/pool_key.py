@@ -74,7 +74,7 @@ class PoolKey:
 
 
 @attrs.frozen
-class Change:
+class PoolChange:
     """The next change of the waiting JVMs: one to start, and before that perhaps one to end."""
 
     start: PoolKey
@@ -123,17 +123,17 @@ class Demand:
         """Forget the requests for this JDK."""
         self._counts = {key: count for key, count in self._counts.items() if key.java != java}
 
-    def next_change(self, waiting: Mapping[PoolKey, int]) -> Change | None:
+    def next_change(self, waiting: Mapping[PoolKey, int]) -> PoolChange | None:
         """Return the next change, given how many JVMs with each key wait; None if none is needed."""
         has_room = self._size > sum(waiting.values())
         if self._size > 1 and not waiting.get(self._default):
-            return Change(self._default, None if has_room else self._find_least_useful(waiting))
+            return PoolChange(self._default, None if has_room else self._find_least_useful(waiting))
         regular = [key for key, count in self._counts.items() if count >= REGULAR_COUNT]
         start = max(
             (self._default, *regular), key=lambda key: self._rate_usefulness(key, waiting.get(key, 0) + 1)
         )
         if has_room:
-            return Change(start)
+            return PoolChange(start)
         end = self._find_least_useful(waiting)
         if end is None:
             return None
@@ -141,7 +141,7 @@ class Demand:
         loss = self._rate_usefulness(end, waiting[end])
         if gain <= REPLACEMENT_GAIN * loss:
             return None
-        return Change(start, end)
+        return PoolChange(start, end)
 
     def _find_least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
         """Return the key whose last JVM is the least likely to be taken; the default key keeps one."""

@@ -51,7 +51,7 @@ READING = (b"pipe_read", b"pipe_wait")
 
 
 @attrs.frozen
-class Usage:
+class ProcessUsage:
     """Resources that a process has used; zeros where the host reports none.
 
     Attributes:
@@ -119,7 +119,7 @@ def _read_cpu_clock(pid: int) -> float | None:
         return None
 
 
-def read_usage(pid: int) -> Usage | None:
+def read_usage(pid: int) -> ProcessUsage | None:
     """Read a process's usage from `/proc`; None when the process is gone."""
     try:
         status = read_kernel_file(f"/proc/{pid}/status")
@@ -131,7 +131,7 @@ def read_usage(pid: int) -> Usage | None:
         return None
     kib = {name: int(value) * 1024 for name, value in _MEMORY_LINE.findall(status)}
     resident = kib.get(b"VmRSS", 0) + kib.get(b"VmPTE", 0)
-    return Usage(cpu, resident, kib.get(b"VmHWM", resident), kib.get(b"VmData", 0))
+    return ProcessUsage(cpu, resident, kib.get(b"VmHWM", resident), kib.get(b"VmData", 0))
 
 
 @attrs.frozen
@@ -327,7 +327,7 @@ class Jvm(ProcessProtocol):
         with contextlib.suppress(ProcessLookupError, PermissionError):
             lower(self.pid, "cpu", math.ceil(seconds) + 1)
 
-    def usage(self) -> Usage | None:
+    def usage(self) -> ProcessUsage | None:
         """Return the resources that the JVM has used until now; None if it is gone or has no known id."""
         usage = read_usage(self.pid) if self.pid and self.alive else None
         return None if usage is None else attrs.evolve(usage, cpu_s=self._subtract_steal(usage.cpu_s))
@@ -335,7 +335,7 @@ class Jvm(ProcessProtocol):
     def cpu_s(self) -> float:
         """Return the JVM's CPU time until now, much faster than `usage`; 0 if it is gone."""
         seconds = _read_cpu_clock(self.pid) if self.pid and self.alive else None
-        return (self.usage() or Usage()).cpu_s if seconds is None else self._subtract_steal(seconds)
+        return (self.usage() or ProcessUsage()).cpu_s if seconds is None else self._subtract_steal(seconds)
 
     def _subtract_steal(self, run_s: float) -> float:
         if self._steal_filter is None:

@@ -518,7 +518,7 @@ def decode_shared_result(payload: bytes, output_max: int) -> Run:
     is_too_long = max(len(value), len(stdout), len(stderr)) > output_max
     if not cursor.is_at_end or len(marks) % _MARK.size or is_too_long:
         raise RemoteProtocolError("bad_result")
-    if not _is_valid(Record(RecordKind.VALUE, value)):
+    if not _is_valid(LauncherRecord(RecordKind.VALUE, value)):
         raise RemoteProtocolError("bad_value")
     interleaving = Interleaving()
     errors_before = 0
@@ -571,7 +571,7 @@ class RecordKind(enum.StrEnum):
 
 
 @attrs.frozen
-class Record:
+class LauncherRecord:
     """A message from the launcher."""
 
     kind: RecordKind
@@ -632,7 +632,7 @@ class RecordReader:
         """After `allow`, also expect the records of the tracer, which have no nonce."""
         self._allowed_kinds |= {RecordKind.TRACE_STEPS}
 
-    def feed(self, data: bytes) -> Iterator[Record]:
+    def feed(self, data: bytes) -> Iterator[LauncherRecord]:
         """Add received bytes; yield each complete record."""
         if self.broken:
             return
@@ -654,7 +654,7 @@ class RecordReader:
                 return
             payload = bytes(self._data[_HEADER_BYTES:end])
             del self._data[:end]
-            record = Record(kind, payload[len(nonce) :])
+            record = LauncherRecord(kind, payload[len(nonce) :])
             if not _is_valid(record):
                 self._reject_stream()
                 return
@@ -676,7 +676,7 @@ class RecordReader:
         self._data.clear()
 
 
-def _is_valid(record: Record) -> bool:
+def _is_valid(record: LauncherRecord) -> bool:
     if record.kind is RecordKind.VALUE:
         try:
             record.payload.decode("utf-8")

@@ -16,8 +16,8 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from cluster.errors import RemoteProtocolError
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.flags import get_main_stack_bytes
-from cluster.java.vm.one_shot import WATCH_S, Task
-from cluster.java.vm.process import Ending, Jvm, Usage
+from cluster.java.vm.one_shot import WATCH_S, JvmTask
+from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
     RecordKind,
@@ -122,11 +122,11 @@ class SharedJvm:
         has_refused: whether that test left the allowlist or used an identity hash code.
     """
 
-    def __init__(self, clock: IReactorTime, jvm: Jvm, task: Task, allowance: Allowance) -> None:
+    def __init__(self, clock: IReactorTime, jvm: Jvm, task: JvmTask, allowance: Allowance) -> None:
         self._clock = clock
         self._jvm = jvm
         self._allowance = allowance
-        self._initial_usage = jvm.usage() or Usage()
+        self._initial_usage = jvm.usage() or ProcessUsage()
         self._usage = self._initial_usage
         self._peaks = PeakEstimator(self._initial_usage.resident)
         self._cpu_before_s = 0.0

@@ -8,12 +8,12 @@ import signal
 import attrs
 import msgspec
 
-from cluster.java.vm.protocol import Record, RecordKind
+from cluster.java.vm.protocol import LauncherRecord, RecordKind
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Run, Verdict
 
 
-class Cause(enum.StrEnum):
+class KillCause(enum.StrEnum):
     """Why the node ended a run."""
 
     WALL = "wall"
@@ -29,7 +29,7 @@ class Cause(enum.StrEnum):
 
 
 @attrs.frozen
-class Evidence:
+class RunEvidence:
     """Everything known about a finished run, either seen from outside the program or sent with the nonce.
 
     Attributes:
@@ -48,10 +48,10 @@ class Evidence:
             CPU time.
     """
 
-    cause: Cause | None
+    cause: KillCause | None
     exit_code: int | None
     signal: int | None
-    outcome: Record | None = None
+    outcome: LauncherRecord | None = None
     exiting: bool = False
     near_data_limit: bool = False
     near_cpu_limit: bool = False
@@ -63,7 +63,7 @@ class Evidence:
 
 
 _MEMORY_KINDS = {b"h": "heap", b"m": "metaspace", b"d": "direct", b"t": "threads", b"n": "native"}
-_MEMORY_SYMPTOMS = frozenset({None, Cause.WALL, Cause.CPU, Cause.MEMORY, Cause.EXPIRED})
+_MEMORY_SYMPTOMS = frozenset({None, KillCause.WALL, KillCause.CPU, KillCause.MEMORY, KillCause.EXPIRED})
 """Causes that running out of memory may lead to: if the program did, the verdict is the memory limit."""
 _ABORT_EXIT_CODE = 127
 """Exit code of `abort()` in the first process of a namespace, which its own signals don't end."""
@@ -82,7 +82,7 @@ _FAULT_SIGNALS = frozenset(
 )
 
 
-def judge(evidence: Evidence, limits: Limits) -> Run:
+def judge(evidence: RunEvidence, limits: Limits) -> Run:
     """Return the verdict with detail, message, value and exit; the caller fills in streams and figures."""
     exit_code, signal_number = _decode_exit(evidence)
     if memory_run := _judge_memory(evidence, limits):
@@ -90,14 +90,14 @@ def judge(evidence: Evidence, limits: Limits) -> Run:
     if evidence.cause is not None:
         return _judge_kill(evidence.cause, limits)
     if evidence.over_cpu_limit:  # the program ended by itself before the watchdog checked
-        cpu_run = _judge_kill(Cause.CPU, limits)
+        cpu_run = _judge_kill(KillCause.CPU, limits)
         return msgspec.structs.replace(cpu_run, exit_code=exit_code, signal=signal_number)
     if signal_number is not None:
         return _judge_signal(signal_number, evidence, limits)
     return _judge_exit(exit_code, evidence, limits)
 
 
-def _judge_memory(evidence: Evidence, limits: Limits) -> Run | None:
+def _judge_memory(evidence: RunEvidence, limits: Limits) -> Run | None:
     """Return the verdict on a program that ran out of memory; None for any other."""
     if evidence.cause not in _MEMORY_SYMPTOMS:
         return None
@@ -111,7 +111,7 @@ def _judge_memory(evidence: Evidence, limits: Limits) -> Run | None:
     return None
 
 
-def _judge_exit(exit_code: int | None, evidence: Evidence, limits: Limits) -> Run:
+def _judge_exit(exit_code: int | None, evidence: RunEvidence, limits: Limits) -> Run:
     outcome = evidence.outcome
     kind = None if outcome is None else outcome.kind
     if kind == RecordKind.EXCEPTION and exit_code:
@@ -129,7 +129,7 @@ def _judge_exit(exit_code: int | None, evidence: Evidence, limits: Limits) -> Ru
     return Run(Verdict.OK, value=value, exit_code=exit_code, exited_early=not has_returned)
 
 
-def _get_exception_message(record: Record | None) -> str:
+def _get_exception_message(record: LauncherRecord | None) -> str:
     if record is None or record.kind != RecordKind.EXCEPTION:
         return ""
     return record.payload[1:].decode("utf-8", "replace")
@@ -149,21 +149,21 @@ def _describe_exit(code: int) -> str:
     return f"exit code {code}"
 
 
-def was_killed_externally(evidence: Evidence) -> bool:
+def was_killed_externally(evidence: RunEvidence) -> bool:
     """Return whether a SIGKILL ended the run that came neither from this node nor from a kernel limit."""
     is_at_limit = evidence.out_of_memory or evidence.near_data_limit or evidence.near_cpu_limit
     is_decided = evidence.cause is not None or bool(get_memory_kind(evidence.outcome))
     return _decode_exit(evidence)[1] == signal.SIGKILL and not is_at_limit and not is_decided
 
 
-def get_memory_kind(record: Record | None) -> str:
+def get_memory_kind(record: LauncherRecord | None) -> str:
     """Return which part of memory ran out, according to the launcher's record; empty if none did."""
     if record is None or record.kind != RecordKind.EXCEPTION:
         return ""
     return _MEMORY_KINDS.get(record.payload[:1], "")
 
 
-def _decode_exit(evidence: Evidence) -> tuple[int | None, int | None]:
+def _decode_exit(evidence: RunEvidence) -> tuple[int | None, int | None]:
     """Return the exit code or the signal; the other one is None.
 
     A code above 128 without an orderly exit is a signal reported by bubblewrap, if it is one of those that
@@ -184,19 +184,19 @@ def _decode_exit(evidence: Evidence) -> tuple[int | None, int | None]:
     return code, None
 
 
-def _judge_kill(cause: Cause, limits: Limits) -> Run:
+def _judge_kill(cause: KillCause, limits: Limits) -> Run:
     match cause:
-        case Cause.WALL:
+        case KillCause.WALL:
             return Run(
                 Verdict.TIME_LIMIT, "wall", f"ran longer than {limits.wall_s:g} s", signal=signal.SIGKILL
             )
-        case Cause.CPU:
+        case KillCause.CPU:
             message = f"used more than {limits.cpu_s:g} s of processor time"
             return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal.SIGKILL)
-        case Cause.MEMORY:
+        case KillCause.MEMORY:
             return Run(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits), signal=signal.SIGKILL)
-        case Cause.STDOUT | Cause.STDERR | Cause.VALUE:
-            subject = {Cause.STDOUT: "standard output", Cause.STDERR: "standard error"}.get(
+        case KillCause.STDOUT | KillCause.STDERR | KillCause.VALUE:
+            subject = {KillCause.STDOUT: "standard output", KillCause.STDERR: "standard error"}.get(
                 cause, "the value"
             )
             return Run(
@@ -205,18 +205,18 @@ def _judge_kill(cause: Cause, limits: Limits) -> Run:
                 _describe_output_limit(subject, limits),
                 signal=signal.SIGKILL,
             )
-        case Cause.CHANNEL:
+        case KillCause.CHANNEL:
             message = "the program wrote to a file descriptor that it did not open"
             return Run(Verdict.RUNTIME_ERROR, message=message, signal=signal.SIGKILL)
-        case Cause.CANCELLED:
+        case KillCause.CANCELLED:
             return Run(Verdict.CANCELLED, message="cancelled", signal=signal.SIGKILL)
-        case Cause.EXPIRED:
+        case KillCause.EXPIRED:
             return Run(Verdict.EXPIRED, message="the job's deadline passed", signal=signal.SIGKILL)
-        case Cause.BROKEN:
+        case KillCause.BROKEN:
             return Run(Verdict.INTERNAL_ERROR, message="the JVM could not be started")
 
 
-def _judge_signal(signal_number: int, evidence: Evidence, limits: Limits) -> Run:
+def _judge_signal(signal_number: int, evidence: RunEvidence, limits: Limits) -> Run:
     if signal_number == signal.SIGXCPU or (signal_number == signal.SIGKILL and evidence.near_cpu_limit):
         message = f"used more than {limits.cpu_s:g} s of processor time"
         return Run(Verdict.TIME_LIMIT, "cpu", message, signal=signal_number)

@@ -14,7 +14,7 @@ from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import STDERR, STDOUT
 from cluster.java.vm.flags import OUT_OF_MEMORY
-from cluster.java.vm.process import Jvm, Usage
+from cluster.java.vm.process import Jvm, ProcessUsage
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB
@@ -407,10 +407,10 @@ def test_a_worn_compiler_serves_until_its_spare_is_warm() -> None:
 def grown(scene: Scene, by: float) -> FakeProcess:
     """Return the active compiler after an answer that left it with `by` times its initial memory."""
     first = scene.processes[0]
-    first.fake.used = Usage(resident=80 * MIB)
+    first.fake.used = ProcessUsage(resident=80 * MIB)
     first.warm()
     scene.compile()
-    first.fake.used = Usage(resident=int(by * 80 * MIB))
+    first.fake.used = ProcessUsage(resident=int(by * 80 * MIB))
     first.answer()
     return first
 
@@ -437,12 +437,12 @@ def test_a_compiler_that_grew_serves_until_its_spare_is_warm() -> None:
 
 def test_a_compiler_that_grew_and_has_a_spare_is_replaced_while_nobody_waits() -> None:
     scene = Scene()
-    scene.processes[0].fake.used = Usage(resident=80 * MIB)
+    scene.processes[0].fake.used = ProcessUsage(resident=80 * MIB)
     scene.processes[0].warm()
     scene.start_spare()
     scene.processes[1].warm()
     scene.compile()
-    scene.processes[0].fake.used = Usage(resident=800 * MIB)
+    scene.processes[0].fake.used = ProcessUsage(resident=800 * MIB)
     scene.processes[0].answer()
     assert scene.processes[0].fake.kills == 0
     scene.clock.advance(LOOK_AFTER_S)
@@ -462,7 +462,7 @@ def test_a_host_that_tells_no_memory_keeps_its_compiler() -> None:
     scene.processes[0].fake.used = None
     scene.processes[0].warm()
     scene.compile()
-    scene.processes[0].fake.used = Usage(resident=800 * MIB)
+    scene.processes[0].fake.used = ProcessUsage(resident=800 * MIB)
     scene.processes[0].answer()
     scene.clock.advance(LOOK_AFTER_S)
     assert len(scene.processes) == 1

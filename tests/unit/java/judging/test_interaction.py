@@ -13,7 +13,7 @@ from cluster.java.compile import entry_finder
 from cluster.java.execution.job_run import TRIES
 from cluster.java.judging.interaction import AFTER_S
 from cluster.java.sandbox.sandbox import CONTROL, STDERR
-from cluster.java.vm.process import Jvm, Usage
+from cluster.java.vm.process import Jvm, ProcessUsage
 from cluster.java.vm.starvation import Accounting, ThreadTimes
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
@@ -107,7 +107,7 @@ def test_two_sides_that_wait_for_each_other_are_the_program_s_fault(talk: Talk) 
 
 
 def test_a_program_that_computed_on_a_busy_host_did_not_wait_for_its_interactor(talk: Talk) -> None:
-    cast(Any, talk.scene.started[talk.program]).usage = lambda: Usage(cpu_s=1.0)
+    cast(Any, talk.scene.started[talk.program]).usage = lambda: ProcessUsage(cpu_s=1.0)
     talk.scene.clock.advance(5.0)
     talk.finish_one(talk.program, 137)
     talk.finish_one(talk.interactor, 137)

@@ -14,7 +14,7 @@ from cluster.java.style import checks
 from cluster.java.style.pool import IDLE_MIN, IDLE_S, StylePool
 from cluster.java.style.process import CHECKS_MAX, LIFETIME_S, RESIDENT_MAX
 from cluster.java.vm.one_shot import WATCH_S, OneShot
-from cluster.java.vm.process import Usage
+from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import FAILED, Answer
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict
 from tests.support.checkstyle import STYLE_CAPS, style_job
@@ -126,7 +126,9 @@ def test_a_jvm_is_ended_after_its_last_check(worker):
     assert [jvm.kills for jvm in jvms] == [1]
 
 
-@pytest.mark.parametrize("usage", [Usage(resident=RESIDENT_MAX + 1), Usage(cpu_s=STYLE_CAPS.cpu_s / 2 + 1)])
+@pytest.mark.parametrize(
+    "usage", [ProcessUsage(resident=RESIDENT_MAX + 1), ProcessUsage(cpu_s=STYLE_CAPS.cpu_s / 2 + 1)]
+)
 def test_a_jvm_that_has_used_much_memory_or_cpu_time_is_ended_after_its_response(worker, usage):
     jvm = worker.check()
     jvm.used = usage
@@ -139,7 +141,7 @@ def test_a_jvm_that_has_used_much_memory_or_cpu_time_is_ended_after_its_response
 def test_the_memory_limit_holds_during_a_later_check(worker):
     jvm = worker.check()
     worker.begin()
-    jvm.used = Usage(resident=2 * STYLE_CAPS.memory_bytes)
+    jvm.used = ProcessUsage(resident=2 * STYLE_CAPS.memory_bytes)
     worker.clock.advance(WATCH_S)
     assert jvm.kills
 

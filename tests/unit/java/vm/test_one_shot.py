@@ -14,8 +14,8 @@ from cluster.java.jdk.cds_archive import STEPS
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.flags import data_limit, divide_memory, resident_limit
-from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, OneShot, Task
-from cluster.java.vm.process import Collector, Usage
+from cluster.java.vm.one_shot import DYING_S, LISTING_S, START_S, WATCH_S, JvmTask, OneShot
+from cluster.java.vm.process import Collector, ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES, REPORTS_HALT, WARM_ORDER, WARM_TESTS_ORDER
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
@@ -44,7 +44,7 @@ class Tests(Scene):
     def __init__(self) -> None:
         super().__init__()
         self.listener = Listener()
-        task = Task(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
+        task = JvmTask(Entry("", "main"), {}, Input(), self.limits, opening=b"open", listener=self.listener)
         self.clock = Clock()
         self.jvm = FakeJvm()
         self.results = []
@@ -64,7 +64,7 @@ def test_the_limits_count_for_each_unit_test() -> None:
     )
     for number in range(1, 4):
         scene.clock.advance(1.5)
-        scene.jvm.used = Usage(cpu_s=0.9 * number)
+        scene.jvm.used = ProcessUsage(cpu_s=0.9 * number)
         scene.jvm.say(CHANNEL, b"O\0\0\0\x06output")
         scene.event(b"next")
     assert scene.jvm.kills == 0
@@ -80,7 +80,7 @@ def test_the_limits_count_for_each_unit_test() -> None:
 
 def test_junit_has_time_to_list_the_tests_whatever_their_limits() -> None:
     scene = Tests()
-    scene.jvm.used = Usage(cpu_s=5.0)
+    scene.jvm.used = ProcessUsage(cpu_s=5.0)
     scene.clock.advance(LISTING_S - 0.1)
     assert scene.jvm.kills == 0
     scene.clock.advance(0.2)
@@ -116,7 +116,7 @@ def test_unit_tests_are_warmed_up_first() -> None:
         jvm.say(CHANNEL, b"W\0\0\0\0")
     assert one_shot.is_fully_warm
     assert jvm.written[CONTROL] == b"open" + WARM_TESTS_ORDER + STEPS * WARM_ORDER
-    task = Task(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Listener())
+    task = JvmTask(Entry("", "main"), {}, Input(), Limits(), opening=b"open", listener=Listener())
     one_shot.run(task, 60.0)
     assert jvm.written[CONTROL].count(b"open") == 1
 
@@ -124,7 +124,7 @@ def test_unit_tests_are_warmed_up_first() -> None:
 def test_a_program_is_handed_over_when_the_jvm_waits_for_it() -> None:
     scene = Scene()
     assert scene.jvm.written == {}
-    scene.jvm.used = Usage(cpu_s=0.25)
+    scene.jvm.used = ProcessUsage(cpu_s=0.25)
     scene.ready()
     assert scene.jvm.written[STDIN] == b"in"
     assert b"class" in scene.jvm.written[CONTROL]
@@ -162,12 +162,12 @@ def test_the_earlier_of_wall_limit_and_deadline_ends_the_run(
 
 def test_cpu_time_before_the_program_is_not_charged() -> None:
     scene = Scene()
-    scene.jvm.used = Usage(cpu_s=5.0)
+    scene.jvm.used = ProcessUsage(cpu_s=5.0)
     scene.ready()
-    scene.jvm.used = Usage(cpu_s=5.9)
+    scene.jvm.used = ProcessUsage(cpu_s=5.9)
     scene.clock.advance(0.1)
     assert scene.jvm.kills == 0
-    scene.jvm.used = Usage(cpu_s=6.1)
+    scene.jvm.used = ProcessUsage(cpu_s=6.1)
     scene.clock.advance(0.1)
     assert scene.jvm.kills
     scene.jvm.end()
@@ -191,7 +191,7 @@ def test_a_program_that_exceeds_its_cpu_time_before_the_first_check_has_a_time_l
     """The result tells how much CPU time was used, and must not call that within the limit."""
     scene = Scene(cpu_s=0.01)
     scene.ready()
-    scene.jvm.used = Usage(cpu_s=0.03)
+    scene.jvm.used = ProcessUsage(cpu_s=0.03)
     scene.record(b"D")
     scene.jvm.end(0)
     assert scene.result.verdict is Verdict.TIME_LIMIT
@@ -203,7 +203,7 @@ def test_memory_that_the_kernel_keeps_for_files_counts() -> None:
     """An empty file takes a thousand bytes of kernel memory, which no process and no size limit counts."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(resident=100 * MIB)
+    scene.jvm.used = ProcessUsage(resident=100 * MIB)
     scene.jvm.files = 100 * MIB
     scene.clock.advance(0.1)
     assert scene.jvm.kills == 0
@@ -217,7 +217,7 @@ def test_memory_that_the_kernel_keeps_for_files_counts() -> None:
 def test_resident_memory_over_the_limit_ends_the_run() -> None:
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(resident=400 * MIB, peak=400 * MIB)
+    scene.jvm.used = ProcessUsage(resident=400 * MIB, peak=400 * MIB)
     scene.clock.advance(0.1)
     scene.jvm.end()
     assert scene.result.verdict is Verdict.MEMORY_LIMIT
@@ -294,7 +294,7 @@ def test_a_program_that_comes_during_a_step_of_the_warm_up_waits_for_its_end() -
     waiting = OneShot(Clock(), jvm := FakeJvm())
     jvm.say(CHANNEL, READY)
     waiting.warm_up()
-    waiting.run(Task(Entry("A", "run"), {}, Input(), Limits()), 60.0)
+    waiting.run(JvmTask(Entry("A", "run"), {}, Input(), Limits()), 60.0)
     before = waiting.has_program, jvm.written[CONTROL]
     jvm.say(CHANNEL, b"W" + bytes(4))
     assert before == (False, WARM_ORDER)
@@ -361,7 +361,7 @@ def test_a_flood_on_the_launchers_channel_ends_the_run_at_once() -> None:
 def test_the_cgroups_usage_counts_until_the_end() -> None:
     """The cgroup also counts what was used after the last check; usage before the program is subtracted."""
     scene = Scene()
-    scene.jvm.used = Usage(cpu_s=5.0, peak=MIB)
+    scene.jvm.used = ProcessUsage(cpu_s=5.0, peak=MIB)
     scene.jvm.cgroup_cpu_used = 4.0
     scene.ready()
     scene.jvm.used = None  # the process is gone before the next check
@@ -398,9 +398,9 @@ def test_a_program_near_its_cpu_limit_is_checked_sooner() -> None:
     """Otherwise a program could exceed its limit by as much as the time between two checks."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(cpu_s=0.97)
+    scene.jvm.used = ProcessUsage(cpu_s=0.97)
     scene.clock.advance(WATCH_S)
-    scene.jvm.used = Usage(cpu_s=1.01)
+    scene.jvm.used = ProcessUsage(cpu_s=1.01)
     scene.clock.advance(WATCH_S / 2)
     assert scene.jvm.kills
     scene.jvm.end()
@@ -413,10 +413,10 @@ def test_a_program_near_its_memory_limit_is_checked_sooner() -> None:
     scene = Scene()
     scene.ready()
     most = resident_limit(scene.limits)
-    scene.jvm.used = Usage(resident=most - 8 * MIB)
+    scene.jvm.used = ProcessUsage(resident=most - 8 * MIB)
     scene.clock.advance(WATCH_S)
     assert scene.jvm.kills == 0
-    scene.jvm.used = Usage(resident=most + 8 * MIB)
+    scene.jvm.used = ProcessUsage(resident=most + 8 * MIB)
     scene.clock.advance(WATCH_S / 10)
     assert scene.jvm.kills
     scene.jvm.end()
@@ -438,9 +438,9 @@ def test_measured_cpu_time_never_decreases() -> None:
     """The kernel's coarse counter, which is read where the fine one is unavailable, may lag behind."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(cpu_s=0.5)
+    scene.jvm.used = ProcessUsage(cpu_s=0.5)
     scene.clock.advance(WATCH_S)
-    scene.jvm.used = Usage(cpu_s=0.49)
+    scene.jvm.used = ProcessUsage(cpu_s=0.49)
     scene.clock.advance(WATCH_S)
     scene.jvm.end(0)
     assert scene.result.cpu_s == 0.5
@@ -451,7 +451,7 @@ def test_a_jvm_that_exits_near_its_data_limit_has_a_memory_limit(share: float, v
     """Without a control group, the last check of the memory is the evidence."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(data=int(share * data_limit(scene.limits)))
+    scene.jvm.used = ProcessUsage(data=int(share * data_limit(scene.limits)))
     scene.clock.advance(WATCH_S)
     scene.jvm.end(1)
     assert scene.result.verdict is verdict
@@ -464,7 +464,7 @@ def test_a_kill_near_the_cpu_limit_is_the_kernels_and_an_earlier_one_is_external
     """RLIMIT_CPU kills a program that the watchdog did not end in time."""
     scene = Scene()
     scene.ready()
-    scene.jvm.used = Usage(cpu_s=used)
+    scene.jvm.used = ProcessUsage(cpu_s=used)
     scene.clock.advance(WATCH_S)
     scene.jvm.end(137)
     verdict = Verdict.SIGNALLED if externally else Verdict.TIME_LIMIT
@@ -490,7 +490,7 @@ def test_time_that_went_into_collecting_a_full_heap_is_the_memory_limit(
         scene = Scene()
         scene.ready()
         resident = int(heap * divide_memory(scene.limits.memory_bytes).heap)
-        scene.jvm.used = Usage(cpu_s=cpu_s, resident=resident)
+        scene.jvm.used = ProcessUsage(cpu_s=cpu_s, resident=resident)
         scene.jvm.collects = collector
         scene.clock.advance(WATCH_S)
         scene.clock.advance(scene.limits.wall_s)
@@ -508,8 +508,10 @@ def test_garbage_collection_before_the_program_is_not_charged() -> None:
     jvm.say(CHANNEL, b"W" + bytes(4))
     results: list[Run] = []
     limits = Limits(wall_s=2.0, cpu_s=1.0)
-    one_shot.run(Task(Entry("A", "run"), {"A": b"class"}, Input(), limits), 60.0).addCallback(results.append)
-    jvm.used = Usage(cpu_s=1.01, resident=2 * divide_memory(limits.memory_bytes).heap)
+    one_shot.run(JvmTask(Entry("A", "run"), {"A": b"class"}, Input(), limits), 60.0).addCallback(
+        results.append
+    )
+    jvm.used = ProcessUsage(cpu_s=1.01, resident=2 * divide_memory(limits.memory_bytes).heap)
     jvm.collects = Collector(1.0, working=True)
     clock.advance(WATCH_S)
     jvm.end()

@@ -13,8 +13,8 @@ from cluster.java.vm.protocol import (
     ANSWER_MAX,
     NONCE_BYTES,
     AnswerBuffer,
+    LauncherRecord,
     Omission,
-    Record,
     RecordReader,
     decode_answer,
     encode_request,
@@ -98,7 +98,7 @@ def test_a_request_with_invalid_text_can_be_encoded() -> None:
 
 def reader() -> RecordReader:
     ready = RecordReader(64)
-    assert list(ready.feed(b"R" + packed(b""))) == [Record("R", b"")]
+    assert list(ready.feed(b"R" + packed(b""))) == [LauncherRecord("R", b"")]
     ready.allow(NONCE + EXIT_NONCE, 100)
     return ready
 
@@ -109,7 +109,7 @@ def test_records_come_whole_however_the_stream_is_cut(step: int) -> None:
     subject = reader()
     pieces = [stream[at : at + step] for at in range(0, len(stream), step)]
     found = [event for piece in pieces for event in subject.feed(piece)]
-    assert found == [Record("V", b"value"), Record("E", b"")]
+    assert found == [LauncherRecord("V", b"value"), LauncherRecord("E", b"")]
 
 
 @pytest.mark.parametrize(

@@ -15,8 +15,8 @@ from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.accounting import is_runnable, read_accounting
 from cluster.java.vm.junit_timeouts import parse_limit
-from cluster.java.vm.one_shot import OneShot, Task
-from cluster.java.vm.process import Usage
+from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import (
     Accounting,
@@ -122,7 +122,7 @@ class Host:
         self.one_shot.budget = WaitBudget.for_job(remaining_s)
         self.runs = []
         self.thread_ids = itertools.count(TEST_THREAD)
-        task = Task(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
+        task = JvmTask(Entry("", "main"), {}, Input(), Limits(wall_s=2, cpu_s=cpu_s), listener=listener)
         self.one_shot.run(task, remaining_s).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 
@@ -137,7 +137,7 @@ class Host:
         """Like `compute`, but each step has a new thread, whose counters end with it."""
         for _step in range(round(seconds / STEP_S)):
             self.compute(STEP_S, share, next(self.thread_ids))
-            self.jvm.used = Usage(cpu_s=self.jvm.cpu_s() + share * STEP_S)
+            self.jvm.used = ProcessUsage(cpu_s=self.jvm.cpu_s() + share * STEP_S)
             for thread in list(self.jvm.threads)[:-1]:
                 self.jvm.end_thread(thread)
 

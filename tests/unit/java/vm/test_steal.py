@@ -18,8 +18,8 @@ from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm import accounting, process
-from cluster.java.vm.one_shot import OneShot, Task
-from cluster.java.vm.process import Collector, Jvm, Usage
+from cluster.java.vm.one_shot import JvmTask, OneShot
+from cluster.java.vm.process import Collector, Jvm, ProcessUsage
 from cluster.java.vm.protocol import NONCE_BYTES
 from cluster.java.vm.starvation import ThreadTimes, WaitBudget
 from cluster.java.vm.steal import HostTicks, Kernel, StealFilter
@@ -105,7 +105,7 @@ class Guest:
         monkeypatch.setattr(accounting, "os", SimpleNamespace(listdir=lambda _path: ["1"]))
         monkeypatch.setattr(accounting, "read_thread", lambda _pid, thread: self.jvm.threads[thread])
         monkeypatch.setattr(process, "_read_cpu_clock", lambda _pid: self.run_s)
-        monkeypatch.setattr(process, "read_usage", lambda _pid: Usage(self.run_s))
+        monkeypatch.setattr(process, "read_usage", lambda _pid: ProcessUsage(self.run_s))
         monkeypatch.setattr(process, "read_collector", lambda _pid: Collector(self.run_s / 4))
         self.jvm = MeteredJvm()
         self.jvm.threads[1] = ThreadTimes(self.run_s)
@@ -118,7 +118,7 @@ class Guest:
         return HostTicks(round(self.busy_s * TICKS_PER_S), round(self.stolen_s * TICKS_PER_S))
 
     def start(self, listener=None, **limits):
-        task = Task(Entry("", "main"), {}, Input(), Limits(**limits), listener=listener)
+        task = JvmTask(Entry("", "main"), {}, Input(), Limits(**limits), listener=listener)
         self.one_shot.run(task, 120).addCallback(self.runs.append)
         self.jvm.say(CHANNEL, READY)
 

@@ -8,7 +8,7 @@ import pytest
 
 from cluster.java.sandbox.sandbox import STDOUT
 from cluster.java.vm.one_shot import DUMP_CPU_S, DUMP_S
-from cluster.java.vm.process import Usage
+from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.thread_dump import DUMP_MAX, STACK_MAX, ThreadDump
 from cluster.limits import MIB
 from cluster.wire.jobs import Verdict
@@ -91,7 +91,11 @@ def test_only_the_thread_dump_counts_after_the_time_limit():
 
 @pytest.mark.parametrize(
     ("used", "wait_s"),
-    [(Usage(), DUMP_S), (Usage(cpu_s=2 * DUMP_CPU_S), 0.02), (Usage(resident=4096 * MIB), 0.02)],
+    [
+        (ProcessUsage(), DUMP_S),
+        (ProcessUsage(cpu_s=2 * DUMP_CPU_S), 0.02),
+        (ProcessUsage(resident=4096 * MIB), 0.02),
+    ],
 )
 def test_a_jvm_that_prints_no_dump_is_killed_before_it_uses_much_more(used, wait_s):
     scene = reach_limit()
