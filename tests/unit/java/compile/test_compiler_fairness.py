@@ -8,7 +8,7 @@ from cluster.core.jobs.leader.probes import PROBE_S, PROBE_TENANT
 from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUNDS, SPARE_AFTER_S
 from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S
 from cluster.java.compile.warmup_sources import PROGRAMS
-from cluster.java.vm.process import Usage
+from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import Answer
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS
@@ -29,7 +29,7 @@ def compute(scene, seconds, cpu_share=1.0):
     """Let time pass while each process gets this share of a CPU."""
     for _ in range(round(seconds / STEP_S)):
         for process in scene.processes:
-            process.fake.used = Usage(process.fake.used.cpu_s + cpu_share * STEP_S)
+            process.fake.used = ProcessUsage(process.fake.used.cpu_s + cpu_share * STEP_S)
         scene.clock.advance(STEP_S)
 
 
@@ -142,14 +142,14 @@ def test_no_compilation_is_preempted_without_a_tenant_that_takes_more_than_its_s
 def test_a_compiler_that_grew_in_a_slow_compilation_does_not_stay_as_the_spare():
     scene = Scene()
     first = scene.processes[0]
-    first.fake.used = Usage(resident=80 * MIB)
+    first.fake.used = ProcessUsage(resident=80 * MIB)
     first.warm()
     scene.start_spare()
     scene.processes[1].warm()
     submit(scene, "ann")
     submit(scene, "bob")
     scene.clock.advance(SLOW_S)
-    first.fake.used = Usage(resident=int((GROWN + 1) * 80 * MIB))
+    first.fake.used = ProcessUsage(resident=int((GROWN + 1) * 80 * MIB))
     first.answer()
     scene.clock.advance(LOOK_AFTER_S)
     assert count_kills(scene) == [1, 0]
