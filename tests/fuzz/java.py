@@ -24,11 +24,11 @@ from cluster.java.trace.recording import Recording
 from cluster.java.unit_tests.integrity import analyze
 from cluster.java.vm.output import Demultiplexer
 from cluster.java.vm.protocol import (
-    Answer,
-    AnswerBuffer,
+    CompilerResponse,
     LauncherRecord,
     RecordReader,
-    decode_answer,
+    ResponseBuffer,
+    decode_response,
     decode_shared_result,
 )
 from cluster.java.vm.thread_dump import STACK_MAX, ThreadDump
@@ -76,7 +76,7 @@ def _analyze(data: bytes) -> None:
         found = finish(finding([data]))
     except MalformedClass:
         found = TestClasses()
-    compiled = Answer(1, 0, "", (), "", {"A": data}, origins={"A": 1})
+    compiled = CompilerResponse(1, 0, "", (), "", {"A": data}, origins={"A": 1})
     analysis = finish(analyze(compiled, found, ["ATest.java", "A.java"], 1))
     require(found.supertypes or analysis.reasons, "a class that can't be read is a reason")
 
@@ -117,7 +117,7 @@ def answer(data: bytes) -> None:
     if not data:
         return
     step, stream = 1 + data[0], data[1:]
-    buffer = AnswerBuffer()
+    buffer = ResponseBuffer()
     cut: list[bytes] = []
     try:
         for at in range(0, len(stream), step):
@@ -127,7 +127,7 @@ def answer(data: bytes) -> None:
     require(b"".join(_packed(one) for one in cut) == stream[: sum(4 + len(one) for one in cut)], "in order")
     for one in cut:
         try:
-            found = decode_answer(one)
+            found = decode_response(one)
         except RemoteProtocolError:
             continue
         chosen = choose(found.classes.values())

@@ -7,14 +7,14 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from cluster.java.vm.protocol import SUCCEEDED, Answer, CompilerOptions
+from cluster.java.vm.protocol import SUCCEEDED, CompilerOptions, CompilerResponse
 from cluster.wire.jobs import Source
 from tests.support.compiler_process import compiler
 from tests.support.libraries import needs_libraries
 
 pytestmark = [pytest.mark.integration, pytest.mark.exhaustive, needs_libraries]
 
-Compile = Callable[[dict[str, str]], Answer]
+Compile = Callable[[dict[str, str]], CompilerResponse]
 
 TESTS = {
     "BankTest.java": """import static org.junit.jupiter.api.Assertions.*;
@@ -74,7 +74,7 @@ def compile_(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Compile]:
     """Compile a program with `TESTS`, all in one compiler."""
     with compiler(tmp_path_factory.mktemp("compiler")) as ask:
 
-        def compile_with_tests(program: dict[str, str]) -> Answer:
+        def compile_with_tests(program: dict[str, str]) -> CompilerResponse:
             sources = [Source(name, text) for name, text in (*TESTS.items(), *program.items())]
             return ask(sources, CompilerOptions(libraries=("junit5",), own=len(TESTS)))
 

@@ -12,11 +12,11 @@ from cluster.config import JavaSettings
 from cluster.java.host import libraries
 from cluster.java.jdk import find, harness
 from cluster.java.vm.flags import compiler_flags
-from cluster.java.vm.protocol import Answer, decode_answer, encode_request
+from cluster.java.vm.protocol import CompilerResponse, decode_response, encode_request
 from cluster.limits import MIB
 from cluster.wire.jobs import Options, Source
 
-Ask = Callable[[Sequence[Source], Options], Answer]
+Ask = Callable[[Sequence[Source], Options], CompilerResponse]
 
 
 @contextmanager
@@ -36,10 +36,10 @@ def compiler(directory: Path) -> Iterator[Ask]:
         assert jvm.stdout is not None
         requests, answers = jvm.stdin, jvm.stdout
 
-        def ask(sources: Sequence[Source], options: Options) -> Answer:
+        def ask(sources: Sequence[Source], options: Options) -> CompilerResponse:
             requests.write(encode_request(1, sources, options))
             requests.flush()
-            return decode_answer(answers.read(int.from_bytes(answers.read(4), "big")))
+            return decode_response(answers.read(int.from_bytes(answers.read(4), "big")))
 
         yield ask
         jvm.kill()

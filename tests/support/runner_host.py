@@ -17,7 +17,7 @@ from cluster.java.compile.cache import CompilationCache
 from cluster.java.compile.entry_point import Entry
 from cluster.java.runner import JavaRunner
 from cluster.java.snapshot import NOTHING
-from cluster.java.vm.protocol import SUCCEEDED, Answer
+from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.limits import Limits
 from cluster.wire.jobs import Job, JobResult, Program, Source
 from tests.support.pool_scene import Scene
@@ -53,7 +53,7 @@ class Compiled:
     """A fake compiler that answers at once."""
 
     def __init__(self, classes: Mapping[str, bytes] | None = None) -> None:
-        self.answer = Answer(1, SUCCEEDED, "", (), "", classes or {"A": b""})
+        self.answer = CompilerResponse(1, SUCCEEDED, "", (), "", classes or {"A": b""})
 
     def compile(self, *_: object) -> Any:
         return succeed(self.answer)

@@ -24,7 +24,7 @@ from cluster.java.compile.wrapped_program import WrappedProgram, wrap_program
 from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
 from cluster.java.vm.flags import OUT_OF_MEMORY, compiler_flags
 from cluster.java.vm.process import Ending, Jvm
-from cluster.java.vm.protocol import AnswerBuffer, encode_request
+from cluster.java.vm.protocol import ResponseBuffer, encode_request
 from cluster.limits import MIB
 from cluster.wire.hints import SHORT_MAIN, WRONG_MAIN, Hint
 from cluster.wire.jobs import JobResult, Program, Source, Verdict
@@ -93,7 +93,7 @@ class Analyzer:
         self._clock = clock
         self._spawn = spawn
         self._jvm: Jvm | None = None
-        self._buffer = AnswerBuffer()
+        self._buffer = ResponseBuffer()
         self._stderr = b""
         self._queue: deque[_Pending] = deque()
         self._current: _Pending | None = None
@@ -167,7 +167,7 @@ class Analyzer:
             self._back_off(str(error))
             return
         self._jvm = jvm
-        self._buffer = AnswerBuffer()
+        self._buffer = ResponseBuffer()
         self._stderr = b""
         self._served = 0
         self._is_ready = self._is_killed = False

@@ -15,7 +15,7 @@ from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.java.compile.compiler_process import Compiled
-from cluster.java.vm.protocol import CRASHED, Answer, CompilerOptions, SupportWithJars
+from cluster.java.vm.protocol import CRASHED, CompilerOptions, CompilerResponse, SupportWithJars
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 from cluster.wire.traces import Tracing
@@ -74,7 +74,7 @@ class CompilationCache:
         self._clock = clock
         self._compiler = compiler
         self._cache_bytes = cache_bytes
-        self._cache: OrderedDict[bytes, tuple[Answer, int]] = OrderedDict()
+        self._cache: OrderedDict[bytes, tuple[CompilerResponse, int]] = OrderedDict()
         self._size = 0
         self._pending: dict[bytes, _Compilation] = {}
         self.hits = self.joined = 0
@@ -140,10 +140,10 @@ class CompilationCache:
 
     def _answered(self, answer: Compiled, key: bytes, compilation: _Compilation) -> None:
         self._pending.pop(key, None)
-        if isinstance(answer, Answer) and answer.status != CRASHED:
+        if isinstance(answer, CompilerResponse) and answer.status != CRASHED:
             self._store(key, answer)
         for waiter in compilation.waiters:
-            if isinstance(answer, Answer) or waiter is compilation.owner:
+            if isinstance(answer, CompilerResponse) or waiter is compilation.owner:
                 _settle(waiter, answer)
             else:  # the owner's limits ended the compilation; the other waiters have their own limits
                 _stop(waiter)
@@ -157,7 +157,7 @@ class CompilationCache:
             _stop(waiter)
             waiter.result.errback(failure)
 
-    def _store(self, key: bytes, answer: Answer) -> None:
+    def _store(self, key: bytes, answer: CompilerResponse) -> None:
         size = (
             _ENTRY_BYTES
             + len(answer.text)

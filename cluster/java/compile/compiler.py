@@ -28,7 +28,7 @@ from cluster.java.compile.ticket_queue import TicketQueue
 from cluster.java.host.errors import fault_of, is_transient
 from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Ending, Jvm
-from cluster.java.vm.protocol import CRASHED, Answer
+from cluster.java.vm.protocol import CRASHED, CompilerResponse
 from cluster.wire.jobs import Options, Source
 
 SPARE_AFTER_S = 10.0
@@ -392,7 +392,7 @@ class Compiler:
                 self.on_trouble("")
             self.on_ready(ready)
 
-    def _answered(self, instance: CompilerProcess, ticket: Ticket, answer: Answer) -> None:
+    def _answered(self, instance: CompilerProcess, ticket: Ticket, answer: CompilerResponse) -> None:
         self._compilations += 1
         if answer.status == CRASHED:
             self._crashes += 1
@@ -477,7 +477,7 @@ class Compiler:
 
     def _blame(self, ticket: Ticket, why: str) -> None:
         self._crashes += 1
-        ticket.result.callback(Answer(0, CRASHED, why, (), "", {}))
+        ticket.result.callback(CompilerResponse(0, CRASHED, why, (), "", {}))
 
     def stop(self) -> Deferred[None]:
         """Kill all compiler processes; the Deferred fires when they are reaped.

@@ -13,7 +13,7 @@ from cluster.errors import RemoteProtocolError
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.sandbox.sandbox import STDERR, STDIN, STDOUT
 from cluster.java.vm.process import Ending, Jvm
-from cluster.java.vm.protocol import Answer, AnswerBuffer, decode_answer, encode_request
+from cluster.java.vm.protocol import CompilerResponse, ResponseBuffer, decode_response, encode_request
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry, measure_extension
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
@@ -35,7 +35,7 @@ LOOK_AFTER_S = 0.5
 METER_AFTER_S = 0.1
 """Delay until the CPU wait of a compilation is measured; most have ended by then."""
 
-Compiled = Answer | Timing | str
+Compiled = CompilerResponse | Timing | str
 """A response; or the timing of a starved compilation; or another reason why there is no response."""
 
 _COMPLAINT_MAX = 2000
@@ -81,7 +81,7 @@ class CompilerProcess:
         self._clock = clock
         self._node_limit_s = node_limit_s
         self._warmups = warmup_rounds * len(PROGRAMS)
-        self._buffer = AnswerBuffer()
+        self._buffer = ResponseBuffer()
         self._number = 0
         self._warmups_done = 0
         self._timer: IDelayedCall = clock.callLater(START_S, self._stuck)
@@ -103,7 +103,7 @@ class CompilerProcess:
         self.on_slow: Callable[[], None] = lambda: None
         self.on_worn: Callable[[], None] = lambda: None
         self.on_expired: Callable[[Ticket, Compiled], None] = lambda _ticket, _reason: None
-        self.on_answer: Callable[[Ticket, Answer], None] = lambda _ticket, _answer: None
+        self.on_answer: Callable[[Ticket, CompilerResponse], None] = lambda _ticket, _answer: None
         jvm.on_data = self._received
         jvm.ended.addCallback(self._ended)
 
@@ -203,12 +203,12 @@ class CompilerProcess:
         elif descriptor == STDOUT and not self.killed_by_node:
             try:
                 for payload in self._buffer.feed(data):
-                    self._answered(decode_answer(payload))
+                    self._answered(decode_response(payload))
             except RemoteProtocolError as error:
                 self.complaint = f"its answer is malformed ({error})"
                 self.kill()
 
-    def _answered(self, answer: Answer) -> None:
+    def _answered(self, answer: CompilerResponse) -> None:
         if answer.number != self._number:
             raise RemoteProtocolError("unexpected_number")
         if not self.ready:

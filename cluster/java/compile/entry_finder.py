@@ -18,7 +18,7 @@ from cluster.java.compile.classfile import MalformedClass
 from cluster.java.compile.entry_point import Entry, NoEntry, choosing
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.compile.tests_finder import TestClasses, finding
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 
 AT_ONCE = 16
 """Steps that are taken in the first reactor turn; a program of many classes needs more turns."""
@@ -40,7 +40,7 @@ class EntryFinder:
 
     @inlineCallbacks
     def choose(
-        self, answer: Answer, wanted: str, files: Sequence[str] = ("",), expected: str = ""
+        self, answer: CompilerResponse, wanted: str, files: Sequence[str] = ("",), expected: str = ""
     ) -> Generator[Deferred[Any], Any, Entry | NoEntry]:
         """Choose like `entry_point.choose`; at once if the result is cached or the classes are few.
 
@@ -58,7 +58,7 @@ class EntryFinder:
 
     @inlineCallbacks
     def with_tests(
-        self, answer: Answer, sources: Iterable[str]
+        self, answer: CompilerResponse, sources: Iterable[str]
     ) -> Generator[Deferred[Any], Any, TestClasses]:
         """Find the classes with unit tests like `tests_finder.finding`; none where a class can't be read.
 
@@ -71,7 +71,7 @@ class EntryFinder:
             return TestClasses()
         return found
 
-    def complete(self, answer: Answer, work: Generator[None, None, T]) -> Deferred[T]:
+    def complete(self, answer: CompilerResponse, work: Generator[None, None, T]) -> Deferred[T]:
         """Set `answer.varies` and finish `work`."""
 
         def all_steps() -> Generator[None, None, T]:

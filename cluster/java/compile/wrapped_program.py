@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from cluster.api.compile_only import COMPILE_ONLY_FILE
 from cluster.java.compile.line_numbers import renumber_lines
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 from cluster.source.bare_statements import (
     LINE_END,
     Origin,
@@ -112,7 +112,9 @@ class WrappedProgram:
         )
         return Cursor(cursor.source, copy.offset + count_units(self._text[copy.start : offset]))
 
-    def restore(self, compilation: Compilation, answer: Answer) -> tuple[Compilation, Answer]:
+    def restore(
+        self, compilation: Compilation, answer: CompilerResponse
+    ) -> tuple[Compilation, CompilerResponse]:
         """Return the compiler's results with the author's lines. The cached `answer` does not change."""
         diagnostics = tuple(dict.fromkeys(map(self._restore_diagnostic, answer.diagnostics)))
         text = self._restore_text(answer.text)

@@ -26,7 +26,7 @@ from cluster.java.execution.support_files import (
 )
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
-from cluster.java.vm.protocol import CRASHED, FAILED, Answer, describe_first_error
+from cluster.java.vm.protocol import CRASHED, FAILED, CompilerResponse, describe_first_error
 from cluster.wire.jobs import Compilation, DataFile, Input, JobResult, Verdict
 
 
@@ -70,24 +70,24 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     )
     if isinstance(compiled, JobResult):
         return compiled
-    compilation, answer = wrapped.restore(*compiled) if wrapped else compiled
-    if answer.status == CRASHED:
+    compilation, response = wrapped.restore(*compiled) if wrapped else compiled
+    if response.status == CRASHED:
         compilation = msgspec.structs.replace(compilation, crashed=True)
-        return JobResult(Verdict.COMPILE_ERROR, answer.crash, compilation)
-    if answer.status == FAILED:
-        compilation, message = add_jar_hint(program, compilation, describe_first_error(answer))
+        return JobResult(Verdict.COMPILE_ERROR, response.crash, compilation)
+    if response.status == FAILED:
+        compilation, message = add_jar_hint(program, compilation, describe_first_error(response))
         return JobResult(Verdict.COMPILE_ERROR, message, compilation)
     files = [source.name for source in program.sources]
     wanted = program.main_class
     expected = program.options.expected_class
-    if expected and not wanted and program.support is not None and not _is_compiled(expected, answer):
+    if expected and not wanted and program.support is not None and not _is_compiled(expected, response):
         is_provided = yield work.in_thread(provides, program.support, expected)
         wanted = expected if is_provided else ""
-    entry_point = yield work.entry_finder.choose(answer, wanted, files, expected)
-    if isinstance(entry_point, NoEntry) and _may_be_in_jar(work, wanted, answer):
+    entry_point = yield work.entry_finder.choose(response, wanted, files, expected)
+    if isinstance(entry_point, NoEntry) and _may_be_in_jar(work, wanted, response):
         entry_point = Entry(wanted.replace("/", "."), MAIN)
     if isinstance(entry_point, NoEntry):
-        text = f"{answer.text}error: {entry_point.message}\n"
+        text = f"{response.text}error: {entry_point.message}\n"
         compilation = msgspec.structs.replace(
             compilation, text=text, hints=(locate_hint(entry_point, program.sources),)
         )
@@ -95,29 +95,29 @@ def compile_program(work: JobRun) -> Generator[Deferred[Any], Any, JobResult | C
     hints = describe_other_mains(entry_point)
     options = program.options
     has_chosen_assertions = options.assertions or options.assertions_off
-    if not has_chosen_assertions and has_assertions(answer.classes.values()):
+    if not has_chosen_assertions and has_assertions(response.classes.values()):
         hints += yield work.in_thread(describe_assertions, program.sources)
     compilation = msgspec.structs.replace(
         add_module_warnings(program, compilation),
         hints=hints,
         main_class=entry_point.main_class,
         entry=entry_point.kind,
-        varies=may_vary(program, answer) or not _is_compiled(entry_point.main_class, answer),
+        varies=may_vary(program, response) or not _is_compiled(entry_point.main_class, response),
     )
-    return CompiledProgram(compilation, {**answer.classes, **answer.beside})
+    return CompiledProgram(compilation, {**response.classes, **response.beside})
 
 
-def _is_compiled(name: str, answer: Answer) -> bool:
+def _is_compiled(name: str, response: CompilerResponse) -> bool:
     internal_name = name.replace(".", "/")
-    return internal_name in answer.classes or internal_name in answer.beside
+    return internal_name in response.classes or internal_name in response.beside
 
 
-def _may_be_in_jar(work: JobRun, wanted: str, answer: Answer) -> bool:
+def _may_be_in_jar(work: JobRun, wanted: str, response: CompilerResponse) -> bool:
     """Return whether the main class may be in a jar, like a test runner. If it is not, the JVM reports that.
 
     A library's class has a package. A name without one is mistyped, and gets a list of the program's classes.
     """
     wanted = wanted.replace(".", "/")
-    if not wanted or _is_compiled(wanted, answer):
+    if not wanted or _is_compiled(wanted, response):
         return False
     return bool(list_jars(work.program) or ("/" in wanted and work.options.libraries))

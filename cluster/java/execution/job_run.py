@@ -29,7 +29,7 @@ from cluster.java.vm.live_output import LiveOutput
 from cluster.java.vm.one_shot import JvmTask, OneShot
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
-from cluster.java.vm.protocol import CRASHED, Answer, CompilerOptions, jar_files
+from cluster.java.vm.protocol import CRASHED, CompilerOptions, CompilerResponse, jar_files
 from cluster.java.vm.source_files import add_sources, measure_extra_tmp_bytes
 from cluster.java.vm.starvation import Expiry, Timing, WaitBudget, decide_expiry
 from cluster.limits import INPUT_MAX, Limits, bounded
@@ -257,7 +257,7 @@ class JobRun:
     @inlineCallbacks
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float = 0.0, *, shared: bool = False
-    ) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, Answer]]:
+    ) -> Generator[Deferred[Any], Any, JobResult | tuple[Compilation, CompilerResponse]]:
         """Compile sources; return the compiler's response, which may have errors, or else a result.
 
         Fails with WorkerUnavailable if this worker has no compiler now, and with JobStarved.
@@ -274,34 +274,34 @@ class JobRun:
         pending = self._toolchain.classes.compile(sources, options, limit_s, self.remaining_s, scope)
         self._stop = pending.cancel
         try:
-            answer = yield pending
+            response = yield pending
         except CancelledError:
             return JobResult(Verdict.CANCELLED, "cancelled")
         finally:
             self._stop = lambda: None
         compilation = Compilation(seconds=self._reactor.seconds() - began_at, java=self._toolchain.version)
-        if answer == UNAVAILABLE:
+        if response == UNAVAILABLE:
             self._context.toolchains.doubt(self._toolchain, compiles=False)
             raise WorkerUnavailable
-        if answer == BUSY:
+        if response == BUSY:
             raise WorkerUnavailable
-        if isinstance(answer, Timing):
-            raise JobStarved(answer.describe("the compiler"))
-        if answer == "expired":
+        if isinstance(response, Timing):
+            raise JobStarved(response.describe("the compiler"))
+        if response == "expired":
             return JobResult(Verdict.EXPIRED, "the job's deadline passed before it was compiled", compilation)
-        if answer == "compile":
+        if response == "compile":
             run = Run(Verdict.TIME_LIMIT, "compile", f"compiling took longer than {limit_s:g} s")
             return JobResult(run.verdict, run.message, compilation, (run,))
         compilation = msgspec.structs.replace(
-            compilation, diagnostics=answer.diagnostics, text=answer.text or answer.crash
+            compilation, diagnostics=response.diagnostics, text=response.text or response.crash
         )
-        if options.uses is not None and answer.status != CRASHED:
-            compilation = msgspec.structs.replace(compilation, uses=answer.uses)
-        errors = [diagnostic for diagnostic in answer.diagnostics if diagnostic.severity == "error"]
+        if options.uses is not None and response.status != CRASHED:
+            compilation = msgspec.structs.replace(compilation, uses=response.uses)
+        errors = [diagnostic for diagnostic in response.diagnostics if diagnostic.severity == "error"]
         if errors:
             hint = yield self.in_thread(self._find_hint, errors, sources, options)
             compilation = msgspec.structs.replace(compilation, hints=(hint,) if hint else ())
-        return compilation, answer
+        return compilation, response
 
     def _find_hint(
         self, errors: list[Diagnostic], sources: Sequence[Source], options: Options

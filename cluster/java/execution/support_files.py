@@ -7,7 +7,7 @@ import msgspec
 from cluster.api.jars import JAR_ENDING, JAR_ENTRIES_MAX
 from cluster.archives.member import ArchiveError
 from cluster.archives.zip_file import list_zip
-from cluster.java.vm.protocol import Answer, CompilerOptions, jar_files
+from cluster.java.vm.protocol import CompilerOptions, CompilerResponse, jar_files
 from cluster.wire.jobs import DataFile, Options, Program, Support
 
 
@@ -25,12 +25,12 @@ def list_jars(program: Program) -> tuple[str, ...]:
     return (*names, *(jar.path for jar in jar_files(program.support)))
 
 
-def may_vary(program: Program, answer: Answer) -> bool:
+def may_vary(program: Program, response: CompilerResponse) -> bool:
     """Return whether two runs may differ: true unless all of the program's code was scanned, and is constant.
 
     The scan does not read jars. It sees each reference to a library's class.
     """
-    return answer.varies is not False or bool(list_jars(program))
+    return response.varies is not False or bool(list_jars(program))
 
 
 def provides(support: Support, class_name: str) -> bool:

@@ -16,7 +16,7 @@ from cluster.java.sandbox.advice import explain_permission
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 from cluster.limits import Limits
 from cluster.wire.jobs import DEFAULT_OPTIONS, Input, Run, Source, Verdict
 
@@ -107,7 +107,7 @@ def run_self_test(
         answer = yield first
     except CancelledError:
         raise fault_of(advice(f"the compiler does not start: {compiler.complaint}", namespaces)) from None
-    if not isinstance(answer, Answer):
+    if not isinstance(answer, CompilerResponse):
         raise HostExhausted(f"the test compilation did not end ({answer})")
     if not answer.classes:
         raise EnvironmentFault(
@@ -123,7 +123,7 @@ def run_probe(
     pool: RunnerPool,
     key: PoolKey,
     limits: Limits,
-    answer: Answer,
+    answer: CompilerResponse,
     retry_rule: RetryRule,
     *,
     namespaces: bool,

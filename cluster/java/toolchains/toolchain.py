@@ -35,7 +35,7 @@ from cluster.java.vm.flags import compiler_flags, compiler_kernel_limits
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.process import Jvm
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 from cluster.limits import Limits
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import DEFAULT_OPTIONS, Diagnostic, Options, Source
@@ -209,7 +209,7 @@ class Toolchain:
     def check(self, pool: RunnerPool) -> Generator[Deferred[Any], Any, None]:
         """Compile and run another program, like a job. Fails with EnvironmentFault if that does not work."""
         answer = yield self.compile((PROBE,), DEFAULT_OPTIONS, FIRST_COMPILE_S, CHECK_S)
-        if not isinstance(answer, Answer) or not answer.classes:
+        if not isinstance(answer, CompilerResponse) or not answer.classes:
             raise EnvironmentFault("its compiler does not work")
         limits = self._context.default_limits
         namespaces = self.sandbox.confined

@@ -8,7 +8,7 @@ import msgspec
 
 from cluster.java.compile.line_numbers import Lines, read_lines
 from cluster.java.compile.tests_finder import IgnoredTest, TestClasses
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 from cluster.wire.jobs import IGNORED_TEST_CODE, Compilation, Diagnostic, Source
 
 WARNINGS_MAX = 100
@@ -21,7 +21,7 @@ def describe_ignored(test: IgnoredTest) -> str:
 
 
 def warn_of_ignored(
-    compilation: Compilation, answer: Answer, found: TestClasses, sources: Sequence[Source]
+    compilation: Compilation, answer: CompilerResponse, found: TestClasses, sources: Sequence[Source]
 ) -> Generator[None, None, Compilation]:
     """Add a warning for each ignored test, in short steps; `sources` are in the compiler's order."""
     warnings = []

@@ -25,7 +25,7 @@ from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.unit_tests.jar_classes import JarClass
 from cluster.java.unit_tests.own_members import OwnMembers
 from cluster.java.unit_tests.safe_api import OF_OBJECT, find_rule, find_trace_reader, is_harmless_call
-from cluster.java.vm.protocol import Answer, Tie
+from cluster.java.vm.protocol import CompilerResponse, Tie
 from cluster.wire.jobs import OTHER_PLACES_MAX, SourceLine, Unverified, UnverifiedKind
 
 REASONS_MAX = 50
@@ -117,7 +117,7 @@ class _Use:
 
 
 def analyze(
-    answer: Answer,
+    answer: CompilerResponse,
     found: TestClasses,
     files: Sequence[str],
     own: int,
@@ -174,7 +174,11 @@ def analyze(
 
 
 def add_clashes(
-    analysis: Analysis, answer: Answer, files: Sequence[str], hiding: Iterable[str], missing: Iterable[str]
+    analysis: Analysis,
+    answer: CompilerResponse,
+    files: Sequence[str],
+    hiding: Iterable[str],
+    missing: Iterable[str],
 ) -> Analysis:
     """Add the reasons that submitted classes replace those of a jar, and that a jar supplies missing ones."""
     reasons = [
@@ -209,7 +213,7 @@ def _order(reason: Unverified) -> tuple[bool, str, int]:
 
 
 def _locate(
-    answer: Answer, files: Sequence[str], uses: Iterable[_Use], allowed: Collection[str]
+    answer: CompilerResponse, files: Sequence[str], uses: Iterable[_Use], allowed: Collection[str]
 ) -> Generator[None, None, list[Finding]]:
     findings: list[Finding] = []
     # The uses come from sets, and a stub's message names the first of its statement.
@@ -263,7 +267,7 @@ def _merge(ties: Sequence[Unverified], findings: Iterable[Finding]) -> tuple[Unv
 
 
 def _add_helpers(
-    answer: Answer, found: TestClasses, own: int, trusted: Collection[str]
+    answer: CompilerResponse, found: TestClasses, own: int, trusted: Collection[str]
 ) -> Generator[None, None, TestClasses]:
     secret = set(found.secret)
     for name, source in answer.origins.items():
@@ -274,7 +278,7 @@ def _add_helpers(
 
 
 def _find_submitted(
-    answer: Answer, found: TestClasses, own: int, *, strict: bool
+    answer: CompilerResponse, found: TestClasses, own: int, *, strict: bool
 ) -> Generator[None, None, tuple[list[str], frozenset[str]]]:
     """Return the classes to analyze, and the submission's own test classes that the tests do not mention."""
     if not own:
@@ -357,7 +361,7 @@ class _Scan:
 
     def __init__(
         self,
-        answer: Answer,
+        answer: CompilerResponse,
         found: TestClasses,
         submitted: Iterable[str],
         trusted: Collection[str],

@@ -32,8 +32,8 @@ from cluster.java.vm.protocol import (
     CRASHED,
     FAILED,
     SUCCEEDED,
-    Answer,
     CompilerOptions,
+    CompilerResponse,
     DeclaredTest,
     Omission,
     describe_first_error,
@@ -172,7 +172,7 @@ def compiled_with_tests(
 
 @inlineCallbacks
 def _analyze(
-    work: JobRun, answer: Answer, found: TestClasses, sources: Sequence[Source]
+    work: JobRun, answer: CompilerResponse, found: TestClasses, sources: Sequence[Source]
 ) -> Generator[Deferred[Any], Any, Analysis]:
     tests = work.program.unit_tests or UnitTests()
     names = [source.name for source in sources]
@@ -206,7 +206,7 @@ def _list_helpers(tests: UnitTests) -> tuple[str, ...]:
     return tuple(sorted(name for name in names if not is_covered(name, tests.trusted)))
 
 
-def _compare_with_task(answer: Answer, tests: UnitTests) -> tuple[set[str], set[str]]:
+def _compare_with_task(answer: CompilerResponse, tests: UnitTests) -> tuple[set[str], set[str]]:
     """Return the submitted classes in a wrong package, and the missing ones that the tests refer to.
 
     The compiler accepts a simple name in any package, and takes a missing class from a jar.
@@ -230,8 +230,12 @@ def _encode_constant(text: str) -> bytes:
 
 @inlineCallbacks
 def _stub_forbidden(
-    work: JobRun, sources: Sequence[Source], options: CompilerOptions, first: Answer, reported: Analysis
-) -> Generator[Deferred[Any], Any, JobResult | tuple[Answer, Analysis]]:
+    work: JobRun,
+    sources: Sequence[Source],
+    options: CompilerOptions,
+    first: CompilerResponse,
+    reported: Analysis,
+) -> Generator[Deferred[Any], Any, JobResult | tuple[CompilerResponse, Analysis]]:
     """Compile with stubs until no reason is left; if that fails, return the first result."""
     answer = first
     analysis = reported
@@ -253,7 +257,7 @@ def _stub_forbidden(
     return first, reported
 
 
-def _find_loss(before: Answer, after: Answer, own: int) -> str:
+def _find_loss(before: CompilerResponse, after: CompilerResponse, own: int) -> str:
     """Return why the stubs of forbidden uses have cost the tests a part; empty if they have not."""
     earlier = set(before.omitted)
     for omission in after.omitted:

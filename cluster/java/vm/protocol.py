@@ -33,7 +33,7 @@ from cluster.wire.jobs import (
 )
 from cluster.wire.uses import ApiRemark, ApiRemarkKind, ApiUse, UseReport, UseSearch
 
-ANSWER_MAX = 32 * MIB
+RESPONSE_BYTES_MAX = 32 * MIB
 """Maximum bytes of one compilation's response; the compiler itself stops at 24 MiB of classes."""
 NONCE_BYTES = 16
 """Length of each of a task's two nonces: the outcome's is well hidden from programs, the exit's less so."""
@@ -194,7 +194,7 @@ class Tie:
 
 
 @attrs.define
-class Answer:
+class CompilerResponse:
     """Result of one compilation.
 
     Attributes:
@@ -229,13 +229,13 @@ class Answer:
     varies: bool | None = attrs.field(default=None, eq=False, repr=False)
 
 
-def describe_first_error(answer: Answer) -> str:
+def describe_first_error(response: CompilerResponse) -> str:
     """Return the first error in the sources, on one line."""
-    for found in answer.diagnostics:
+    for found in response.diagnostics:
         if found.severity == "error":
             summary = found.message.splitlines()[0] if found.message else found.code
             return f"{found.file}:{found.line}: {summary}" if found.file else summary
-    return answer.omitted[0].message if answer.omitted else "the source does not compile"
+    return response.omitted[0].message if response.omitted else "the source does not compile"
 
 
 def _encode_texts(names: Sequence[str]) -> bytes:
@@ -306,7 +306,7 @@ def _encode_source(source: Source) -> bytes:
     return _encode_text(source.name) + _encode_text(source.text.removeprefix("\ufeff"))
 
 
-def decode_answer(data: bytes) -> Answer:
+def decode_response(data: bytes) -> CompilerResponse:
     """Decode a response's payload.
 
     Raises:
@@ -327,7 +327,7 @@ def decode_answer(data: bytes) -> Answer:
     replaced = tuple(cursor.read_text() for _ in range(cursor.read_number()))
     classes = _read_classes(cursor)
     beside = _read_classes(cursor)
-    answer = Answer(
+    response = CompilerResponse(
         number=number,
         status=status,
         crash=crash,
@@ -339,18 +339,18 @@ def decode_answer(data: bytes) -> Answer:
         beside=beside,
     )
     if not cursor.is_at_end:
-        answer.origins = {cursor.read_text(): cursor.read_number() for _ in range(cursor.read_number())}
-        answer.declared = tuple(
+        response.origins = {cursor.read_text(): cursor.read_number() for _ in range(cursor.read_number())}
+        response.declared = tuple(
             DeclaredTest(cursor.read_text(), cursor.read_text(), tuple(cursor.read_text().split()))
             for _ in range(cursor.read_number())
         )
-        answer.ties = tuple(
+        response.ties = tuple(
             Tie(cursor.read_text(), cursor.read_text(), cursor.read_number(), cursor.read_text())
             for _ in range(cursor.read_number())
         )
     if not cursor.is_at_end:
-        answer.uses = _read_use_report(cursor)
-    return answer
+        response.uses = _read_use_report(cursor)
+    return response
 
 
 def _read_classes(cursor: _Cursor) -> dict[str, bytes]:
@@ -390,7 +390,7 @@ def _read_diagnostic(cursor: _Cursor) -> Diagnostic:
     )
 
 
-class AnswerBuffer:
+class ResponseBuffer:
     """Splits the compiler's stream into payloads."""
 
     def __init__(self) -> None:
@@ -400,12 +400,12 @@ class AnswerBuffer:
         """Add received bytes; yield each complete payload.
 
         Raises:
-            RemoteProtocolError: the announced length of a payload is above `ANSWER_MAX`.
+            RemoteProtocolError: the announced length of a payload is above `RESPONSE_BYTES_MAX`.
         """
         self._data += data
         while len(self._data) >= _LENGTH_BYTES:
             length = int.from_bytes(self._data[:_LENGTH_BYTES], "big")
-            if length > ANSWER_MAX:
+            if length > RESPONSE_BYTES_MAX:
                 raise RemoteProtocolError("oversize")
             if len(self._data) < _LENGTH_BYTES + length:
                 return

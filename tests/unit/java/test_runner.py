@@ -34,7 +34,7 @@ from cluster.java.sandbox.confinement import Confinement
 from cluster.java.sandbox.sandbox import INFO, Sandbox
 from cluster.java.vm.pool import RunnerPool
 from cluster.java.vm.process import Jvm
-from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
+from cluster.java.vm.protocol import CRASHED, SUCCEEDED, CompilerResponse
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Job, JobResult, Program, Source, Verdict, has_deterministic_verdict
 from tests.conftest import LoggedFailures
@@ -244,7 +244,7 @@ def test_a_crash_of_the_compiler_is_told_as_one(tmp_path: Path) -> None:
     """The host may have caused the crash, so no cache keeps the answer (C2)."""
     scene, outcomes = Scene(), list[JobResult | None]()
     compiled = Compiled()
-    compiled.answer = Answer(0, CRASHED, "the compiler ran out of stack", (), "", {})
+    compiled.answer = CompilerResponse(0, CRASHED, "the compiler ran out of stack", (), "", {})
     java = started(scene, tmp_path, compiled)
     java.run(Job("0" * 32, 1, Program((Source("", "class A {}"),))), 60.0).addCallback(outcomes.append)
     assert outcomes[0] is not None
@@ -254,7 +254,7 @@ def test_a_crash_of_the_compiler_is_told_as_one(tmp_path: Path) -> None:
 
 def test_what_is_kept_of_where_a_program_starts_is_bounded() -> None:
     """Callers may name any number of classes of the same program."""
-    found = Answer(1, SUCCEEDED, "", (), "", {"C": class_without_entry("C")})
+    found = CompilerResponse(1, SUCCEEDED, "", (), "", {"C": class_without_entry("C")})
     clock, told = Clock(), list[Entry | NoEntry]()
     chooser = entry_finder.EntryFinder(clock)
     for number in range(10 * entry_finder.CACHED_MAX):

@@ -10,7 +10,7 @@ from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.task import Clock
 
 from cluster.java.compile.cache import CompilationCache, key_of
-from cluster.java.vm.protocol import CRASHED, FAILED, SUCCEEDED, Answer, CompilerOptions
+from cluster.java.vm.protocol import CRASHED, FAILED, SUCCEEDED, CompilerOptions, CompilerResponse
 from cluster.wire.jobs import DEFAULT_OPTIONS, DataFile, Options, Source, Support
 
 ONE = (Source("A.java", "class A {}"),)
@@ -23,11 +23,11 @@ class FakeCompiler:
     def __init__(self) -> None:
         self.asked: list[tuple[Sequence[Source], float, float]] = []
         self.tenants: list[str] = []
-        self.work: list[Deferred[Answer | str]] = []
+        self.work: list[Deferred[CompilerResponse | str]] = []
 
     def compile(
         self, sources: Sequence[Source], options: Options, limit_s: float, remaining_s: float, tenant: str
-    ) -> Deferred[Answer | str]:
+    ) -> Deferred[CompilerResponse | str]:
         self.tenants.append(tenant)
         self.asked.append((sources, limit_s, remaining_s))
         self.work.append(Deferred())
@@ -57,8 +57,8 @@ class Scene:
         return results
 
 
-def answer(status: int = SUCCEEDED, size: int = 10) -> Answer:
-    return Answer(1, status, "", (), "", {"A": bytes(size)})
+def answer(status: int = SUCCEEDED, size: int = 10) -> CompilerResponse:
+    return CompilerResponse(1, status, "", (), "", {"A": bytes(size)})
 
 
 def test_a_compilation_waits_in_the_turn_of_its_scope() -> None:

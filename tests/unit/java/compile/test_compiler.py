@@ -15,7 +15,7 @@ from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import STDERR, STDOUT
 from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Jvm, ProcessUsage
-from cluster.java.vm.protocol import CRASHED, SUCCEEDED, Answer
+from cluster.java.vm.protocol import CRASHED, SUCCEEDED, CompilerResponse
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB
 from tests.support.compiler_scene import NODE_LIMIT_S, WARMUP_ROUNDS, FakeProcess, Scene, spared
@@ -68,7 +68,7 @@ def test_a_source_that_ends_two_compilers_is_to_blame() -> None:
     for number in range(2):
         scene.processes[number].warm()
         scene.processes[number].fake.end(1)
-    assert isinstance(scene.results[0], Answer)
+    assert isinstance(scene.results[0], CompilerResponse)
     assert scene.results[0].status == CRASHED
 
 
@@ -369,7 +369,7 @@ def test_a_second_try_that_waits_or_is_made_is_left_like_the_first() -> None:
     scene.processes[2].fake.end()
     scene.processes[3].warm()
     scene.processes[3].answer()
-    assert [type(result) for result in scene.results] == [Failure, Failure, Answer]
+    assert [type(result) for result in scene.results] == [Failure, Failure, CompilerResponse]
     assert scene.compiler.snapshot().abandoned == 1
 
 

@@ -9,7 +9,7 @@ from cluster.java.compile.compiler import BUSY, PROBE_WAIT_S, SHORT_WARMUP_ROUND
 from cluster.java.compile.compiler_process import GROWN, LOOK_AFTER_S, SLOW_S
 from cluster.java.compile.warmup_sources import PROGRAMS
 from cluster.java.vm.process import ProcessUsage
-from cluster.java.vm.protocol import Answer
+from cluster.java.vm.protocol import CompilerResponse
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS
 from tests.support.compiler_scene import NODE_LIMIT_S, SOURCE, Scene, spared
@@ -21,7 +21,9 @@ def submit(scene, tenant, limit_s=NODE_LIMIT_S, remaining_s=600.0):
     """Request a compilation; `scene.results` gets its tenant with `answer` or the reason."""
     work = scene.compiler.compile(SOURCE, DEFAULT_OPTIONS, limit_s, remaining_s, tenant)
     return work.addCallback(
-        lambda result: scene.results.append((tenant, "answer" if isinstance(result, Answer) else result))
+        lambda result: scene.results.append(
+            (tenant, "answer" if isinstance(result, CompilerResponse) else result)
+        )
     )
 
 

@@ -20,7 +20,7 @@ from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.compile.entry_point import Entry, NoEntry, choose
 from cluster.java.execution.support_files import provides
-from cluster.java.vm.protocol import SUCCEEDED, Answer
+from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.wire.jobs import DataFile, Options, Source, Support
 from tests.support.plain_javac import compile_each
 
@@ -194,7 +194,7 @@ def test_the_expected_class_may_have_an_instance_main(compiled):
 
 def test_the_cached_choice_depends_on_the_expected_class(compiled):
     classes = compiled(f"public class Any {{ {MAIN} }} class Tests {{ {MAIN} }}")
-    answer = Answer(1, SUCCEEDED, "", (), "", {parse(data).name: data for data in classes})
+    answer = CompilerResponse(1, SUCCEEDED, "", (), "", {parse(data).name: data for data in classes})
     clock, chosen = Clock(), []
     for expected in ("", "Tests", ""):
         EntryFinder(clock).choose(answer, "", expected=expected).addCallback(chosen.append)

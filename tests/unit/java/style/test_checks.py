@@ -15,7 +15,7 @@ from cluster.java.style.pool import IDLE_MIN, IDLE_S, StylePool
 from cluster.java.style.process import CHECKS_MAX, LIFETIME_S, RESIDENT_MAX
 from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.process import ProcessUsage
-from cluster.java.vm.protocol import FAILED, Answer
+from cluster.java.vm.protocol import FAILED, CompilerResponse
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict
 from tests.support.checkstyle import STYLE_CAPS, style_job
 from tests.support.fake_jvm import FakeJvm
@@ -208,7 +208,7 @@ def test_a_configuration_with_an_extension_is_tried_in_a_warm_jvm_only_once(work
 
 
 def test_jars_with_which_the_server_does_not_compile_are_run_as_an_ordinary_program(worker):
-    worker.compiled.answer = Answer(1, FAILED, "", (), "", {})
+    worker.compiled.answer = CompilerResponse(1, FAILED, "", (), "", {})
     worker.begin()
     assert worker.outcomes == [COLD]
     assert not worker.jvms

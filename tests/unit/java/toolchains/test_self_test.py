@@ -11,7 +11,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.errors import HostExhausted
 from cluster.java.toolchains.self_test import ALIKE, RetryRule, run_self_test
-from cluster.java.vm.protocol import SUCCEEDED, Answer
+from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.limits import Limits
 from cluster.wire.jobs import Run, Verdict
 
@@ -74,5 +74,5 @@ def test_files_are_prepared_during_the_warm_up_only_on_request(concurrently):
     options = {"namespaces": True, "concurrently": concurrently}
     run_self_test(None, compiler, None, Limits(), prepare, RetryRule(), **options)
     assert len(preparations) == int(concurrently)
-    compilation.callback(Answer(1, SUCCEEDED, "", (), "", {"Probe": b""}))
+    compilation.callback(CompilerResponse(1, SUCCEEDED, "", (), "", {"Probe": b""}))
     assert len(preparations) == 1

@@ -11,7 +11,7 @@ from twisted.internet.task import Clock
 
 from cluster.java.compile.entry_finder import EntryFinder
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
-from cluster.java.vm.protocol import FAILED, SUCCEEDED, Answer, CompilerOptions, Omission
+from cluster.java.vm.protocol import FAILED, SUCCEEDED, CompilerOptions, CompilerResponse, Omission
 from cluster.wire.jobs import (
     Compilation,
     DataFile,
@@ -40,7 +40,9 @@ def compile_(
         files=tuple(DataFile(name, b"") for name in more.pop("files", ())),
         unit_tests=UnitTests((Source("ATest.java", tests),), classes=named),
     )
-    made = Answer(1, status, "", more.pop("diagnostics", ()), "", dict.fromkeys(classes.split(), b""), **more)
+    made = CompilerResponse(
+        1, status, "", more.pop("diagnostics", ()), "", dict.fromkeys(classes.split(), b""), **more
+    )
     asked = []
 
     def compile_sources(sources: object, options: object) -> object:

@@ -10,13 +10,13 @@ from hypothesis import strategies as st
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.vm.protocol import (
-    ANSWER_MAX,
     NONCE_BYTES,
-    AnswerBuffer,
+    RESPONSE_BYTES_MAX,
     LauncherRecord,
     Omission,
     RecordReader,
-    decode_answer,
+    ResponseBuffer,
+    decode_response,
     encode_request,
 )
 from cluster.wire.jobs import Diagnostic, Source
@@ -57,7 +57,7 @@ def test_a_response_carries_diagnostics_and_classes() -> None:
         + packed(b"Helper")
         + packed(b"\xca")
     )
-    answer = decode_answer(data)
+    answer = decode_response(data)
     assert answer.number == 7
     assert answer.status == 1
     assert answer.text == "all of it"
@@ -68,13 +68,13 @@ def test_a_response_carries_diagnostics_and_classes() -> None:
     assert answer.beside == {"Helper": b"\xca"}
     for cut in range(len(data)):
         with pytest.raises(RemoteProtocolError):
-            decode_answer(data[:cut])
+            decode_response(data[:cut])
 
 
 @given(st.binary(max_size=200))
 def test_random_responses_are_refused_or_decoded(data: bytes) -> None:
     try:
-        decode_answer(data)
+        decode_response(data)
     except RemoteProtocolError:
         return
 
@@ -82,14 +82,14 @@ def test_random_responses_are_refused_or_decoded(data: bytes) -> None:
 @given(st.lists(st.binary(max_size=40), max_size=5), st.integers(1, 7))
 def test_payloads_come_whole_however_the_stream_is_cut(payloads: list[bytes], step: int) -> None:
     stream = b"".join(map(packed, payloads))
-    buffer = AnswerBuffer()
+    buffer = ResponseBuffer()
     pieces = [stream[at : at + step] for at in range(0, len(stream), step)]
     assert [found for piece in pieces for found in buffer.feed(piece)] == payloads
 
 
 def test_a_response_over_the_limit_is_refused_by_its_length_alone() -> None:
     with pytest.raises(RemoteProtocolError):
-        list(AnswerBuffer().feed(struct.pack(">I", ANSWER_MAX + 1)))
+        list(ResponseBuffer().feed(struct.pack(">I", RESPONSE_BYTES_MAX + 1)))
 
 
 def test_a_request_with_invalid_text_can_be_encoded() -> None:
