@@ -88,11 +88,13 @@ def test_l9_silent_leader_is_checked_only_if_its_channel_survives_that(features,
     assert CheckLink(followers_of(world)[0]) in effects
 
 
-def test_i16_link_that_heals_during_the_handover_causes_one_election():
+def test_i16_link_that_heals_during_the_handover_causes_one_election(monkeypatch):
     world, leader = settled(3)
     world.cut_datagrams.add((leader, world.gateways[0]))
     assert world.run_until(lambda: world.leader() is None, 10)
     world.heal()
+    # The gateway's withdrawal of its report arrives at once, before the votes are counted.
+    monkeypatch.setattr("cluster.core.node.find_unreached", lambda _membership, _gateways: frozenset())
     world.core(leader).consensus.set_unreached(frozenset(), world.now)
     assert world.run_until(world.has_leader, 1)
     assert leader_of(world) != leader

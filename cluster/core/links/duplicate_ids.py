@@ -58,7 +58,7 @@ class DuplicateIdDetector:
 
     def __init__(self, settings: NodeSettings, membership: Membership, reporter: HealthReporter) -> None:
         self._me = settings.me
-        self._non_workers = frozenset((*settings.voters, *settings.gateways))
+        self._peers_and_gateways = frozenset((*settings.voters, *settings.gateways))
         self._is_worker = settings.role is Role.WORKER
         self._gossip = settings.gossip
         self._membership = membership
@@ -70,7 +70,7 @@ class DuplicateIdDetector:
     def is_claim(self, node: NodeId, boot: Boot, source: Address, now: float) -> bool:
         """Whether a datagram uses the id of a live worker at another address. Changes nothing."""
         holder = self._holders.get(node)
-        if node in self._non_workers or (holder is not None and holder.source == source):
+        if node in self._peers_and_gateways or (holder is not None and holder.source == source):
             return False
         known_boot = self._membership.boot_of(node)
         if not known_boot:
@@ -87,7 +87,7 @@ class DuplicateIdDetector:
 
     def on_datagram(self, event: DatagramArrived, now: float) -> Steps:
         """Note a datagram that is no claim: the source of a worker, or a leader's refusal of this node."""
-        if event.sender not in self._non_workers and event.source is not None:
+        if event.sender not in self._peers_and_gateways and event.source is not None:
             self._holders[event.sender] = _Holder(event.boot, event.source, now)
         elif isinstance(event.message, IdInUse) and self._is_worker:
             return self._on_refusal(event.sender, event.message, now)
