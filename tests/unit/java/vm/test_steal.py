@@ -12,7 +12,7 @@ from twisted.internet.error import ProcessDone
 from twisted.internet.task import Clock
 from twisted.python.failure import Failure
 
-from cluster.core.jobs.leader.probes import SPIN_S, read_probe
+from cluster.core.jobs.leader.probes import SPIN_S, evaluate_probe
 from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.confinement import Confinement
@@ -189,7 +189,7 @@ def test_a_program_that_gets_almost_no_cpu_is_starved(guest):
 def test_a_probe_sees_the_share_that_was_not_stolen(guest, stolen_share):
     guest.start()
     guest.advance(SPIN_S, stolen_share)
-    reading = read_probe(JobResult(Verdict.OK, runs=(guest.finish(),)))
+    reading = evaluate_probe(JobResult(Verdict.OK, runs=(guest.finish(),)))
     assert reading.cpu_share == pytest.approx(1 - stolen_share, abs=0.03)
 
 
