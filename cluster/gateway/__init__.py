@@ -1,1 +1,1 @@
-"""Layer 3: the HTTP interface, for clients and for the operators of a node."""
+"""Layer 4: the HTTP interface, for clients and for the operators of a node."""

@@ -1,1 +1,1 @@
-"""Layer 3: run submitted programs as processes. No submitted byte runs outside the sandbox."""
+"""Layer 4: run submitted programs as processes. No submitted byte runs outside the sandbox."""

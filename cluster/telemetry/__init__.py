@@ -1,1 +1,1 @@
-"""Layer 3: logs, metrics, and notifications to the service manager."""
+"""Layer 4: logs, metrics, and notifications to the service manager."""
