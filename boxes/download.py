@@ -88,11 +88,12 @@ def _download(url: str, target: Path, *options: str, remedy: str = _REMEDY) -> N
     require_tool("curl", "install the package curl")
     # Debian does not sign the checksums of these images: only TLS protects them.
     redirects = "=https" if url.lower().startswith("https:") else "=http,https"
+    command = ["curl", "--fail", "--silent", "--show-error", "--globoff", "--location"]
+    command += ["--proto", "=http,https,file", "--proto-redir", redirects]
+    command += ["--connect-timeout", str(CONNECT_S), "--speed-limit", "1", "--speed-time", str(STALL_S)]
+    command += [*options, "--output", str(target), "--url", url]
     run_tool(
-        *("curl", "--fail", "--silent", "--show-error", "--globoff", "--location"),
-        *("--proto", "=http,https,file", "--proto-redir", redirects, "--connect-timeout", str(CONNECT_S)),
-        *("--speed-limit", "1", "--speed-time", str(STALL_S), *options),
-        *("--output", str(target), "--url", url),
+        *command,
         failure=f"can't download {_redact(url)}",
         remedy=remedy,
     )

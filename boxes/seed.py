@@ -53,7 +53,11 @@ def build_seed(public_keys: str, work: Path) -> Path:
     seed = work / "seed.iso"
     tool = find_iso_tool()
     run_tool(
-        *(tool, *ISO_TOOLS[tool], "-o", str(seed), str(files)),
+        tool,
+        *ISO_TOOLS[tool],
+        "-o",
+        str(seed),
+        str(files),
         failure=f"{tool} can't write the cloud-init disk",
         remedy=f"check the free space in {work.parent}",
     )

@@ -40,17 +40,16 @@ def write_box_files(disk: Path, seed: Path, architecture: str, content: Path) ->
         if needs_growing(disk):
             _manage("modifymedium", "disk", work / "disk.vdi", "--resize", str(DISK_GIB * 1024))
         _manage("createvm", "--name", name, *_PLATFORM[architecture], "--basefolder", work, "--register")
-        _manage(
-            *("modifyvm", name, *_HARDWARE[architecture], *(_ARM_INPUT if architecture == "arm64" else ())),
-            *("--memory", "1024", "--vram", "16", "--nic1", "nat", "--nictype1", "82540EM"),
-            *("--boot1", "disk", "--boot2", "none", "--boot3", "none", "--boot4", "none"),
-        )
+        settings = list(_HARDWARE[architecture])
+        if architecture == "arm64":
+            settings += _ARM_INPUT
+        settings += ["--memory", "1024", "--vram", "16", "--nic1", "nat", "--nictype1", "82540EM"]
+        settings += ["--boot1", "disk", "--boot2", "none", "--boot3", "none", "--boot4", "none"]
+        _manage("modifyvm", name, *settings)
         _manage("storagectl", name, "--name", "disks", *_CONTROLLER[architecture], "--portcount", "2")
         for port, medium in enumerate(media):
-            _manage(
-                *("storageattach", name, "--storagectl", "disks", "--port", str(port), "--device", "0"),
-                *("--type", "hdd", "--medium", medium),
-            )
+            location = ("--storagectl", "disks", "--port", str(port), "--device", "0")
+            _manage("storageattach", name, *location, "--type", "hdd", "--medium", medium)
         _manage("export", name, "--output", content / "box.ovf")
     finally:
         # After a failure, any of them may be registered. What is not makes its command fail.
@@ -65,7 +64,9 @@ def write_box_files(disk: Path, seed: Path, architecture: str, content: Path) ->
 
 def _manage(command: str, *arguments: str | Path) -> None:
     run_tool(
-        *("VBoxManage", command, *arguments),
+        "VBoxManage",
+        command,
+        *arguments,
         failure=f"VBoxManage {command} failed",
         remedy="check the free disk space, update VirtualBox, or set JAVACLUSTER_BOX to a box of your own",
     )

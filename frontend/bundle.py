@@ -27,8 +27,11 @@ LICENCES = "licences.txt"
 ENTRIES = (HERE / SCRIPT, HERE / "katex.js", HERE / "dagre.js")
 
 _KATEX_STYLES = (
-    *("node_modules/katex/dist/katex.min.css", "--loader:.woff2=dataurl"),
-    *("--loader:.woff=empty", "--loader:.ttf=empty"),  # these formats are for browsers before 2017
+    "node_modules/katex/dist/katex.min.css",
+    "--loader:.woff2=dataurl",
+    # These two formats are for browsers before 2017.
+    "--loader:.woff=empty",
+    "--loader:.ttf=empty",
 )
 
 WARNING = """\

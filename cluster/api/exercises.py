@@ -349,10 +349,16 @@ class Student(msgspec.Struct, frozen=True):
     @property
     def remark(self) -> str:
         """The student's state, for a table."""
-        remarks = ["revoked"] * self.revoked + ["being graded"] * bool(self.pending)
+        remarks = []
+        if self.revoked:
+            remarks.append("revoked")
+        if self.pending:
+            remarks.append("being graded")
         if self.unsubmitted:
             remarks.append("draft not submitted")
-        return ", ".join(remarks + [f"grade not delivered: {self.undelivered}"] * bool(self.undelivered))
+        if self.undelivered:
+            remarks.append(f"grade not delivered: {self.undelivered}")
+        return ", ".join(remarks)
 
 
 class StudentList(msgspec.Struct, frozen=True):

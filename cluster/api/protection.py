@@ -14,9 +14,13 @@ GROUPS = {
 """Names that stand for several APIs."""
 
 _TOLERATED = (
-    *("java.lang.String.intern", "java.util.Locale", "java.util.Locale$Builder"),
-    *("java.lang.Throwable.getStackTrace", "java.lang.Throwable.printStackTrace"),
-    *("java.lang.Thread.getStackTrace", "java.lang.System.setErr"),
+    "java.lang.String.intern",
+    "java.util.Locale",
+    "java.util.Locale$Builder",
+    "java.lang.Throwable.getStackTrace",
+    "java.lang.Throwable.printStackTrace",
+    "java.lang.Thread.getStackTrace",
+    "java.lang.System.setErr",
     "java.util.concurrent.locks.LockSupport.getBlocker",
 )
 """These are reasons, but stop only strict tests: programs that release 0.4.0 accepted must still run."""

@@ -108,6 +108,11 @@ class _GuardedFile:
 def _describe_member(archive: zipfile.ZipFile, info: zipfile.ZipInfo, *, overlaps: bool) -> Member:
     name, fault = limit_path(_decode_name(info).partition("\0")[0])
     is_encrypted = bool(info.flag_bits & _ENCRYPTED)
+    is_cut = bool(fault)
+    if not fault and is_encrypted:
+        fault = "it has a password"
+    elif not fault and overlaps:
+        fault = "it overlaps another file"
     modified = 0.0
     with suppress(ValueError, OverflowError, OSError):
         modified = datetime(*info.date_time).timestamp()
@@ -118,8 +123,8 @@ def _describe_member(archive: zipfile.ZipFile, info: zipfile.ZipInfo, *, overlap
         modified,
         is_link=stat.S_ISLNK(info.external_attr >> 16),
         is_basic=info.compress_type in _BASIC_METHODS and not is_encrypted,
-        is_cut=bool(fault),
-        fault=fault or ("it has a password" if is_encrypted else "it overlaps another file" * overlaps),
+        is_cut=is_cut,
+        fault=fault,
     )
 
 

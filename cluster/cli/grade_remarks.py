@@ -28,7 +28,8 @@ class ClassRemarks:
 
     def _add(self, grade: Grade) -> None:
         self._count += 1
-        self._tested += bool(grade.tests)
+        if grade.tests:
+            self._tested += 1
         self._failures.update(test.key for test in grade.tests if test.is_failure)
         for note in dict.fromkeys(grade.notes):
             self._notes[note].append(grade.name)

@@ -97,7 +97,8 @@ def _summarize_column(rows: Sequence[Row], name: str, noun: str) -> Iterator[str
     for row in rows:
         nodes.setdefault(_format_cell(row, name), []).append(str(row.id))
     for value, ids in nodes.items():
-        where = f" of {noun}{'s' * (len(ids) > 1)} {', '.join(ids)}" if len(nodes) > 1 else ""
+        nouns = f"{noun}s" if len(ids) > 1 else noun
+        where = f" of {nouns} {', '.join(ids)}" if len(nodes) > 1 else ""
         yield f"{name}{where}: {'none' if value == '-' else value}"
 
 
@@ -118,8 +119,8 @@ def _summarize_health(report: Report) -> str:
     if report.outage:
         return f"{report.health}: no job can run"
     return (
-        f"{report.health}: {slots} usable slot{'s' * (slots != 1)}; "
-        f"tolerates {failures} more failure{'s' * (failures != 1)} of {_name_counted_parts(report)}"
+        f"{report.health}: {slots} usable slot{'' if slots == 1 else 's'}; "
+        f"tolerates {failures} more failure{'' if failures == 1 else 's'} of {_name_counted_parts(report)}"
     )
 
 
@@ -160,7 +161,7 @@ def _summarize_store(report: Report) -> str:
     parts = []
     if store.ok and (replication := store.replication) is not None:
         count = replication.standbys
-        parts.append(f"PostgreSQL with {count or 'no'} standby{'s' * (count > 1)}")
+        parts.append(f"PostgreSQL with {count or 'no'} standby{'s' if count > 1 else ''}")
         if count and replication.synchronous is not None:
             parts.append(f"{replication.synchronous} synchronous")
     if store.backup is not None and store.backup.age_s is not None:

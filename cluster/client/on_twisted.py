@@ -61,8 +61,14 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 _CONNECTION_ERRORS = (
-    *(ConnectError, ConnectingCancelledError, ConnectionClosed, OSError),
-    *(RequestGenerationFailed, RequestTransmissionFailed, ResponseFailed, ResponseNeverReceived),
+    ConnectError,
+    ConnectingCancelledError,
+    ConnectionClosed,
+    OSError,
+    RequestGenerationFailed,
+    RequestTransmissionFailed,
+    ResponseFailed,
+    ResponseNeverReceived,
 )
 
 IsCancelled = Callable[[], bool]

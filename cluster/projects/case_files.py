@@ -19,8 +19,21 @@ from cluster.errors import ConfigError
 _INPUT = frozenset({"in", "inp", "input", "inputs", "stdin"})
 _OUTPUT = frozenset(
     {
-        *("out", "output", "outputs", "outp", "stdout", "result", "res"),
-        *("ans", "answer", "answers", "expected", "solution", "sol", "ok", "a"),
+        "out",
+        "output",
+        "outputs",
+        "outp",
+        "stdout",
+        "result",
+        "res",
+        "ans",
+        "answer",
+        "answers",
+        "expected",
+        "solution",
+        "sol",
+        "ok",
+        "a",
     }
 )
 _SOLUTION = frozenset({"ans", "answer", "answers", "solution", "sol"})

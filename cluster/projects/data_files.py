@@ -10,8 +10,19 @@ ARCHIVES = (".zip", ".rar", ".7z", ".tar", ".gz", ".tgz", ".xz", ".bz2")
 SERVICES = "META-INF/services/"
 
 _DOCUMENTS = (
-    *(".pdf", ".md", ".doc", ".docx", ".odt", ".tex", ".html"),
-    *(".yml", ".yaml", ".ini", ".iml", ".gradle", ".gradle.kts"),
+    ".pdf",
+    ".md",
+    ".doc",
+    ".docx",
+    ".odt",
+    ".tex",
+    ".html",
+    ".yml",
+    ".yaml",
+    ".ini",
+    ".iml",
+    ".gradle",
+    ".gradle.kts",
 )
 _BUILD_TOOLS = frozenset({"pom.xml", "build.xml", "makefile", "gradlew", "gradlew.bat", "mvnw", "mvnw.cmd"})
 _SUFFIX_PATTERN = re.compile(r"(?:.*(?:[*}]|%\d*[sd]))?(\.\w+)")

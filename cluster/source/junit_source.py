@@ -122,7 +122,10 @@ class _Type:
         for token in self.header[self.header.index(self.name) + 1 :]:
             if token == "permits":  # noqa: S105  (a Java token)
                 break
-            depth += (token == "<") - (token == ">")  # noqa: S105  (a Java token)
+            if token == "<":  # noqa: S105  (a Java token)
+                depth += 1
+            elif token == ">":  # noqa: S105  (a Java token)
+                depth -= 1
             if not depth:
                 names.append(token.rpartition(".")[2])
         return names
@@ -418,7 +421,10 @@ def _name_type(parameter: Sequence[str]) -> str:
     outside = []
     depth = 0
     for lexeme in parameter:
-        depth += (lexeme in {"(", "<"}) - (lexeme in {")", ">"})
+        if lexeme in {"(", "<"}:
+            depth += 1
+        elif lexeme in {")", ">"}:
+            depth -= 1
         if not depth:
             outside.append(lexeme)
     words = [_WORD.findall(each)[-1] for each in outside if _WORD.search(each)]
@@ -441,7 +447,10 @@ def _skip(tokens: Sequence[str], start: int) -> int:
     opening = tokens[start]
     depth = 0
     for at in range(start, len(tokens)):
-        depth += (tokens[at] == opening) - (tokens[at] == _CLOSING[opening])
+        if tokens[at] == opening:
+            depth += 1
+        elif tokens[at] == _CLOSING[opening]:
+            depth -= 1
         if not depth:
             return at + 1
     return len(tokens)
@@ -452,7 +461,10 @@ def _split(tokens: Sequence[str]) -> list[list[str]]:
     parts: list[list[str]] = [[]]
     depth = 0
     for lexeme in tokens:
-        depth += (lexeme in {"(", "{", "<"}) - (lexeme in {")", "}", ">"})
+        if lexeme in {"(", "{", "<"}:
+            depth += 1
+        elif lexeme in {")", "}", ">"}:
+            depth -= 1
         if lexeme == "," and not depth:
             parts.append([])
         else:

@@ -145,7 +145,10 @@ def _find_escapes(source: str) -> Iterator[tuple[int, int, str]]:
     """
     unpaired = -1  # where the last escaped backslash that began a pair ends
     for found in _BACKSLASHES.finditer(source):
-        is_odd = (len(found[1]) + (found.start() == unpaired)) % 2 == 1
+        backslashes = len(found[1])
+        if found.start() == unpaired:
+            backslashes += 1
+        is_odd = backslashes % 2 == 1
         if found[2] and (is_odd or len(found[1]) == 1):
             character = chr(int(unicodedata.normalize("NFKC", found[2]), 16))
             unpaired = found.end() if is_odd and character == "\\" else -1

@@ -141,7 +141,10 @@ def _split_arguments(text: str) -> list[str]:
     arguments = [""]
     depth = 0
     for character in text:
-        depth += (character == "(") - (character == ")")
+        if character == "(":
+            depth += 1
+        elif character == ")":
+            depth -= 1
         if depth < 0:
             break
         if character == "," and not depth:

@@ -18,8 +18,21 @@ from cluster.core.effects import Respond
 from cluster.wire.jobs import JobResult, Refusal
 
 PHASE_BUCKETS_S = (
-    *(0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5),
-    *(1.0, 2.0, 5.0, 10.0, 20.0, 60.0),
+    0.001,
+    0.002,
+    0.005,
+    0.01,
+    0.02,
+    0.05,
+    0.1,
+    0.2,
+    0.5,
+    1.0,
+    2.0,
+    5.0,
+    10.0,
+    20.0,
+    60.0,
 )
 """Upper bounds, from a cached response (about a millisecond) to a job's deadline (a minute)."""
 ENDPOINT_BUCKETS_S = (0.001, 0.01, 0.1, 1.0, 10.0, 60.0)

@@ -90,7 +90,8 @@ class NativeValidator:
         self._program = self._folder / "program"
         self._bwrap = shutil.which("bwrap") or ""
         tools = filter(None, ("prlimit", _TOOLS.get(validator.language)))
-        missing = ["bubblewrap"] * (not self._bwrap) + [t for t in tools if not shutil.which(t, path=_PATH)]
+        missing = [] if self._bwrap else ["bubblewrap"]
+        missing += [tool for tool in tools if not shutil.which(tool, path=_PATH)]
         if missing:
             raise EnvironmentFault(
                 f"{validator.path}: this validator needs Linux with {' and '.join(missing)}: install it"
@@ -171,11 +172,9 @@ class NativeValidator:
                 "testlib": ["/data/input", "/data/output", "/data/answer"],
                 "cms": ["/data/input", "/data/answer", "/data/output"],
             }[self._validator.convention]
-            mounts = [
-                *("--ro-bind", str(self._program), "/program"),
-                *("--ro-bind", str(data), "/data"),
-                *("--bind", str(feedback), "/feedback"),
-            ]
+            mounts = ["--ro-bind", str(self._program), "/program"]
+            mounts += ["--ro-bind", str(data), "/data"]
+            mounts += ["--bind", str(feedback), "/feedback"]
             yield [*self._command, *arguments], mounts, Path(name)
 
     def _interpret(self, done: _Exit, feedback: Path) -> Validation:
@@ -190,16 +189,23 @@ class NativeValidator:
             return Validation("checker_error", f"{self._validator.path} failed: {error}"[:MESSAGE_MAX])
 
     def _confine(self, command: Sequence[str], mounts: Sequence[str], cwd: str, limits: Limits) -> list[str]:
-        return [
-            *(self._bwrap, "--unshare-all", "--die-with-parent", "--new-session", "--cap-drop", "ALL"),
-            *(word for path in _SYSTEM for word in ("--ro-bind-try", path, path)),
-            *("--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"),
-            *("--size", str(limits.validation_output_bytes), "--tmpfs", _WORK),
-            *(*mounts, "--remount-ro", "/proc", "--remount-ro", "/", "--chdir", cwd),
-            *("prlimit", "--core=0", f"--cpu={math.ceil(limits.validation_s)}", f"--nproc={PROCESSES_MAX}"),
-            *(f"--as={limits.validation_memory_bytes}", f"--fsize={limits.validation_output_bytes}"),
-            *(f"--stack={min(limits.validation_memory_bytes // 8, 256 * MIB)}:", "--", *command),
+        bwrap = [self._bwrap, "--unshare-all", "--die-with-parent", "--new-session", "--cap-drop", "ALL"]
+        for path in _SYSTEM:
+            bwrap += ["--ro-bind-try", path, path]
+        bwrap += ["--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"]
+        bwrap += ["--size", str(limits.validation_output_bytes), "--tmpfs", _WORK]
+        bwrap += mounts
+        bwrap += ["--remount-ro", "/proc", "--remount-ro", "/", "--chdir", cwd]
+        prlimit = [
+            "prlimit",
+            "--core=0",
+            f"--cpu={math.ceil(limits.validation_s)}",
+            f"--nproc={PROCESSES_MAX}",
+            f"--as={limits.validation_memory_bytes}",
+            f"--fsize={limits.validation_output_bytes}",
+            f"--stack={min(limits.validation_memory_bytes // 8, 256 * MIB)}:",
         ]
+        return [*bwrap, *prlimit, "--", *command]
 
     def _run(
         self,

@@ -34,8 +34,17 @@ JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
 _JDK = ("java", "javax", "jdk", "sun", "com.sun")
 _NEVER_DERIVED = (
     *_JDK,
-    *("junit", "org.junit", "org.opentest4j", "org.testng", "org.assertj", "org.hamcrest"),
-    *("org.mockito", "org.powermock", "org.easymock", "net.bytebuddy", "org.objenesis"),
+    "junit",
+    "org.junit",
+    "org.opentest4j",
+    "org.testng",
+    "org.assertj",
+    "org.hamcrest",
+    "org.mockito",
+    "org.powermock",
+    "org.easymock",
+    "net.bytebuddy",
+    "org.objenesis",
 )
 """Packages that reach the tests or reflect for their caller, so a solution's use of them trusts nothing."""
 _HARMLESS = frozenset({"org.junit.jupiter.api.Order", "org.junit.jupiter.api.Tag"})

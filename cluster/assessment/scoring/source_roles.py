@@ -101,7 +101,9 @@ def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str
         survey.total += 1
         survey.names.update(texts, (declarations.package for declarations, _text in declared))
         added = texts.keys() - known
-        survey.adding += bool(added & test_words if assignment.tests else added)
+        relevant = added & test_words if assignment.tests else added
+        if relevant:
+            survey.adding += 1
         absent = [source for source in inferred if not source.types & texts.keys()]
         if absent:
             words = test_words.union(*map(find_words, sources.values()))
@@ -110,7 +112,8 @@ def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str
         for source, original in inferred.items():
             if versions := {fingerprint(texts[name]) for name in source.types & texts.keys()}:
                 survey.present[source.path] += 1
-                survey.changed[source.path] += versions != {original}
+                if versions != {original}:
+                    survey.changed[source.path] += 1
     return survey
 
 

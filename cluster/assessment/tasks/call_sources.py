@@ -45,7 +45,10 @@ def split_call(text: str) -> tuple[str, str]:
     depth = 0
     start = 0
     for token, following in pairwise(tokens):
-        depth += (token.text in _CLOSING) - (token.text in _CLOSING.values())
+        if token.text in _CLOSING:
+            depth += 1
+        elif token.text in _CLOSING.values():
+            depth -= 1
         first = following.text[0]
         starts_statement = (first.isalnum() or first in "_$\"'(") and following.text != "instanceof"
         if not depth and (token.text == ";" or (token.text == "}" and starts_statement)):

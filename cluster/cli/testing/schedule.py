@@ -123,7 +123,8 @@ class Schedule:
                 batches.append([])
                 class_count = test_count = 0
             batches[-1].append(name)
-            class_count += bool(tests)
+            if tests:
+                class_count += 1
             test_count += tests
         return batches
 

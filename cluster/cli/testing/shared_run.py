@@ -118,7 +118,8 @@ class SharedRun:
     def _add_tests(self, listed: Mapping[str, int], tests: Iterable[UnitTestResult]) -> None:
         for test in tests:
             key = (test.test_class, test.name)
-            self._finished[self._find_owner(test.test_class)] += key not in self._tests
+            if key not in self._tests:
+                self._finished[self._find_owner(test.test_class)] += 1
             self._tests[key] = test
         if listed:
             self._listed = Counter()

@@ -69,7 +69,9 @@ class Lti:
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (
             GuardedRoute(
-                *(path, bearer, _refuse),
+                path=path,
+                authorization=bearer,
+                refusal=_refuse,
                 authenticate=lambda _access, _header, address: self._admit(address),
                 bytes_max=FORM_BYTES_MAX,
             )

@@ -229,7 +229,11 @@ def _list_rows(
         )
     return tuple(
         CourseStudent(
-            *(each.id, each.external, each.name, each.revoked, list_scores(each.external)),
+            number=each.id,
+            id=each.external,
+            name=each.name,
+            revoked=each.revoked,
+            scores=list_scores(each.external),
             credential=(
                 sign(CourseCredential(course.id, each.id, each.generation)) if not each.revoked else UNSET
             ),

@@ -20,10 +20,20 @@ STUDENT_SCHEME = "student"
 AS_STUDENT: list[dict[str, list[str]]] = [{STUDENT_SCHEME: []}]
 
 TYPES = (
-    *(api.Publication, api.RulesChange, api.Exercise, api.ExerciseList, api.Enrolments, api.StudentList),
-    *(api.StudentView, api.SubmittedFiles, api.Attempt),
-    *(api.StudentProgram, api.StudentSources, api.StudentCursor),
-    *(drafts.DraftAsked, drafts.StoredDraft),
+    api.Publication,
+    api.RulesChange,
+    api.Exercise,
+    api.ExerciseList,
+    api.Enrolments,
+    api.StudentList,
+    api.StudentView,
+    api.SubmittedFiles,
+    api.Attempt,
+    api.StudentProgram,
+    api.StudentSources,
+    api.StudentCursor,
+    drafts.DraftAsked,
+    drafts.StoredDraft,
 )
 
 _SHA256 = {"type": "string", "pattern": "^[0-9a-f]{64}$"}
@@ -155,12 +165,16 @@ def _describe_trials(*, has_assist: bool) -> dict[str, Any]:
     }
     if has_assist:
         posts[api.DIAGNOSTICS] = (
-            *("getOwnDiagnostics", "Return the errors and warnings of your files."),
-            *(assist.DiagnosticsResponse, api.StudentSources),
+            "getOwnDiagnostics",
+            "Return the errors and warnings of your files.",
+            assist.DiagnosticsResponse,
+            api.StudentSources,
         )
         posts[api.COMPLETIONS] = (
-            *("getOwnCompletions", "Return the names that may stand at a cursor in your files."),
-            *(assist.CompletionsResponse, api.StudentCursor),
+            "getOwnCompletions",
+            "Return the names that may stand at a cursor in your files.",
+            assist.CompletionsResponse,
+            api.StudentCursor,
         )
     connect = describe_operation(
         "connectOwnCode",

@@ -13,9 +13,21 @@ TEACHER_SCHEME = "teacher"
 AS_TEACHER: list[dict[str, list[str]]] = [{TEACHER_SCHEME: []}]
 
 TYPES = (
-    *(api.Task, api.CourseRulesAsked, api.AdjustmentsAsked, api.StudentDetails, api.Gradebook),
-    *(api.Regrade, api.RegradeConfirmation, api.CourseAsked, api.Course, api.CourseList, api.CourseTable),
-    *(api.CourseView, api.TeacherLinkAsked, api.TeacherLink, api.TeacherView),
+    api.Task,
+    api.CourseRulesAsked,
+    api.AdjustmentsAsked,
+    api.StudentDetails,
+    api.Gradebook,
+    api.Regrade,
+    api.RegradeConfirmation,
+    api.CourseAsked,
+    api.Course,
+    api.CourseList,
+    api.CourseTable,
+    api.CourseView,
+    api.TeacherLinkAsked,
+    api.TeacherLink,
+    api.TeacherView,
     api.CourseChange,
     api.CourseCopyAsked,
     api.CourseCopy,
@@ -35,8 +47,13 @@ _BY_COURSE = frozenset(
 """The operations that a query can limit to one course."""
 
 _WITH_LINKS = _BY_COURSE | {
-    *("getExercise", "changeExercise", "changeCourseRules", "getCourse"),
-    *("getStudent", "adjustStudent", "getAttempt"),
+    "getExercise",
+    "changeExercise",
+    "changeCourseRules",
+    "getCourse",
+    "getStudent",
+    "adjustStudent",
+    "getAttempt",
     "changeCourse",
 }
 """The operations that also take the credential of a teacher's link."""

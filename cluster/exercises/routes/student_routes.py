@@ -90,7 +90,11 @@ class StudentRoutes:
         student = session.student
         own = _list_own(session)
         view = StudentView(
-            *(exercise.id, exercise.title, exercise.version, exercise.points_max, session.rules),
+            id=exercise.id,
+            title=exercise.title,
+            version=exercise.version,
+            points_max=exercise.points_max,
+            rules=session.rules,
             student=(student.name or student.external) if student else None,
             refusal=rules.explain_refusal(session.rules, own, session.now),
             attempts_left=rules.count_left(session.rules, own) if student else None,

@@ -192,7 +192,11 @@ def describe_student(
     last = own[-1] if own else None
     last_number, last_max = (last.number, last.points_max) if last else (None, None)
     return Student(
-        *(record.id, record.external, record.name, record.platform, record.revoked),
+        number=record.id,
+        id=record.external,
+        name=record.name,
+        platform=record.platform,
+        revoked=record.revoked,
         attempts=len(own),
         pending=sum(each.status == "pending" for each in own),
         counted=grade.attempt if grade and grade.attempt else last_number,

@@ -151,7 +151,7 @@ class Students:
             Credential.verify(read_bearer(authorization), self.require_key()) if authorization else None
         )
         if credential is None:
-            raise self._access.refusal(INVALID, ', error="invalid_token"' * bool(authorization))
+            raise self._access.refusal(INVALID, ', error="invalid_token"' if authorization else "")
         if 0 < credential.expires < self._jobs.now():
             raise self._access.refusal(EXPIRED, ', error="invalid_token"')
         is_practice = credential.student == PRACTICE

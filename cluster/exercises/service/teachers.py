@@ -161,7 +161,9 @@ class Teachers:
             return self._admit(header, is_counted=False)[1]
 
         return GuardedRoute(
-            *(path, bearer, partial(problem_reply, plain=False)),
+            path=path,
+            authorization=bearer,
+            refusal=partial(problem_reply, plain=False),
             authenticate=authenticate,
             bytes_max=LINK_BYTES_MAX,
             is_own_client=_presents_link,

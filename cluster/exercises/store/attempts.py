@@ -195,7 +195,8 @@ def claim(
             " JOIN submissions ON attempt = attempts.id WHERE attempts.id = ?",
             (attempt,),
         ).fetchone()
-        claimed.append(ClaimedAttempt(*(*fields, bytes(files))))
+        values = (*fields, bytes(files))
+        claimed.append(ClaimedAttempt(*values))
     return claimed
 
 

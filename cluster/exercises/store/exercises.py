@@ -202,8 +202,14 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
         " ON CONFLICT (id) DO UPDATE SET title = excluded.title, version = excluded.version,"
         " points_max = excluded.points_max, protected = excluded.protected, rules = excluded.rules",
         (
-            *(record.id, record.tenant, record.name, record.title, record.version, record.points_max),
-            *(int(record.protected), msgspec.json.encode(record.rules)),
+            record.id,
+            record.tenant,
+            record.name,
+            record.title,
+            record.version,
+            record.points_max,
+            int(record.protected),
+            msgspec.json.encode(record.rules),
         ),
     )
     set_rules(execute, record.id, record.rules)
@@ -393,10 +399,11 @@ def revoke(execute: Execute, student: int) -> None:
 
 def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseRecord]:
     query = f"SELECT {_COLUMNS}, late_rules, id_column, pinned FROM exercises WHERE {condition}"  # noqa: S608 (constants)
-    return [
-        ExerciseRecord(*(*row, _decode_rules(rules, late), id_column, decode_pin(pinned)))
-        for *row, rules, late, id_column, pinned in execute(query, values).fetchall()
-    ]
+    records = []
+    for *row, rules, late, id_column, pinned in execute(query, values).fetchall():
+        fields = (*row, _decode_rules(rules, late), id_column, decode_pin(pinned))
+        records.append(ExerciseRecord(*fields))
+    return records
 
 
 def _decode_rules(rules: bytes, late: bytes | None) -> Rules:
@@ -405,7 +412,8 @@ def _decode_rules(rules: bytes, late: bytes | None) -> Rules:
 
 def _select_students(execute: Execute, condition: str, *values: object) -> list[StudentRecord]:
     query = f"SELECT {_STUDENT_COLUMNS}, adjustments, manual_max FROM students WHERE {condition}"  # noqa: S608 (constants)
-    return [
-        StudentRecord(*(*row, msgspec.json.decode(adjustments or b"{}", type=Adjustments), manual_max))
-        for *row, adjustments, manual_max in execute(query, values).fetchall()
-    ]
+    records = []
+    for *row, adjustments, manual_max in execute(query, values).fetchall():
+        fields = (*row, msgspec.json.decode(adjustments or b"{}", type=Adjustments), manual_max)
+        records.append(StudentRecord(*fields))
+    return records

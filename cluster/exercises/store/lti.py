@@ -175,7 +175,8 @@ def claim(execute: Execute, count: int, now: float, until: float) -> list[Claime
         " JOIN exercises ON exercises.id = exercise WHERE due <= ? AND held <= ? ORDER BY tries, due LIMIT ?",
         (now, now, count),
     ).fetchall()
-    claimed = [ClaimedGrade(*(*row, until)) for row in rows]
+    leased_rows = [(*row, until) for row in rows]
+    claimed = [ClaimedGrade(*row) for row in leased_rows]
     for grade in claimed:
         execute(
             "UPDATE grades SET held = ?, stamp = ? WHERE student = ? AND line_item = ?",

@@ -180,7 +180,8 @@ def claim(
     ).fetchall()
     for row in rows:
         execute("UPDATE regrades SET due = ? WHERE attempt = ?", (until, row[0]))
-    return [ClaimedAttempt(*(*fields, bytes(files), True)) for *fields, files in rows]
+    regrade_rows = [(*fields, bytes(files), True) for *fields, files in rows]
+    return [ClaimedAttempt(*row) for row in regrade_rows]
 
 
 def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) -> None:

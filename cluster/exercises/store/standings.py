@@ -93,8 +93,13 @@ def add_change(execute: Execute, student: StudentRecord, number: int, change: Gr
         "INSERT INTO grade_changes (student, number, created, points, points_max, cause, description)"
         " VALUES (?, ?, ?, ?, ?, ?, ?)",
         (
-            *(student.id, number, change.time.timestamp()),
-            *(change.points, change.points_max, change.cause, change.description),
+            student.id,
+            number,
+            change.time.timestamp(),
+            change.points,
+            change.points_max,
+            change.cause,
+            change.description,
         ),
     )
     if number > HISTORY_MAX:

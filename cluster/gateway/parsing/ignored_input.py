@@ -36,7 +36,9 @@ def bounded_items(items: Iterable[str]) -> tuple[str, ...]:
 def ignored_headers(items: Iterable[str]) -> dict[str, str]:
     """Return the header that lists these items, percent-encoded; none if there are no items."""
     listed = bounded_items(items)
-    shown = [_encode(item) for item in listed[:ITEMS_MAX]] + ["..."] * (len(listed) > ITEMS_MAX)
+    shown = [_encode(item) for item in listed[:ITEMS_MAX]]
+    if len(listed) > ITEMS_MAX:
+        shown.append("...")
     return {IGNORED_HEADER: ", ".join(shown)} if shown else {}
 
 

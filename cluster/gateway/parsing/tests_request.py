@@ -196,8 +196,14 @@ def _uploads(place: str, requested: HelperAsked | UnsetType, maximum: Limits) ->
 # --- unit tests ---------------------------------------------------------------------------------------
 
 NOT_FOR_UNIT_TESTS = (
-    *("tests", "args", "stdin", "stdin_base64"),
-    *("compare", "checker", "interactor", "stop"),
+    "tests",
+    "args",
+    "stdin",
+    "stdin_base64",
+    "compare",
+    "checker",
+    "interactor",
+    "stop",
 )
 """Fields of a request that have no meaning for unit tests."""
 

@@ -87,11 +87,27 @@ _EVENT_TYPES = {
 """The type that the `data:` of each event holds."""
 
 TYPES = (
-    *(assist.DiagnosticsRequest, assist.DiagnosticsResponse),
-    *(assist.CompletionsRequest, assist.CompletionsResponse),
-    *(RunRequest, JobAsked, BatchedJob, BatchAnswer, JobList, DeletedJobs, UploadUsage, DeletedFiles),
+    assist.DiagnosticsRequest,
+    assist.DiagnosticsResponse,
+    assist.CompletionsRequest,
+    assist.CompletionsResponse,
+    RunRequest,
+    JobAsked,
+    BatchedJob,
+    BatchAnswer,
+    JobList,
+    DeletedJobs,
+    UploadUsage,
+    DeletedFiles,
     DrainState,
-    *(ProgramResult, Problem, FileInfo, Runtimes, Stats, CallbackKey, ClusterInfo, *_EVENT_TYPES.values()),
+    ProgramResult,
+    Problem,
+    FileInfo,
+    Runtimes,
+    Stats,
+    CallbackKey,
+    ClusterInfo,
+    *_EVENT_TYPES.values(),
 )
 
 _JOB_HEADERS = {

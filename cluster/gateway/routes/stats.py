@@ -46,9 +46,12 @@ class RollingStats:
             self._intervals.append(_Interval(number))
         interval = self._intervals[-1]
         interval.answers += 1
-        interval.failures += not ok
-        interval.cluster_failures += cluster_failed
-        interval.cached += cached
+        if not ok:
+            interval.failures += 1
+        if cluster_failed:
+            interval.cluster_failures += 1
+        if cached:
+            interval.cached += 1
         interval.classes[_class_of(seconds)] += 1
 
     def snapshot(self, now: float) -> Stats:

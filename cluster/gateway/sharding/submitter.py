@@ -381,7 +381,8 @@ class _Submission:
         shard.tests = shard.tests[:done]
         shard.response = response
         at = self._shards.index(shard)
-        self._shards = [*self._shards[: at + bool(done)], *rest, *self._shards[at + 1 :]]
+        kept = [shard] if done else []
+        self._shards = [*self._shards[:at], *kept, *rest, *self._shards[at + 1 :]]
         for one in rest:
             self._owner.offloader.budget.do(partial(self._send_if_needed, one))
 

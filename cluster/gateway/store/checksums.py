@@ -18,7 +18,12 @@ from cluster.gateway.store.schema import LATER_TABLES, TABLES
 
 _SEALS = {
     "backup_seal": (
-        *("jobs", "notes", "calls", "files", "named", "progress"),
+        "jobs",
+        "notes",
+        "calls",
+        "files",
+        "named",
+        "progress",
         *(name for name in TABLES if name not in LATER_TABLES),
     ),
     "later_seal": LATER_TABLES,
@@ -38,7 +43,8 @@ class Damage(NamedTuple):
     def describe(self) -> str:
         """Return how many there are, with an example of each kind; empty if there are none."""
         return " and ".join(
-            f"{len(names)} damaged {kind}{'s' * (len(names) > 1)} (the first is {min(names.values())!a})"
+            f"{len(names)} damaged {kind}{'s' if len(names) > 1 else ''}"
+            f" (the first is {min(names.values())!a})"
             for kind, names in (("job", self.jobs), ("upload", self.uploads))
             if names
         )

@@ -83,7 +83,7 @@ class JobStore:
 
     def totals(self) -> Totals:
         """Return the job counts. Thread-safe, and does not block."""
-        (count, size) = self._usage.stored
+        count, size = self._usage.stored
         pending = self._usage.pending[0].held
         return Totals(pending, max(0, count.held - pending), size.held)
 
@@ -139,7 +139,12 @@ class JobStore:
             callbacks.add(self._execute, seq, job.callback, job.callback_method)
         self._update_usage(job.tenant, 1, size, job.needs)
         record = JobRecord(
-            *(job.id, job.tenant, job.digest, job.created, size, job.note),
+            id=job.id,
+            tenant=job.tenant,
+            digest=job.digest,
+            created=job.created,
+            size=size,
+            note=job.note,
             accepted=not at_once,
             new=True,
             label=job.label,
@@ -263,7 +268,8 @@ class JobStore:
         size = 0
         for row in rows:
             deleted["jobs"] += 1
-            deleted["callbacks"] += callbacks.read_state(self._execute, row.seq) is CallbackState.PENDING
+            if callbacks.read_state(self._execute, row.seq) is CallbackState.PENDING:
+                deleted["callbacks"] += 1
             self._drop(row)
             if (size := size + row.size) > PURGE_BYTES:
                 break
@@ -343,7 +349,12 @@ class JobStore:
         note = (whole and self._load_blob("notes", row.seq)) or b""
         stored = self._load_blob("endings", row.seq) if whole and row.ended is not None else None
         return JobRecord(
-            *(row.id, row.tenant, row.digest, row.created, row.size, note),
+            id=row.id,
+            tenant=row.tenant,
+            digest=row.digest,
+            created=row.created,
+            size=row.size,
+            note=note,
             accepted=bool(row.accepted),
             deleted=bool(row.deleted),
             ended=row.ended,

@@ -77,9 +77,12 @@ def _check_structure(tokens: list[re.Match[str]]) -> None:
             raise InvalidPattern(f"`{text}` must be escaped")
         if token["group"]:
             groups.append(text)
-            lookbehinds += text in _LOOKBEHINDS
+            if text in _LOOKBEHINDS:
+                lookbehinds += 1
         elif text == ")":
-            lookbehinds -= groups.pop() in _LOOKBEHINDS
+            closed = groups.pop()
+            if closed in _LOOKBEHINDS:
+                lookbehinds -= 1
         has_operand = token.lastgroup not in {"group", "flags", "quantifier"} and text != "|"
         previous = text
     if groups:

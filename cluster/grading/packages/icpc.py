@@ -23,19 +23,51 @@ _MODERN = ("2025-09", "2025-09-draft", "2023-07", "2023-07-draft")
 """2023-07 was renamed to 2025-09."""
 
 _COMMON_KEYS = (
-    *("problem_format_version", "type", "name", "uuid", "version", "author", "credits", "source"),
-    *("source_url", "license", "rights_owner", "embargo_until", "keywords", "limits", "languages"),
+    "problem_format_version",
+    "type",
+    "name",
+    "uuid",
+    "version",
+    "author",
+    "credits",
+    "source",
+    "source_url",
+    "license",
+    "rights_owner",
+    "embargo_until",
+    "keywords",
+    "limits",
+    "languages",
 )
 _LEGACY_KEYS = (*_COMMON_KEYS, "validation", "validator_flags", "grading", "scoring")
 _MODERN_KEYS = (*_COMMON_KEYS, "allow_file_writing", "constants")
 _LIMIT_KEYS = (
-    *("time_limit", "time_multiplier", "time_safety_margin", "time_multipliers", "time_resolution"),
-    *("memory", "output", "code", "compilation_time", "compilation_memory"),
-    *("validation_time", "validation_memory", "validation_output", "validation_passes"),
+    "time_limit",
+    "time_multiplier",
+    "time_safety_margin",
+    "time_multipliers",
+    "time_resolution",
+    "memory",
+    "output",
+    "code",
+    "compilation_time",
+    "compilation_memory",
+    "validation_time",
+    "validation_memory",
+    "validation_output",
+    "validation_passes",
 )
 _DOMJUDGE_KEYS = (
-    *("name", "allow_submit", "allow_judge", "timelimit", "points", "color", "externalid", "short-name"),
-    *("probid", "special_compare_args"),
+    "name",
+    "allow_submit",
+    "allow_judge",
+    "timelimit",
+    "points",
+    "color",
+    "externalid",
+    "short-name",
+    "probid",
+    "special_compare_args",
 )
 _INI_LINE = re.compile(r"""\s*(?:[;#].*|([\w-]+)[ \t]*=[ \t]*(?:"([^"]*)"|'([^']*)'|([^;\n]*)).*)""")
 _CONSTANT = re.compile(rb"\{\{(\w+(?:\.\w+)?)\}\}")

@@ -22,12 +22,26 @@ DEPTH_MAX = 20
 _LEGACY_FILE = "testdata.yaml"
 _MODERN_FILE = "test_group.yaml"
 _LEGACY_KEYS = (
-    *("on_reject", "grading", "grader_flags", "input_validator_flags", "output_validator_flags"),
-    *("accept_score", "reject_score", "range"),
+    "on_reject",
+    "grading",
+    "grader_flags",
+    "input_validator_flags",
+    "output_validator_flags",
+    "accept_score",
+    "reject_score",
+    "range",
 )
 _CASE_KEYS = (
-    *("args", "output_validator_args", "output_validator_flags", "full_feedback", "hint", "description"),
-    *("input_validator_args", "input_validator_flags", "input_visualizer_args", "output_visualizer_args"),
+    "args",
+    "output_validator_args",
+    "output_validator_flags",
+    "full_feedback",
+    "hint",
+    "description",
+    "input_validator_args",
+    "input_validator_flags",
+    "input_visualizer_args",
+    "output_visualizer_args",
 )
 _SCORING_KEYS = ("max_score", "score_aggregation", "require_pass")
 _VERDICT_MODES = ("worst_error", "first_error", "always_accept")

@@ -32,8 +32,23 @@ POINT_PER_TEST = (
 
 _KEYS = frozenset(
     {
-        *("title", "java", "libraries", "dependencies", "limits", "main_class", "compare", "checker"),
-        *("interactor", "stop", "points", "groups", "out_of", "leave_out", "hidden", "files", "tests"),
+        "title",
+        "java",
+        "libraries",
+        "dependencies",
+        "limits",
+        "main_class",
+        "compare",
+        "checker",
+        "interactor",
+        "stop",
+        "points",
+        "groups",
+        "out_of",
+        "leave_out",
+        "hidden",
+        "files",
+        "tests",
         "share_jvm",
     }
 )

@@ -50,8 +50,16 @@ _FAULTY_VERSIONS = (
     f"Make an assignment of it and your solution, or write `leave_out: [{FAULTY_FOLDER}]` in assignment.yml"
 )
 _FOLDERS = (
-    *("data/sample", "include", "include/java", "include/default", "output_validator", "static_validator"),
-    *("check", "cor", "gen", "sol"),
+    "data/sample",
+    "include",
+    "include/java",
+    "include/default",
+    "output_validator",
+    "static_validator",
+    "check",
+    "cor",
+    "gen",
+    "sol",
 )
 """Optional folders that change verdicts."""
 

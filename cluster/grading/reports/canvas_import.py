@@ -69,7 +69,8 @@ def _fill_gradebook(book: Gradebook, listed: ClassList, column: int | None) -> T
     Canvas requires this order of columns, and accepts separate first and last names only on some sites.
     """
     has_sis_ids = {"SIS User ID", "SIS Login ID"} <= {*listed.header}
-    identity = ["ID", *["SIS User ID"] * has_sis_ids, "SIS Login ID", "Section"]
+    sis_columns = ["SIS User ID"] if has_sis_ids else []
+    identity = ["ID", *sis_columns, "SIS Login ID", "Section"]
     yield ["Student", *identity, book.title if column is None else listed.header[column]]
     if possible := _find_possible_points(book, listed, column):
         yield [f"    {POINTS_POSSIBLE}", *[None] * len(identity), possible]

@@ -62,7 +62,8 @@ class Gradebook:
                 f"the grade {old.strip() if math.isinf(previous) else number(previous)} with {points}"
             )
         if text := " ".join(old_comment.split()):
-            changes.append(f'the comment "{text[:_QUOTE_MAX]}{"..." * (len(text) > _QUOTE_MAX)}"')
+            ellipsis = "..." if len(text) > _QUOTE_MAX else ""
+            changes.append(f'the comment "{text[:_QUOTE_MAX]}{ellipsis}"')
         if changes:
             self.warnings.append(f"{who}: {file} replaces {', and '.join(changes)}")
 

@@ -177,7 +177,7 @@ def _pass_rates(grades: Sequence[Grade]) -> Iterator[str]:
     for grade in grades:
         shares: dict[int, list[str]] = {}
         for group, _share in grade.groups:
-            together = f" for all {len(group.members)}" * (len(group.members) > 1)
+            together = f" for all {len(group.members)}" if len(group.members) > 1 else ""
             for at in group.members:
                 shares.setdefault(at, []).append(number(group.points) + together)
         for at, test in enumerate(grade.tests):
@@ -189,7 +189,7 @@ def _pass_rates(grades: Sequence[Grade]) -> Iterator[str]:
     for key, (test, points) in tests.items():
         rate = passed[key] / counted[key]
         yield (
-            f"<tr><td>{_escape(key)}{' (hidden)' * test.hidden}"
+            f"<tr><td>{_escape(key)}{' (hidden)' if test.hidden else ''}"
             f'<td data-value="{test.points_max}">{points}'
             f'<td data-value="{rate}">{_bar(passed[key], counted[key])} {rate:.0%}'
         )
@@ -219,7 +219,7 @@ def _failures(grade: Grade) -> Iterator[str]:
             if text := "\n".join(explain_failure(test)):
                 yield f"<pre>{_escape(text)}</pre>"
     for part in grade.further_parts:
-        style = ' class="bad"' * part.is_failure
+        style = ' class="bad"' if part.is_failure else ""
         yield f"<h4{style}>{_escape(part.describe())}</h4>"
         if text := "\n".join(part.list_lines()):
             yield f"<pre>{_escape(text)}</pre>"

@@ -129,8 +129,14 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
         student = grade.submission.student
         points = {test.key or test.name: test.points for test in grade.tests}
         yield [
-            *(student.name, student.login, student.number, grade.points, grade.points_max),
-            *(grade.passed, len(grade.tests), grade.remarks),
+            student.name,
+            student.login,
+            student.number,
+            grade.points,
+            grade.points_max,
+            grade.passed,
+            len(grade.tests),
+            grade.remarks,
             *([student.course] if has_courses else []),
             *(points.get(key) for key in keys),
             *(next((part.points for part in grade.parts if part.name == name), None) for name in parts),

@@ -18,15 +18,14 @@ from cluster.projects.dependencies import Declarations, Dependency, DependencyEr
 PACKAGE_FOLDER = Path("/usr/share/java")
 
 _PACKAGE_JARS = (
-    *(
-        "checkstyle",
-        "antlr",
-        "antlr4-runtime",
-        "commons-beanutils",
-        "commons-collections3",
-        "commons-logging",
-    ),
-    *("guava", "Saxon-HE"),
+    "checkstyle",
+    "antlr",
+    "antlr4-runtime",
+    "commons-beanutils",
+    "commons-collections3",
+    "commons-logging",
+    "guava",
+    "Saxon-HE",
 )
 """The jars of Debian's package, without those that only its command line needs."""
 

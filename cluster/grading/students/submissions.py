@@ -322,7 +322,8 @@ def _has_student_folders(
     """Whether the folders beside loose sources are those of other students, not parts or older versions."""
     counts: Counter[str] = Counter()
     for name, files in folders:
-        archives += any(is_archive(file.name) for file in files)
+        if any(is_archive(file.name) for file in files):
+            archives += 1
         if not _is_package(name, files):
             counts.update({file.name.rpartition("/")[2] for file in files if is_source(file.name)})
     if archives > 1 or any(count > 1 for count in counts.values()):

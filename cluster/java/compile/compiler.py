@@ -352,7 +352,8 @@ class Compiler:
         spare.kill()
 
     def _retry_later(self, *, transient: bool) -> None:
-        self._permanent_failures += not transient
+        if not transient:
+            self._permanent_failures += 1
         if not self._ever_ready and not transient and self._permanent_failures > FIRST_TRIES:
             self.on_hopeless()
             return
@@ -431,8 +432,10 @@ class Compiler:
 
     def _ended(self, ending: Ending, instance: CompilerProcess) -> Ending:
         self._all.discard(instance)
-        self._lost_processes += not instance.killed_by_node
-        self._abandoned += instance.abandoned
+        if not instance.killed_by_node:
+            self._lost_processes += 1
+        if instance.abandoned:
+            self._abandoned += 1
         if instance.overdue:
             self._timeouts += 1
         if instance is self._spare:

@@ -201,8 +201,12 @@ def _read_line(line: bytes) -> bytes:
 
 def _compare_testlib_lines(key: Callable[[bytes], object], expected: bytes, output: bytes) -> str:
     """Compare the lines of the expected output, except an empty last one; then only blanks may follow."""
-    count = expected.count(b"\n") + (not expected.endswith(b"\n"))
-    count -= not _read_line(expected[expected.rfind(b"\n", 0, -1) + 1 :])
+    count = expected.count(b"\n")
+    if not expected.endswith(b"\n"):
+        count += 1
+    last_line = _read_line(expected[expected.rfind(b"\n", 0, -1) + 1 :])
+    if not last_line:
+        count -= 1
     got = BytesIO(output)
     lines = (map(_read_line, islice(text, count)) for text in (BytesIO(expected), got))
     if difference := _compare_lines(key, *lines):

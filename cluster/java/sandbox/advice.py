@@ -27,7 +27,9 @@ def is_container() -> bool:
 def explain_permission() -> str:
     """Return how to permit the sandbox here, and how to do without it."""
     if is_container():
-        on_host = ", and load the AppArmor profile for bubblewrap on its host" * apparmor.is_restricted()
+        on_host = ""
+        if apparmor.is_restricted():
+            on_host = ", and load the AppArmor profile for bubblewrap on its host"
         return (
             "If this container forbids the sandbox, start it with `--security-opt "
             "seccomp=containers/seccomp.json --security-opt apparmor=unconfined` (without a checkout: "

@@ -415,7 +415,11 @@ class Sandbox:
             )
         level = "none"
         if self.confined:
-            level = "bubblewrap" + "+seccomp" * self.filtered + "+cgroup2" * has_cgroups
+            level = "bubblewrap"
+            if self.filtered:
+                level += "+seccomp"
+            if has_cgroups:
+                level += "+cgroup2"
         bounded = "control groups" if has_cgroups else "rlimits"
         text = f"sandbox: {level}, {bounded} and watchdog, JDK {version}"
         if not self.confined:

@@ -93,7 +93,8 @@ class JdkFiles:
         with suppress(OSError):
             release = (self.home / "release").read_bytes()
             if release != self._release:  # another JDK, which may have other files
-                self.changes += bool(self._sound)
+                if self._sound:
+                    self.changes += 1
                 self._release = release
                 self._sound.clear()
         damage = [f"{name} {error}" for name in WATCHED if (error := self._check_file(name))]
@@ -124,7 +125,8 @@ class JdkFiles:
             return "is truncated or malformed"
         if is_well_formed:
             # A new hard link or mode changes only the change time.
-            self.changes += sound is not None and found != attrs.evolve(sound, changed_ns=found.changed_ns)
+            if sound is not None and found != attrs.evolve(sound, changed_ns=found.changed_ns):
+                self.changes += 1
             self._sound[name] = found
         return ""
 

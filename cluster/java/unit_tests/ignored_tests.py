@@ -36,7 +36,8 @@ def warn_of_ignored(
     if (more := len(found.ignored) - WARNINGS_MAX) > 0:
         warnings.append(Diagnostic("", 0, 0, "warning", IGNORED_TEST_CODE, f"{more} more tests do not run"))
     text = "".join(
-        f"{each.file}:{each.line}: " * bool(each.file) + f"warning: {each.message}\n" for each in warnings
+        (f"{warning.file}:{warning.line}: " if warning.file else "") + f"warning: {warning.message}\n"
+        for warning in warnings
     )
     return msgspec.structs.replace(
         compilation, diagnostics=(*compilation.diagnostics, *warnings), text=compilation.text + text

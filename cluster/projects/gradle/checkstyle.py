@@ -31,8 +31,16 @@ from cluster.projects.gradle.values import (
 from cluster.wire.runtimes import parse_version
 
 _DEFAULT_VERSIONS = (
-    *(("9", "10.24.0"), ("8.2", "9.3"), ("7.5", "8.45.1"), ("6.8", "8.37"), ("6.7", "8.35")),
-    *(("6.1", "8.27"), ("6", "8.24"), ("5.3", "8.17"), ("5", "8.12"), ("0", "6.19")),
+    ("9", "10.24.0"),
+    ("8.2", "9.3"),
+    ("7.5", "8.45.1"),
+    ("6.8", "8.37"),
+    ("6.7", "8.35"),
+    ("6.1", "8.27"),
+    ("6", "8.24"),
+    ("5.3", "8.17"),
+    ("5", "8.12"),
+    ("0", "6.19"),
 )
 """Releases of Gradle, each with the Checkstyle that it and its successors use."""
 

@@ -27,8 +27,15 @@ from cluster.wire.runtimes import parse_version
 PLUGIN = "maven-checkstyle-plugin"
 
 _DEFAULT_VERSIONS = (
-    *(("3.2", "9.3"), ("3.1.1", "8.29"), ("3.1", "8.19"), ("3", "6.18")),
-    *(("2.17", "6.11.2"), ("2.16", "6.2"), ("2.15", "6.1.1"), ("2.14", "5.8"), ("0", "5.7")),
+    ("3.2", "9.3"),
+    ("3.1.1", "8.29"),
+    ("3.1", "8.19"),
+    ("3", "6.18"),
+    ("2.17", "6.11.2"),
+    ("2.16", "6.2"),
+    ("2.15", "6.1.1"),
+    ("2.14", "5.8"),
+    ("0", "5.7"),
 )
 """Releases of the plugin, each with the Checkstyle that it and its successors bring."""
 

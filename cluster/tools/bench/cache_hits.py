@@ -170,7 +170,8 @@ class _Client:
                 seconds.append(now - sent[connection])
                 response = received[connection]
                 received[connection] = b""
-                wrong += not is_correct(response, self._told)
+                if not is_correct(response, self._told):
+                    wrong += 1
                 if left > 0:
                     left -= 1
                     sent[connection] = now

@@ -97,7 +97,8 @@ class Call(msgspec.Struct, frozen=True):
     @property
     def prints(self) -> str:
         """The output of a program that ends well."""
-        return f"{sum(self.numbers) + (self.kind.name == 'wrong')} {min(self.numbers)}\n"
+        error = 1 if self.kind.name == "wrong" else 0
+        return f"{sum(self.numbers) + error} {min(self.numbers)}\n"
 
 
 class Burst(msgspec.Struct, frozen=True):

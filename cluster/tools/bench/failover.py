@@ -142,7 +142,8 @@ class _Failover:
             took, seen, correct = fail(kind, tag)
             assigned.append(took)
             noticed += seen
-            wrong += not correct
+            if not correct:
+                wrong += 1
             self._log(
                 f"{kind}, {number + 1} of {times}: the next job was assigned after {took * 1000:.0f} ms"
             )

@@ -185,7 +185,7 @@ def _send(gateway: str, sleep_s: float) -> Completion:
 def format_page(report: Report) -> str:
     """Format the report as a Markdown page."""
     single = report.workers[0].per_s
-    steps = {f"{step.slots} worker{'s' * (step.slots > 1)}": step for step in report.workers}
+    steps = {f"{step.slots} worker{'s' if step.slots > 1 else ''}": step for step in report.workers}
     peers = report.workers[1]
     steps[f"{FOLLOWERS} workers and `work.leader_slots: 1`"] = report.peers_with_leader_slots
     rows = (

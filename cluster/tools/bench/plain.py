@@ -44,7 +44,9 @@ JUNIT_5 = Tool(
     (
         *(f"junit-jupiter-{name}" for name in ("api", "engine")),
         *(f"junit-platform-{name}" for name in ("commons", "console", "engine", "launcher", "reporting")),
-        *("opentest4j", "apiguardian-api", "picocli"),
+        "opentest4j",
+        "apiguardian-api",
+        "picocli",
     ),
     ("org.junit.platform.console.ConsoleLauncher", "--fail-if-no-tests", "-c"),
 )
@@ -52,8 +54,15 @@ JUNIT_5 = Tool(
 CHECKSTYLE = Tool(
     "checkstyle",
     (
-        *("checkstyle", "antlr", "antlr4-runtime", "commons-beanutils", "commons-collections3"),
-        *("commons-logging", "guava", "Saxon-HE", "picocli"),
+        "checkstyle",
+        "antlr",
+        "antlr4-runtime",
+        "commons-beanutils",
+        "commons-collections3",
+        "commons-logging",
+        "guava",
+        "Saxon-HE",
+        "picocli",
     ),
     ("com.puppycrawl.tools.checkstyle.Main", "-c", f"/{assignment.CONFIGURATION}"),
 )

@@ -150,7 +150,8 @@ def _timed(gateway: str, tags: list[str]) -> tuple[list[float], int]:
     wrong = 0
     for tag in tags:
         begin = time.perf_counter()
-        wrong += not _run_and_check(gateway, tag)
+        if not _run_and_check(gateway, tag):
+            wrong += 1
         seconds.append(time.perf_counter() - begin)
     return seconds, wrong
 

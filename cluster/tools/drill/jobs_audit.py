@@ -70,10 +70,11 @@ def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int |
         if accepted is None or result is None:
             continue
         latency.append(result.end - accepted.end)
-        interrupted += any(
+        if any(
             outage.node == accepted.gateway and accepted.end <= outage.begin <= result.end
             for outage in outages
-        )
+        ):
+            interrupted += 1
     if jobs and not any(job.accepted for job in jobs):
         violations.append("no job was accepted")
     violations.extend(_doubled(jobs))

@@ -182,7 +182,8 @@ class Load:
                 at += 1
                 time.sleep(RECONNECT_DELAY_S)
             else:
-                at += len(attempts) > 1  # not the first attempt: another gateway may have capacity
+                if len(attempts) > 1:  # another gateway may have capacity
+                    at += 1
                 time.sleep(backoff_after(attempt))
 
 

@@ -24,14 +24,18 @@ def _list_extremes(method: str) -> tuple[str, ...]:
 
 EQUIVALENTS: tuple[tuple[str, ...], ...] = (
     (
-        *("java.util.Arrays.sort", "java.util.Arrays.parallelSort"),
-        *("java.util.Collections.sort", "java.util.List.sort"),
+        "java.util.Arrays.sort",
+        "java.util.Arrays.parallelSort",
+        "java.util.Collections.sort",
+        "java.util.List.sort",
         *_list_in_streams("sorted"),
     ),
     ("java.util.Arrays.binarySearch", "java.util.Collections.binarySearch"),
     (
-        *("java.lang.System.arraycopy", "java.lang.Object.clone"),
-        *("java.util.Arrays.copyOf", "java.util.Arrays.copyOfRange"),
+        "java.lang.System.arraycopy",
+        "java.lang.Object.clone",
+        "java.util.Arrays.copyOf",
+        "java.util.Arrays.copyOfRange",
     ),
     ("java.lang.StringBuilder.reverse", "java.lang.StringBuffer.reverse", "java.util.Collections.reverse"),
     _list_extremes("max"),
@@ -45,18 +49,27 @@ EQUIVALENTS: tuple[tuple[str, ...], ...] = (
     ("java.lang.Math.sqrt", "java.lang.StrictMath.sqrt", "java.lang.Math.pow"),
     ("java.lang.Math.abs", "java.lang.StrictMath.abs"),
     (
-        *("java.lang.Integer.parseInt", "java.lang.Integer.valueOf", "java.lang.Integer.decode"),
-        *("java.lang.Long.parseLong", "java.lang.Long.valueOf"),
+        "java.lang.Integer.parseInt",
+        "java.lang.Integer.valueOf",
+        "java.lang.Integer.decode",
+        "java.lang.Long.parseLong",
+        "java.lang.Long.valueOf",
     ),
     ("java.lang.Integer.toBinaryString", "java.lang.Long.toBinaryString"),
     ("java.lang.String.split", "java.util.regex.Pattern.split", "java.util.StringTokenizer"),
     (
-        *("java.util.ArrayList", "java.util.Vector", "java.util.concurrent.CopyOnWriteArrayList"),
-        *("java.util.Collections.list", "java.util.stream.Collectors.toList"),
+        "java.util.ArrayList",
+        "java.util.Vector",
+        "java.util.concurrent.CopyOnWriteArrayList",
+        "java.util.Collections.list",
+        "java.util.stream.Collectors.toList",
     ),
     (
-        *("java.util.HashMap", "java.util.Hashtable", "java.util.concurrent.ConcurrentHashMap"),
-        *("java.util.stream.Collectors.toMap", "java.util.stream.Collectors.groupingBy"),
+        "java.util.HashMap",
+        "java.util.Hashtable",
+        "java.util.concurrent.ConcurrentHashMap",
+        "java.util.stream.Collectors.toMap",
+        "java.util.stream.Collectors.groupingBy",
     ),
 )
 """Each name exists in every supported JDK."""

@@ -25,14 +25,30 @@ _RUN = ("run.sh", "run")
 
 _WITH_VALUE = frozenset(
     {
-        *("-d", "-s", "-h", "-sourcepath", "--source-path", "-processorpath", "--processor-path"),
+        "-d",
+        "-s",
+        "-h",
+        "-sourcepath",
+        "--source-path",
+        "-processorpath",
+        "--processor-path",
     }
 )
 """Options with a value that report where files are: all of them are found here by themselves."""
 _PASSED_WITH_VALUE = frozenset(
     {
-        *("--release", "-source", "--source", "-target", "--target", "-encoding"),
-        *("-cp", "-classpath", "--class-path", "--add-modules", "--add-exports", "--add-opens"),
+        "--release",
+        "-source",
+        "--source",
+        "-target",
+        "--target",
+        "-encoding",
+        "-cp",
+        "-classpath",
+        "--class-path",
+        "--add-modules",
+        "--add-exports",
+        "--add-opens",
     }
 )
 """Options with a value that `java_options` applies or reports."""

@@ -55,8 +55,16 @@ _STATUS: Mapping[Verdict, str] = {
 }
 _KILLED = "SIGKILL"
 _FIELDS = (
-    *("language", "version", "files", "stdin", "args"),
-    *("run_timeout", "run_cpu_time", "run_memory_limit", "compile_timeout", "compile_cpu_time"),
+    "language",
+    "version",
+    "files",
+    "stdin",
+    "args",
+    "run_timeout",
+    "run_cpu_time",
+    "run_memory_limit",
+    "compile_timeout",
+    "compile_cpu_time",
 )
 _FILE_FIELDS = ("name", "content", "encoding")
 
