@@ -147,6 +147,7 @@ nav:
           - Statements: reference/statements.md
           - Class lists: reference/class-lists.md
       - Python client: reference/python-client.md
+      - Public imports: reference/public-imports.md
       - Tools for assistants: reference/mcp.md
       - The playground: reference/playground.md
       - The embedded playground: reference/embedding.md

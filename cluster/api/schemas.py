@@ -7,8 +7,9 @@ refused like every other value of the wrong type.
 from __future__ import annotations
 
 import base64
+from collections.abc import Sequence
 from datetime import datetime
-from typing import Annotated, Literal
+from typing import Annotated, ClassVar, Literal
 
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
@@ -16,6 +17,7 @@ from msgspec import UNSET, Meta, UnsetType
 from cluster.api import returned_files
 from cluster.api.comparisons import FLAGS_MAX, STANDARDS
 from cluster.api.jars import JARS_MAX
+from cluster.api.positional import InsertedField, ReleasedOrders
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import (
@@ -449,7 +451,19 @@ class TraceAsked(Asked, frozen=True):
     test: Annotated[str, Meta(max_length=1000)] = ""
 
 
-class RunRequest(Asked, frozen=True):
+def _omits_share_jvm(rest: Sequence[object]) -> bool:
+    return isinstance(rest[0], UnitTestsAsked) or (len(rest) > 1 and isinstance(rest[1], LimitsAsked))
+
+
+def _omits_uses(rest: Sequence[object]) -> bool:
+    return isinstance(rest[0], bool)
+
+
+def _omits_trace(rest: Sequence[object]) -> bool:
+    return len(rest) > 1 and isinstance(rest[1], str)
+
+
+class RunRequest(Asked, frozen=True, metaclass=ReleasedOrders):
     """A program with its input and its limits.
 
     Attributes:
@@ -507,6 +521,12 @@ class RunRequest(Asked, frozen=True):
     tenant: Annotated[str, Meta(max_length=64, pattern=rf"^[A-Za-z0-9._-]*{END}")] = ""
     label: Label = ""
 
+    _inserted_fields: ClassVar[tuple[InsertedField, ...]] = (
+        InsertedField("share_jvm", "0.4.0", _omits_share_jvm, is_ambiguous=True),
+        InsertedField("uses", "0.5.0", _omits_uses),
+        InsertedField("trace", "0.6.0", _omits_trace, is_ambiguous=True),
+    )
+
 
 class JobAsked(RunRequest, frozen=True):
     """A program for `/v1/jobs`.
@@ -528,6 +548,8 @@ class BatchedJob(JobAsked, frozen=True):
     """
 
     idempotency_key: Annotated[str, Meta(max_length=KEY_CHARACTERS_MAX, pattern=rf"^[ -~]*{END}")] = ""
+
+    _inserted_fields = (*RunRequest._inserted_fields, InsertedField("callback_method", "0.4.0"))
 
 
 class CompilationResult(msgspec.Struct, frozen=True):
