@@ -19,7 +19,7 @@ QUERY = Program((Source("A.java", "class A { }"),), query=Query())
 
 
 class FakeJvm:
-    complaint = ""
+    setup_error = ""
 
     def __init__(self):
         self.ended, self.requests = Deferred(), []
