@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.core.jobs.gateway.cancellations import LOST_S, TOLD_MAX, Cancellations
-from tests.simulation.schedule import LEADER, Ask, Cut, Schedule, both_ways
+from tests.simulation.schedule import LEADER, Cut, Schedule, ScheduledRequest, list_both_directions
 from tests.simulation.simulation import Simulation
 
 GATEWAY = 101
@@ -14,15 +14,15 @@ GATEWAY = 101
 @pytest.mark.parametrize("cut_ms", [1000, 4000, 7000])
 def test_w9_a_client_that_leaves_a_gateway_that_is_cut_off_leaves_nothing_running(cut_ms: int) -> None:
     """The gateway sends the cancellation on its old channel, which the leader closes within three seconds."""
-    cut = Cut(3000, cut_ms, both_ways((LEADER,), (GATEWAY,)))
-    asks = (Ask(2000, GATEWAY, 100_000, leave_ms=1300),)
+    cut = Cut(3000, cut_ms, list_both_directions((LEADER,), (GATEWAY,)))
+    requests = (ScheduledRequest(2000, GATEWAY, 100_000, disconnect_ms=1300),)
     # The second gateway keeps the leader from handing over (L9).
-    schedule = Schedule(3, peers=3, workers=1, gateways=2, faults=(cut,), asks=asks, chaos_ms=12_000)
+    schedule = Schedule(3, peers=3, workers=1, gateways=2, faults=(cut,), requests=requests, chaos_ms=12_000)
     simulation = Simulation(schedule)
     assert not simulation.run().violation
     checks = simulation.cluster.checks
     assert checks.requests[1].abandoned
-    assert len(checks.led) == 1
+    assert len(checks.leader_by_epoch) == 1
 
 
 def test_w9_what_was_said_shortly_before_a_channel_ended_is_said_again() -> None:

@@ -14,7 +14,7 @@ def test_w2_an_idle_worker_whose_channel_is_gone_at_the_leader_dials_it_again() 
     simulation = Simulation(Schedule(1, peers=3, workers=1, faults=faults, chaos_ms=5000))
     assert not simulation.run().violation
     cluster = simulation.cluster
-    (node, _epoch) = simulation.leader() or (0, 0)
+    (node, _epoch) = simulation.find_leader() or (0, 0)
     incarnation = cluster.hosts[node].incarnation
     assert incarnation is not None
     scheduler = incarnation.core.work.scheduler

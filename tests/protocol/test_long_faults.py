@@ -13,7 +13,7 @@ from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.simulation.checks import Checks
 from tests.simulation.clock import MS
 from tests.simulation.host import Host
-from tests.simulation.schedule import LEADER, Ask, Crash, Cut, Fault, Schedule
+from tests.simulation.schedule import LEADER, Crash, Cut, Fault, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
 
 GATEWAY = 101
@@ -24,20 +24,22 @@ def test_w11_without_a_quorum_each_client_learns_why_after_ten_seconds_and_none_
 ) -> None:
     """Two of three voters are down from 2 s to 16 s; a client that asks late enough waits and is served."""
     answered: dict[int, float] = {}
-    real = Checks.answered
+    real = Checks.check_response
 
     def noted(checks: Checks, host: Host, effect: fx.Respond) -> None:
         answered[effect.request] = checks._cluster.now / MS
         real(checks, host, effect)
 
-    monkeypatch.setattr(Checks, "answered", noted)
+    monkeypatch.setattr(Checks, "check_response", noted)
     down = (Crash(2000, 2, 14_000), Crash(2000, 3, 14_000))
-    asked_at = (3000, 3500, 5000, 9000, 12_000)
-    asks = tuple(Ask(at, GATEWAY, 50) for at in asked_at)
-    simulation = Simulation(Schedule(11, peers=3, faults=down, asks=asks, chaos_ms=20_000), quiet_ns=10**9)
+    submitted_at = (3000, 3500, 5000, 9000, 12_000)
+    requests = tuple(ScheduledRequest(at, GATEWAY, 50) for at in submitted_at)
+    simulation = Simulation(
+        Schedule(11, peers=3, faults=down, requests=requests, chaos_ms=20_000), quiet_ns=10**9
+    )
     assert not simulation.run().violation
     results = {number: request.result for number, request in simulation.cluster.checks.requests.items()}
-    for number, at in enumerate(asked_at[:3], 1):
+    for number, at in enumerate(submitted_at[:3], 1):
         refusal = results[number]
         assert isinstance(refusal, Refusal)
         assert refusal.reason == RefusalReason.NO_LEADER
@@ -63,7 +65,7 @@ def test_n5_a_voter_that_regained_its_vote_is_counted_in_the_next_election(again
     assert not simulation.run().violation
     checks = simulation.cluster.checks
     assert simulation.cluster.probes["voter with a lost disk regained its vote"] == 1
-    first, *_, last = sorted(checks.led)
+    first, *_, last = sorted(checks.leader_by_epoch)
     assert last > first
     voted = {voter for voter, epoch in checks.promised if epoch == last}
     assert 1 in voted

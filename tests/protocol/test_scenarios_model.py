@@ -13,7 +13,7 @@ from cluster.core.record import Record
 from cluster.ids import Boot, NodeId
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
-from tests.simulation.schedule import Ask, Cut, Reset, Schedule
+from tests.simulation.schedule import Cut, Reset, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
 from tests.support.scenarios import (
     cut_both,
@@ -147,7 +147,7 @@ def test_m6_a_wiped_voter_promises_no_epoch_twice() -> None:
     cut_both(world, one, two, three)
     assert world.run_until(lambda: world.leader() == three, 3)
     world.crash(two)
-    world.disks[two].record = world.fresh_record(two, may_vote=False)
+    world.disks[two].record = world.create_record(two, may_vote=False)
     world.heal()
     cut_both(world, three, one, two, *world.gateways)
     world.run(1.1)
@@ -261,8 +261,10 @@ def _has_collected_reports(world: World, leader: NodeId) -> bool:
 def test_m13_channels_that_break_alone_lose_no_worker() -> None:
     """Channels are reset, but no node dies: 467 jobs of 200 seeds once ended as `worker_lost`."""
     resets = tuple(Reset(600 + 90 * i, (1 + i % 2, 3)) for i in range(20))
-    asks = tuple(Ask(500 + 60 * i, 101, 400) for i in range(20))
-    simulation = Simulation(Schedule(13, peers=3, faults=resets, asks=asks, chaos_ms=3500), quiet_ns=10**9)
+    requests = tuple(ScheduledRequest(500 + 60 * i, 101, 400) for i in range(20))
+    simulation = Simulation(
+        Schedule(13, peers=3, faults=resets, requests=requests, chaos_ms=3500), quiet_ns=10**9
+    )
     assert not simulation.run().violation, "the simulator refuses `worker_lost` without a lost worker"
     results = [request.result for request in simulation.cluster.checks.requests.values()]
     assert len(results) == 22
@@ -271,8 +273,10 @@ def test_m13_channels_that_break_alone_lose_no_worker() -> None:
 
 def test_m13_short_absence_of_a_worker_counts_as_no_loss() -> None:
     cut = Cut(1000, 1500, ((1, 3), (3, 1)))
-    asks = tuple(Ask(700 + 50 * i, 101, 900) for i in range(6))
-    simulation = Simulation(Schedule(14, peers=3, faults=(cut,), asks=asks, chaos_ms=4000), quiet_ns=10**9)
+    requests = tuple(ScheduledRequest(700 + 50 * i, 101, 900) for i in range(6))
+    simulation = Simulation(
+        Schedule(14, peers=3, faults=(cut,), requests=requests, chaos_ms=4000), quiet_ns=10**9
+    )
     assert not simulation.run().violation
     assert simulation.cluster.probes["worker's loss counted against a job"] == 0
     assert are_workers_idle(simulation)

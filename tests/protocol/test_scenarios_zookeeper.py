@@ -23,7 +23,7 @@ from cluster.wire.messages import Heartbeat, Notification, Promise, Propose, Ref
 from tests.simulation.chance import Chance
 from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import Host, Incarnation
-from tests.simulation.schedule import Ask, Crash, Fault, Schedule, WallStep
+from tests.simulation.schedule import Crash, Fault, Schedule, ScheduledRequest, WallStep
 from tests.simulation.simulation import Simulation
 from tests.support.scenarios import (
     cut_both,
@@ -231,7 +231,7 @@ def test_s12_a_voter_with_a_lost_disk_votes_for_nobody_until_it_is_admitted() ->
     world, leader = settled(3)
     wiped = followers_of(world)[0]
     world.crash(wiped)
-    world.disks[wiped].record = world.fresh_record(wiped, may_vote=False)
+    world.disks[wiped].record = world.create_record(wiped, may_vote=False)
     world.run(1.1)
     world.start(wiped)
     world.crash(leader)
@@ -370,17 +370,19 @@ def test_s22_wall_clock_affects_only_the_next_boot(monkeypatch: pytest.MonkeyPat
         for i, step in enumerate(steps):
             at = 800 * i + 400 * node
             faults += [WallStep(at, node, 3600 * step), Crash(at + 50, node, 100)]
-    schedule = Schedule(seed=22, peers=3, faults=tuple(faults), asks=(Ask(900, 101, 50),), chaos_ms=4000)
+    schedule = Schedule(
+        seed=22, peers=3, faults=tuple(faults), requests=(ScheduledRequest(900, 101, 50),), chaos_ms=4000
+    )
     simulation = Simulation(schedule, quiet_ns=2_000_000_000)
     checks = simulation.cluster.checks
     boots = defaultdict[int, list[int]](list)
-    started = checks.started
+    started = checks.on_node_started
 
     def note_boot(host: Host, incarnation: Incarnation) -> None:
         boots[host.id].append(incarnation.boot)
         started(host, incarnation)
 
-    monkeypatch.setattr(checks, "started", note_boot)
+    monkeypatch.setattr(checks, "on_node_started", note_boot)
     report = simulation.run()
     assert not report.violation
     assert report.epochs == 1

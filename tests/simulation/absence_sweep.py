@@ -8,11 +8,11 @@ which job (W7).
 from __future__ import annotations
 
 from tests.simulation.chance import Chance
-from tests.simulation.schedule import LEADER, Ask, Cut, Reset, Schedule
+from tests.simulation.schedule import LEADER, Cut, Reset, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
 
 GATEWAY = 101
-LEAVES_MS = 3000
+DISCONNECT_MS = 3000
 AWAY_MS = (4600, 5600)
 """Shortest and longest absence: `absence_s` is 5 s, and a returning gateway needs a moment to be heard."""
 
@@ -30,9 +30,10 @@ def generate(seed: int) -> Schedule:
     return Schedule(
         seed=seed,
         peers=peers,
-        faults=(Cut(LEAVES_MS, away, both), Reset(LEAVES_MS + 5, (LEADER, GATEWAY))),
-        asks=tuple(
-            Ask(draw.between(2000, LEAVES_MS - 300), GATEWAY, RUN_MS) for _ in range(draw.between(2, 6))
+        faults=(Cut(DISCONNECT_MS, away, both), Reset(DISCONNECT_MS + 5, (LEADER, GATEWAY))),
+        requests=tuple(
+            ScheduledRequest(draw.between(2000, DISCONNECT_MS - 300), GATEWAY, RUN_MS)
+            for _ in range(draw.between(2, 6))
         ),
         chaos_ms=CHAOS_MS,
     )

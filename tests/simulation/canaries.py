@@ -26,8 +26,8 @@ from tests.simulation import (
     takeover_sweep,
 )
 from tests.simulation.clock import SECOND
+from tests.simulation.console import print_line
 from tests.simulation.generate import generate
-from tests.simulation.say import say
 from tests.simulation.schedule import Schedule
 from tests.simulation.simulation import Simulation
 
@@ -52,38 +52,38 @@ class Canary:
     schedule: Callable[[int], Schedule] | None
 
 
-UNFIT = ("raised: TypeError", "raised: AttributeError", "raised: NameError")
+STALE_PATCH_ERRORS = ("raised: TypeError", "raised: AttributeError", "raised: NameError")
 """Beginnings of violations that the mutation itself causes, when it no longer fits changed cores."""
 
 REPLAY = "python -m tests.simulation replay"
 
 QUIET_S = 10
-"""Length of quiet times, shorter than in a sweep to make seeds cheaper: a mutation shows early or not at all.
+"""Length of the quiet phase, shorter than in a sweep: a mutation shows early or not at all.
 
-In a few seeds a request is still waiting when they end; `hunt` ignores these seeds.
+In a few seeds a request is still waiting when it ends; `search_canary` ignores these seeds.
 """
 
 
-def _whole(seed: int) -> str:
+def _run_cluster_seed(seed: int) -> str:
     return Simulation(generate(seed), validate_every=16, quiet_ns=QUIET_S * SECOND).run().violation
 
 
 _SEARCHES: dict[str, tuple[Search, Callable[[int], Schedule] | None]] = {
     **dict.fromkeys(mutations.GOSSIP, (gossip_sweep.run_seed, None)),
     **dict.fromkeys(mutations_links.MUTATIONS, (link_sweep.run_seed, link_sweep.generate)),
-    mutations.AGAIN: (absence_sweep.run_seed, absence_sweep.generate),
-    mutations.HELD_UP: (offers_sweep.run_seed, offers_sweep.generate),
-    mutations.LEASED: (takeover_sweep.run_seed, takeover_sweep.generate),
+    mutations.DUPLICATE_DISPATCH: (absence_sweep.run_seed, absence_sweep.generate),
+    mutations.HEAD_OF_LINE_BLOCKING: (offers_sweep.run_seed, offers_sweep.generate),
+    mutations.LEASED_JOBS_CANCELLED: (takeover_sweep.run_seed, takeover_sweep.generate),
 }
 """Searches for the mutations that the sweep of whole clusters can't find."""
 
 CANARIES: dict[str, Canary] = {
-    name: Canary(name, breaks, patches, *_SEARCHES.get(name, (_whole, generate)))
+    name: Canary(name, breaks, patches, *_SEARCHES.get(name, (_run_cluster_seed, generate)))
     for name, (breaks, patches) in mutations.MUTATIONS.items()
 }
 
 
-def schedule_of(name: str | None, seed: int) -> Schedule:
+def generate_canary_schedule(name: str | None, seed: int) -> Schedule:
     """Return a seed's schedule as the search for mutation `name` has it; without a name, as a sweep has it.
 
     Raises:
@@ -104,12 +104,12 @@ def mutated(name: str) -> Iterator[None]:
     try:
         yield
     finally:
-        for owner, attribute, whole in saved:
-            setattr(owner, attribute, whole)
+        for owner, attribute, original in saved:
+            setattr(owner, attribute, original)
 
 
 @attrs.frozen
-class Found:
+class CanaryResult:
     """The number of seeds until a mutation was found, and the violation; 0 and empty when it was missed."""
 
     name: str
@@ -118,43 +118,45 @@ class Found:
     seconds: float
 
 
-def hunt(name: str, most: int) -> Found:
+def search_canary(name: str, seeds_max: int) -> CanaryResult:
     """Run seeds from 0 on until one fails that holds without the mutation.
 
     A mutation that no longer fits the cores counts as missed.
     """
     began = time.perf_counter()
     search = CANARIES[name].search
-    for seed in range(most):
+    for seed in range(seeds_max):
         with mutated(name):
             violation = search(seed)
-        if violation.startswith(UNFIT):
-            return Found(name, 0, f"does not fit the cores any longer: {violation}", 0.0)
+        if violation.startswith(STALE_PATCH_ERRORS):
+            return CanaryResult(name, 0, f"does not fit the cores any longer: {violation}", 0.0)
         if violation and not search(seed):
-            return Found(name, seed + 1, violation, time.perf_counter() - began)
-    return Found(name, 0, "", time.perf_counter() - began)
+            return CanaryResult(name, seed + 1, violation, time.perf_counter() - began)
+    return CanaryResult(name, 0, "", time.perf_counter() - began)
 
 
-def report(most: int, only: str | None, table: Path | None) -> int:
+def report(seeds_max: int, only: str | None, table: Path | None) -> int:
     """Search for all mutations, or `only` one; print and write the page; return 0 when each was found."""
     names = [only] if only else list(CANARIES)
     found = []
     with ProcessPoolExecutor(max_workers=2) as pool:
-        for result in pool.map(hunt, names, [most] * len(names)):
+        for result in pool.map(search_canary, names, [seeds_max] * len(names)):
             found.append(result)
             missed = f"MISSED {result.violation}"
             word = f"after {result.seeds} seeds: {result.violation}" if result.seeds else missed
-            say(f"{result.name}: {word[:150]}")
+            print_line(f"{result.name}: {word[:150]}")
             if result.seeds and CANARIES[result.name].schedule:
-                say(f"  replay: {REPLAY} {result.seeds - 1} --canary '{result.name}'")
+                print_line(f"  replay: {REPLAY} {result.seeds - 1} --canary '{result.name}'")
     if table:
-        table.write_text(as_text(found), encoding="utf-8")
-        kept = {one.name: {"breaks": CANARIES[one.name].breaks, "seeds": one.seeds} for one in found}
+        table.write_text(format_page(found), encoding="utf-8")
+        kept = {
+            result.name: {"breaks": CANARIES[result.name].breaks, "seeds": result.seeds} for result in found
+        }
         table.with_suffix(".json").write_text(json.dumps(kept, indent=1) + "\n", encoding="utf-8")
     return 0 if all(result.seeds for result in found) else 1
 
 
-def as_text(found: list[Found]) -> str:
+def format_page(found: list[CanaryResult]) -> str:
     """The page, in Markdown; a file beside it has the number of each mutation."""
     seeds = sorted(result.seeds for result in found if result.seeds) or [0]
     lines = [

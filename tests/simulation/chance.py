@@ -46,7 +46,7 @@ class Stream:
         """Draw an integer, both ends included."""
         return low + self.bits() % (high - low + 1)
 
-    def is_lucky(self, probability: float) -> bool:
+    def flip(self, probability: float) -> bool:
         """Return True with this probability. Always takes one draw."""
         return self.unit() < probability
 
@@ -54,7 +54,7 @@ class Stream:
         """Draw one of the choices."""
         return choices[self.bits() % len(choices)]
 
-    def some(self, choices: tuple[int, ...], count: int) -> tuple[int, ...]:
+    def sample(self, choices: tuple[int, ...], count: int) -> tuple[int, ...]:
         """Draw `count` different choices, or all of them when there are fewer."""
         left = list(choices)
         return tuple(left.pop(self.bits() % len(left)) for _ in range(min(count, len(left))))

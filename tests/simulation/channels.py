@@ -20,7 +20,7 @@ class End:
     """One side of a channel: its node, the node's incarnation, and the frames that wait to arrive there.
 
     Attributes:
-        unanswered: bytes that this side sent have arrived, and their acknowledgement has not come back yet.
+        awaits_ack: bytes that this side sent have arrived, and their acknowledgement has not come back yet.
     """
 
     node: NodeId
@@ -31,7 +31,7 @@ class End:
     last_at: int = 0
     stalled: deque[bytes] = attrs.Factory(deque)
     stalled_since: int = 0
-    unanswered: bool = False
+    awaits_ack: bool = False
 
 
 @attrs.define(eq=False)
@@ -82,17 +82,17 @@ class Links:
         end.open = False
         self._ends.pop((end.node, end.channel), None)
 
-    def of(self, node: int) -> Iterator[Link]:
+    def list_of_node(self, node: int) -> Iterator[Link]:
         """Every channel that has a live side at this node."""
         return iter([link for (owner, _), link in list(self._ends.items()) if owner == node])
 
-    def between(self, one: int, other: int) -> list[Link]:
+    def list_between(self, node: int, other: int) -> list[Link]:
         """Every channel between two nodes."""
-        return [link for link in self.of(one) if {end.node for end in link.ends} == {one, other}]
+        return [link for link in self.list_of_node(node) if {end.node for end in link.ends} == {node, other}]
 
-    def dialled(self, node: int, to: int, incarnation: Incarnation) -> bool:
+    def has_dialled(self, node: int, to: int, incarnation: Incarnation) -> bool:
         """Whether this incarnation dialled a channel to node `to` that is still open."""
         return any(
             link.ends[0].incarnation is incarnation and link.ends[0].open and link.ends[1].node == to
-            for link in self.of(node)
+            for link in self.list_of_node(node)
         )

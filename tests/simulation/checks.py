@@ -52,14 +52,14 @@ from tests.simulation.clock import SECOND
 from tests.simulation.gossip_watch import GossipWatch
 from tests.simulation.host import Host, Incarnation
 from tests.simulation.probes import LOGGED
-from tests.simulation.violation import Violation, demand
+from tests.simulation.violation import Violation, require
 
 if TYPE_CHECKING:
     from tests.simulation.cluster import Cluster
 
 LOST_WORKER = re.compile(r"lost worker (\d+), loss")
 
-NEED_LEASE = (
+FRAMES_THAT_NEED_LEASE = (
     Welcome,
     Assign,
     Result,
@@ -76,7 +76,7 @@ NEED_LEASE = (
 FROM_BOTH_ENDS = (Release, Ping, Pong)
 """Frames without an epoch that both ends send; on a channel that another node dialled they need the lease."""
 
-WITNESS_S = 9.999
+REJOIN_S = 9.999
 """N5: after it lost its disk, a voter hears a leader for 10 s of its own clock before it votes again."""
 
 
@@ -86,7 +86,7 @@ class Checks:
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self.probes: Counter[str] = cluster.network.probes
-        self.led: dict[int, tuple[int, Boot]] = {}
+        self.leader_by_epoch: dict[int, tuple[int, Boot]] = {}
         self.established_at: dict[int, int] = {}
         self.promised: dict[tuple[int, int], tuple[int, int]] = {}
         self.clients = Clients(cluster)
@@ -96,56 +96,56 @@ class Checks:
         self.proposals: set[tuple[int, int]] = set()
         self._promises_sent: set[tuple[int, int, int]] = set()
         self._on_disk: dict[int, tuple[int, int, int]] = {}
-        self._taken: dict[int, tuple[int, int]] = {}
+        self._last_order: dict[int, tuple[int, int]] = {}
         self._leading: dict[int, tuple[Host, Incarnation]] = {}
         self._rounds: dict[int, tuple[Boot, int]] = {}
         self._lease_lost: set[int] = set()
         self._boots: dict[int, Boot] = {}
-        self._new: dict[int, bool] = {}
+        self._started_in_new_cluster: dict[int, bool] = {}
         self._gossip = GossipWatch()
-        self._asked: dict[tuple[int, int], tuple[int, int]] = {}
+        self._requested_promises: dict[tuple[int, int], tuple[int, int]] = {}
         self._wiped: set[int] = set()
-        self._troubled: set[int] = set()
-        self._watched: dict[type[Any], Callable[[Host, Incarnation, int, Any], None]] = {
-            Promise: self._sent_promise,
-            Propose: self._sent_proposal,
-            Refuse: self._sent_refusal,
-            HeartbeatAck: self._sent_acknowledgement,
-            Heartbeat: self._sent_heartbeat,
-            Notification: self._sent_notification,
-            Probe: self._sent_probe,
-            ProbeReply: self._sent_probe_reply,
-            Resign: self._sent_resign,
+        self._faulted: set[int] = set()
+        self._datagram_checks: dict[type[Any], Callable[[Host, Incarnation, int, Any], None]] = {
+            Promise: self._check_promise,
+            Propose: self._check_proposal,
+            Refuse: self._check_refusal,
+            HeartbeatAck: self._check_heartbeat_ack,
+            Heartbeat: self._check_heartbeat,
+            Notification: self._check_notification,
+            Probe: self._on_probe_sent,
+            ProbeReply: self._check_probe_reply,
+            Resign: self._on_resign_sent,
         }
 
     # --- incarnations -----------------------------------------------------------------------------------
 
-    def started(self, host: Host, incarnation: Incarnation) -> None:
+    def on_node_started(self, host: Host, incarnation: Incarnation) -> None:
         """Check a new incarnation: its record is not behind what was durable, its boot is new (I3, N3)."""
-        demand(
+        require(
             incarnation.boot > self._boots.get(host.id, 0),
             f"I3 node {host.id} starts again as boot {incarnation.boot}",
         )
         self._boots[host.id] = incarnation.boot
         untouched = all(other.disk.durable.accepted <= 0 for other in self._cluster.hosts.values())
-        self._new[host.id] = untouched
+        self._started_in_new_cluster[host.id] = untouched
         self._gossip.on_start(host.id)
-        self.durable(host)
+        self.check_durable_record(host)
         self._rounds[host.id] = (incarnation.boot, 0)
 
-    def ended(self, host: Host, incarnation: Incarnation) -> None:
+    def on_node_ended(self, host: Host, incarnation: Incarnation) -> None:
         """An incarnation ended; if it was a gateway's, its clients are gone too."""
         self._leading.pop(host.id, None)
         self._gossip.on_death(host.id, self._cluster.now)
         phase = incarnation.core.consensus.leadership.phase
         if phase in (LeadershipPhase.PERSISTING, LeadershipPhase.PROPOSING):
             self.probes["candidate died in its handshake"] += 1
-        self.clients.ended(host, incarnation)
+        self.clients.on_node_ended(host, incarnation)
 
-    def wiped(self, host: Host) -> None:
+    def on_disk_wiped(self, host: Host) -> None:
         """A node's disk is lost: its record may begin anew, but it must not promise an epoch twice (I8)."""
         self._on_disk.pop(host.id, None)
-        self._taken.pop(host.id, None)
+        self._last_order.pop(host.id, None)
         self._wiped.add(host.id)
         # Promises of the node to itself ended with that incarnation. Any other candidate had accepted the
         # epoch before it asked for promises, so this node can't gain its vote as in a new cluster (N5 a).
@@ -153,84 +153,86 @@ class Checks:
         for key in own:
             del self.promised[key]
 
-    def trouble(self, *nodes: int) -> None:
+    def record_fault(self, *nodes: int) -> None:
         """Note nodes hit by a fault: from now on a worker among them may be counted as lost (W6)."""
-        self._troubled.update(nodes)
+        self._faulted.update(nodes)
 
-    def had_trouble(self) -> bool:
+    def has_had_fault(self) -> bool:
         """Return whether a fault has hit any node, so that a probe may have been late."""
-        return bool(self._troubled)
+        return bool(self._faulted)
 
-    def asked(self, host: Host, record: Record) -> None:
+    def on_write_requested(self, host: Host, record: Record) -> None:
         """A core asked for a record to be made durable; this one, or a later one, will be."""
-        self._asked[host.id, record.accepted] = record.promised_node, record.promised_boot
+        self._requested_promises[host.id, record.accepted] = record.promised_node, record.promised_boot
 
-    def durable(self, host: Host) -> None:
+    def check_durable_record(self, host: Host) -> None:
         """A record is on disk: nothing in it went back (I3)."""
         record = host.disk.durable
         now = (record.boot, record.accepted, record.fence_epoch)
         before = self._on_disk.get(host.id, (0, 0, 0))
-        demand(all(a <= b for a, b in zip(before, now, strict=True)), f"I3 node {host.id}: {before} -> {now}")
+        require(
+            all(a <= b for a, b in zip(before, now, strict=True)), f"I3 node {host.id}: {before} -> {now}"
+        )
         self._on_disk[host.id] = now
         if host.id in self._wiped and record.may_vote:
             self._wiped.discard(host.id)
             # N5 (a): if no node had accepted an epoch when this one started, it has forgotten no promise.
             heard = host.incarnation.rejoin_watch.stable_leader_s if host.incarnation else 0.0
-            new = self._new[host.id] or heard > WITNESS_S
-            demand(new, f"I8 node {host.id} votes without its disk, and heard a leader for {heard:.3f} s")
+            new = self._started_in_new_cluster[host.id] or heard > REJOIN_S
+            require(new, f"I8 node {host.id} votes without its disk, and heard a leader for {heard:.3f} s")
         if record.promised_node >= 0 and record.accepted > before[1] and record.promised_node != host.id:
             return
         if record.accepted > before[1] and record.promised_node == host.id:
-            self._promise(host.id, record.accepted, host.id, record.promised_boot)
+            self._record_promise(host.id, record.accepted, host.id, record.promised_boot)
 
-    def _promise(self, voter: int, epoch: int, candidate: int, boot: int) -> None:
+    def _record_promise(self, voter: int, epoch: int, candidate: int, boot: int) -> None:
         held = self.promised.setdefault((voter, epoch), (candidate, boot))
-        demand(
+        require(
             held == (candidate, boot),
             f"I3 voter {voter} promised epoch {epoch} to {held} and {candidate, boot}",
         )
 
     # --- messages ---------------------------------------------------------------------------------------
 
-    def sent(self, host: Host, incarnation: Incarnation, effect: fx.SendDatagram) -> None:
+    def check_datagram(self, host: Host, incarnation: Incarnation, effect: fx.SendDatagram) -> None:
         """Check that no message leaves before the record that it depends on is durable (I2)."""
-        check = self._watched.get(type(effect.message))
+        check = self._datagram_checks.get(type(effect.message))
         if check is not None:
             check(host, incarnation, effect.to, effect.message)
 
-    def _sent_promise(self, host: Host, incarnation: Incarnation, to: int, message: Promise) -> None:
+    def _check_promise(self, host: Host, incarnation: Incarnation, to: int, message: Promise) -> None:
         me, disk = host.id, host.disk.durable
-        demand(disk.accepted >= message.epoch, f"I2 node {me} promises {message.epoch}, on disk {disk}")
-        demand(disk.may_vote, f"I8 node {me} promises {message.epoch} without its vote")
+        require(disk.accepted >= message.epoch, f"I2 node {me} promises {message.epoch}, on disk {disk}")
+        require(disk.may_vote, f"I8 node {me} promises {message.epoch} without its vote")
         if disk.accepted == message.epoch:
             candidate, boot = disk.promised_node, disk.promised_boot
         else:  # its record waited for the disk together with that of a later epoch (N4)
-            candidate, boot = self._asked.get((me, message.epoch), (-1, -1))
-        self._promise(me, message.epoch, to, boot if candidate == to else -1)
+            candidate, boot = self._requested_promises.get((me, message.epoch), (-1, -1))
+        self._record_promise(me, message.epoch, to, boot if candidate == to else -1)
         again = (me, message.epoch, message.nonce)
         if again in self._promises_sent:
             self.probes["promise repeated"] += 1
         self._promises_sent.add(again)
         incarnation.lease.promised = max(incarnation.lease.promised, message.epoch)
 
-    def _sent_proposal(self, host: Host, incarnation: Incarnation, _to: int, message: Propose) -> None:
+    def _check_proposal(self, host: Host, incarnation: Incarnation, _to: int, message: Propose) -> None:
         me, disk = host.id, host.disk.durable
-        demand(disk.accepted >= message.epoch, f"I2 node {me} proposes {message.epoch}, on disk {disk}")
+        require(disk.accepted >= message.epoch, f"I2 node {me} proposes {message.epoch}, on disk {disk}")
         self.proposals.add((me, message.epoch))
         incarnation.lease.promised = max(incarnation.lease.promised, message.epoch)
 
-    def _sent_refusal(self, host: Host, _incarnation: Incarnation, _to: int, message: Refuse) -> None:
+    def _check_refusal(self, host: Host, _incarnation: Incarnation, _to: int, message: Refuse) -> None:
         """Check that a refusal's accepted epoch is on disk, and that its leader did lead `leader_epoch`."""
         me, disk, leader = host.id, host.disk.durable, message.leader
-        demand(
+        require(
             message.accepted <= disk.accepted, f"I2 node {me} refuses for {message.accepted}, on disk {disk}"
         )
-        led = self.led.get(message.leader_epoch, (-1, 0))[0]
-        demand(
+        led = self.leader_by_epoch.get(message.leader_epoch, (-1, 0))[0]
+        require(
             leader in {-1, led}, f"E6 node {me} hears {leader} lead {message.leader_epoch}, which {led} led"
         )
 
-    def _sent_acknowledgement(
+    def _check_heartbeat_ack(
         self, host: Host, incarnation: Incarnation, _to: int, message: HeartbeatAck
     ) -> None:
         disk = host.disk.durable
@@ -240,63 +242,67 @@ class Checks:
         if not disk.may_vote:
             raise Violation(f"I8 node {host.id} acknowledges without the vote")
 
-    def _sent_heartbeat(self, host: Host, incarnation: Incarnation, _to: int, message: Heartbeat) -> None:
+    def _check_heartbeat(self, host: Host, incarnation: Incarnation, _to: int, message: Heartbeat) -> None:
         if host.disk.durable.accepted < message.epoch:
             raise Violation(f"I2 node {host.id} leads epoch {message.epoch}")
         incarnation.lease.check_leadership(host, message.epoch)
         incarnation.lease.on_heartbeat_sent(message, host.now(self._cluster.now))
 
-    def _sent_notification(
+    def _check_notification(
         self, host: Host, incarnation: Incarnation, _to: int, message: Notification
     ) -> None:
         me, consensus = host.id, incarnation.core.consensus
-        demand(message.accepted <= host.disk.durable.accepted, f"I2 node {me} shows {message.accepted}")
+        require(message.accepted <= host.disk.durable.accepted, f"I2 node {me} shows {message.accepted}")
         looking = message.state is State.LOOKING
         if looking and not message.eligible and consensus.state is State.LOOKING:
             self.probes["voter not eligible"] += 1
         if message.state is State.LEADING and message.leader == me:
-            demand(consensus.may_act(host.now(self._cluster.now)), f"I11 node {me} claims to lead")
+            require(consensus.may_act(host.now(self._cluster.now)), f"I11 node {me} claims to lead")
 
-    def _sent_probe(self, host: Host, incarnation: Incarnation, _to: int, message: Probe) -> None:
+    def _on_probe_sent(self, host: Host, incarnation: Incarnation, _to: int, message: Probe) -> None:
         incarnation.rejoin_watch.on_probe_sent(message, host.now(self._cluster.now))
 
-    def _sent_probe_reply(self, host: Host, _incarnation: Incarnation, _to: int, message: ProbeReply) -> None:
-        told = message.accepted
-        demand(told <= host.disk.durable.accepted, f"I2 node {host.id} tells {told}")
+    def _check_probe_reply(
+        self, host: Host, _incarnation: Incarnation, _to: int, message: ProbeReply
+    ) -> None:
+        reported_epoch = message.accepted
+        require(reported_epoch <= host.disk.durable.accepted, f"I2 node {host.id} tells {reported_epoch}")
 
-    def _sent_resign(self, _host: Host, _incarnation: Incarnation, _to: int, _message: Resign) -> None:
+    def _on_resign_sent(self, _host: Host, _incarnation: Incarnation, _to: int, _message: Resign) -> None:
         self.probes["resignation sent"] += 1
 
-    def sent_frame(
+    def check_frame(
         self, host: Host, incarnation: Incarnation, effect: fx.SendFrame, link: Link | None
     ) -> None:
         """A leader acts only with its lease, and never long after another was established (I7)."""
         frame = effect.frame
-        if isinstance(frame, NEED_LEASE):
-            self._demand_lease(host, incarnation, frame, frame.epoch)
+        if isinstance(frame, FRAMES_THAT_NEED_LEASE):
+            self._require_lease(host, incarnation, frame, frame.epoch)
         elif isinstance(frame, Feed) and link is not None:
             to = link.other(link.end_of(host.id)).node
-            demand(to not in self._cluster.schedule.old, f"V3 node {host.id} sends input to old node {to}")
+            require(
+                to not in self._cluster.schedule.old_nodes, f"V3 node {host.id} sends input to old node {to}"
+            )
             if link.ends[1].node == host.id:
-                self._demand_lease(host, incarnation, frame, frame.epoch)
+                self._require_lease(host, incarnation, frame, frame.epoch)
         elif isinstance(frame, FROM_BOTH_ENDS):
             if link is not None and link.ends[1].node == host.id:
-                self._demand_lease(host, incarnation, frame, incarnation.lease.epoch)
+                self._require_lease(host, incarnation, frame, incarnation.lease.epoch)
             return
         if isinstance(frame, Assign):
-            self.clients.assigned(host, incarnation, frame, link)
+            self.clients.on_assign(host, incarnation, frame, link)
             self.probes["job assigned again"] += frame.attempt > 1
         elif isinstance(frame, Placed):
-            self.clients.placed(host, incarnation, frame)
+            self.clients.on_placed(host, incarnation, frame)
         elif isinstance(frame, Result):
-            self.clients.told(host, incarnation, frame)
+            self.clients.check_result(host, incarnation, frame)
             self._cluster.degraded.check_delivery(host, incarnation, frame.job, frame.outcome)
         elif isinstance(frame, LossCounted):
-            self.clients.loss_counted(host, incarnation, frame)
+            self.clients.check_loss_count(host, incarnation, frame)
         elif isinstance(frame, CancelRun):
             self.probes["run cancelled by the leader"] += 1
         elif isinstance(frame, Submit):
-            self.clients.submitted(frame)
+            self.clients.on_submit(frame)
             self.probes["job sent again to a new leader"] += frame.again
             client_requests = incarnation.core.work.client_requests
             full = client_requests is not None and not client_requests._window.open
@@ -307,55 +313,57 @@ class Checks:
         elif isinstance(frame, Fenced):
             disk = host.disk.durable
             # A leader may name its own epoch before its fence is durable: it rests on durable promises (I4).
-            leads = self.led.get(frame.epoch) == (host.id, incarnation.boot)
-            told = frame.epoch if leads else disk.fence_epoch
-            demand(frame.epoch <= told, f"I2 node {host.id} fences with {frame.epoch}, on disk {disk}")
+            leads = self.leader_by_epoch.get(frame.epoch) == (host.id, incarnation.boot)
+            reported_epoch = frame.epoch if leads else disk.fence_epoch
+            require(
+                frame.epoch <= reported_epoch, f"I2 node {host.id} fences with {frame.epoch}, on disk {disk}"
+            )
             worker = link is not None and link.ends[0].node == host.id
             self.probes["worker fenced a stale leader" if worker else "leader fenced a stale HELLO"] += 1
 
-    def _demand_lease(self, host: Host, incarnation: Incarnation, frame: Frame, epoch: int) -> None:
+    def _require_lease(self, host: Host, incarnation: Incarnation, frame: Frame, epoch: int) -> None:
         cluster = self._cluster
         if not cluster.schedule.bounded:
             return
-        demand(
+        require(
             incarnation.core.consensus.may_act(host.now(cluster.now)),
             f"I7 node {host.id} says {type(frame).__name__} without its lease",
         )
         later = [at for e, at in self.established_at.items() if e > epoch]
-        demand(
+        require(
             not later or cluster.now - min(later) <= SECOND,
             f"I7 node {host.id} acts in epoch {epoch} long after a higher one",
         )
 
-    def ordered(self, host: Host, incarnation: Incarnation, channel: int, frame: Assign) -> None:
-        """An order reached a worker: note its leader, and whether it came too late to be taken (L6)."""
+    def on_assign_received(self, host: Host, incarnation: Incarnation, channel: int, frame: Assign) -> None:
+        """An `Assign` reached a worker: note its leader, and whether it came too late to be taken (L6)."""
         if frame.epoch < host.disk.durable.fence_epoch:
             incarnation.stale.add((frame.job.id, frame.epoch, frame.attempt))
         if channel in incarnation.peers:
             incarnation.orders[frame.job.id, frame.epoch] = (frame.attempt, incarnation.peers[channel])
 
-    def run_started(self, host: Host, incarnation: Incarnation, job: str) -> None:
+    def check_run_start(self, host: Host, incarnation: Incarnation, job: str) -> None:
         """Check that a worker's epochs never go back, each has one leader (I5), a sending runs once (W5)."""
         executor = incarnation.core.work.executor
-        demand(executor is not None, "gateways run nothing")
+        require(executor is not None, "gateways run nothing")
         assert executor is not None
-        demand(job not in incarnation.running, f"W5 node {host.id} runs job {job} twice at once")
+        require(job not in incarnation.running, f"W5 node {host.id} runs job {job} twice at once")
         key = executor._runs[job].key
         own = (key.attempt, host.id)
         leader = incarnation.orders.get((job, key.epoch), own)[1]
-        before = self._taken.get(host.id, (0, leader))
-        demand(
+        before = self._last_order.get(host.id, (0, leader))
+        require(
             key.epoch > before[0] or (key.epoch, leader) == before,
             f"I5 worker {host.id} took epoch {key.epoch} of {leader} after {before}",
         )
-        self._taken[host.id] = (key.epoch, leader)
-        demand(host.disk.durable.fence_epoch >= key.epoch, f"I2 worker {host.id} runs before its fence")
+        self._last_order[host.id] = (key.epoch, leader)
+        require(host.disk.durable.fence_epoch >= key.epoch, f"I2 worker {host.id} runs before its fence")
         attempt = (job, key.epoch, key.attempt)
-        demand(attempt not in incarnation.stale, f"I5 worker {host.id} took {attempt}, below its fence")
-        demand(attempt not in incarnation.started, f"W5 worker {host.id} ran {attempt} twice")
+        require(attempt not in incarnation.stale, f"I5 worker {host.id} took {attempt}, below its fence")
+        require(attempt not in incarnation.started, f"W5 worker {host.id} ran {attempt} twice")
         incarnation.started.add(attempt)
 
-    def heard(self, host: Host, incarnation: Incarnation, sender: int, boot: int) -> None:
+    def check_sender_boot(self, host: Host, incarnation: Incarnation, sender: int, boot: int) -> None:
         """Check that no core hears an old incarnation of a node after it heard a newer one (N6)."""
         if boot < incarnation.boots.get(sender, 0):
             raise Violation(f"N6 node {host.id} hears boot {boot} of {sender} again")
@@ -363,21 +371,24 @@ class Checks:
 
     # --- after every event ------------------------------------------------------------------------------
 
-    def after(self, host: Host, incarnation: Incarnation, *, deep: bool) -> None:
+    def check_after_event(self, host: Host, incarnation: Incarnation, *, deep: bool) -> None:
         """Check I1, I4, I6 and I9; with `deep` also I11, I12 and the core's own invariants."""
         consensus = incarnation.core.consensus
         leadership = consensus.leadership
         if leadership.phase is LeadershipPhase.LEADING:
-            if host.id not in self._leading or self.led.get(leadership.epoch) != (host.id, incarnation.boot):
-                self._established(host, incarnation, leadership.epoch)
+            if host.id not in self._leading or self.leader_by_epoch.get(leadership.epoch) != (
+                host.id,
+                incarnation.boot,
+            ):
+                self._on_leader_established(host, incarnation, leadership.epoch)
         elif host.id in self._leading and not leadership.leading:
             del self._leading[host.id]
             self._lease_lost.discard(host.id)
-            demand(
+            require(
                 not (self.quiet and self.strict), f"liveness: node {host.id} stopped leading in quiet times"
             )
         if host.id in self._leading:
-            self._demand_one_leader(host, incarnation)
+            self._require_one_leader(host, incarnation)
         election = consensus.election
         if election.looking:
             boot, number = self._rounds[host.id]
@@ -390,31 +401,33 @@ class Checks:
         if deep:
             now = host.now(self._cluster.now)
             shown = consensus.get_public_state(now)
-            demand(shown is not State.LEADING or consensus.may_act(now), f"I11 node {host.id} shows LEADING")
+            require(shown is not State.LEADING or consensus.may_act(now), f"I11 node {host.id} shows LEADING")
             self._gossip.check(host.id, incarnation.core.membership.snapshot(now), self._cluster.now)
             incarnation.core.validate()
             self._cluster.degraded.check_ejections(incarnation)
 
-    def _established(self, host: Host, incarnation: Incarnation, epoch: int) -> None:
+    def _on_leader_established(self, host: Host, incarnation: Incarnation, epoch: int) -> None:
         cluster = self._cluster
-        holder = self.led.setdefault(epoch, (host.id, incarnation.boot))
-        demand(
+        holder = self.leader_by_epoch.setdefault(epoch, (host.id, incarnation.boot))
+        require(
             holder == (host.id, incarnation.boot),
             f"I1 epoch {epoch} is led by {holder} and {host.id, incarnation.boot}",
         )
         voters = cluster.schedule.peer_ids
-        given = [v for v in voters if self.promised.get((v, epoch)) == (host.id, incarnation.boot)]
-        demand(len(given) > len(voters) // 2, f"I4 epoch {epoch} of {host.id} rests on {given}")
+        promisers = [v for v in voters if self.promised.get((v, epoch)) == (host.id, incarnation.boot)]
+        require(len(promisers) > len(voters) // 2, f"I4 epoch {epoch} of {host.id} rests on {promisers}")
         if self.quiet:
             moved = host.id not in self._leading
-            demand(not (moved or self.strict), f"liveness: node {host.id} established {epoch} in quiet times")
+            require(
+                not (moved or self.strict), f"liveness: node {host.id} established {epoch} in quiet times"
+            )
         if any(node != host.id for node in self._leading):
             self.probes["two leaders, one without its lease"] += 1
         self.established_at.setdefault(epoch, cluster.now)
         self._leading[host.id] = (host, incarnation)
         self.probes["leader established"] += 1
 
-    def _demand_one_leader(self, host: Host, incarnation: Incarnation) -> None:
+    def _require_one_leader(self, host: Host, incarnation: Incarnation) -> None:
         """Check that at most one node may act (I6); a node can begin to only at an event of its own."""
         if self._leading[host.id][1] is not incarnation:
             return
@@ -432,24 +445,24 @@ class Checks:
                     raise Violation(f"I6 {host.id} and {node} may act at once")
                 self.probes["overlap under unbounded drift"] += 1
 
-    def answered(self, host: Host, effect: fx.Respond) -> None:
-        """A client gets its answer (I10)."""
-        self.clients.answered(host, effect)
-        self._cluster.note(msgspec.msgpack.encode(effect), host.id, effect.request)
+    def check_response(self, host: Host, effect: fx.Respond) -> None:
+        """A client gets its response (I10)."""
+        self.clients.check_response(host, effect)
+        self._cluster.add_to_trace(msgspec.msgpack.encode(effect), host.id, effect.request)
 
-    def shown(self, host: Host, effect: fx.StreamProgress) -> None:
+    def check_progress(self, host: Host, effect: fx.StreamProgress) -> None:
         """A client is shown live output of its run (W13)."""
-        self.clients.shown(host, effect)
+        self.clients.check_progress(host, effect)
 
     # --- log lines --------------------------------------------------------------------------------------
 
-    def logged(self, host: Host, effect: fx.Log) -> None:
+    def on_log(self, host: Host, effect: fx.Log) -> None:
         """Check workers that a core logs as lost (W6), and count rare situations that its log lines prove."""
         lost = LOST_WORKER.search(effect.text) if effect.level is fx.Level.SUMMARY else None
         if lost is not None:
-            one = int(lost.group(1))
-            excused = {one, int(host.id)} & self._troubled
-            demand(excused, f"W6 node {host.id} counts worker {one} as lost: both are well (M13)")
+            worker_id = int(lost.group(1))
+            faulted_ends = {worker_id, int(host.id)} & self._faulted
+            require(faulted_ends, f"W6 node {host.id} counts worker {worker_id} as lost: both are well (M13)")
         if effect.level is fx.Level.SUMMARY or "handed back" in effect.text or "nobody" in effect.text:
             for words, probe in LOGGED.items():
                 if words in effect.text:

@@ -27,6 +27,7 @@ from cluster.wire.jobs import Compilation, JobResult, Piece, Stream, Verdict
 from cluster.wire.jobs import Run as ProgramRun
 from cluster.wire.messages import Assign, HeartbeatAck, NodeMetadata, Notification, ProbeReply
 from tests.simulation.chance import Chance
+from tests.simulation.channel_network import ChannelNetwork
 from tests.simulation.checks import Checks
 from tests.simulation.clock import MS, SECOND, Clock
 from tests.simulation.degraded_hosts import DegradedHosts
@@ -35,13 +36,12 @@ from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import LAG_S, SPIN_MAX, SPIN_NS, Host, Incarnation, Run
 from tests.simulation.network import Network, Packet, Path
 from tests.simulation.regained_votes import RegainedVotes
-from tests.simulation.releases import without_findings
-from tests.simulation.request import by_chance
+from tests.simulation.releases import strip_findings
+from tests.simulation.request import is_nondeterministic
 from tests.simulation.response_watch import ResponseWatch
-from tests.simulation.runtimes import USUAL, offer_of
-from tests.simulation.schedule import Has, Schedule
+from tests.simulation.runtimes import USUAL, build_offer
+from tests.simulation.schedule import RuntimeChange, Schedule
 from tests.simulation.violation import Violation
-from tests.simulation.wires import Wires
 
 NAME = "simulated"
 SLOTS = 2
@@ -73,7 +73,7 @@ class Cluster:
         self.voters = tuple(NodeId(node) for node in schedule.peer_ids)
         self.chance = Chance(schedule.seed)
         self.network = Network(self.chance, schedule.knobs)
-        self.wires = Wires(self)
+        self.channels = ChannelNetwork(self)
         self.now = 0
         self.checks = Checks(self)
         self.probes: Counter[str] = self.network.probes
@@ -96,16 +96,20 @@ class Cluster:
         self.broken: tuple[int, ...] = ()
         self._order = 0
         self._packet: Packet | None = None
-        self.hosts: dict[int, Host] = {node: self._host(i, node) for i, node in enumerate(schedule.node_ids)}
+        self.hosts: dict[int, Host] = {
+            node: self._create_host(i, node) for i, node in enumerate(schedule.node_ids)
+        }
 
     # --- setup ------------------------------------------------------------------------------------------
 
-    def _host(self, index: int, node: int) -> Host:
+    def _create_host(self, index: int, node: int) -> Host:
         knobs, stream = self.schedule.knobs, self.chance.stream("host", node)
         ppm = knobs.drift_ppm[index] if knobs.drift_ppm else 0
         event_us = knobs.event_us[index] if knobs.event_us else 0
         clock = Clock(stream.between(1, 10**15), ppm)
-        disk = SimulatedDisk(self.fresh_record(node, new=self.schedule.new), self.chance.stream("torn", node))
+        disk = SimulatedDisk(
+            self.create_record(node, new=self.schedule.new), self.chance.stream("torn", node)
+        )
         draw = self.chance.stream("disk", node)
         return Host(NodeId(node), self.role(node), clock, disk, draw, event_us * 1000)
 
@@ -115,12 +119,12 @@ class Cluster:
             return Role.GATEWAY
         return Role.PEER if node in self.schedule.peer_ids else Role.WORKER
 
-    def fresh_record(self, node: int, *, new: bool) -> Record:
+    def create_record(self, node: int, *, new: bool) -> Record:
         """Return a record as `init` makes it; unless `new`, a voter has already gained its vote."""
         hashed = voters_hash(NAME, self.voters)
         return Record(NAME, node, hashed, boot=0, may_vote=not new and node in self.schedule.peer_ids)
 
-    def _settings(self, node: int) -> NodeSettings:
+    def _build_settings(self, node: int) -> NodeSettings:
         others = tuple(NodeId(n) for n in self.schedule.node_ids if n != node)
         return NodeSettings(
             cluster=NAME,
@@ -135,7 +139,7 @@ class Cluster:
             gateway=GatewaySettings(),
             cache=CacheSettings(),
             timing_digest="same",
-            default_java=USUAL if self.schedule.has else 0,
+            default_java=USUAL if self.schedule.runtimes else 0,
         )
 
     def start(self, host: Host) -> None:
@@ -145,29 +149,29 @@ class Cluster:
         record = host.disk.start(self._utc_seconds(host))
         if record is None:
             self.probes["start put off by a bad disk"] += 1
-            self.at(self.now + RESTART_NS, self.start, host)
+            self.call_at(self.now + RESTART_NS, self.start, host)
             return
         host.starts += 1
-        facts = NodeMetadata(host.id, record.boot, 1, host.role)
+        metadata = NodeMetadata(host.id, record.boot, 1, host.role)
         rng = random.Random(self.chance.stream("core", host.id, host.starts).bits())
-        core = NodeCore(self._settings(host.id), record, facts, rng, host.now(self.now))
+        core = NodeCore(self._build_settings(host.id), record, metadata, rng, host.now(self.now))
         host.incarnation = incarnation = Incarnation(core, Boot(record.boot))
-        self.checks.started(host, incarnation)
+        self.checks.on_node_started(host, incarnation)
         self.perform(host, incarnation, core.start(host.now(self.now)))
-        self._after(host, incarnation)
+        self._finish_event(host, incarnation)
         if host.role is not Role.GATEWAY:
-            self.at(self.now + 40 * MS, self._describe, host, incarnation)
-            self.at(self.now + 50 * MS, self.deliver, host, incarnation, ev.CapacityChanged(SLOTS))
+            self.call_at(self.now + 40 * MS, self._report_runtimes, host, incarnation)
+            self.call_at(self.now + 50 * MS, self.deliver, host, incarnation, ev.CapacityChanged(SLOTS))
 
-    def change_host(self, has: Has) -> None:
+    def change_host(self, runtimes: RuntimeChange) -> None:
         """Give a host other JDKs and libraries, of which its node learns at once."""
-        host = self.hosts[has.node]
-        host.had, host.has, host.changed_at = host.has, has, self.now
+        host = self.hosts[runtimes.node]
+        host.previous_runtimes, host.runtimes, host.changed_at = host.runtimes, runtimes, self.now
         if host.incarnation is not None:
-            self._describe(host, host.incarnation)
+            self._report_runtimes(host, host.incarnation)
 
-    def _describe(self, host: Host, incarnation: Incarnation) -> None:
-        offer = offer_of(host.has)
+    def _report_runtimes(self, host: Host, incarnation: Incarnation) -> None:
+        offer = build_offer(host.runtimes)
         self.deliver(host, incarnation, ev.RunnerOfferChanged(offer.java[0], "", offer))
 
     def _utc_seconds(self, host: Host) -> int:
@@ -175,12 +179,12 @@ class Cluster:
 
     # --- time -------------------------------------------------------------------------------------------
 
-    def at(self, moment: int, action: Callable[..., object], *args: object) -> None:
+    def call_at(self, moment: int, action: Callable[..., object], *args: object) -> None:
         """Have something happen at a true time."""
         self._order += 1
         heapq.heappush(self._heap, (max(moment, self.now), self._order, action, args))
 
-    def note(self, body: bytes, node: int, to: int) -> None:
+    def add_to_trace(self, body: bytes, node: int, to: int) -> None:
         """Add an entry to the trace: content, node, receiver and time; the order of entries counts too."""
         where = self.now * 0x9E3779B1 + node * 0x85EBCA77 + to * 0xC2B2AE3D
         self.trace = zlib.crc32(body, (self.trace ^ where ^ where >> 32) & 0xFFFFFFFF)
@@ -201,40 +205,40 @@ class Cluster:
         """Hand an event to an incarnation of a node; while that stands still, the event waits."""
         if incarnation.is_over():
             return
-        if self.now < incarnation.still_until or incarnation.inbox:
+        if self.now < incarnation.stalled_until or incarnation.inbox:
             if datagram:
                 if incarnation.waiting_datagrams >= self.schedule.knobs.buffer:
                     self.probes["socket buffer overflowed"] += 1
                     return
                 incarnation.waiting_datagrams += 1
             incarnation.inbox.append((event, datagram))
-            self._open_later(host, incarnation)
+            self._schedule_inbox(host, incarnation)
             return
         self._feed(host, incarnation, event)
 
-    def stand_still(self, host: Host, incarnation: Incarnation, until: int) -> None:
+    def stall(self, host: Host, incarnation: Incarnation, until: int) -> None:
         """Let an incarnation process nothing until this true time."""
-        incarnation.still_until = max(incarnation.still_until, until)
-        self._open_later(host, incarnation)
+        incarnation.stalled_until = max(incarnation.stalled_until, until)
+        self._schedule_inbox(host, incarnation)
 
-    def _open_later(self, host: Host, incarnation: Incarnation) -> None:
-        if not incarnation.opening:
-            incarnation.opening = True
-            self.at(incarnation.still_until, self._open_inbox, host, incarnation)
+    def _schedule_inbox(self, host: Host, incarnation: Incarnation) -> None:
+        if not incarnation.is_inbox_scheduled:
+            incarnation.is_inbox_scheduled = True
+            self.call_at(incarnation.stalled_until, self._process_inbox, host, incarnation)
 
-    def _open_inbox(self, host: Host, incarnation: Incarnation) -> None:
-        incarnation.opening = False
+    def _process_inbox(self, host: Host, incarnation: Incarnation) -> None:
+        incarnation.is_inbox_scheduled = False
         if incarnation.is_over():
             return
-        if self.now < incarnation.still_until:
-            self._open_later(host, incarnation)
+        if self.now < incarnation.stalled_until:
+            self._schedule_inbox(host, incarnation)
             return
         if incarnation.timers_first:
             incarnation.timers_first = False
             self._tick_if_due(host, incarnation)
         while incarnation.inbox and not incarnation.is_over():
-            if self.now < incarnation.still_until:
-                self._open_later(host, incarnation)
+            if self.now < incarnation.stalled_until:
+                self._schedule_inbox(host, incarnation)
                 return
             event, datagram = incarnation.inbox.popleft()
             incarnation.waiting_datagrams -= datagram
@@ -243,7 +247,7 @@ class Cluster:
 
     def _feed(self, host: Host, incarnation: Incarnation, event: ev.Event) -> None:
         if incarnation.expected is not None:
-            self._note_lag(host, incarnation)
+            self._report_lag(host, incarnation)
             if incarnation.is_over():
                 return
         self._step(host, incarnation, event)
@@ -258,17 +262,17 @@ class Cluster:
                 order = (event.boot, event.sequence)
                 incarnation.vote_watch.on_notification(event.sender, order, event.message, host.now(self.now))
         elif type(event) is ev.FrameArrived and type(event.frame) is Assign:
-            self.checks.ordered(host, incarnation, event.channel, event.frame)
+            self.checks.on_assign_received(host, incarnation, event.channel, event.frame)
         elif type(event) is ev.RequestArrived:
             self.response_watch.on_request(event.request, host.now(self.now))
         elif type(event) is ev.InputArrived:
-            self.dialogues.arrived(event)
+            self.dialogues.on_input(event)
         elif type(event) is ev.ChannelOpened:
             incarnation.peers[event.channel] = event.peer
         self.perform(host, incarnation, incarnation.core.receive(event, host.now(self.now)))
-        self._after(host, incarnation)
+        self._finish_event(host, incarnation)
 
-    def _note_lag(self, host: Host, incarnation: Incarnation) -> None:
+    def _report_lag(self, host: Host, incarnation: Incarnation) -> None:
         """Report a late timer to the core, once, before any other event (G4)."""
         late = 0.0 if incarnation.expected is None else host.now(self.now) - incarnation.expected
         incarnation.expected = None
@@ -276,19 +280,19 @@ class Cluster:
             self.probes["late loop reported"] += 1
             self._step(host, incarnation, ev.LoopLagged(late))
 
-    def _after(self, host: Host, incarnation: Incarnation) -> None:
+    def _finish_event(self, host: Host, incarnation: Incarnation) -> None:
         """Finish an event: check the invariants, add its processing time, and set the timer."""
         self.events += 1
         if self.events > EVENTS_MAX:
             raise Violation(f"liveness: {EVENTS_MAX} events, and they make each other without end")
         if incarnation.is_over():
             return
-        self.checks.after(host, incarnation, deep=self.events % self._validate_every == 0)
+        self.checks.check_after_event(host, incarnation, deep=self.events % self._validate_every == 0)
         if host.event_ns:
-            incarnation.still_until = max(incarnation.still_until, self.now + host.event_ns)
-        self._arm(host, incarnation)
+            incarnation.stalled_until = max(incarnation.stalled_until, self.now + host.event_ns)
+        self._set_timer(host, incarnation)
 
-    def _arm(self, host: Host, incarnation: Incarnation, *, pause: int = 0) -> None:
+    def _set_timer(self, host: Host, incarnation: Incarnation, *, pause: int = 0) -> None:
         deadline = incarnation.core.next_deadline()
         if deadline != incarnation.deadline and deadline is not None:
             incarnation.moment = host.clock.moment(deadline)
@@ -301,14 +305,14 @@ class Cluster:
         moment = max(incarnation.moment, self.now + pause)
         if incarnation.wake_at is None or moment < incarnation.wake_at or incarnation.wake_at < self.now:
             incarnation.wake_at = moment
-            self.at(moment, self._wake, host, incarnation, moment)
+            self.call_at(moment, self._wake, host, incarnation, moment)
 
     def _wake(self, host: Host, incarnation: Incarnation, moment: int) -> None:
         if incarnation.is_over() or incarnation.wake_at != moment:
             return
         incarnation.wake_at = None
-        if self.now < incarnation.still_until or incarnation.inbox:
-            self._open_later(host, incarnation)
+        if self.now < incarnation.stalled_until or incarnation.inbox:
+            self._schedule_inbox(host, incarnation)
             return
         self._tick_if_due(host, incarnation)
         if not incarnation.is_armed and not incarnation.is_over():
@@ -323,11 +327,11 @@ class Cluster:
             incarnation.expected = deadline
             self._wake_at(host, incarnation, pause=0)
             return
-        self._note_lag(host, incarnation)
+        self._report_lag(host, incarnation)
         if incarnation.is_over():
             return
         self.perform(host, incarnation, incarnation.core.tick(now))
-        self._after(host, incarnation)
+        self._finish_event(host, incarnation)
         if incarnation.is_over():
             return
         again = incarnation.deadline
@@ -335,7 +339,7 @@ class Cluster:
             incarnation.spins += 1
             assert incarnation.spins < SPIN_MAX, f"node {host.id}: a deadline is never met"
             incarnation.wake_at = None
-            self._arm(host, incarnation, pause=SPIN_NS)
+            self._set_timer(host, incarnation, pause=SPIN_NS)
         else:
             incarnation.spins = 0
 
@@ -348,7 +352,7 @@ class Cluster:
             if kind is fx.SendDatagram:
                 self._send(host, incarnation, effect)  # type: ignore[arg-type]
             elif kind is fx.Log:
-                self.checks.logged(host, effect)  # type: ignore[arg-type]
+                self.checks.on_log(host, effect)  # type: ignore[arg-type]
                 self.regained_votes.on_log(host.id, effect)  # type: ignore[arg-type]
             elif not incarnation.is_over() and not self._perform_dialogue(host, incarnation, effect):
                 self._perform_other(host, incarnation, effect)
@@ -358,9 +362,9 @@ class Cluster:
         dialogues = self.dialogues
         match effect:
             case fx.StreamDialogue():
-                dialogues.shown(effect)
+                dialogues.check_events(effect)
             case fx.Respond() if effect.request >= FIRST_REQUEST:
-                dialogues.answered(effect)
+                dialogues.check_response(effect)
             case fx.FeedRun():
                 if program := dialogues.find(host, effect.feed.job):
                     program.feed(effect.feed)
@@ -377,31 +381,33 @@ class Cluster:
     def _perform_other(self, host: Host, incarnation: Incarnation, effect: fx.Effect) -> None:
         match effect:
             case fx.SendFrame():
-                self.wires.send(host, incarnation, effect)
+                self.channels.send(host, incarnation, effect)
             case fx.Persist():
                 self._persist(host, incarnation, effect)
             case fx.Dial():
-                self.at(self.now + 2 * MS, self.wires.dial, host, incarnation, effect.to)
+                self.call_at(self.now + 2 * MS, self.channels.dial, host, incarnation, effect.to)
             case fx.CheckLink():
-                self.at(self.now + 2 * MS, self.wires.check_link, host, incarnation, effect.peer, self.now)
+                self.call_at(
+                    self.now + 2 * MS, self.channels.check_link, host, incarnation, effect.peer, self.now
+                )
             case fx.StopDialling():
-                self.wires.hang_up(host, incarnation, effect.reason)
+                self.channels.stop_dialling(host, incarnation, effect.reason)
             case fx.CloseChannel():
-                self.wires.close_channel(host, effect.channel, effect.reason)
+                self.channels.close_channel(host, effect.channel, effect.reason)
             case fx.StartRun():
                 self._start_run(host, incarnation, effect)
             case fx.StopRun():
                 self._stop_run(host, incarnation, effect)
             case fx.ResendProgress():
-                self._tell_progress(host, incarnation, effect.job, incarnation.running.get(effect.job))
+                self._send_progress(host, incarnation, effect.job, incarnation.running.get(effect.job))
             case fx.Respond():
-                self.checks.answered(host, effect)
-                still_s = (self.now - incarnation.still_until) / SECOND
+                self.checks.check_response(host, effect)
+                still_s = (self.now - incarnation.stalled_until) / SECOND
                 self.response_watch.check_response(effect, host.now(self.now), still_s)
             case fx.StreamProgress():
-                self.checks.shown(host, effect)
+                self.checks.check_progress(host, effect)
             case fx.Stopped():
-                self._stopped(host)
+                self._on_stopped(host)
             case _:
                 raise AssertionError(effect)
 
@@ -410,8 +416,8 @@ class Cluster:
         if packet is None or packet.said is not effect.message:
             packet = self._packet = Packet(effect.message, encode_datagram(effect.message))
         incarnation.sequence += 1
-        self.checks.sent(host, incarnation, effect)
-        self.note(packet.payload, host.id, effect.to)
+        self.checks.check_datagram(host, incarnation, effect)
+        self.add_to_trace(packet.payload, host.id, effect.to)
         target = self.hosts.get(effect.to)
         if target is None:
             return
@@ -419,9 +425,9 @@ class Cluster:
         boot, sequence = incarnation.boot, incarnation.sequence
         for delay in self.network.delays(path):
             path.on_way += 1
-            self.at(self.now + delay, self._arrive, path, target, boot, sequence, packet)
+            self.call_at(self.now + delay, self._on_datagram_arrived, path, target, boot, sequence, packet)
 
-    def _arrive(self, path: Path, to: Host, boot: Boot, sequence: int, packet: Packet) -> None:
+    def _on_datagram_arrived(self, path: Path, to: Host, boot: Boot, sequence: int, packet: Packet) -> None:
         path.on_way -= 1
         incarnation = to.incarnation
         if incarnation is None or self.network.is_dropped(path.pair):
@@ -431,13 +437,13 @@ class Cluster:
             self.probes[DROPPED[why]] += 1
             return
         incarnation.senders.accept(sender, incarnation.senders.get_state(sender, boot), sequence)
-        self.checks.heard(to, incarnation, sender, boot)
-        message = without_findings(packet.open()) if to.id in self.schedule.old else packet.open()
+        self.checks.check_sender_boot(to, incarnation, sender, boot)
+        message = strip_findings(packet.open()) if to.id in self.schedule.old_nodes else packet.open()
         event = ev.DatagramArrived(NodeId(sender), boot, sequence, message)
         self.deliver(to, incarnation, event, datagram=True)
 
     def _persist(self, host: Host, incarnation: Incarnation, effect: fx.Persist) -> None:
-        self.checks.asked(host, effect.record)
+        self.checks.on_write_requested(host, effect.record)
         if due := incarnation.writes.add(effect):
             self._begin_write(host, incarnation, due)
 
@@ -446,44 +452,46 @@ class Cluster:
         delay = host.disk_draw.between(low, high) * 1000
         incarnation.on_disk = effect.record
         incarnation.written_at = self.now + (delay * 100 if host.disk.fault == "slow" else delay)
-        self.at(incarnation.written_at, self._written, host, incarnation, incarnation.written_at)
+        self.call_at(incarnation.written_at, self._on_write_done, host, incarnation, incarnation.written_at)
 
-    def hasten_write(self, host: Host, incarnation: Incarnation) -> None:
+    def finish_slow_write(self, host: Host, incarnation: Incarnation) -> None:
         """Finish the write under way as quickly as any other, as the disk is no longer slow."""
         if incarnation.on_disk is not None:
             latest = self.now + self.schedule.knobs.disk_us[1] * 1000
             incarnation.written_at = min(incarnation.written_at, latest)
-            self.at(incarnation.written_at, self._written, host, incarnation, incarnation.written_at)
+            self.call_at(
+                incarnation.written_at, self._on_write_done, host, incarnation, incarnation.written_at
+            )
 
-    def _written(self, host: Host, incarnation: Incarnation, moment: int) -> None:
+    def _on_write_done(self, host: Host, incarnation: Incarnation, moment: int) -> None:
         """End a write; a thread does it, also while the event loop, which does the rest, stands still."""
         record = incarnation.on_disk
         if incarnation.is_over() or record is None or moment != incarnation.written_at:
             return
         incarnation.on_disk = None
-        good = host.disk.write(record)
-        self.note(msgspec.msgpack.encode(record), host.id, good)
-        if good:
-            self.checks.durable(host)
+        is_written = host.disk.write(record)
+        self.add_to_trace(msgspec.msgpack.encode(record), host.id, is_written)
+        if is_written:
+            self.checks.check_durable_record(host)
         else:
             self.probes["write failed"] += 1
-        self._after_write(host, incarnation, good)
+        self._report_write(host, incarnation, is_written)
 
-    def _after_write(self, host: Host, incarnation: Incarnation, good: bool) -> None:
+    def _report_write(self, host: Host, incarnation: Incarnation, is_written: bool) -> None:
         if incarnation.is_over():
             return
-        if self.now < incarnation.still_until:
-            self.at(incarnation.still_until, self._after_write, host, incarnation, good)
+        if self.now < incarnation.stalled_until:
+            self.call_at(incarnation.stalled_until, self._report_write, host, incarnation, is_written)
             return
-        answered, due = incarnation.writes.complete()
+        completed, due = incarnation.writes.complete()
         if due:
             self._begin_write(host, incarnation, due)
-        if len(answered) > 1:
+        if len(completed) > 1:
             self.probes["several records written as one"] += 1
-        for effect in answered:
+        for effect in completed:
             if incarnation.is_over():
                 return
-            if not good:
+            if not is_written:
                 self.deliver(host, incarnation, ev.PersistFailed(effect.token, "input/output error"))
                 continue
             self.perform(host, incarnation, effect.then)
@@ -494,35 +502,35 @@ class Cluster:
 
     def _start_run(self, host: Host, incarnation: Incarnation, effect: fx.StartRun) -> None:
         text = effect.job.program.sources[0].text
-        self.checks.run_started(host, incarnation, effect.job.id)
+        self.checks.check_run_start(host, incarnation, effect.job.id)
         if self.degraded.start_probe(host, incarnation, effect.job):
             self.dialogues.check_slots(host, incarnation)
             return
-        if not self.checks.clients.run_started(host, effect.job):
-            self.at(self.now, self.deliver, host, incarnation, ev.RunNotStarted(effect.job.id))
+        if not self.checks.clients.check_run_start(host, effect.job):
+            self.call_at(self.now, self.deliver, host, incarnation, ev.RunNotStarted(effect.job.id))
             return
         if effect.job.interactive:
             self.dialogues.start(host, incarnation, effect.job)
-            self.degraded.watch_run(host, incarnation, effect.job)
+            self.degraded.on_run_started(host, incarnation, effect.job)
             self.dialogues.check_slots(host, incarnation)
             return
         incarnation.running[effect.job.id] = run = Run(text)
         self.dialogues.check_slots(host, incarnation)
-        self.degraded.watch_run(host, incarnation, effect.job)
+        self.degraded.on_run_started(host, incarnation, effect.job)
         length = self.degraded.stretch(host, int(text.split()[1])) * MS
         if effect.job.progress:
             for part in range(PROGRESS_PARTS):
                 moment = self.now + length * part // PROGRESS_PARTS
-                self.at(moment, self._write, host, incarnation, effect.job.id, run)
-        self.at(self.now + length, self._run_ends, host, incarnation, effect.job.id, run)
+                self.call_at(moment, self._write_output, host, incarnation, effect.job.id, run)
+        self.call_at(self.now + length, self._end_run, host, incarnation, effect.job.id, run)
 
-    def _write(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
+    def _write_output(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
         """Let a program whose live output is asked for write a byte."""
         if host.incarnation is incarnation and incarnation.running.get(job) is run:
             run.written += 1
-            self._tell_progress(host, incarnation, job, run)
+            self._send_progress(host, incarnation, job, run)
 
-    def _tell_progress(self, host: Host, incarnation: Incarnation, job: str, run: Run | None) -> None:
+    def _send_progress(self, host: Host, incarnation: Incarnation, job: str, run: Run | None) -> None:
         """Send all output so far, as after a `Recount`; the receiver skips what it has shown already."""
         if run is not None:
             piece = Piece(0, Stream.STDOUT, 0, run.text.encode()[: run.written])
@@ -531,13 +539,13 @@ class Cluster:
     def _stop_run(self, host: Host, incarnation: Incarnation, effect: fx.StopRun) -> None:
         if incarnation.running.pop(effect.job, None) is not None:
             done = ev.RunFinished(effect.job, JobResult(Verdict.CANCELLED))
-            self.at(self.now + STOP_NS, self.deliver, host, incarnation, done)
+            self.call_at(self.now + STOP_NS, self.deliver, host, incarnation, done)
 
-    def _run_ends(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
+    def _end_run(self, host: Host, incarnation: Incarnation, job: str, run: Run) -> None:
         if incarnation.is_over() or incarnation.running.get(job) is not run:
             return
         del incarnation.running[job]
-        compilation = Compilation(varies=by_chance(run.text))
+        compilation = Compilation(varies=is_nondeterministic(run.text))
         done = JobResult(Verdict.OK, "", compilation, (ProgramRun(Verdict.OK, value=run.text.encode()),))
         self.deliver(host, incarnation, ev.RunFinished(job, done))
 
@@ -550,21 +558,21 @@ class Cluster:
             return
         host.incarnation = None
         incarnation.end()
-        self.checks.ended(host, incarnation)
+        self.checks.on_node_ended(host, incarnation)
         self.probes.update(host.disk.crash(incarnation.on_disk, power=power))
         if wipe:
-            host.disk.format(self.fresh_record(host.id, new=True))
+            host.disk.format(self.create_record(host.id, new=True))
             host.wall_offset_s += NEW_DISK_S
-            self.checks.wiped(host)
+            self.checks.on_disk_wiped(host)
             self.regained_votes.on_disk_lost(host.id)
-        self.wires.died(host, incarnation, power=power)
+        self.channels.on_node_died(host, incarnation, power=power)
 
     def kill_in_start(self, host: Host, *, power: bool) -> None:
         """Let a node that is starting die in its first write."""
         self.probes["crash in the write of a start"] += 1
         self.probes.update(host.disk.crash_in_start(self._utc_seconds(host), power=power))
 
-    def _stopped(self, host: Host) -> None:
+    def _on_stopped(self, host: Host) -> None:
         self.probes["node drained and stopped"] += 1
         self.kill(host)
         if host.restart is not None:

@@ -14,8 +14,8 @@ import sysconfig
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from tests.simulation.say import say
-from tests.simulation.sweep import COMMIT, built, code
+from tests.simulation.console import print_line
+from tests.simulation.sweep import COMMIT, describe_build, hash_sources
 
 ROOT = Path(__file__).parent.parent.parent
 
@@ -32,7 +32,7 @@ SIMULATOR = (
     "host",
     "network",
     "simulation",
-    "wires",
+    "channel_network",
 )
 """Modules of the simulator that run at every event."""
 
@@ -51,7 +51,7 @@ class CannotCompile(Exception):
     """This host can't compile the copy; the interpreter does the same, slower."""
 
 
-class OtherHistories(Exception):
+class TracesDiffer(Exception):
     """The machine code behaves differently from the interpreter, so that its results are worthless."""
 
 
@@ -64,7 +64,7 @@ def is_current(directory: Path) -> bool:
 
 
 def _identity() -> str:
-    return f"{code()}, Python {sys.version}"
+    return f"{hash_sources()}, Python {sys.version}"
 
 
 def has_compiler() -> bool:
@@ -78,7 +78,7 @@ def make(directory: Path) -> None:
     Raises:
         FileExistsError: the path exists and is no such copy.
         CannotCompile: there is no compiler, or compiling fails.
-        OtherHistories: the copy does not do the same as the interpreter.
+        TracesDiffer: the copy does not do the same as the interpreter.
     """
     if is_current(directory):
         return
@@ -87,15 +87,15 @@ def make(directory: Path) -> None:
     if (directory / COMMIT).exists():
         shutil.rmtree(directory)
     directory.mkdir(parents=True)
-    (directory / COMMIT).write_text(built().partition(",")[0], encoding="utf-8")
+    (directory / COMMIT).write_text(describe_build().partition(",")[0], encoding="utf-8")
     for name in ("cluster", "tests"):
         shutil.copytree(ROOT / name, directory / name, ignore=shutil.ignore_patterns("__pycache__", "*.so"))
     _compile(directory)
     with ThreadPoolExecutor() as both:
-        machine_code, interpreted = both.map(_traces, (directory, ROOT))
-    if machine_code != interpreted:
-        raise OtherHistories(f"{SEEDS_COMPARED} seeds, compiled and interpreted: DIFFERENT histories")
-    say(f"{SEEDS_COMPARED} seeds, compiled and interpreted: the same histories")
+        compiled_traces, interpreted_traces = both.map(_traces, (directory, ROOT))
+    if compiled_traces != interpreted_traces:
+        raise TracesDiffer(f"{SEEDS_COMPARED} seeds, compiled and interpreted: DIFFERENT histories")
+    print_line(f"{SEEDS_COMPARED} seeds, compiled and interpreted: the same histories")
     (directory / PROVEN).write_text(_identity(), encoding="utf-8")
 
 
@@ -105,11 +105,11 @@ def _compile(directory: Path) -> None:
     Raises:
         CannotCompile: mypyc or the compiler refuses it.
     """
-    sources = sorted((ROOT / "cluster/core").rglob("[a-z]*.py"))
+    list_sources = sorted((ROOT / "cluster/core").rglob("[a-z]*.py"))
     # Timer keys are hashed Structs, and mypyc drops the `frozen` that makes them hashable.
-    modules = [str(path.relative_to(ROOT)) for path in sources if path.name != "timer_keys.py"]
+    modules = [str(path.relative_to(ROOT)) for path in list_sources if path.name != "timer_keys.py"]
     modules += [f"tests/simulation/{name}.py" for name in SIMULATOR]
-    say(f"compiling {len(modules)} modules: two minutes or so, once for these sources")
+    print_line(f"compiling {len(modules)} modules: two minutes or so, once for these sources")
     mypyc = [str(Path(sys.executable).with_name("mypyc")), "--ignore-missing-imports"]
     # The compiled modules import other test modules, which need no annotations.
     untyped = ["--allow-untyped-calls", "--follow-imports=silent"]
@@ -134,8 +134,8 @@ def run(directory: Path, arguments: list[str]) -> int:
 def _traces(directory: Path) -> bytes:
     """Return the traces of the seeds, and the measurements of gossip among fifty nodes."""
     seeds = ["-m", "tests.simulation", "traces", "--seeds", str(SEEDS_COMPARED)]
-    told = b""
+    output = b""
     for arguments in (seeds, ["-c", _GOSSIP]):
         done = subprocess.run([sys.executable, *arguments], cwd=directory, capture_output=True, check=True)
-        told += done.stdout
-    return told
+        output += done.stdout
+    return output

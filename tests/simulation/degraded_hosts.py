@@ -21,7 +21,7 @@ from tests.simulation.clock import MS, SECOND
 from tests.simulation.host import Host, Incarnation, Run
 from tests.simulation.request import STARVING
 from tests.simulation.schedule import LEADER, DamagedJdk, RandomStarvation, Schedule, Starve
-from tests.simulation.violation import demand
+from tests.simulation.violation import require
 
 if TYPE_CHECKING:
     from tests.simulation.cluster import Cluster
@@ -54,14 +54,14 @@ DISK_FULL = JobResult(Verdict.INTERNAL_ERROR, "this worker can't store the jars"
 def mix(chance: Chance, schedule: Schedule, *, share: float = SHARE) -> Schedule:
     """Degrade some hosts for a while, and let the leader take jobs; random draws are separate."""
     draw = chance.stream("degraded hosts")
-    if not draw.is_lucky(share):
+    if not draw.flip(share):
         return schedule
     nodes = (LEADER, *schedule.peer_ids, *schedule.worker_ids)
     faults: list[Starve | DamagedJdk] = []
     for _ in range(draw.between(1, 3)):
         at_ms = draw.between(0, schedule.chaos_ms // 2)
         for_ms = draw.between(500, schedule.chaos_ms - at_ms)
-        if draw.is_lucky(0.5):
+        if draw.flip(0.5):
             faults.append(Starve(at_ms, for_ms, draw.pick(nodes), draw.pick((5, 40))))
         else:
             faults.append(DamagedJdk(at_ms, for_ms, draw.pick(nodes)))
@@ -90,7 +90,7 @@ class DegradedHosts:
         """Begin a fault, in place of an earlier one of this host."""
         self._faults[host.id] = fault
         self._ever_degraded.add(host.id)
-        self._cluster.at(self._cluster.now + fault.for_ms * MS, self._repair, host, fault)
+        self._cluster.call_at(self._cluster.now + fault.for_ms * MS, self._repair, host, fault)
 
     def _repair(self, host: Host, fault: Starve | DamagedJdk) -> None:
         if self._faults.get(host.id) is fault:
@@ -137,7 +137,7 @@ class DegradedHosts:
         outcome = DAMAGED if isinstance(fault, DamagedJdk) else outcome
         incarnation.running[job.id] = run = Run("probe")
         moment = self._cluster.now + int(SPIN_S * SECOND)
-        self._cluster.at(moment, self._end, host, incarnation, job.id, run, outcome)
+        self._cluster.call_at(moment, self._end, host, incarnation, job.id, run, outcome)
         return True
 
     def stretch(self, host: Host, length_ms: int) -> int:
@@ -145,7 +145,7 @@ class DegradedHosts:
         fault = self._faults.get(host.id)
         return length_ms * fault.factor if isinstance(fault, Starve) else length_ms
 
-    def watch_run(self, host: Host, incarnation: Incarnation, job: Job) -> None:
+    def on_run_started(self, host: Host, incarnation: Incarnation, job: Job) -> None:
         """Fail a run that has just started if its host is degraded, unless it ends before the time limit."""
         fault = self._faults.get(host.id)
         words = job.program.sources[0].text.split()
@@ -162,7 +162,9 @@ class DegradedHosts:
         else:
             return
         moment = self._cluster.now + delay_ms * MS
-        self._cluster.at(moment, self._end, host, incarnation, job.id, incarnation.running[job.id], outcome)
+        self._cluster.call_at(
+            moment, self._end, host, incarnation, job.id, incarnation.running[job.id], outcome
+        )
 
     def _end(self, host: Host, incarnation: Incarnation, job: str, run: Run, outcome: JobResult) -> None:
         if incarnation.is_over() or incarnation.running.get(job) is not run:
@@ -181,7 +183,7 @@ class DegradedHosts:
         if outcome.verdict is not Verdict.INTERNAL_ERROR:
             return
         failures = self._failures[job]
-        demand(outcome.worker in failures, f"I17 job {job} has not failed on node {outcome.worker}")
+        require(outcome.worker in failures, f"I17 job {job} has not failed on node {outcome.worker}")
         scheduler = incarnation.core.work.scheduler
         executor = incarnation.core.work.executor
         assert executor is not None
@@ -193,7 +195,7 @@ class DegradedHosts:
         can_run = executor._has.issuperset(request.job.needs) and not executor.snapshot().draining
         is_exhausted = failures.total() > self._cluster.work.retries_max or leader.id in failures
         has_failed_of_late = self._cluster.now < self._failing_until.get(leader.id, 0)
-        demand(
+        require(
             is_late or is_exhausted or has_failed_of_late or not can_run,
             f"I17 node {leader.id} delivers the failure of job {job} after {dict(failures)}",
         )
@@ -203,5 +205,5 @@ class DegradedHosts:
         scheduler = incarnation.core.work.scheduler
         for ejection in () if scheduler is None else scheduler.ejections:
             self._cluster.probes["worker ejected"] += 1
-            excused = ejection.node in self._ever_degraded or self._cluster.checks.had_trouble()
-            demand(excused, f"I18 worker {ejection.node} is healthy, and ejected: {ejection.detail}")
+            excused = ejection.node in self._ever_degraded or self._cluster.checks.has_had_fault()
+            require(excused, f"I18 worker {ejection.node} is healthy, and ejected: {ejection.detail}")

@@ -14,7 +14,6 @@ from tests.simulation.clock import MS, SECOND
 from tests.simulation.dialogue_programs import STEADY
 from tests.simulation.schedule import (
     LEADER,
-    Ask,
     BadDisk,
     Crash,
     DamagedJdk,
@@ -22,12 +21,13 @@ from tests.simulation.schedule import (
     Knobs,
     Reset,
     Schedule,
+    ScheduledDialogue,
+    ScheduledRequest,
     Starve,
     Stop,
-    Talk,
 )
 from tests.simulation.simulation import Simulation
-from tests.simulation.violation import demand
+from tests.simulation.violation import require
 
 DEGRADED_AT_MS = 2000
 DEGRADED_MS = 15_000
@@ -41,8 +41,8 @@ def generate(seed: int) -> Schedule:
     draw = Chance(seed).stream("degraded sweep")
     shape = Schedule(seed=seed, peers=3, workers=draw.between(0, 1), chaos_ms=DEGRADED_AT_MS + DEGRADED_MS)
     nodes = (*shape.peer_ids, *shape.worker_ids)
-    degraded = draw.some(nodes, draw.pick((1, 1, 2, len(nodes) - 1)))
-    is_calm = draw.is_lucky(0.5)
+    degraded = draw.sample(nodes, draw.pick((1, 1, 2, len(nodes) - 1)))
+    is_calm = draw.flip(0.5)
     faults = [_degrade(draw, node, may_fill_disk=is_calm) for node in degraded]
     if not is_calm:
         at_ms = draw.between(DEGRADED_AT_MS, 10_000)
@@ -50,13 +50,15 @@ def generate(seed: int) -> Schedule:
         faults += [Reset(draw.between(DEGRADED_AT_MS, 10_000), (LEADER, node)) for node in degraded]
     gateway = shape.gateway_ids[0]
     moments = range(DEGRADED_AT_MS, shape.chaos_ms, ASK_EVERY_MS)
-    talks = tuple(Talk(DEGRADED_AT_MS + 100 * number, gateway, STEADY, 4, 700, 20) for number in (1, 2))
+    dialogues = tuple(
+        ScheduledDialogue(DEGRADED_AT_MS + 100 * number, gateway, STEADY, 4, 700, 20) for number in (1, 2)
+    )
     return msgspec.structs.replace(
         shape,
         knobs=Knobs(leader_slots=draw.between(0, 1)),
         faults=tuple(faults),
-        asks=tuple(Ask(at_ms, gateway, draw.pick((20, 20, 20, 80))) for at_ms in moments),
-        talks=() if is_calm else talks,
+        requests=tuple(ScheduledRequest(at_ms, gateway, draw.pick((20, 20, 20, 80))) for at_ms in moments),
+        dialogues=() if is_calm else dialogues,
     )
 
 
@@ -73,33 +75,33 @@ def _degrade(draw: Stream, node: int, *, may_fill_disk: bool) -> Fault:
 class DegradedSimulation(Simulation):
     """A simulation with the further checks that its schedules allow."""
 
-    def _chaos(self) -> None:
+    def _run_faults(self) -> None:
         self._ever_ejected: set[int] = set()
         for at_ms in range(DEGRADED_AT_MS, self.schedule.chaos_ms, 500):
-            self.cluster.at(at_ms * MS, lambda: self._ever_ejected.update(self._list_ejected()))
-        super()._chaos()
+            self.cluster.call_at(at_ms * MS, lambda: self._ever_ejected.update(self._list_ejected()))
+        super()._run_faults()
         if len(self.schedule.faults) == 1:
-            leader = self.leader()
+            leader = self.find_leader()
             assert leader is not None
             node = getattr(self.schedule.faults[0], "node", LEADER)
-            demand(node in {leader[0], *self._ever_ejected}, f"I18 degraded worker {node} was never ejected")
+            require(node in {leader[0], *self._ever_ejected}, f"I18 degraded worker {node} was never ejected")
 
     def _list_ejected(self) -> list[int]:
         incarnations = (host.incarnation for host in self.cluster.hosts.values() if host.incarnation)
         schedulers = filter(None, (incarnation.core.work.scheduler for incarnation in incarnations))
         return [ejection.node for scheduler in schedulers for ejection in scheduler.ejections]
 
-    def _nothing_is_owed(self) -> None:
-        super()._nothing_is_owed()
-        demand(not self._list_ejected(), f"I18 workers {self._list_ejected()} are repaired, and ejected")
+    def _check_no_work_left(self) -> None:
+        super()._check_no_work_left()
+        require(not self._list_ejected(), f"I18 workers {self._list_ejected()} are repaired, and ejected")
         degraded = {fault.node for fault in self.schedule.faults if isinstance(fault, _DEGRADATIONS)}
-        demand(self._ever_ejected <= degraded, f"I18 of {self._ever_ejected}, only {degraded} were degraded")
+        require(self._ever_ejected <= degraded, f"I18 of {self._ever_ejected}, only {degraded} were degraded")
         loses_a_node = any(isinstance(fault, Stop | Crash) for fault in self.schedule.faults)
         if len(degraded) + loses_a_node == self.schedule.peers + self.schedule.workers:
             return  # the only healthy worker may have been down
         for number, request in self.cluster.checks.requests.items():
             is_ok = isinstance(request.result, JobResult) and request.result.verdict is Verdict.OK
-            demand(is_ok or request.abandoned, f"I17 request {number} ended with {request.result}")
+            require(is_ok or request.abandoned, f"I17 request {number} ended with {request.result}")
 
 
 _DEGRADATIONS = (Starve, DamagedJdk, BadDisk)

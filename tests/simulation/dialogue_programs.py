@@ -66,7 +66,7 @@ class DialogueProgram:
         if self.state.slot is SlotUse.WANTED:
             self._update(slot=SlotUse.HELD)
             self._report()
-            self._later(self._think_ms)
+            self._respond_later(self._think_ms)
 
     def _start(self, slot: SlotUse) -> None:
         self.state = DialogueState(self._cluster.dialogues.number_run(), slot=slot)
@@ -75,7 +75,7 @@ class DialogueProgram:
         self._sent, self._compiled_sent = 0, False
         self._report()
         if slot is SlotUse.HELD:
-            self._later(START_MS)
+            self._respond_later(START_MS)
 
     def _accept(self, frame: Feed) -> None:
         fresh = frame.data[self.state.received - frame.offset :]
@@ -89,10 +89,10 @@ class DialogueProgram:
         if waited and self._think_ms > ALLOWANCE_MS:
             self._update(slot=SlotUse.WANTED)
         elif waited:
-            self._later(self._think_ms)
+            self._respond_later(self._think_ms)
 
-    def _later(self, delay_ms: int) -> None:
-        self._cluster.at(self._cluster.now + delay_ms * MS, self._respond, self.state.run)
+    def _respond_later(self, delay_ms: int) -> None:
+        self._cluster.call_at(self._cluster.now + delay_ms * MS, self._respond, self.state.run)
 
     def _respond(self, run: int) -> None:
         if not self.alive or run != self.state.run:
@@ -101,7 +101,7 @@ class DialogueProgram:
         if self.state.ended:
             del self._incarnation.running[self.job]
             done = ProgramRun(Verdict.OK, value=self._input, stdout=self._output)
-            self._tell(ev.RunFinished(self.job, JobResult(Verdict.OK, "", self._compilation, (done,))))
+            self._deliver(ev.RunFinished(self.job, JobResult(Verdict.OK, "", self._compilation, (done,))))
         else:
             self._update(waiting=True, slot=SlotUse.RELEASED)
             self._report()
@@ -115,7 +115,7 @@ class DialogueProgram:
         compilation = None if self._compiled_sent else self._compilation
         self._sent, self._compiled_sent = len(self._output), True
         self._update(stdout=self._sent)
-        self._tell(ev.RunProgressed(self.job, compilation, pieces, self.state))
+        self._deliver(ev.RunProgressed(self.job, compilation, pieces, self.state))
 
-    def _tell(self, event: ev.Event) -> None:
-        self._cluster.at(self._cluster.now, self._cluster.deliver, self._host, self._incarnation, event)
+    def _deliver(self, event: ev.Event) -> None:
+        self._cluster.call_at(self._cluster.now, self._cluster.deliver, self._host, self._incarnation, event)

@@ -16,8 +16,8 @@ from tests.simulation.chance import Chance
 from tests.simulation.clock import MS
 from tests.simulation.dialogue_programs import RANDOM, STEADY, UNSTEADY, DialogueProgram, write_output
 from tests.simulation.host import Host, Incarnation
-from tests.simulation.schedule import Schedule, Talk
-from tests.simulation.violation import demand
+from tests.simulation.schedule import Schedule, ScheduledDialogue
+from tests.simulation.violation import require
 
 if TYPE_CHECKING:
     from tests.simulation.cluster import Cluster
@@ -25,28 +25,28 @@ if TYPE_CHECKING:
 SHARE = 0.25
 FIRST_REQUEST = 1_000_000
 """Interactive requests are numbered from here, apart from the others."""
-CROWD_PAUSE_MS = 11_000
+LONG_PAUSE_MS = 11_000
 """Longer than a job waits for a slot (W11)."""
 
 
 def mix(chance: Chance, schedule: Schedule, *, share: float = SHARE) -> Schedule:
     """Add interactive clients to some schedules; the random draws are separate."""
     draw = chance.stream("dialogues")
-    if not draw.is_lucky(share):
+    if not draw.flip(share):
         return schedule
-    talks = tuple(
-        Talk(
+    dialogues = tuple(
+        ScheduledDialogue(
             at_ms=draw.between(50, schedule.chaos_ms - 50),
             gateway=draw.pick(schedule.gateway_ids),
             kind=(STEADY, RANDOM, UNSTEADY)[draw.pick((0, 0, 1, 2))],  # compiled, `pick` takes only integers
             lines=draw.between(1, 8),
             pause_ms=draw.pick((1, 100, 700)),
             think_ms=draw.pick((1, 20, 120)),
-            ahead=draw.is_lucky(0.3),
+            ahead=draw.flip(0.3),
         )
         for _ in range(draw.between(2, 10))
     )
-    return msgspec.structs.replace(schedule, talks=talks)
+    return msgspec.structs.replace(schedule, dialogues=dialogues)
 
 
 @attrs.define
@@ -59,13 +59,13 @@ class InputLog:
 
 @attrs.define
 class Client:
-    """One interactive client; `certain`: it began in quiet times, so its program must end well."""
+    """One interactive client; `must_succeed`: it began in the quiet phase, so its program must end well."""
 
     number: int
-    talk: Talk
+    dialogue: ScheduledDialogue
     host: Host
     incarnation: Incarnation
-    certain: bool
+    must_succeed: bool
     logs: list[InputLog] = attrs.Factory(lambda: [InputLog()])
     typed: int = 0
     shown: bytes = b""
@@ -85,86 +85,91 @@ class Dialogues:
 
     # --- clients ----------------------------------------------------------------------------------------
 
-    def begin(self, talk: Talk, certain: bool = False) -> None:
-        host = self._cluster.hosts[talk.gateway]
+    def begin(self, dialogue: ScheduledDialogue, must_succeed: bool = False) -> None:
+        host = self._cluster.hosts[dialogue.gateway]
         if host.incarnation is None:
             return
         number = FIRST_REQUEST + len(self._clients)
-        client = self._clients[number] = Client(number, talk, host, host.incarnation, certain)
-        program = Program((Source("Main.java", f"{talk.kind} {talk.think_ms}"),))
+        client = self._clients[number] = Client(number, dialogue, host, host.incarnation, must_succeed)
+        program = Program((Source("Main.java", f"{dialogue.kind} {dialogue.think_ms}"),))
         event = ev.RequestArrived(number, f"{number:032x}", program, interactive=True)
         self._cluster.deliver(host, host.incarnation, event)
-        if talk.ahead:
+        if dialogue.ahead:
             self._type_later(client)
 
-    def crowd(self) -> None:
+    def start_more_than_slots(self) -> None:
         """Let more programs wait than there are slots, for longer than a job waits for one (D6)."""
         schedule = self._cluster.schedule
         for _ in range((schedule.peers + schedule.workers) * self._slots):
-            self.begin(Talk(0, schedule.gateway_ids[0], STEADY, 0, CROWD_PAUSE_MS, 120), certain=True)
+            self.begin(
+                ScheduledDialogue(0, schedule.gateway_ids[0], STEADY, 0, LONG_PAUSE_MS, 120),
+                must_succeed=True,
+            )
 
     def _type_later(self, client: Client) -> None:
-        self._cluster.at(self._cluster.now + client.talk.pause_ms * MS, self._type, client, len(client.logs))
+        self._cluster.call_at(
+            self._cluster.now + client.dialogue.pause_ms * MS, self._type, client, len(client.logs)
+        )
 
     def _type(self, client: Client, logs: int) -> None:
         if client.result is not None or logs != len(client.logs):
             return
         client.typed += 1
-        end = client.typed > client.talk.lines
+        end = client.typed > client.dialogue.lines
         event = ev.InputArrived(client.number, b"" if end else b"%d.%d\n" % (logs, client.typed), end)
         self._cluster.deliver(client.host, client.incarnation, event)
-        if client.talk.ahead and not end:
+        if client.dialogue.ahead and not end:
             self._type_later(client)
 
-    def arrived(self, event: ev.InputArrived) -> None:
+    def on_input(self, event: ev.InputArrived) -> None:
         """Note input that reaches the gateway's core now."""
         log = self._clients[event.request].logs[-1]
         if not log.ended:
             log.data, log.ended = log.data + event.data, event.end
 
-    def shown(self, effect: fx.StreamDialogue) -> None:
+    def check_events(self, effect: fx.StreamDialogue) -> None:
         """Check that output is complete and never repeated, and that only varying programs restart (I13)."""
         client = self._clients[effect.request]
         name = f"I13 dialogue {client.number}"
-        demand(client.result is None, f"{name} goes on after its result")
+        require(client.result is None, f"{name} goes on after its result")
         for event in effect.events:
             if isinstance(event, Output):
-                demand(event.offset == len(client.shown), f"{name} has output at {event.offset}")
+                require(event.offset == len(client.shown), f"{name} has output at {event.offset}")
                 client.shown += event.data
             elif isinstance(event, Restarted):
-                demand(client.talk.kind != STEADY, f"{name} is deterministic, and restarts")
+                require(client.dialogue.kind != STEADY, f"{name} is deterministic, and restarts")
                 self._cluster.probes["dialogue restarted with a notice"] += 1
                 client.logs.append(InputLog())
                 client.typed, client.shown, client.waited_at = 0, b"", -1
-                if client.talk.ahead:
+                if client.dialogue.ahead:
                     self._type_later(client)
             elif isinstance(event, Waiting):
                 data = client.logs[-1].data
-                demand(client.waited_at < event.offset == len(data), f"{name} waits at {event.offset}")
-                demand(_is_response(client.shown, data), f"{name} shows {client.shown!r} for {data!r}")
+                require(client.waited_at < event.offset == len(data), f"{name} waits at {event.offset}")
+                require(_is_response(client.shown, data), f"{name} shows {client.shown!r} for {data!r}")
                 client.waited_at = event.offset
-                if not client.talk.ahead:
+                if not client.dialogue.ahead:
                     self._type_later(client)
 
-    def answered(self, effect: fx.Respond) -> None:
+    def check_response(self, effect: fx.Respond) -> None:
         """Check that a client has one result, from a whole run with all its input (I13, D5)."""
         client, result = self._clients[effect.request], effect.result
         name = f"I13 dialogue {client.number}"
-        demand(client.result is None and not effect.cached, f"{name} has a second or a cached result")
+        require(client.result is None and not effect.cached, f"{name} has a second or a cached result")
         client.result = result
         if isinstance(result, Refusal) or result.verdict in {Verdict.WORKER_LOST, Verdict.INTERNAL_ERROR}:
-            demand(not client.certain, f"{name} began in quiet times, and ends with {result}")
+            require(not client.must_succeed, f"{name} began in quiet times, and ends with {result}")
             return
-        demand(result.verdict is Verdict.OK, f"{name} ends with {result.verdict}")
+        require(result.verdict is Verdict.OK, f"{name} ends with {result.verdict}")
         run = result.runs[0]
-        demand(run.stdout == client.shown, f"{name} shows {client.shown!r} of {run.stdout!r}")
-        demand(InputLog(run.value or b"", ended=True) in client.logs, f"{name} has read {run.value!r}")
+        require(run.stdout == client.shown, f"{name} shows {client.shown!r} of {run.stdout!r}")
+        require(InputLog(run.value or b"", ended=True) in client.logs, f"{name} has read {run.value!r}")
         self._cluster.probes["dialogue completed"] += 1
 
     def check_all_ended(self) -> None:
         for client in self._clients.values():
             over = client.result is not None or client.incarnation.is_over()
-            demand(over, f"liveness: dialogue {client.number} hangs after {client.shown!r}")
+            require(over, f"liveness: dialogue {client.number} hangs after {client.shown!r}")
 
     # --- programs ---------------------------------------------------------------------------------------
 
@@ -173,9 +178,9 @@ class Dialogues:
         return self._runs
 
     def start(self, host: Host, incarnation: Incarnation, job: Job) -> None:
-        demand(host.id not in self._cluster.schedule.old, f"V4 old node {host.id} runs a dialogue")
+        require(host.id not in self._cluster.schedule.old_nodes, f"V4 old node {host.id} runs a dialogue")
         client = self._clients[int(job.id, 16)]
-        if client.talk.kind == STEADY and client.waited_at > 0:
+        if client.dialogue.kind == STEADY and client.waited_at > 0:
             self._cluster.probes["dialogue replayed"] += 1
         self._programs[host.id, job.id] = DialogueProgram(self._cluster, host, incarnation, job)
 
@@ -186,14 +191,14 @@ class Dialogues:
     def check_input(self, job: str, data: bytes, *, ended: bool) -> None:
         """Check that a run has received a prefix of one input log, and its end only after all of it (I13)."""
         logs = self._clients[int(job, 16)].logs
-        good = InputLog(data, ended) in logs if ended else any(log.data.startswith(data) for log in logs)
-        demand(good, f"I13 job {job} has received {data!r}, of {logs}")
+        is_valid = InputLog(data, ended) in logs if ended else any(log.data.startswith(data) for log in logs)
+        require(is_valid, f"I13 job {job} has received {data!r}, of {logs}")
 
     def check_slots(self, host: Host, incarnation: Incarnation) -> None:
         """Check that no more programs hold a slot than the worker has (I14)."""
         programs = (self.find(host, job) for job in incarnation.running)
         busy = sum(program is None or program.state.slot is SlotUse.HELD for program in programs)
-        demand(busy <= self._slots, f"I14 node {host.id} runs {busy} programs")
+        require(busy <= self._slots, f"I14 node {host.id} runs {busy} programs")
 
 
 def _is_response(shown: bytes, data: bytes) -> bool:

@@ -104,7 +104,7 @@ class SimulatedFiles(Disk):
 
     def lose_power(self, draw: Stream) -> None:
         """Cut the power: everything that was not synchronised is kept, lost or torn, each at random."""
-        names = dict(self.visible if draw.is_lucky(0.5) else self.synced)
+        names = dict(self.visible if draw.flip(0.5) else self.synced)
         for name in sorted(names):
             inode = names[name]
             fate = draw.between(0, 2)

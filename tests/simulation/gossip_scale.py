@@ -24,8 +24,8 @@ from cluster.config import GossipSettings
 from cluster.ids import NodeId, Status
 from tests.simulation.chance import Stream
 from tests.simulation.clock import SECOND
+from tests.simulation.console import print_line
 from tests.simulation.gossip_world import GossipWorld
-from tests.simulation.say import say
 
 T = 1.0
 SETTINGS = GossipSettings(interval_s=T)
@@ -74,7 +74,7 @@ class Measurement(msgspec.Struct, frozen=True):
 
 @attrs.define
 class Meter:
-    """Bytes and processor time between two moments."""
+    """Bytes and CPU time between two moments."""
 
     world: GossipWorld
     bytes: int = 0
@@ -88,7 +88,7 @@ class Meter:
         self.at = self.world.now
 
     def read(self) -> tuple[float, float]:
-        """Return bytes, and milliseconds of processor time, per node and virtual second."""
+        """Return bytes, and milliseconds of CPU time, per node and virtual second."""
         seconds = (self.world.now - self.at) / SECOND * len(self.world.members)
         cpu = 1000 * (time.process_time() - self.cpu)
         return (self._bytes() - self.bytes) / seconds, cpu / seconds
@@ -202,7 +202,7 @@ def endure(nodes: int, loss: float, minutes: float, seed: int) -> EnduranceResul
         heard.update(math.ceil(10 * rounds) for rounds in seen)
         everybody.append(round(seen[-1], 2) if len(seen) == nodes - 1 else -1.0)
         progress = f"all after {everybody[-1]:.1f}, {false} false"
-        say(f"{nodes} nodes, {loss:.0%} loss, seed {seed}, turn {turn} of {turns}: {progress}")
+        print_line(f"{nodes} nodes, {loss:.0%} loss, seed {seed}, turn {turn} of {turns}: {progress}")
     chances = int(turns * TURN_S / T) * nodes * (nodes - 1)
     return EnduranceResult(nodes, loss, seed, turns * TURN_S / 60, chances, false, dict(heard), everybody)
 
@@ -255,7 +255,7 @@ def pauses(nodes: int, seed: int) -> tuple[int, int]:
     draw = world.chance.stream("pauses")
     count = 0
     for _ in range(6):
-        for node in draw.some(tuple(world.members), max(1, nodes // 10)):
+        for node in draw.sample(tuple(world.members), max(1, nodes // 10)):
             world.pause(node, 3 * T)
             count += 1
         world.run(5 * T)
@@ -446,7 +446,7 @@ def main() -> int:
     jobs = [(n, loss, given.whole) for n in SIZES if n <= given.most for loss in (*LOSSES, None)]
     with ProcessPoolExecutor(given.processes) as pool:
         for result in pool.map(_job, *zip(*jobs, strict=True)):
-            say(str(result))
+            print_line(str(result))
             if isinstance(result, Measurement):
                 rows.append(result)
             else:

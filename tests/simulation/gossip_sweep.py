@@ -12,7 +12,7 @@ from cluster.ids import NodeId, Status
 from cluster.wire.messages import FactsDelta, FactsWanted, Gossip
 from tests.simulation.clock import MS, SECOND
 from tests.simulation.gossip_world import GossipWorld
-from tests.simulation.violation import Violation, demand
+from tests.simulation.violation import Violation, require
 
 T = 0.25
 SETTINGS = GossipSettings(interval_s=T)
@@ -51,15 +51,15 @@ class GossipRun:
         world.run(STARTUP_S)
         self._check_views()
         false_failures = [v for v in world.status_changes if v[3] is Status.FAILED]
-        demand(not false_failures or world.loss, f"G3 declared failed without a fault: {false_failures[:3]}")
-        demand(world.knows_all(), "G2 not everybody is known after a quiet start")
-        dead, returning = draw.some(tuple(self.ids[2:]), 2)
+        require(not false_failures or world.loss, f"G3 declared failed without a fault: {false_failures[:3]}")
+        require(world.knows_all(), "G2 not everybody is known after a quiet start")
+        dead, returning = draw.sample(tuple(self.ids[2:]), 2)
         self._kill(dead)
         self._kill(returning)
         self._run_checked(FAILED_ROUNDS * T)
         for node in world.members:
             status = world.status(node, dead)
-            demand(
+            require(
                 status not in (Status.ALIVE, Status.SUSPECT), f"G3 node {node} still shows {dead} as {status}"
             )
         self._replay_old(dead)
@@ -74,9 +74,9 @@ class GossipRun:
         for node in world.members:
             for other in world.members:
                 ok = node == other or world.status(node, other) is Status.ALIVE
-                demand(ok, f"G2 node {node} shows {other} as {world.status(node, other)}")
+                require(ok, f"G2 node {node} shows {other} as {world.status(node, other)}")
             status = world.status(node, dead)
-            demand(status is not Status.ALIVE, f"I12 node {node} shows the dead {dead} as {status}")
+            require(status is not Status.ALIVE, f"I12 node {node} shows the dead {dead} as {status}")
         self._run_checked(30 * T)
 
     def _start(self, node: int) -> None:
@@ -133,12 +133,12 @@ class GossipRun:
                 pair = (node, int(view.node))
                 key = (int(view.boot), view.heartbeat)
                 highest = self.highest_keys.get(pair, (0, 0))
-                demand(
+                require(
                     key >= highest or key == (0, 0),
                     f"I12 node {node} shows {view.node} at {key}: was {highest}",
                 )
                 revived = key == highest and view.status is Status.ALIVE and self._is_long_dead(view.node)
-                demand(not revived, f"I12 node {node} shows the dead {view.node} as alive again")
+                require(not revived, f"I12 node {node} shows the dead {view.node} as alive again")
                 self.highest_keys[pair] = max(key, highest)
 
     def _is_long_dead(self, node: NodeId) -> bool:

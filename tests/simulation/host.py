@@ -1,6 +1,6 @@
 """One simulated node: its clock, its disk, and a `NodeCore` that is driven as `net/driver.py` does.
 
-What arrives while the node stands still or is busy waits in its inbox; datagrams beyond the socket's buffer
+What arrives while the node is stalled or is busy waits in its inbox; datagrams beyond the socket's buffer
 are dropped. After each event exactly one timer is armed, and a late one is reported first (G4).
 """
 
@@ -25,7 +25,7 @@ from tests.simulation.disk import SimulatedDisk
 from tests.simulation.lease_watch import LeaseWatch
 from tests.simulation.rejoin_watch import RejoinWatch
 from tests.simulation.runtimes import USUAL
-from tests.simulation.schedule import Has
+from tests.simulation.schedule import RuntimeChange
 from tests.simulation.vote_watch import VoteWatch
 
 LAG_S = 0.05
@@ -39,7 +39,7 @@ TIMING = TimingSettings()
 SPIN_MAX = 200
 """Limit on such ticks in a row; more of them mean that the core never clears some deadline."""
 
-PLAIN = Has(0, 0, (USUAL,))
+DEFAULT_RUNTIMES = RuntimeChange(0, 0, (USUAL,))
 """The JDKs and libraries of a host that the schedule does not name."""
 
 
@@ -62,7 +62,7 @@ class Incarnation:
         deadline: when the core wants to be woken, by the node's clock; `moment`: the true time of that.
         expected: the same as `deadline`, until its lateness was checked.
         wake_at: true time of the earliest wake-up on the heap.
-        still_until: true time until which nothing is processed.
+        stalled_until: true time until which nothing is processed.
         writes: records to be made durable, queued as in the node's own store.
         on_disk: the record that is being written, until true time `written_at`.
         orders: by job and epoch, the attempt that arrived last, and the leader that sent it.
@@ -80,11 +80,11 @@ class Incarnation:
     deadline: float | None = None
     moment: int = 0
     wake_at: int | None = None
-    still_until: int = 0
+    stalled_until: int = 0
     timers_first: bool = False
     inbox: deque[tuple[ev.Event, bool]] = attrs.Factory(deque)
     waiting_datagrams: int = 0
-    opening: bool = False
+    is_inbox_scheduled: bool = False
     spins: int = 0
     running: dict[str, Run] = attrs.Factory(dict)
     writes: GroupCommit[fx.Persist] = attrs.Factory(GroupCommit)
@@ -119,7 +119,8 @@ class Host:
     """One simulated host.
 
     Attributes:
-        has: its JDKs and libraries; `had`: what it had before the last change, at true time `changed_at`.
+        runtimes: its JDKs and libraries.
+        previous_runtimes: those before the last change, which was at true time `changed_at`.
     """
 
     id: NodeId
@@ -133,8 +134,8 @@ class Host:
     wall_offset_s: int = 0
     starts: int = 0
     restart: Callable[[], None] | None = None
-    has: Has = PLAIN
-    had: Has = PLAIN
+    runtimes: RuntimeChange = DEFAULT_RUNTIMES
+    previous_runtimes: RuntimeChange = DEFAULT_RUNTIMES
     changed_at: int = 0
     _at: int = -1
     _shown: float = 0.0

@@ -9,7 +9,16 @@ from msgspec.structs import replace
 
 from tests.simulation.chance import Chance
 from tests.simulation.clock import SECOND
-from tests.simulation.schedule import LEADER, Ask, Crash, Cut, Knobs, LinkRules, Schedule, both_ways
+from tests.simulation.schedule import (
+    LEADER,
+    Crash,
+    Cut,
+    Knobs,
+    LinkRules,
+    Schedule,
+    ScheduledRequest,
+    list_both_directions,
+)
 from tests.simulation.simulation import Simulation
 
 GATEWAY = 101
@@ -25,7 +34,7 @@ QUIET_S = 5
 
 def _break(draw, at_ms, node, others):
     """Break the links of one node to some others, all in the same way."""
-    pairs = both_ways((node,), others)
+    pairs = list_both_directions((node,), others)
     protocol = draw.pick(("all", "tcp", "udp"))
     directions = draw.pick((pairs, pairs[::2], pairs[1::2]))
     return Cut(at_ms, BROKEN_MS, directions, protocol == "udp", protocol == "tcp")
@@ -44,7 +53,7 @@ def _flap(draw, cut):
 def _gateway_to_leader(draw, shape, at_ms):
     """The link heals at last, and sometimes the gateway restarts before."""
     faults = [_break(draw, at_ms, GATEWAY, (LEADER,))]
-    if draw.is_lucky(0.3):
+    if draw.flip(0.3):
         faults.append(Crash(at_ms + 11_000, GATEWAY, 300))
     return replace(shape, faults=tuple(faults), link_rules=LinkRules((GATEWAY,), 1))
 
@@ -61,14 +70,14 @@ def _flapping_link(draw, shape, at_ms):
 
 
 def _gateway_without_tcp(draw, shape, at_ms):
-    cut = Cut(at_ms, BROKEN_MS, both_ways((GATEWAY,), shape.peer_ids), channels_only=True)
-    cuts = _flap(draw, cut) if draw.is_lucky(0.5) else (cut,)
+    cut = Cut(at_ms, BROKEN_MS, list_both_directions((GATEWAY,), shape.peer_ids), channels_only=True)
+    cuts = _flap(draw, cut) if draw.flip(0.5) else (cut,)
     return replace(shape, faults=cuts, link_rules=LinkRules((), 0))
 
 
 def _no_live_gateway(draw, shape, at_ms):
     """The gateway dies while its link is broken, before a second check has failed."""
-    crash = Crash(at_ms + draw.between(0, 1500), GATEWAY, CHAOS_MS, power=draw.is_lucky(0.5))
+    crash = Crash(at_ms + draw.between(0, 1500), GATEWAY, CHAOS_MS, power=draw.flip(0.5))
     faults = (_break(draw, at_ms, GATEWAY, (LEADER,)), crash)
     return replace(shape, faults=faults, link_rules=LinkRules((), 0))
 
@@ -91,9 +100,9 @@ def _other_link(draw, shape, at_ms):
 
 def _old_nodes(draw, shape, at_ms):
     """Nodes of earlier releases may keep the leader from handing over, but not from staying."""
-    old = draw.some(shape.peer_ids, draw.between(1, shape.peers - 1))
+    old = draw.sample(shape.peer_ids, draw.between(1, shape.peers - 1))
     cut = _break(draw, at_ms, GATEWAY, (LEADER,))
-    return replace(shape, old=old, faults=(cut,), link_rules=LinkRules((), 1))
+    return replace(shape, old_nodes=old, faults=(cut,), link_rules=LinkRules((), 1))
 
 
 SCENARIOS = (
@@ -116,8 +125,10 @@ def generate(seed):
     shape = Schedule(seed, peers=draw.pick((3, 3, 5)), knobs=knobs, chaos_ms=CHAOS_MS)
     schedule = SCENARIOS[seed % len(SCENARIOS)](draw, shape, draw.between(*BREAKS_MS))
     times = range(BREAKS_MS[0], CHAOS_MS, ASK_EVERY_MS)
-    asks = tuple(Ask(at_ms, gateway, 50) for at_ms in times for gateway in schedule.link_rules.served)
-    return replace(schedule, asks=asks)
+    requests = tuple(
+        ScheduledRequest(at_ms, gateway, 50) for at_ms in times for gateway in schedule.link_rules.served
+    )
+    return replace(schedule, requests=requests)
 
 
 def run_seed(seed):

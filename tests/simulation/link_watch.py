@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.wire.jobs import JobResult, Verdict
 from tests.simulation.clock import MS, SECOND
-from tests.simulation.violation import demand
+from tests.simulation.violation import require
 
 RECOVERY_NS = 10 * SECOND
 STEP_NS = 100 * MS
@@ -15,21 +15,23 @@ def watch(cluster):
     schedule = cluster.schedule
     if schedule.link_rules is not None and schedule.faults:
         first = min(fault.at_ms for fault in schedule.faults) * MS
-        cluster.at(first, _check, cluster, first)
+        cluster.call_at(first, _check, cluster, first)
 
 
 def _check(cluster, since):
     rules = cluster.schedule.link_rules
     epochs = [epoch for epoch, at in cluster.checks.established_at.items() if at >= since]
-    leaders = [cluster.checks.led[epoch][0] for epoch in epochs]
-    demand(len(leaders) <= rules.elections_max, f"I16 nodes {leaders} were elected since the first fault")
+    leaders = [cluster.checks.leader_by_epoch[epoch][0] for epoch in epochs]
+    require(len(leaders) <= rules.elections_max, f"I16 nodes {leaders} were elected since the first fault")
     for number, request in cluster.checks.requests.items():
         if request.node not in rules.served or request.lost:
             continue
         result = request.result
         if result is None:
-            demand(cluster.now - request.asked_at < RECOVERY_NS, f"I15 request {number} has waited for 10 s")
+            require(
+                cluster.now - request.submitted_at < RECOVERY_NS, f"I15 request {number} has waited for 10 s"
+            )
         else:
             is_ok = isinstance(result, JobResult) and result.verdict is Verdict.OK
-            demand(is_ok, f"I15 request {number} ended with {result}")
-    cluster.at(cluster.now + STEP_NS, _check, cluster, since)
+            require(is_ok, f"I15 request {number} ended with {result}")
+    cluster.call_at(cluster.now + STEP_NS, _check, cluster, since)

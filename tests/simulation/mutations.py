@@ -64,13 +64,13 @@ def _promise_before_durable(
     self: Follower, sender: NodeId, boot: Boot, message: Propose, now: float
 ) -> Steps:
     steps = _real_proposed(self, sender, boot, message, now)
-    loose: list[Any] = []
+    unordered: list[Any] = []
     for step in steps:
         if isinstance(step, Persist):
-            loose += [*step.then, Persist(step.record, step.token, ())]
+            unordered += [*step.then, Persist(step.record, step.token, ())]
         else:
-            loose.append(step)
-    return tuple(loose)
+            unordered.append(step)
+    return tuple(unordered)
 
 
 _real_proposed = Follower.on_propose
@@ -96,8 +96,8 @@ def _refusal_before_durable(self: Follower, sender: NodeId, message: Propose) ->
 
 def _refusal_names_promised(self: Follower, sender: NodeId, message: Propose) -> Steps:
     """A refusal names the candidate that got the last promise, which may never have led."""
-    told = self._durable_state.durable
-    refusal = Refuse(message.epoch, message.nonce, told.accepted, told.promised_node, told.accepted)
+    durable = self._durable_state.durable
+    refusal = Refuse(message.epoch, message.nonce, durable.accepted, durable.promised_node, durable.accepted)
     return (SendDatagram(sender, refusal),)
 
 
@@ -247,7 +247,7 @@ def _vote_falls_back(self: Election) -> NodeId:
 _real_best = Election._choose_candidate
 
 
-def _never_outrun(_self: Leadership, _accepted: int, _now: float) -> Steps:
+def _ignore_higher_epoch(_self: Leadership, _accepted: int, _now: float) -> Steps:
     """M7: a leader ignores that a higher epoch was accepted elsewhere."""
     return ()
 
@@ -277,7 +277,7 @@ _real_shown = Consensus.get_public_view
 _real_rejoin_init = Rejoin.__init__
 
 
-def _amnesiac_votes(
+def _vote_with_empty_disk(
     self: Rejoin, settings: Any, me: NodeId, voter_set: Any, durable_state: DurableState, *rest: Any
 ) -> None:
     """M6: a voter with an empty disk may vote at once."""
@@ -325,7 +325,7 @@ def _old_epochs_taken(
     frame: Assign | CancelRun | Release,
     now: float,
 ) -> Effects:
-    """An order of a higher epoch raises the fence, and one of a lower epoch is taken all the same."""
+    """An `Assign` of a higher epoch raises the fence, and one of a lower epoch is taken all the same."""
     if isinstance(frame, Assign):
         return self._assign(channel, leader, leader_boot, frame, now)
     return _real_executor_receive(self, channel, leader, leader_boot, frame, now)
@@ -347,27 +347,27 @@ def _fence_not_durable(_self: DurableState, then: tuple[Effect, ...]) -> tuple[E
     return then
 
 
-_real_arrived = LeaseGate.on_frame
+_real_on_frame = LeaseGate.on_frame
 
 
 def _dropped_without_lease(self: LeaseGate, event: Any, now: float, *, may_act: bool) -> Steps:
     """M11: what arrives while the lease is lost is forgotten."""
     if self.scheduler is not None and not may_act:
         return ()
-    return _real_arrived(self, event, now, may_act=may_act)
+    return _real_on_frame(self, event, now, may_act=may_act)
 
 
 def _acts_without_lease(self: LeaseGate, event: Any, now: float, *, may_act: bool) -> Steps:
     """A leader acts on frames that arrive, whether its lease holds or not."""
     del may_act
-    return _real_arrived(self, event, now, may_act=True)
+    return _real_on_frame(self, event, now, may_act=True)
 
 
 def _read_without_lease(self: LeaseGate, event: Any, now: float, *, may_act: bool) -> Steps:
     """A leader without its lease answers pings at once, and so must hold all that arrives (W14)."""
     if isinstance(event.frame, Ping) and self.scheduler is not None and not may_act:
         return (SendFrame(event.channel, Pong(event.frame.nonce)),)
-    return _real_arrived(self, event, now, may_act=may_act)
+    return _real_on_frame(self, event, now, may_act=may_act)
 
 
 def _results_not_offered(self: Executor, channel: int, _epoch: Epoch, _now: float) -> Effects:
@@ -435,21 +435,20 @@ def _nothing_withdrawn(self: Requests, request: int, now: float) -> Effects:
 _real_abandon_request = Requests.abandon
 
 
-def _first_loss_is_one_too_many(self: JobLifecycle, job: str, now: float) -> bool:
+def _first_loss_is_one_too_many(self: JobLifecycle, job: str, now: float) -> None:
     """A job that has lost a worker is given up."""
     self._job_table.jobs[job].losses *= WorkSettings().losses_max
-    return _real_give_up(self, job, now)
+    _real_fail_if_too_many_losses(self, job, now)
 
 
-_real_give_up = JobLifecycle._fail_if_too_many_losses
+_real_fail_if_too_many_losses = JobLifecycle._fail_if_too_many_losses
 
 
-def _poison_passed_on(_self: JobLifecycle, _job: str, _now: float) -> bool:
+def _allow_unlimited_losses(_self: JobLifecycle, _job: str, _now: float) -> None:
     """A job may lose as many workers as there are."""
-    return False
 
 
-_real_lose = Scheduler._remove_connection
+_real_remove_connection = Scheduler._remove_connection
 
 
 def _reset_counts_as_loss(self: Scheduler, channel: int, reason: str, now: float) -> None:
@@ -457,7 +456,7 @@ def _reset_counts_as_loss(self: Scheduler, channel: int, reason: str, now: float
     connection = self._workers.get_connection(channel)
     worker = self._workers.get_worker(connection.node) if connection is not None else None
     jobs = tuple(worker.dispatches) if worker is not None else ()
-    _real_lose(self, channel, reason, now)
+    _real_remove_connection(self, channel, reason, now)
     for job in jobs:
         assert connection is not None
         self._lifecycle.count_loss(job, connection.node, now)
@@ -478,10 +477,10 @@ _real_merge = MemberTable.merge
 def _first_sight_is_alive(
     self: MemberTable, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
 ) -> HeartbeatUpdate | None:
-    rise = _real_merge(self, node, key, now, detector)
-    if rise is not None:
-        self._set_alive(rise.member)
-    return rise
+    update = _real_merge(self, node, key, now, detector)
+    if update is not None:
+        self._set_alive(update.member)
+    return update
 
 
 def _tombstone_forgotten(self: MemberTable, row: Member) -> None:
@@ -492,24 +491,24 @@ def _verdict_copied(
     self: MemberTable, node: NodeId, key: tuple[int, int], now: float, detector: FailureDetector
 ) -> HeartbeatUpdate | None:
     """Every row about a node counts as a sign of life, whether its heartbeat has risen or not."""
-    rise = _real_merge(self, node, key, now, detector)
+    update = _real_merge(self, node, key, now, detector)
     row = self.members.get(node)
     if row is not None:
         row.last_seen_at = now
-    return rise
+    return update
 
 
-def _every_leader_knows(_self: Requests, _needs: Any) -> bool:
+def _ignore_leader_features(_self: Requests, _needs: Any) -> bool:
     """Any leader is given any job."""
     return True
 
 
-def _every_worker_knows(self: WorkerTable, job: str, *_wishes: Any) -> Worker | None:
+def _ignore_worker_features(self: WorkerTable, job: str, *_wishes: Any) -> Worker | None:
     """Any worker is given any job."""
-    return _next_ready(self, job)
+    return _real_choose_round_robin(self, job)
 
 
-_next_ready = WorkerTable.choose_round_robin
+_real_choose_round_robin = WorkerTable.choose_round_robin
 
 
 class _Everything(frozenset[str]):
@@ -517,8 +516,8 @@ class _Everything(frozenset[str]):
         return True
 
 
-def _any_host_will_do(self: Executor, offer: Offer) -> Effects:
-    """A worker takes jobs whatever they need, without which `_every_worker_knows` has no effect on JDKs."""
+def _accept_any_needs(self: Executor, offer: Offer) -> Effects:
+    """A worker takes any job, without which `_ignore_worker_features` has no effect on JDKs."""
     steps = _described(self, offer)
     self._has = _Everything()
     return steps
@@ -527,31 +526,31 @@ def _any_host_will_do(self: Executor, offer: Offer) -> Effects:
 _described = Executor.described
 
 
-def _one_after_the_other(self: FairQueue, fits: Any = None, but: Any = ()) -> str | None:
+def _block_behind_head(self: FairQueue, fits: Any = None, but: Any = ()) -> str | None:
     """The job whose turn it is holds up all others until it can be sent."""
-    job = _head(self)
+    job = _real_head(self)
     suits = fits is None or job is None or fits(self._place_of[job][1])
     return job if suits and job not in but else None
 
 
-_head = FairQueue.head
+_real_head = FairQueue.head
 
 
-def _all_is_news(_self: MemberTable, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
+def _treat_all_as_new(_self: MemberTable, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
     """No row counts as known, so that `_verdict_copied` gets those that have not risen too."""
     return False
 
 
-AGAIN = "attempt not checked"
+DUPLICATE_DISPATCH = "attempt not checked"
 """Mutation that needs a search of its own (`absence_sweep`).
 
 A leader sends a worker a job that it has already only when a gateway comes back as that job is being stopped.
 """
 
-HELD_UP = "one worker's jobs hold up all"
+HEAD_OF_LINE_BLOCKING = "one worker's jobs hold up all"
 """Mutation that shows only where many wait for one worker (`offers_sweep`)."""
 
-LEASED = "leased jobs end with their gateway"
+LEASED_JOBS_CANCELLED = "leased jobs end with their gateway"
 """Mutation that shows only where gateways share a database of jobs (`takeover_sweep`)."""
 
 GOSSIP = frozenset({"first sight is alive", "tombstone forgotten", "hearsay keeps alive"})
@@ -568,7 +567,7 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "quorum - 1": ("N1", ((VoterSet, "of", classmethod(_quorum_one_less)),)),
     "quorum from gossip": ("N1", ((NodeCore, "tick", _quorum_from_gossip),)),
     "silence counts as a leader": ("N5", ((Rejoin, "tick", _silence_counts),)),
-    "amnesiac votes": ("N5", ((Rejoin, "__init__", _amnesiac_votes),)),
+    "amnesiac votes": ("N5", ((Rejoin, "__init__", _vote_with_empty_disk),)),
     "no fence": ("L6", ((Executor, "receive", _no_fence),)),
     "lower epochs taken": (
         "L6",
@@ -591,39 +590,39 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "vote never withdrawn": ("E4", ((Election, "_choose_candidate", _vote_never_withdrawn),)),
     "vote falls back": ("E2", ((Election, "_choose_candidate", _vote_falls_back),)),
     "round forgotten": ("E1, N2", ((Election, "start", _round_forgotten),)),
-    "never outrun": ("L5", ((Leadership, "renew_epoch_if_surpassed", _never_outrun),)),
+    "never outrun": ("L5", ((Leadership, "renew_epoch_if_surpassed", _ignore_higher_epoch),)),
     "leading shown without lease": ("L3", ((Consensus, "get_public_view", _leading_shown_without_lease),)),
     "acts without lease": ("L3", ((LeaseGate, "on_frame", _acts_without_lease),)),
     "frames dropped without lease": ("L3", ((LeaseGate, "on_frame", _dropped_without_lease),)),
     "read without lease": ("L3, W14", ((LeaseGate, "on_frame", _read_without_lease),)),
     "results not offered again": ("W5, W7", ((Executor, "welcomed", _results_not_offered),)),
     "pending jobs not sent again": ("W7", ((Requests, "_let_wait", _not_sent_again),)),
-    AGAIN: ("W5", ((Executor, "_decide", _attempt_not_checked),)),
+    DUPLICATE_DISPATCH: ("W5", ((Executor, "_decide", _attempt_not_checked),)),
     "result accepted twice": ("W8", ((Requests, "receive", _result_accepted_twice),)),
     "reset counts as loss": ("W6", ((Scheduler, "_remove_connection", _reset_counts_as_loss),)),
     "first loss is the last": (
         "W6",
         ((JobLifecycle, "_fail_if_too_many_losses", _first_loss_is_one_too_many),),
     ),
-    "poison passed on": ("W6", ((JobLifecycle, "_fail_if_too_many_losses", _poison_passed_on),)),
+    "poison passed on": ("W6", ((JobLifecycle, "_fail_if_too_many_losses", _allow_unlimited_losses),)),
     "expired with its leader": ("W4", ((Requests, "disconnected", _expired_with_its_leader),)),
-    LEASED: ("W9", ((JobTable, "disown_gateway_jobs", JobTable.list_gateway_jobs),)),
+    LEASED_JOBS_CANCELLED: ("W9", ((JobTable, "disown_gateway_jobs", JobTable.list_gateway_jobs),)),
     "nothing withdrawn": ("W9", ((Requests, "abandon", _nothing_withdrawn),)),
     "lost worker's jobs stay": ("W6", ((Scheduler, "_remove_connection", _forget_to_requeue),)),
-    "a leader's features ignored": ("V3", ((Requests, "_leader_takes", _every_leader_knows),)),
-    "a worker's features ignored": ("V4", ((WorkerTable, "choose_round_robin", _every_worker_knows),)),
+    "a leader's features ignored": ("V3", ((Requests, "_leader_takes", _ignore_leader_features),)),
+    "a worker's features ignored": ("V4", ((WorkerTable, "choose_round_robin", _ignore_worker_features),)),
     "a worker's JDKs ignored": (
         "W15",
         (
-            (WorkerTable, "choose_round_robin", _every_worker_knows),
-            (Executor, "described", _any_host_will_do),
+            (WorkerTable, "choose_round_robin", _ignore_worker_features),
+            (Executor, "described", _accept_any_needs),
         ),
     ),
-    HELD_UP: ("W15", ((FairQueue, "head", _one_after_the_other),)),
+    HEAD_OF_LINE_BLOCKING: ("W15", ((FairQueue, "head", _block_behind_head),)),
     "first sight is alive": ("G2", ((MemberTable, "merge", _first_sight_is_alive),)),
     "tombstone forgotten": ("G3", ((MemberTable, "remove", _tombstone_forgotten),)),
     "hearsay keeps alive": (
         "G2",
-        ((MemberTable, "merge", _verdict_copied), (MemberTable, "is_up_to_date", _all_is_news)),
+        ((MemberTable, "merge", _verdict_copied), (MemberTable, "is_up_to_date", _treat_all_as_new)),
     ),
 }

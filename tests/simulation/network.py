@@ -104,7 +104,7 @@ class Network:
         """Nanoseconds for a frame; a lost segment costs a retransmission, never the frame."""
         low, high = self.knobs.delay_us
         delay = stream.between(low, high) * 1000 + self.slow[pair] * MS
-        return delay + 200 * MS if stream.is_lucky(self.knobs.loss / 4) else delay
+        return delay + 200 * MS if stream.flip(self.knobs.loss / 4) else delay
 
     def passes_bytes(self, pair: Pair) -> bool:
         """Whether TCP's segments get through in this direction."""

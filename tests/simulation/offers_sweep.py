@@ -17,7 +17,7 @@ from tests.simulation.simulation import Simulation
 def generate(seed: int) -> Schedule:
     """Make a schedule without faults in which workers have different offers."""
     whole = general.generate(seed)
-    calm = msgspec.structs.replace(whole, faults=(), broken=(), old=(), has=())
+    calm = msgspec.structs.replace(whole, faults=(), broken=(), old_nodes=(), runtimes=())
     return runtimes.mix(Chance(seed), calm, share=1.0)
 
 

@@ -15,13 +15,13 @@ from tests.simulation.chance import Chance, Stream
 from tests.simulation.clock import MS
 from tests.simulation.cluster import SLOTS
 from tests.simulation.schedule import (
-    Ask,
     BadDisk,
     DamagedJdk,
     Fault,
     Knobs,
     RandomStarvation,
     Schedule,
+    ScheduledRequest,
     Starve,
 )
 from tests.simulation.simulation import Simulation
@@ -96,27 +96,29 @@ def generate(seed: int) -> Schedule:
     slots = SLOTS * (shape.peers - 1 + shape.workers)
     gateway = shape.gateway_ids[0]
 
-    def arrive(start_ms: int, end_ms: int, busy_slots: float) -> list[Ask]:
+    def arrive(start_ms: int, end_ms: int, busy_slots: float) -> list[ScheduledRequest]:
         count = round(busy_slots * (end_ms - start_ms) / RUN_MS)
         moments = (draw.between(start_ms, end_ms - 1) for _ in range(count))
-        return [Ask(at_ms, gateway, draw.between(RUN_MS // 2, RUN_MS * 3 // 2)) for at_ms in moments]
+        return [
+            ScheduledRequest(at_ms, gateway, draw.between(RUN_MS // 2, RUN_MS * 3 // 2)) for at_ms in moments
+        ]
 
-    asks = arrive(overload_end_ms, load_end_ms, LIGHT_LOAD * slots)
+    requests = arrive(overload_end_ms, load_end_ms, LIGHT_LOAD * slots)
     if scenario is Scenario.BURSTS:
         for start_ms in range(START_MS, overload_end_ms, 3 * BURST_MS):
-            asks += arrive(start_ms, start_ms + BURST_MS, 3 * load * slots)
+            requests += arrive(start_ms, start_ms + BURST_MS, 3 * load * slots)
     else:
-        asks += arrive(START_MS, overload_end_ms, load * slots / slowdown)
+        requests += arrive(START_MS, overload_end_ms, load * slots / slowdown)
     if scenario in {Scenario.WASTEFUL_TENANT, Scenario.WASTEFUL_PROGRAMS}:
         tenant = "wasteful" if scenario is Scenario.WASTEFUL_TENANT else ""
         wasteful = arrive(START_MS, overload_end_ms - QUEUE_MS, draw.pick((0.1, 0.3, 1.0)) * slots)
-        asks += [msgspec.structs.replace(ask, tenant=tenant, starves=True) for ask in wasteful]
+        requests += [msgspec.structs.replace(request, tenant=tenant, starves=True) for request in wasteful]
     background = RandomStarvation(START_MS, load_end_ms, BACKGROUND_STARVATION)
     return msgspec.structs.replace(
         shape,
         knobs=Knobs(leader_slots=draw.pick((0, 0, SLOTS))),
         faults=(background, *_draw_faults(draw, scenario, shape, slowdown)),
-        asks=tuple(sorted(asks, key=lambda ask: ask.at_ms)),
+        requests=tuple(sorted(requests, key=lambda request: request.at_ms)),
     )
 
 
@@ -150,7 +152,7 @@ def measure(schedule: Schedule) -> Tally:
     simulation = Simulation(schedule, validate_every=256)
     violation = ""
     try:
-        simulation._chaos()
+        simulation._run_faults()
     except AssertionError as error:
         violation = str(error) or "an assertion without words"
     cluster = simulation.cluster
@@ -168,7 +170,7 @@ def measure(schedule: Schedule) -> Tally:
     return Tally(
         requests=len(requests),
         succeeded=len(requests) - len(failed),
-        failed_afterwards=sum(request.asked_at >= recovered_at for request in failed),
+        failed_afterwards=sum(request.submitted_at >= recovered_at for request in failed),
         retries=counters["retried"],
         ejections=counters["ejected"],
         violation=violation,

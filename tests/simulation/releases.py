@@ -19,15 +19,17 @@ SHARE = 0.15
 def mix(chance: Chance, schedule: Schedule) -> Schedule:
     """Make some nodes older, and some clients ask for what those don't know; random draws are separate."""
     draw = chance.stream("releases")
-    if not draw.is_lucky(SHARE):
+    if not draw.flip(SHARE):
         return schedule
     nodes = (*schedule.peer_ids, *schedule.worker_ids)
-    old = draw.some(nodes, draw.between(1, len(nodes) - 1))
-    asks = tuple(msgspec.structs.replace(ask, new=draw.is_lucky(0.4)) for ask in schedule.asks)
-    return msgspec.structs.replace(schedule, old=old, asks=asks)
+    old = draw.sample(nodes, draw.between(1, len(nodes) - 1))
+    requests = tuple(
+        msgspec.structs.replace(request, needs_new_release=draw.flip(0.4)) for request in schedule.requests
+    )
+    return msgspec.structs.replace(schedule, old_nodes=old, requests=requests)
 
 
-def without_news(frame: Frame) -> Frame:
+def strip_new_fields(frame: Frame) -> Frame:
     """Return a frame as release 0.1.0 would decode it."""
     if isinstance(frame, Hello):
         return msgspec.structs.replace(frame, features=(), offer=NO_OFFER)
@@ -38,17 +40,17 @@ def without_news(frame: Frame) -> Frame:
     if isinstance(frame, Progress):
         return msgspec.structs.replace(frame, dialogue=None)
     if isinstance(frame, Submit | Assign):
-        return msgspec.structs.replace(frame, job=_without_news(frame.job))
+        return msgspec.structs.replace(frame, job=_strip_new_job_fields(frame.job))
     return frame
 
 
-def without_findings(message: Datagram) -> Datagram:
+def strip_findings(message: Datagram) -> Datagram:
     """Return a datagram without the findings in its metadata, which old nodes neither read nor relay."""
     if not isinstance(message, FactsDelta):
         return message
     return FactsDelta(tuple(msgspec.structs.replace(facts, findings=None) for facts in message.facts))
 
 
-def _without_news(job: Job) -> Job:
+def _strip_new_job_fields(job: Job) -> Job:
     program = msgspec.structs.replace(job.program, options=Options())
     return msgspec.structs.replace(job, program=program, needs=())

@@ -18,24 +18,24 @@ STARVING = "starve"
 
 @attrs.define
 class Request:
-    """A client's request, and its result; `asked_at` is in true time."""
+    """A client's request, and its result; `submitted_at` is in true time."""
 
     node: int
     boot: Boot
     text: str
     job: str
-    asked_at: int
+    submitted_at: int
     abandoned: bool = False
     lost: bool = False
     result: object | None = None
     output: OutputAssembler = attrs.Factory(lambda: OutputAssembler(1, STREAM_MAX))
     attempt: tuple[int, int] = (0, 0)
-    new: bool = False
+    needs_new_release: bool = False
     java: int = 0
     library: bool = False
     seen_job: str = ""
 
 
-def by_chance(text: str) -> bool:
+def is_nondeterministic(text: str) -> bool:
     """Whether a simulated program asks for chance, so that each request needs a run of its own (C2, C4)."""
     return zlib.crc32(text.encode()) % 4 == 0

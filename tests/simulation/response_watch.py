@@ -9,10 +9,10 @@ import attrs
 from cluster.config import WorkSettings
 from cluster.core import effects as fx
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
-from tests.simulation.violation import demand
+from tests.simulation.violation import require
 
 LATE_S = 0.2
-"""Longest delay of an answer after the client's deadline, unless the gateway was paused."""
+"""Longest delay of a response after the client's deadline, unless the gateway was paused."""
 
 
 @attrs.define(eq=False)
@@ -33,10 +33,10 @@ class ResponseWatch:
         deadline = self.work.deadline_s
         result = effect.result
         in_time = waited_s <= deadline + LATE_S or since_pause_s < LATE_S
-        demand(in_time, f"W4 request {effect.request} is answered after {waited_s:.3f} s of {deadline:g} s")
+        require(in_time, f"W4 request {effect.request} is answered after {waited_s:.3f} s of {deadline:g} s")
         if isinstance(result, Refusal) and result.reason is RefusalReason.NO_LEADER:
             min_wait_s = self.work.queue_timeout_s
-            demand(
+            require(
                 waited_s >= min_wait_s - 1e-6,
                 f"W11 request {effect.request} was given up after {waited_s:.3f} s",
             )

@@ -6,7 +6,7 @@ import msgspec
 
 from cluster.wire.runtimes import Library, Offer
 from tests.simulation.chance import Chance
-from tests.simulation.schedule import Has, Schedule
+from tests.simulation.schedule import RuntimeChange, Schedule
 
 SHARE = 0.2
 
@@ -21,27 +21,29 @@ LIBRARY = Library("library", ("org.library",), "digest")
 def mix(chance: Chance, schedule: Schedule, *, share: float = SHARE) -> Schedule:
     """Give hosts different JDKs and libraries, and let some clients ask for them; draws are separate."""
     draw = chance.stream("runtimes")
-    if not draw.is_lucky(share):
+    if not draw.flip(share):
         return schedule
-    has = tuple(
-        Has(at_ms, node, (USUAL, *draw.some(OTHERS, draw.between(0, 2))), library=draw.is_lucky(0.5))
+    runtimes = tuple(
+        RuntimeChange(at_ms, node, (USUAL, *draw.sample(OTHERS, draw.between(0, 2))), library=draw.flip(0.5))
         for node in (*schedule.peer_ids, *schedule.worker_ids)
         for at_ms in (0, draw.between(100, schedule.chaos_ms))[: draw.between(1, 2)]
     )
-    asks = tuple(
+    requests = tuple(
         msgspec.structs.replace(
-            ask, java=draw.pick((0, 0, USUAL, *OTHERS)), library=draw.is_lucky(0.3) and not ask.like
+            request,
+            java=draw.pick((0, 0, USUAL, *OTHERS)),
+            library=draw.flip(0.3) and not request.cache_group,
         )
-        for ask in schedule.asks
+        for request in schedule.requests
     )
-    return msgspec.structs.replace(schedule, has=has, asks=asks)
+    return msgspec.structs.replace(schedule, runtimes=runtimes, requests=requests)
 
 
-def offer_of(has: Has) -> Offer:
+def build_offer(runtimes: RuntimeChange) -> Offer:
     """Return what the node of such a host tells."""
-    return Offer(tuple(f"{release}.0.1" for release in has.java), (LIBRARY,) if has.library else ())
+    return Offer(tuple(f"{release}.0.1" for release in runtimes.java), (LIBRARY,) if runtimes.library else ())
 
 
-def suits(has: Has, java: int, library: bool) -> bool:
+def can_run(runtimes: RuntimeChange, java: int, library: bool) -> bool:
     """Whether a program that needs this JDK (0: any) and perhaps the library can run on such a host."""
-    return (not java or java in has.java) and (has.library or not library)
+    return (not java or java in runtimes.java) and (runtimes.library or not library)

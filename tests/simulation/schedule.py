@@ -21,7 +21,7 @@ Pair = tuple[int, int]
 """A direction: sender and receiver."""
 
 
-def both_ways(one: tuple[int, ...], other: tuple[int, ...]) -> tuple[Pair, ...]:
+def list_both_directions(one: tuple[int, ...], other: tuple[int, ...]) -> tuple[Pair, ...]:
     """Return both directions between each node of one side and each of the other."""
     return tuple(pair for a in one for b in other for pair in ((a, b), (b, a)))
 
@@ -34,11 +34,11 @@ class Knobs(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         delay_us: of datagrams and frames, least and most.
         tail: share of datagrams that take up to `tail_ms` more; a duplicate always may.
         queue: datagrams on their way on one link in one direction; the next one is dropped.
-        buffer: datagrams that wait for a node that stands still; the next one is dropped.
+        buffer: datagrams that wait for a node that is stalled; the next one is dropped.
         disk_us: one durable write, least and most.
         drift_ppm: how fast each node's clock goes, in order of node id.
         event_us: time that an event takes a node, in order of node id; other events wait meanwhile.
-        stuck_s: how long a channel without an answer stays open.
+        stuck_s: how long a channel without a response stays open.
         deadline_s: how long a client waits at most (W4).
         leader_slots, retries_max, ejected_percent_max: these settings of `work`.
     """
@@ -169,34 +169,34 @@ Fault = (
 )
 
 
-class Ask(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class ScheduledRequest(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A client sends a program that takes `run_ms` to a gateway.
 
     Attributes:
-        leave_ms: the client leaves after this long; 0: it waits.
-        like: the program is the same as that of every client with this number, and may be shared; 0: its own.
-        new: the program needs what release 0.1.0 does not know.
+        disconnect_ms: the client leaves after this long; 0: it waits.
+        cache_group: clients with the same number send the same program, which may be shared; 0: its own.
+        needs_new_release: the program needs what release 0.1.0 does not know.
         java: the JDK that it asks for; 0: the default one; library: it needs the library.
         lease: the gateway has the job under the lease of this number; 0: it shares no database of jobs.
-        takes: it has the job of this request, counted from 1, whose gateway has died; 0: a new one.
+        takes_over: it has the job of this request, counted from 1, whose gateway has died; 0: a new one.
         starves: the program is starved on every host, as one with a very short timeout on busy hosts.
     """
 
     at_ms: int
     gateway: int
     run_ms: int
-    leave_ms: int = 0
-    like: int = 0
-    new: bool = False
+    disconnect_ms: int = 0
+    cache_group: int = 0
+    needs_new_release: bool = False
     java: int = 0
     library: bool = False
     lease: int = 0
-    takes: int = 0
+    takes_over: int = 0
     tenant: str = ""
     starves: bool = False
 
 
-class Talk(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class ScheduledDialogue(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A client runs an interactive program, sends it `lines` lines, and ends the input.
 
     Attributes:
@@ -214,7 +214,7 @@ class Talk(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ahead: bool = False
 
 
-class Has(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class RuntimeChange(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The JDKs of a node's host from then on, its own default one first, and whether it has the library."""
 
     at_ms: int
@@ -244,8 +244,8 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             of voters that may vote.
         bounded: clocks keep to rho, so that I6 is promised; else only I5 is.
         new: the records are fresh; the voters gain their votes by N5 (a).
-        old: nodes of release 0.1.0 among those of this one.
-        has: what hosts have; those that are not named, and all where this is empty, have the usual JDK.
+        old_nodes: nodes of release 0.1.0 among those of this one.
+        runtimes: what hosts have; those that are not named, and all where this is empty, have the usual JDK.
     """
 
     seed: int
@@ -254,14 +254,14 @@ class Schedule(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     gateways: int = 1
     knobs: Knobs = Knobs()
     faults: tuple[Fault, ...] = ()
-    asks: tuple[Ask, ...] = ()
+    requests: tuple[ScheduledRequest, ...] = ()
     chaos_ms: int = 8000
     broken: tuple[int, ...] = ()
     bounded: bool = True
     new: bool = False
-    old: tuple[int, ...] = ()
-    has: tuple[Has, ...] = ()
-    talks: tuple[Talk, ...] = ()
+    old_nodes: tuple[int, ...] = ()
+    runtimes: tuple[RuntimeChange, ...] = ()
+    dialogues: tuple[ScheduledDialogue, ...] = ()
     link_rules: LinkRules | None = None
 
     @property
@@ -301,35 +301,35 @@ def load(data: bytes) -> Schedule:
         raise ValueError("a cluster has a voter and a gateway, and no fewer than no workers")
     _check_knobs(schedule)
     _check_broken(schedule)
-    if strangers := set(schedule.old) - {*schedule.peer_ids, *schedule.worker_ids}:
-        raise ValueError(f"node {min(strangers)} is to be old, and there is no such peer or worker")
+    if unknown_nodes := set(schedule.old_nodes) - {*schedule.peer_ids, *schedule.worker_ids}:
+        raise ValueError(f"node {min(unknown_nodes)} is to be old, and there is no such peer or worker")
     known = {LEADER, *schedule.node_ids}
     for fault in schedule.faults:
         named = {getattr(fault, "node", LEADER), *getattr(fault, "pair", ())}
         named.update(node for pair in getattr(fault, "pairs", ()) for node in pair)
-        if strangers := named - known:
-            raise ValueError(f"a fault strikes node {min(strangers)}, and there is none: {fault}")
-    clients: tuple[Ask | Talk, ...] = (*schedule.asks, *schedule.talks)
-    for ask in clients:
-        if ask.gateway not in schedule.gateway_ids:
-            raise ValueError(f"a client asks {ask.gateway}, which is no gateway: {ask}")
+        if unknown_nodes := named - known:
+            raise ValueError(f"a fault strikes node {min(unknown_nodes)}, and there is none: {fault}")
+    clients: tuple[ScheduledRequest | ScheduledDialogue, ...] = (*schedule.requests, *schedule.dialogues)
+    for client in clients:
+        if client.gateway not in schedule.gateway_ids:
+            raise ValueError(f"a client asks {client.gateway}, which is no gateway: {client}")
     return schedule
 
 
 def _check_knobs(schedule: Schedule) -> None:
     knobs, nodes = schedule.knobs, len(schedule.node_ids)
-    for name, each in (("drift_ppm", knobs.drift_ppm), ("event_us", knobs.event_us)):
-        if len(each) not in {0, nodes}:
-            raise ValueError(f"{name} is there for {len(each)} nodes of {nodes}: give all, or none")
+    for name, values in (("drift_ppm", knobs.drift_ppm), ("event_us", knobs.event_us)):
+        if len(values) not in {0, nodes}:
+            raise ValueError(f"{name} is there for {len(values)} nodes of {nodes}: give all, or none")
     for name, (least, most) in (("delay_us", knobs.delay_us), ("disk_us", knobs.disk_us)):
         if not 0 <= least <= most:
             raise ValueError(f"{name}: {least} to {most} is no time")
-    for happening in (schedule, *schedule.faults, *schedule.asks):
-        for name, value in msgspec.structs.asdict(happening).items():
+    for item in (schedule, *schedule.faults, *schedule.requests):
+        for name, value in msgspec.structs.asdict(item).items():
             if name.endswith("_ms") and value < 0:
                 raise ValueError(f"{name} is {value}: times count from the start, and none is below 0")
 
 
 def _check_broken(schedule: Schedule) -> None:
-    if strangers := set(schedule.broken) - {LEADER, *schedule.node_ids}:
-        raise ValueError(f"node {min(strangers)} is to stay broken, and there is none")
+    if unknown_nodes := set(schedule.broken) - {LEADER, *schedule.node_ids}:
+        raise ValueError(f"node {min(unknown_nodes)} is to stay broken, and there is none")

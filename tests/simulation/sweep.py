@@ -1,4 +1,4 @@
-"""Runs many seeds on all processors, and sums up failures, rare situations reached, and speed."""
+"""Runs many seeds on all CPU cores, and sums up failures, rare situations reached, and speed."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ import msgspec
 from cluster.core import node
 from tests.simulation.generate import generate
 from tests.simulation.probes import MUST_REACH, RARE
-from tests.simulation.simulation import Report, run
+from tests.simulation.simulation import SimulationReport, run
 
 CHUNK = 8
 """Seeds that a process takes at once."""
@@ -46,7 +46,7 @@ class Summary(msgspec.Struct):
     """The results of a sweep, which can be written to a file.
 
     Attributes:
-        cpu_s: processor time of the runs; `seconds`: wall time, in which other processes may have run too.
+        cpu_s: CPU time of the runs; `seconds`: wall time, in which other processes may have run too.
         settled_ms: number of seeds, by how long after the healing they settled.
     """
 
@@ -55,11 +55,11 @@ class Summary(msgspec.Struct):
     epochs: int = 0
     cpu_s: float = 0.0
     seconds: float = 0.0
-    failed: list[Report] = []
+    failed: list[SimulationReport] = []
     probes: dict[str, int] = {}
     settled_ms: dict[int, int] = {}
 
-    def add(self, report: Report) -> None:
+    def add(self, report: SimulationReport) -> None:
         """Add the report of one more seed."""
         self.seeds += 1
         self.events += report.events
@@ -94,12 +94,12 @@ def _count(into: dict[K, int], more: dict[K, int]) -> None:
         into[key] = into.get(key, 0) + count
 
 
-def run_seed(seed: int) -> Report:
+def run_seed(seed: int) -> SimulationReport:
     """Run one seed, from its number alone."""
     return run(generate(seed))
 
 
-def run_seeds(seeds: list[int]) -> list[Report]:
+def run_seeds(seeds: list[int]) -> list[SimulationReport]:
     """Run several seeds in one process; collecting garbage only after them saves a tenth of the time."""
     gc.disable()
     try:
@@ -109,7 +109,7 @@ def run_seeds(seeds: list[int]) -> list[Report]:
         gc.collect()
 
 
-def sweep(seeds: Iterable[int], *, processes: int = 0) -> Iterator[Report]:
+def sweep(seeds: Iterable[int], *, processes: int = 0) -> Iterator[SimulationReport]:
     """Run them all; reports come in the order of the seeds."""
     todo = list(seeds)
     chunks = [todo[start : start + CHUNK] for start in range(0, len(todo), CHUNK)]
@@ -132,42 +132,42 @@ class Part(msgspec.Struct):
     summary: Summary
 
 
-def sources() -> list[Path]:
+def list_sources() -> list[Path]:
     """The files of cores, store and simulator: all that the result of a run may depend on."""
     return sorted(path for pattern in _CODE for path in ROOT.glob(pattern))
 
 
-def code() -> str:
+def hash_sources() -> str:
     """A hash of these files: results hold only for the files that they came from."""
     digest = hashlib.sha256()
-    for path in sources():
+    for path in list_sources():
         digest.update(path.read_bytes())
     return digest.hexdigest()[:16]
 
 
-def machine_code() -> bool:
+def is_compiled() -> bool:
     """Whether this is the compiled copy."""
     return str(node.__file__).endswith(".so")
 
 
-def built() -> str:
+def describe_build() -> str:
     """Describe this code: its commit, where that is known, and whether the cores are machine code."""
-    asked = subprocess.run(
+    process = subprocess.run(
         ["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=False
     )
     kept = ROOT / COMMIT
-    commit = kept.read_text(encoding="utf-8") if kept.exists() else asked.stdout.strip()
-    kind = "compiled" if machine_code() else "interpreted"
+    commit = kept.read_text(encoding="utf-8") if kept.exists() else process.stdout.strip()
+    kind = "compiled" if is_compiled() else "interpreted"
     return f"{commit}, {kind}" if commit else kind
 
 
-def sweep_on(first: int, seeds: int, progress: Path, *, processes: int = 0) -> Iterator[Summary]:
+def resume_sweep(first: int, seeds: int, progress: Path, *, processes: int = 0) -> Iterator[Summary]:
     """Run a sweep that can be broken off at any time and goes on where it was.
 
     Each part of `PART` seeds is a line in the file; the parts that are there already come first.
     """
-    of = code()
-    done = read_parts(progress, of)
+    sources_hash = hash_sources()
+    done = read_parts(progress, sources_hash)
     for start in range(first, first + seeds, PART):
         count = min(PART, first + seeds - start)
         if (start, count) in done:
@@ -179,11 +179,11 @@ def sweep_on(first: int, seeds: int, progress: Path, *, processes: int = 0) -> I
             part.add(report)
         part.seconds = time.perf_counter() - began
         with progress.open("ab") as file:
-            file.write(msgspec.json.encode(Part(start, count, of, part)) + b"\n")
+            file.write(msgspec.json.encode(Part(start, count, sources_hash, part)) + b"\n")
         yield part
 
 
-def read_parts(progress: Path, of: str) -> dict[tuple[int, int], Summary]:
+def read_parts(progress: Path, sources_hash: str) -> dict[tuple[int, int], Summary]:
     """The parts that are done, by first seed and count; a last line that is torn is cut off.
 
     Raises:
@@ -195,7 +195,7 @@ def read_parts(progress: Path, of: str) -> dict[tuple[int, int], Summary]:
         parts = [msgspec.json.decode(line, type=Part) for line in whole.splitlines()]
     except msgspec.MsgspecError as error:
         raise ValueError(f"{progress} is no progress file of this sweep ({error}): name another") from error
-    if any(part.code != of for part in parts):
+    if any(part.code != sources_hash for part in parts):
         raise ValueError(f"{progress} is of other code than this: name another file, or delete it")
     if whole != text:
         progress.write_bytes(whole)
@@ -212,7 +212,7 @@ def percentile(values: dict[int, int], share: float) -> int:
     return 0
 
 
-def as_text(summary: Summary, title: str) -> str:
+def format_page(summary: Summary, title: str) -> str:
     """A summary for people, in Markdown."""
     settled = summary.settled_ms
     lines = [
@@ -220,7 +220,7 @@ def as_text(summary: Summary, title: str) -> str:
         "",
         "| what | figure |",
         "| --- | --- |",
-        f"| code | {built()} |",
+        f"| code | {describe_build()} |",
         f"| seeds | {summary.seeds} |",
         f"| violations | {len(summary.failed)} |",
         f"| events of nodes | {summary.events} |",
@@ -229,7 +229,7 @@ def as_text(summary: Summary, title: str) -> str:
         f"| healed until settled: 99 % | {percentile(settled, 0.99)} ms |",
         f"| healed until settled: worst | {max(settled, default=0)} ms |",
         f"| wall time | {summary.seconds:.0f} s |",
-        f"| processor time | {summary.cpu_s:.0f} s, {1000 * summary.cpu_s / summary.seeds:.0f} ms a seed |",
+        f"| CPU time | {summary.cpu_s:.0f} s, {1000 * summary.cpu_s / summary.seeds:.0f} ms a seed |",
         f"| seeds an hour of two processors | {7200 * summary.seeds / max(summary.cpu_s, 0.001):.0f} |",
         "",
         "| situation | times |",

@@ -7,7 +7,7 @@ under the lease of which number. A run that goes on meanwhile is not begun again
 from __future__ import annotations
 
 from tests.simulation.chance import Chance
-from tests.simulation.schedule import Ask, Crash, Schedule
+from tests.simulation.schedule import Crash, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
 
 GATEWAY, OTHER = 101, 102
@@ -23,18 +23,24 @@ def generate(seed: int) -> Schedule:
     """Make a schedule with jobs of one gateway, its death, and the same jobs of the other one."""
     draw = Chance(seed).stream("takeover")
     peers = (3, 5)[draw.between(0, 1)]
-    asks = tuple(
-        Ask(draw.between(2000, DIES_MS - 100), GATEWAY, draw.pick(RUN_MS), lease=number)
+    requests = tuple(
+        ScheduledRequest(draw.between(2000, DIES_MS - 100), GATEWAY, draw.pick(RUN_MS), lease=number)
         for number in range(1, draw.between(3, 6))
     )
-    asks = tuple(sorted(asks, key=lambda ask: ask.at_ms))
+    requests = tuple(sorted(requests, key=lambda request: request.at_ms))
     again = DIES_MS + draw.between(*LEASE_MS)
     return Schedule(
         seed=seed,
         peers=peers,
         gateways=2,
-        faults=(Crash(DIES_MS, GATEWAY, draw.pick((500, 8000, 20_000)), power=draw.is_lucky(0.5)),),
-        asks=(*asks, *(Ask(again, OTHER, ask.run_ms, lease=99, takes=n) for n, ask in enumerate(asks, 1))),
+        faults=(Crash(DIES_MS, GATEWAY, draw.pick((500, 8000, 20_000)), power=draw.flip(0.5)),),
+        requests=(
+            *requests,
+            *(
+                ScheduledRequest(again, OTHER, request.run_ms, lease=99, takes_over=n)
+                for n, request in enumerate(requests, 1)
+            ),
+        ),
         chaos_ms=again + 8000,
     )
 
@@ -45,5 +51,5 @@ def run_seed(seed: int) -> str:
     if violation := simulation.run().violation:
         return violation
     clients = simulation.cluster.checks.clients
-    twice = [job for job, attempts in clients._attempts.items() if len(attempts) > 1]
+    twice = [job for job, attempts in clients._dispatches.items() if len(attempts) > 1]
     return f"W8 jobs that ran twice: {twice}" if twice else ""

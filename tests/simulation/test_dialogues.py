@@ -19,14 +19,14 @@ from tests.simulation.simulation import run
 SEEDS = range(6)
 
 
-def schedule_of(seed):
+def generate_canary_schedule(seed):
     return dialogues.mix(Chance(seed), generate(seed, peers=3), share=1.0)
 
 
 def test_i13_dialogues_survive_faults():
     probes = Counter()
     for seed in SEEDS:
-        report = run(schedule_of(seed))
+        report = run(generate_canary_schedule(seed))
         assert not report.violation, f"seed {seed}: {report.where}"
         probes.update(report.probes)
     for name in ("completed", "replayed", "restarted with a notice", "restarted at its gateway's order"):
@@ -61,7 +61,7 @@ MUTATIONS = {
 @pytest.mark.parametrize("name", MUTATIONS)
 def test_a_mutation_of_dialogues_is_found(name, monkeypatch):
     monkeypatch.setattr(*MUTATIONS[name])
-    violations = (run(schedule_of(seed)).violation for seed in range(40))
+    violations = (run(generate_canary_schedule(seed)).violation for seed in range(40))
     found = next(filter(None, violations), "")
     assert found
     assert not found.startswith("raised")

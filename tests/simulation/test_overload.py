@@ -6,7 +6,7 @@ import pytest
 
 from cluster.core.jobs.leader.retry_policy import RetryPolicy
 from tests.simulation import overload_sweep
-from tests.simulation.schedule import Ask, RandomStarvation, Schedule
+from tests.simulation.schedule import RandomStarvation, Schedule, ScheduledRequest
 
 pytestmark = pytest.mark.exhaustive
 
@@ -15,9 +15,11 @@ WASTEFUL_PROGRAMS_AT_80_PERCENT = 10
 
 def test_i18_rare_starvation_of_all_hosts_at_80_percent_load_fails_no_request_and_ejects_nobody():
     end_ms = 100_000
-    asks = tuple(Ask(at_ms, 101, 200) for at_ms in range(2000, end_ms, 62))
+    requests = tuple(ScheduledRequest(at_ms, 101, 200) for at_ms in range(2000, end_ms, 62))
     faults = (RandomStarvation(0, end_ms, 0.01),)
-    tally = overload_sweep.measure(Schedule(7, peers=3, chaos_ms=end_ms + 2000, asks=asks, faults=faults))
+    tally = overload_sweep.measure(
+        Schedule(7, peers=3, chaos_ms=end_ms + 2000, requests=requests, faults=faults)
+    )
     assert not tally.violation
     assert tally.retries > 10
     assert tally.succeeded == tally.requests

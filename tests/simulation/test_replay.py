@@ -9,7 +9,7 @@ import pytest
 
 from tests.simulation import __main__ as cli
 from tests.simulation import absence_sweep, mutations
-from tests.simulation.canaries import schedule_of
+from tests.simulation.canaries import generate_canary_schedule
 from tests.simulation.generate import generate
 from tests.simulation.schedule import Knobs, dump, load
 
@@ -19,17 +19,17 @@ def replay(monkeypatch: pytest.MonkeyPatch, *words: str) -> int:
     return cli.main()
 
 
-def test_a_canary_is_told_and_made_smaller(
+def test_replay_prints_and_shrinks_the_violation_of_a_canary(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Afterwards the cores work as before: without the mutation the small schedule holds."""
     plain, small = tmp_path / "plain.json", tmp_path / "small.json"
-    plain.write_bytes(dump(msgspec.structs.replace(generate(0), faults=(), asks=(), chaos_ms=2000)))
+    plain.write_bytes(dump(msgspec.structs.replace(generate(0), faults=(), requests=(), chaos_ms=2000)))
     canary = ("--canary", "promise not durable")
     assert replay(monkeypatch, str(plain), *canary) == 1
-    told = capsys.readouterr().out
-    assert "seed 0: peers" in told
-    assert "I2 node" in told
+    output = capsys.readouterr().out
+    assert "seed 0: peers" in output
+    assert "I2 node" in output
     assert replay(monkeypatch, str(plain), *canary, "--quiet", "--shrink", str(small)) == 1
     assert load(small.read_bytes()).knobs == Knobs()
     assert replay(monkeypatch, str(small), "--quiet") == 0
@@ -42,6 +42,6 @@ def test_a_canary_of_gossip_alone_has_no_schedule(
     assert "gossip alone" in capsys.readouterr().out
 
 
-def test_a_canary_is_replayed_where_it_was_hunted() -> None:
-    assert schedule_of(mutations.AGAIN, 3) == absence_sweep.generate(3)
-    assert schedule_of("no fsync", 3) == schedule_of(None, 3) == generate(3)
+def test_a_canary_is_replayed_with_the_schedule_of_its_search() -> None:
+    assert generate_canary_schedule(mutations.DUPLICATE_DISPATCH, 3) == absence_sweep.generate(3)
+    assert generate_canary_schedule("no fsync", 3) == generate_canary_schedule(None, 3) == generate(3)

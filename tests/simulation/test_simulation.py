@@ -27,7 +27,7 @@ from cluster.net.disk.state_file import RECORD
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Run, Verdict
 from tests.simulation import __main__ as cli
 from tests.simulation import absence_sweep, compiled, gossip_sweep, takeover_sweep
-from tests.simulation.canaries import CANARIES, hunt
+from tests.simulation.canaries import CANARIES, search_canary
 from tests.simulation.chance import Chance
 from tests.simulation.clock import SECOND, Clock
 from tests.simulation.cluster import RESTART_NS, Cluster
@@ -41,7 +41,7 @@ from tests.simulation.response_watch import ResponseWatch
 from tests.simulation.schedule import BadDisk, Crash, Cut, Fault, Reset, Schedule, dump, load
 from tests.simulation.shrink import ddmin, shrink
 from tests.simulation.simulation import run
-from tests.simulation.sweep import code, run_seed, sources, sweep_on
+from tests.simulation.sweep import hash_sources, list_sources, resume_sweep, run_seed
 from tests.simulation.violation import Violation
 
 HERE = Path(__file__).parent
@@ -82,8 +82,8 @@ def test_the_seeds_of_this_commit_hold() -> None:
     """Each commit has other seeds, so that the search goes on; they are the same for all who test it."""
     first = commit_seed()
     failed = [report for seed in range(first, first + SEEDS_A_COMMIT) if (report := run_seed(seed)).violation]
-    told = "\n".join(f"{report.violation}; replay: {REPLAY} {report.seed}" for report in failed)
-    assert not failed, told
+    output = "\n".join(f"{report.violation}; replay: {REPLAY} {report.seed}" for report in failed)
+    assert not failed, output
 
 
 def test_a_schedule_survives_json() -> None:
@@ -91,20 +91,20 @@ def test_a_schedule_survives_json() -> None:
         assert load(dump(generate(seed))) == generate(seed)
 
 
-def test_the_same_seed_tells_the_same_history_under_another_hash_seed() -> None:
+def test_a_seed_has_the_same_trace_under_another_hash_seed() -> None:
     """Fresh processes are compared: nothing may depend on the order of a set of strings."""
     command = [sys.executable, "-m", "tests.simulation", "traces", "--seeds", "1"]
-    told = [
+    output = [
         subprocess.run(
             command, cwd=ROOT, env={**os.environ, "PYTHONHASHSEED": seed}, capture_output=True, check=True
         ).stdout
         for seed in ("1", "2")
     ]
-    assert told[0] == told[1]
-    assert len(told[0].splitlines()) == 1
+    assert output[0] == output[1]
+    assert len(output[0].splitlines()) == 1
 
 
-def test_a_trace_tells_what_was_answered_written_and_said_to_whom_when_and_in_which_order() -> None:
+def test_a_trace_depends_on_content_sender_receiver_time_and_order() -> None:
     seen: list[int] = []
     for number, runs in enumerate(
         [
@@ -120,29 +120,31 @@ def test_a_trace_tells_what_was_answered_written_and_said_to_whom_when_and_in_wh
     ):
         cluster = Cluster(generate(0))
         for text, node, to, cluster.now in runs:
-            cluster.note(text.encode(), node, to)
+            cluster.add_to_trace(text.encode(), node, to)
         assert cluster.trace not in seen, number
         seen.append(cluster.trace)
 
 
-def _traces_of(answer: fx.Respond, moment: int) -> tuple[int, int]:
-    """Return the trace after that answer, and the one after a write of the first record at that moment."""
-    answering, writing = Cluster(generate(0)), Cluster(generate(0))
-    text = answer.result.runs[0].value or b"" if isinstance(answer.result, JobResult) else b""
-    answering.checks.clients.add(1, Request(101, Boot(1), text.decode(), answer.job, 0))
-    answering.checks.answered(answering.hosts[101], answer)
+def _compute_traces(response: fx.Respond, moment: int) -> tuple[int, int]:
+    """Return the trace after that response, and the one after a write of the first record at that moment."""
+    responding, writing = Cluster(generate(0)), Cluster(generate(0))
+    text = response.result.runs[0].value or b"" if isinstance(response.result, JobResult) else b""
+    responding.checks.clients.add(1, Request(101, Boot(1), text.decode(), response.job, 0))
+    responding.checks.check_response(responding.hosts[101], response)
     host = writing.hosts[1]
     writing.start(host)
     assert host.incarnation is not None
     host.incarnation.on_disk, host.incarnation.written_at = host.disk.durable, moment
     writing.now = moment
-    writing._written(host, host.incarnation, moment)
-    return answering.trace, writing.trace
+    writing._on_write_done(host, host.incarnation, moment)
+    return responding.trace, writing.trace
 
 
-def test_answers_of_one_length_and_writes_at_two_moments_have_traces_of_their_own() -> None:
+def test_a_trace_depends_on_responses_and_on_the_times_of_writes() -> None:
     one, other = (
-        _traces_of(fx.Respond(1, "job", JobResult(Verdict.OK, runs=(Run(Verdict.OK, value=value),))), moment)
+        _compute_traces(
+            fx.Respond(1, "job", JobResult(Verdict.OK, runs=(Run(Verdict.OK, value=value),))), moment
+        )
         for value, moment in ((b"ab", SECOND), (b"ba", 2 * SECOND))
     )
     assert one[0] != other[0]
@@ -170,21 +172,21 @@ def test_a_clock_shows_a_deadline_at_the_moment_that_it_names_and_not_before(ppm
 
 
 @pytest.mark.exhaustive
-def test_a_sweep_that_was_broken_off_goes_on_where_it_was(tmp_path: Path) -> None:
+def test_an_interrupted_sweep_resumes_from_its_progress_file(tmp_path: Path) -> None:
     """The last line may be torn, and more seeds asked for than before; results of other code are refused."""
     progress = tmp_path / "progress"
-    first = list(sweep_on(0, 1, progress, processes=1))
+    first = list(resume_sweep(0, 1, progress, processes=1))
     whole = progress.read_bytes()
     progress.write_bytes(whole + whole[:40])
-    assert list(sweep_on(0, 1, progress, processes=1)) == first
+    assert list(resume_sweep(0, 1, progress, processes=1)) == first
     assert progress.read_bytes() == whole
-    assert [part.seeds for part in sweep_on(0, 2, progress, processes=1)] == [2]
-    progress.write_bytes(whole.replace(code().encode(), b"other"))
+    assert [part.seeds for part in resume_sweep(0, 2, progress, processes=1)] == [2]
+    progress.write_bytes(whole.replace(hash_sources().encode(), b"other"))
     with pytest.raises(ValueError, match="other code"):
-        list(sweep_on(0, 1, progress, processes=1))
+        list(resume_sweep(0, 1, progress, processes=1))
     progress.write_bytes(b"something else\n")
     with pytest.raises(ValueError, match="no progress file"):
-        list(sweep_on(0, 1, progress, processes=1))
+        list(resume_sweep(0, 1, progress, processes=1))
 
 
 LOADED = """
@@ -196,13 +198,13 @@ print(*filter(None, (getattr(sys.modules[name], "__file__", None) for name in na
 """
 
 
-def test_the_name_of_the_code_covers_every_file_that_a_run_loads() -> None:
+def test_the_hash_of_the_sources_covers_every_file_that_a_run_loads() -> None:
     """Otherwise an old compiled copy, and old parts of a sweep, would be used for code that has changed."""
     command = [sys.executable, "-c", LOADED]
-    told = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    loaded = {Path(line) for line in told.splitlines()}
+    output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    loaded = {Path(line) for line in output.splitlines()}
     assert ROOT / "cluster" / "net" / "disk" / "state_file.py" in loaded
-    assert loaded <= set(sources())
+    assert loaded <= set(list_sources())
 
 
 def _disk(draw: int) -> SimulatedDisk:
@@ -260,7 +262,7 @@ def test_only_a_bad_disk_refuses_a_write(monkeypatch: pytest.MonkeyPatch) -> Non
         disk.start(1000)
 
 
-def test_a_node_whose_disk_is_bad_is_put_off_as_its_unit_does_and_comes_back() -> None:
+def test_a_node_with_a_bad_disk_retries_its_start_as_its_systemd_unit_does() -> None:
     faults = (Crash(1000, 1, 100), BadDisk(1050, 2500, 1, "full"))
     schedule = Schedule(seed=1, peers=3, faults=faults)
     report = run(schedule)
@@ -275,7 +277,7 @@ def test_a_bad_disk_is_bad_for_as_long_as_the_last_fault_says() -> None:
     assert run(Schedule(seed=1, peers=3, faults=faults)).probes["start put off by a bad disk"] >= 2
 
 
-def test_a_few_seeds_go_on_for_long_and_lose_one_disk_at_most() -> None:
+def test_a_few_schedules_are_long_and_lose_one_disk_at_most() -> None:
     """With more lost disks a majority of votes might be missing (N5)."""
     long = [schedule for seed in range(1000) if (schedule := generate(seed)).chaos_ms == LONG_MS]
     assert 15 < len(long) < 45
@@ -286,31 +288,31 @@ def test_a_few_seeds_go_on_for_long_and_lose_one_disk_at_most() -> None:
         assert not (wiped and (schedule.broken or schedule.new))
 
 
-def test_a_client_waits_for_as_long_as_it_was_promised() -> None:
+def test_the_response_watch_detects_early_refusals_and_late_responses() -> None:
     """Clients are neither given up early (W11) nor answered late (W4)."""
 
-    def told(result: JobResult | Refusal, waited: float, still_s: float = 1.0) -> None:
+    def check(result: JobResult | Refusal, waited: float, still_s: float = 1.0) -> None:
         watch = ResponseWatch(WorkSettings(deadline_s=12), Counter())
         watch.on_request(1, 100.0)
         watch.check_response(fx.Respond(1, "job", result), 100.0 + waited, still_s)
 
-    in_vain, expired = Refusal(RefusalReason.NO_LEADER, "none"), JobResult(Verdict.EXPIRED, "no outcome")
-    told(in_vain, 10.0)
-    told(expired, 12.0)
-    told(expired, 15.0, still_s=0.0)
-    for result, waited in ((in_vain, 9.9), (expired, 12.3)):
+    no_leader, expired = Refusal(RefusalReason.NO_LEADER, "none"), JobResult(Verdict.EXPIRED, "no outcome")
+    check(no_leader, 10.0)
+    check(expired, 12.0)
+    check(expired, 15.0, still_s=0.0)
+    for result, waited in ((no_leader, 9.9), (expired, 12.3)):
         with pytest.raises(Violation, match="request 1"):
-            told(result, waited)
+            check(result, waited)
 
 
-def test_a_schedule_that_holds_is_not_made_smaller() -> None:
+def test_a_schedule_without_a_violation_is_not_shrunk() -> None:
     """Shrinking would leave nothing of the schedule."""
     with pytest.raises(ValueError, match="nothing to shrink"):
-        shrink(msgspec.structs.replace(generate(3), faults=(), asks=()))
+        shrink(msgspec.structs.replace(generate(3), faults=(), requests=()))
 
 
 @pytest.mark.parametrize("fault", [BadDisk(1, 1, 77, "full"), Cut(1, 1, ((1, 9),)), Reset(1, (0, 9))])
-def test_a_schedule_about_nodes_that_it_has_not_is_refused(fault: Fault) -> None:
+def test_a_schedule_that_names_an_unknown_node_is_refused(fault: Fault) -> None:
     with pytest.raises(ValueError, match="there is none"):
         load(dump(msgspec.structs.replace(generate(3, peers=3), faults=(fault,))))
 
@@ -321,19 +323,19 @@ def test_a_schedule_about_nodes_that_it_has_not_is_refused(fault: Fault) -> None
         ("bogus", 1, "unknown field"),
         ("broken", [9], "node 9"),
         ("chaos_ms", -1, "below 0"),
-        ("asks", [{"at_ms": 1, "gateway": 101, "run_ms": -5}], "run_ms"),
+        ("requests", [{"at_ms": 1, "gateway": 101, "run_ms": -5}], "run_ms"),
         ("knobs", {"drift_ppm": [1]}, "for 1 nodes of 4"),
         ("knobs", {"delay_us": [500, 100]}, "500 to 100"),
     ],
 )
-def test_a_schedule_that_can_not_be_is_refused_before_it_runs(field: str, value: object, why: str) -> None:
+def test_an_invalid_schedule_is_refused_before_it_runs(field: str, value: object, why: str) -> None:
     """Otherwise a mistake in the schedule would be reported as one of the cores."""
-    told = {"seed": 1, "peers": 3, field: value}
+    fields = {"seed": 1, "peers": 3, field: value}
     with pytest.raises(ValueError, match=why):
-        load(msgspec.json.encode(told))
+        load(msgspec.json.encode(fields))
 
 
-def test_a_schedule_with_a_fault_that_nobody_knows_is_refused() -> None:
+def test_a_schedule_with_an_unknown_fault_is_refused() -> None:
     schedule = msgspec.structs.replace(generate(3), faults=(BadDisk(1, 1, 1, "full"),))
     with pytest.raises(ValueError, match="Invalid enum value 'tired'"):
         load(dump(schedule).replace(b'"full"', b'"tired"'))
@@ -355,39 +357,39 @@ def test_a_failing_schedule_is_shrunk_to_what_it_needs() -> None:
 
     def fails(schedule: Schedule) -> bool:
         lost = any(isinstance(fault, Crash) and fault.wipe for fault in schedule.faults)
-        return lost and len(schedule.asks) >= 2
+        return lost and len(schedule.requests) >= 2
 
     whole = next(schedule for seed in range(400) if fails(schedule := generate(seed)))
     small = shrink(whole, fails)
     assert [type(fault) for fault in small.faults] == [Crash]
-    assert len(small.asks) == 2
+    assert len(small.requests) == 2
     assert (small.knobs.loss, small.knobs.drift_ppm) == (0.0, ())
     assert small.seed == whole.seed
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_gossip_alone_keeps_its_promises_while_members_come_and_go(seed: int) -> None:
+def test_gossip_keeps_its_invariants_while_members_join_and_leave(seed: int) -> None:
     """I12, G2, G3: `python -m tests.simulation gossip` for more."""
     assert gossip_sweep.run_seed(seed) == ""
 
 
-def test_a_mutation_that_no_longer_fits_the_cores_has_found_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_stale_mutation_counts_as_missed(monkeypatch: pytest.MonkeyPatch) -> None:
     fitting = CANARIES["boots ignored"]
     unfit = attrs.evolve(fitting, patches=((Follower, "heartbeat", lambda: ()),))
     monkeypatch.setitem(CANARIES, "unfit", unfit)
-    found = hunt("unfit", 1)
+    found = search_canary("unfit", 1)
     assert found.seeds == 0
     assert "TypeError" in found.violation
 
 
-def test_the_page_of_mutations_has_all_of_them_each_found() -> None:
+def test_the_page_of_mutations_lists_each_as_found() -> None:
     """After adding a mutation, run `canaries --table docs/internals/benchmarks/canaries.md`."""
     kept = msgspec.json.decode((ROOT / "docs/internals/benchmarks/canaries.json").read_bytes())
     found = {name for name, result in kept.items() if result["seeds"]}
     assert found == set(CANARIES)
 
 
-def test_over_a_long_time_nobody_is_killed_twice_in_a_row() -> None:
+def test_the_gossip_endurance_run_kills_no_node_twice_in_a_row() -> None:
     """Some nodes may still show the last one as FAILED, and so can't detect its failure anew."""
     stream, victims = Chance(1).stream("victim"), [0]
     for _ in range(200):
@@ -396,7 +398,7 @@ def test_over_a_long_time_nobody_is_killed_twice_in_a_row() -> None:
     assert all(one != other for one, other in pairwise(victims))
 
 
-def test_the_watch_over_gossip_sees_what_goes_back_and_who_rises_from_the_dead() -> None:
+def test_the_gossip_watch_detects_a_falling_heartbeat_and_a_dead_node_shown_alive() -> None:
     """I12 in whole clusters."""
 
     def shown(heartbeat: int, status: Status) -> MembershipSnapshot:
@@ -417,13 +419,13 @@ def test_the_watch_over_gossip_sees_what_goes_back_and_who_rises_from_the_dead()
 
 
 @pytest.mark.parametrize("seed", range(8))
-def test_a_gateway_that_was_away_as_long_as_its_jobs_are_kept_gets_each_answer(seed: int) -> None:
+def test_a_gateway_that_returns_at_its_absence_timeout_gets_each_result(seed: int) -> None:
     """The gateway sends its jobs again to workers that are just stopping them (W5, W9)."""
     assert absence_sweep.run_seed(seed) == ""
 
 
 @pytest.mark.parametrize("seed", range(2))
-def test_jobs_of_a_dead_gateway_are_answered_by_another_and_run_once(seed: int) -> None:
+def test_jobs_of_a_dead_gateway_are_taken_over_and_run_once(seed: int) -> None:
     """W1, W8, W9."""
     assert takeover_sweep.run_seed(seed) == ""
 
@@ -467,10 +469,10 @@ SHOWN_LATER = frozenset(
 )
 def test_a_mutation_is_noticed(name: str) -> None:
     """Only mutations that show early are tested here; `python -m tests.simulation canaries` tests all."""
-    assert hunt(name, 60).seeds, CANARIES[name].breaks
+    assert search_canary(name, 60).seeds, CANARIES[name].breaks
 
 
-def test_machine_code_is_believed_only_of_these_sources_and_after_it_told_the_same(
+def test_a_compiled_copy_is_used_only_for_the_same_sources_and_equal_traces(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     copy = tmp_path / "copy"
@@ -481,10 +483,10 @@ def test_machine_code_is_believed_only_of_these_sources_and_after_it_told_the_sa
     assert not compiled.is_current(copy)
     compiled.make(copy)
     assert compiled.is_current(copy)
-    monkeypatch.setattr(compiled, "code", lambda: "of other sources")
+    monkeypatch.setattr(compiled, "hash_sources", lambda: "of other sources")
     assert not compiled.is_current(copy)
     said = "1 cd\n"
-    with pytest.raises(compiled.OtherHistories, match="DIFFERENT"):
+    with pytest.raises(compiled.TracesDiffer, match="DIFFERENT"):
         compiled.make(copy)
     assert not compiled.is_current(copy)
 
@@ -503,11 +505,11 @@ def test_without_a_compiler_a_sweep_is_interpreted(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(shutil, "which", lambda _name: None)
-    assert not cli.compile_for(cli.WORTH, tmp_path / "copy")
+    assert not cli.compile_for(cli.COMPILE_MIN_SEEDS, tmp_path / "copy")
     assert "no C compiler" in capsys.readouterr().out
     assert not (tmp_path / "copy").exists()
 
 
 def test_few_seeds_do_not_wait_for_a_compilation(tmp_path: Path) -> None:
-    assert not cli.compile_for(cli.WORTH - 1, tmp_path / "copy")
+    assert not cli.compile_for(cli.COMPILE_MIN_SEEDS - 1, tmp_path / "copy")
     assert not (tmp_path / "copy").exists()

@@ -7,7 +7,7 @@ class Violation(AssertionError):
     """An invariant, or liveness, did not hold; the first word names it."""
 
 
-def demand(holds: object, what: str) -> None:
+def require(holds: object, what: str) -> None:
     """Raise `Violation` with the text `what` unless `holds` is true."""
     if not holds:
         raise Violation(what)
