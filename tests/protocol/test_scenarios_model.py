@@ -147,7 +147,7 @@ def test_m6_a_wiped_voter_promises_no_epoch_twice() -> None:
     cut_both(world, one, two, three)
     assert world.run_until(lambda: world.leader() == three, 3)
     world.crash(two)
-    world.disks[two].record = world.create_record(two, may_vote=False)
+    world.disks[two].record = world.fresh_record(two, may_vote=False)
     world.heal()
     cut_both(world, three, one, two, *world.gateways)
     world.run(1.1)

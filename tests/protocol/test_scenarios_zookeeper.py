@@ -231,7 +231,7 @@ def test_s12_a_voter_with_a_lost_disk_votes_for_nobody_until_it_is_admitted() ->
     world, leader = settled(3)
     wiped = followers_of(world)[0]
     world.crash(wiped)
-    world.disks[wiped].record = world.create_record(wiped, may_vote=False)
+    world.disks[wiped].record = world.fresh_record(wiped, may_vote=False)
     world.run(1.1)
     world.start(wiped)
     world.crash(leader)

@@ -48,14 +48,17 @@ class ChannelNetwork:
 
     def _try_to_connect(self, dialling: Dialling, since: int) -> None:
         """Try to connect: a silent host has a while to answer; a host whose node is down refuses at once."""
-        host, incarnation, to = dialling.host, dialling.incarnation, dialling.to
+        host = dialling.host
+        incarnation = dialling.incarnation
+        to = dialling.to
         if (
             incarnation.is_over()
             or self._dialling.get(incarnation) is not dialling
             or self.connections.has_dialled(host.id, to, incarnation)
         ):
             return
-        now, target = self._cluster.now, self._cluster.hosts[to]
+        now = self._cluster.now
+        target = self._cluster.hosts[to]
         listener_incarnation = target.incarnation
         is_up = target.powered and self._cluster.network.is_up(host.id, to)
         if is_up and listener_incarnation is not None and now >= listener_incarnation.stalled_until:
@@ -76,7 +79,9 @@ class ChannelNetwork:
         self._cluster.call_at(moment, self._try_to_connect, dialling, moment)
 
     def _connect(self, dialling: Dialling, target: Host, listener_incarnation: Incarnation) -> None:
-        host, incarnation, to = dialling.host, dialling.incarnation, dialling.to
+        host = dialling.host
+        incarnation = dialling.incarnation
+        to = dialling.to
         stream = self._cluster.chance.stream
         self._connection_count += 1
         link = self.connections.add(

@@ -201,11 +201,13 @@ class Checks:
             check(host, incarnation, effect.to, effect.message)
 
     def _check_promise(self, host: Host, incarnation: Incarnation, to: int, message: Promise) -> None:
-        me, disk = host.id, host.disk.durable
+        me = host.id
+        disk = host.disk.durable
         require(disk.accepted >= message.epoch, f"I2 node {me} promises {message.epoch}, on disk {disk}")
         require(disk.may_vote, f"I8 node {me} promises {message.epoch} without its vote")
         if disk.accepted == message.epoch:
-            candidate, boot = disk.promised_node, disk.promised_boot
+            candidate = disk.promised_node
+            boot = disk.promised_boot
         else:  # its record waited for the disk together with that of a later epoch (N4)
             candidate, boot = self._requested_promises.get((me, message.epoch), (-1, -1))
         self._record_promise(me, message.epoch, to, boot if candidate == to else -1)
@@ -216,14 +218,17 @@ class Checks:
         incarnation.lease.promised = max(incarnation.lease.promised, message.epoch)
 
     def _check_proposal(self, host: Host, incarnation: Incarnation, _to: int, message: Propose) -> None:
-        me, disk = host.id, host.disk.durable
+        me = host.id
+        disk = host.disk.durable
         require(disk.accepted >= message.epoch, f"I2 node {me} proposes {message.epoch}, on disk {disk}")
         self.proposals.add((me, message.epoch))
         incarnation.lease.promised = max(incarnation.lease.promised, message.epoch)
 
     def _check_refusal(self, host: Host, _incarnation: Incarnation, _to: int, message: Refuse) -> None:
         """Check that a refusal's accepted epoch is on disk, and that its leader did lead `leader_epoch`."""
-        me, disk, leader = host.id, host.disk.durable, message.leader
+        me = host.id
+        disk = host.disk.durable
+        leader = message.leader
         require(
             message.accepted <= disk.accepted, f"I2 node {me} refuses for {message.accepted}, on disk {disk}"
         )
@@ -251,7 +256,8 @@ class Checks:
     def _check_notification(
         self, host: Host, incarnation: Incarnation, _to: int, message: Notification
     ) -> None:
-        me, consensus = host.id, incarnation.core.consensus
+        me = host.id
+        consensus = incarnation.core.consensus
         require(message.accepted <= host.disk.durable.accepted, f"I2 node {me} shows {message.accepted}")
         looking = message.state is State.LOOKING
         if looking and not message.eligible and consensus.state is State.LOOKING:

@@ -187,7 +187,8 @@ class Clients:
 
     def _check_cluster_verdict(self, effect: fx.Respond, verdict: Verdict) -> None:
         """Check that the rules allow a result that the program itself did not cause (W4, W6)."""
-        first_request, name = self._find_first_request(effect), f"request {effect.request}"
+        first_request = self._find_first_request(effect)
+        name = f"request {effect.request}"
         if verdict is Verdict.WORKER_LOST:
             self._probes["worker_lost answered"] += 1
             lost = self._count_possible_losses(first_request.job)
@@ -202,7 +203,8 @@ class Clients:
 
     def _check_refusal(self, host: Host, effect: fx.Respond, refusal: Refusal) -> None:
         """Check the reason of a refusal: its gateway stops, others wait, or it waited long (W4, W10, W11)."""
-        first_request, name = self._find_first_request(effect), f"request {effect.request}"
+        first_request = self._find_first_request(effect)
+        name = f"request {effect.request}"
         reason = refusal.reason
         if reason is RefusalReason.UNSUPPORTED:
             asked = self.requests[effect.request]
@@ -237,7 +239,8 @@ class Clients:
             waits = request.node == host.id and request.result is None and not request.abandoned
             require(waits, f"W13 request {number} does not wait at node {host.id}")
             if key.job != request.seen_job:  # shared with others first, then run alone (C4)
-                request.seen_job, request.attempt = key.job, (0, 0)
+                request.seen_job = key.job
+                request.attempt = (0, 0)
             require(attempt >= request.attempt, f"W13 request {number}: {attempt} after {request.attempt}")
             if request.attempt not in {(0, 0), attempt}:
                 self._probes["progress of a second attempt shown"] += 1

@@ -103,7 +103,8 @@ class Cluster:
     # --- setup ------------------------------------------------------------------------------------------
 
     def _create_host(self, index: int, node: int) -> Host:
-        knobs, stream = self.schedule.knobs, self.chance.stream("host", node)
+        knobs = self.schedule.knobs
+        stream = self.chance.stream("host", node)
         ppm = knobs.drift_ppm[index] if knobs.drift_ppm else 0
         event_us = knobs.event_us[index] if knobs.event_us else 0
         clock = Clock(stream.between(1, 10**15), ppm)
@@ -166,7 +167,9 @@ class Cluster:
     def change_host(self, runtimes: RuntimeChange) -> None:
         """Give a host other JDKs and libraries, of which its node learns at once."""
         host = self.hosts[runtimes.node]
-        host.previous_runtimes, host.runtimes, host.changed_at = host.runtimes, runtimes, self.now
+        host.previous_runtimes = host.runtimes
+        host.runtimes = runtimes
+        host.changed_at = self.now
         if host.incarnation is not None:
             self._report_runtimes(host, host.incarnation)
 
@@ -422,7 +425,8 @@ class Cluster:
         if target is None:
             return
         path = self.network.path((host.id, effect.to))
-        boot, sequence = incarnation.boot, incarnation.sequence
+        boot = incarnation.boot
+        sequence = incarnation.sequence
         for delay in self.network.delays(path):
             path.on_way += 1
             self.call_at(self.now + delay, self._on_datagram_arrived, path, target, boot, sequence, packet)

@@ -150,11 +150,14 @@ class DegradedHosts:
         fault = self._faults.get(host.id)
         words = job.program.sources[0].text.split()
         if isinstance(fault, Starve):
-            delay_ms, outcome = WALL_LIMIT_MS, STARVED
+            delay_ms = WALL_LIMIT_MS
+            outcome = STARVED
         elif isinstance(fault, DamagedJdk):
-            delay_ms, outcome = 1, DAMAGED
+            delay_ms = 1
+            outcome = DAMAGED
         elif host.disk.fault == "full" and zlib.crc32(job.id.encode()) % 2:
-            delay_ms, outcome = 1, DISK_FULL
+            delay_ms = 1
+            outcome = DISK_FULL
             self._ever_degraded.add(host.id)
         elif not job.interactive and (words[0] == STARVING or self._draw_starvation()):
             delay_ms = int(words[1]) - 1

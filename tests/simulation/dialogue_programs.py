@@ -17,7 +17,9 @@ from tests.simulation.host import Host, Incarnation, Run
 if TYPE_CHECKING:
     from tests.simulation.cluster import Cluster
 
-STEADY, RANDOM, UNSTEADY = "steady", "random", "unsteady"
+STEADY = "steady"
+RANDOM = "random"
+UNSTEADY = "unsteady"
 """Kinds of programs: deterministic; known to vary; varying although the compiler's scan finds no reason."""
 
 ALLOWANCE_MS = 50
@@ -33,10 +35,13 @@ class DialogueProgram:
     """Responds to each line after `think_ms`, and exits at the end of its input."""
 
     def __init__(self, cluster: Cluster, host: Host, incarnation: Incarnation, job: Job) -> None:
-        self._cluster, self._host, self._incarnation = cluster, host, incarnation
+        self._cluster = cluster
+        self._host = host
+        self._incarnation = incarnation
         self.job = job.id
         text = job.program.sources[0].text
-        self._kind, self._think_ms = text.split()[0], int(text.split()[1])
+        self._kind = text.split()[0]
+        self._think_ms = int(text.split()[1])
         self._compilation = Compilation(varies=self._kind == RANDOM)
         self._run = incarnation.running[job.id] = Run(text)
         self.state = DialogueState(0)
@@ -59,7 +64,8 @@ class DialogueProgram:
             self._report()
 
     def repeat(self) -> None:
-        self._sent, self._compiled_sent = 0, False
+        self._sent = 0
+        self._compiled_sent = False
         self._report()
 
     def resume(self) -> None:
@@ -72,7 +78,8 @@ class DialogueProgram:
         self.state = DialogueState(self._cluster.dialogues.number_run(), slot=slot)
         self._salt = 0 if self._kind == STEADY else self.state.run
         self._input = self._output = b""
-        self._sent, self._compiled_sent = 0, False
+        self._sent = 0
+        self._compiled_sent = False
         self._report()
         if slot is SlotUse.HELD:
             self._respond_later(START_MS)
@@ -113,7 +120,8 @@ class DialogueProgram:
         fresh = self._output[self._sent :]
         pieces = (Piece(0, Stream.STDOUT, self._sent, fresh),) if fresh else ()
         compilation = None if self._compiled_sent else self._compilation
-        self._sent, self._compiled_sent = len(self._output), True
+        self._sent = len(self._output)
+        self._compiled_sent = True
         self._update(stdout=self._sent)
         self._deliver(ev.RunProgressed(self.job, compilation, pieces, self.state))
 

@@ -125,7 +125,8 @@ class Dialogues:
         """Note input that reaches the gateway's core now."""
         log = self._clients[event.request].logs[-1]
         if not log.ended:
-            log.data, log.ended = log.data + event.data, event.end
+            log.data = log.data + event.data
+            log.ended = event.end
 
     def check_events(self, effect: fx.StreamDialogue) -> None:
         """Check that output is complete and never repeated, and that only varying programs restart (I13)."""
@@ -140,7 +141,9 @@ class Dialogues:
                 require(client.dialogue.kind != STEADY, f"{name} is deterministic, and restarts")
                 self._cluster.probes["dialogue restarted with a notice"] += 1
                 client.logs.append(InputLog())
-                client.typed, client.shown, client.waited_at = 0, b"", -1
+                client.typed = 0
+                client.shown = b""
+                client.waited_at = -1
                 if client.dialogue.ahead:
                     self._type_later(client)
             elif isinstance(event, Waiting):
@@ -153,7 +156,8 @@ class Dialogues:
 
     def check_response(self, effect: fx.Respond) -> None:
         """Check that a client has one result, from a whole run with all its input (I13, D5)."""
-        client, result = self._clients[effect.request], effect.result
+        client = self._clients[effect.request]
+        result = effect.result
         name = f"I13 dialogue {client.number}"
         require(client.result is None and not effect.cached, f"{name} has a second or a cached result")
         client.result = result

@@ -105,7 +105,8 @@ class Faults:
                     cluster.channels.reset(link, "reset")
             case BadDisk():
                 host = self._resolve_host(fault.node)
-                host.disk.fault, self._disk_faults[host.id] = fault.kind, fault
+                host.disk.fault = fault.kind
+                self._disk_faults[host.id] = fault
                 cluster.call_at(cluster.now + fault.for_ms * MS, self._repair_disk, host, fault)
             case RandomStarvation():
                 self._cluster.degraded.starve_at_random(fault)
@@ -152,7 +153,8 @@ class Faults:
             self._cluster.start(host)
 
     def _crash_in_start(self, host: Host) -> None:
-        cluster, draw = self._cluster, self._restart_draws[host.id]
+        cluster = self._cluster
+        draw = self._restart_draws[host.id]
         host.powered = not draw.flip(0.7)
         cluster.kill_in_start(host, power=not host.powered)
         cluster.call_at(cluster.now + draw.between(*DOWN_AGAIN_MS) * MS, self.power_on, host)
@@ -199,7 +201,8 @@ class Faults:
             former = cluster.checks.requests[scheduled.takes_over]
             if former.result is not None:
                 return 0
-            text, job = former.text, former.job
+            text = former.text
+            job = former.job
         request = Request(
             host.id,
             incarnation.boot,
@@ -248,7 +251,8 @@ class Faults:
 
     def heal(self) -> None:
         """Repair everything except the nodes that the schedule leaves broken."""
-        cluster, schedule = self._cluster, self._cluster.schedule
+        cluster = self._cluster
+        schedule = self._cluster.schedule
         self._healed = True
         cluster.network.heal()
         cluster.degraded.heal()

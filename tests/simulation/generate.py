@@ -119,7 +119,8 @@ def _draw_faults(chance: Chance, shape: Schedule) -> tuple[Fault, ...]:
     faults: list[Fault] = []
     share = SPARSE_SHARE if draw.flip(0.2) else 0.35
     for name, make in _FAULT_CLASSES.items():
-        active, maximum = draw.flip(share), draw.between(1, 4)
+        active = draw.flip(share)
+        maximum = draw.between(1, 4)
         if active and not (shape.new and name == "wipe"):  # N5: a vote can't be lost before it is gained
             stream = chance.stream(name)
             for _ in range(maximum):
@@ -143,7 +144,8 @@ def _crash(draw: Stream, shape: Schedule) -> list[Fault]:
 
 def _crash_all(draw: Stream, shape: Schedule) -> list[Fault]:
     """Crash many voters at nearly the same time, often by a power cut: this finds writes without fsync."""
-    at, power = _draw_start(draw), draw.flip(0.7)
+    at = _draw_start(draw)
+    power = draw.flip(0.7)
     chosen = draw.sample(shape.peer_ids, draw.between(2, shape.peers))
     return [Crash(at + draw.between(0, 5), node, draw.between(20, 300), power=power) for node in chosen]
 
@@ -169,7 +171,8 @@ def _freeze(draw: Stream, shape: Schedule) -> list[Fault]:
 
 def _freeze_repeatedly(draw: Stream, shape: Schedule) -> list[Fault]:
     """One node's loop is late again and again."""
-    node, start = _draw_voter(draw, shape), _draw_start(draw)
+    node = _draw_voter(draw, shape)
+    start = _draw_start(draw)
     return [Freeze(start + 150 * i, node, draw.between(20, 120), timers_first=i % 2 == 0) for i in range(5)]
 
 
@@ -188,7 +191,8 @@ def _cut_one_way(draw: Stream, shape: Schedule) -> list[Fault]:
 
 def _isolate_one_way(draw: Stream, shape: Schedule) -> list[Fault]:
     """Cut one node's links so that it hears no other node, or no other node hears it."""
-    target, can_send = _draw_voter(draw, shape), draw.flip(0.5)
+    target = _draw_voter(draw, shape)
+    can_send = draw.flip(0.5)
     pairs = tuple((target, n) if can_send else (n, target) for n in shape.node_ids if n != target)
     return [Cut(_draw_start(draw), _draw_duration(draw), pairs, datagrams_only=draw.flip(0.4))]
 
@@ -235,11 +239,14 @@ def _cut_voters_in_turn(draw: Stream, shape: Schedule) -> list[Fault]:
     Long faults do not reveal a wrong lease. This does: one voter whose guard is over, another that has only
     just acknowledged a heartbeat, and a third that restarts in between.
     """
-    at, faults = _draw_start(draw), list[Fault]()
+    at = _draw_start(draw)
+    faults = list[Fault]()
     for peer in shape.peer_ids:
-        start, length = at + draw.between(0, 900), draw.between(250, 1100)
+        start = at + draw.between(0, 900)
+        length = draw.between(250, 1100)
         faults.append(Cut(start, length, ((LEADER, peer),), datagrams_only=draw.flip(0.8)))
-        how, later = draw.between(0, 3), start + draw.between(0, 150)
+        how = draw.between(0, 3)
+        later = start + draw.between(0, 150)
         if how <= 1:
             faults.append(Reset(later, (LEADER, peer)))
         elif how == 2:
@@ -253,7 +260,8 @@ def _cut_minority_then_majority(draw: Stream, shape: Schedule) -> list[Fault]:
     A voter of that minority may then ask the others, which have only just acknowledged a heartbeat, for their
     promises: their guard must hold (L4).
     """
-    at, second = _draw_start(draw), draw.between(620, 1000)
+    at = _draw_start(draw)
+    second = draw.between(620, 1000)
     shuffled = draw.sample(shape.peer_ids, shape.peers)
     faults: list[Fault] = []
     for place, peer in enumerate(shuffled):
@@ -267,7 +275,8 @@ def _cut_minority_then_majority(draw: Stream, shape: Schedule) -> list[Fault]:
 
 def _leave_half_open(draw: Stream, shape: Schedule) -> list[Fault]:
     """Cut a node's way to the leader, which it still hears; then reset the channel between them."""
-    at, length = _draw_start(draw), draw.between(100, 1200)
+    at = _draw_start(draw)
+    length = draw.between(100, 1200)
     nodes = shape.gateway_ids if draw.flip(0.7) else shape.node_ids
     target = draw.pick(nodes)
     return [Cut(at, length, ((target, LEADER),)), Reset(at + length - 10, (LEADER, target))]
@@ -275,7 +284,8 @@ def _leave_half_open(draw: Stream, shape: Schedule) -> list[Fault]:
 
 def _reset_repeatedly(draw: Stream, shape: Schedule) -> list[Fault]:
     """Reset the leader's channels to all other nodes again and again, though no node is lost (M13)."""
-    at, every = _draw_start(draw), draw.between(100, 400)
+    at = _draw_start(draw)
+    every = draw.between(100, 400)
     others = (*shape.peer_ids, *shape.worker_ids)
     return [Reset(at + every * i, (LEADER, other)) for i in range(4) for other in others]
 

@@ -39,7 +39,8 @@ def lengthen(chance: Chance, short: Schedule) -> Schedule:
     draw = chance.stream("long")
     if not draw.flip(SHARE):
         return short
-    late, kind = draw.flip(0.3), draw.between(0, 3)
+    late = draw.flip(0.3)
+    kind = draw.between(0, 3)
     shift = LONG_MS - short.chaos_ms
     until = 0 if late else short.chaos_ms // 2
     faults = [_shift(fault, shift if fault.at_ms >= until else 0) for fault in short.faults]
@@ -48,7 +49,8 @@ def lengthen(chance: Chance, short: Schedule) -> Schedule:
         faults += _draw_disk_loss(draw, short)
         broken: tuple[int, ...] = ()  # a missing vote and a broken node may be more than a minority
     else:
-        at, length = draw.between(1500, 10_000), draw.between(10_500, 14_000)
+        at = draw.between(1500, 10_000)
+        length = draw.between(10_500, 14_000)
         faults += _draw_long_outage(draw, short, at, length)
         requests += _draw_requests(draw, short, at + 300, 5, 50)
         broken = short.broken
@@ -78,7 +80,8 @@ def _draw_requests(draw: Stream, shape: Schedule, at: int, count: int, run_ms: i
 
 def _draw_long_outage(draw: Stream, shape: Schedule, at: int, length: int) -> list[Fault]:
     """Leave no majority, or cut a gateway off from all others, for longer than a client waits (W11)."""
-    how, shuffled = draw.between(0, 2), draw.sample(shape.peer_ids, shape.peers)
+    how = draw.between(0, 2)
+    shuffled = draw.sample(shape.peer_ids, shape.peers)
     minority = (shape.peers - 1) // 2
     if how == 0:
         return [Crash(at + draw.between(0, 200), node, length) for node in shuffled[minority:]]

@@ -56,7 +56,8 @@ def _boots_ignored(self: ReplayFilter, sender: int, boot: int, sequence: int) ->
 
 
 def _oldest_written(self: GroupCommit[Any]) -> object:
-    self.in_flight, self._waiting = self._waiting, []
+    self.in_flight = self._waiting
+    self._waiting = []
     return self.in_flight[0]
 
 
@@ -139,7 +140,8 @@ def _lease_from_receipt(self: Leadership, sender: NodeId, message: HeartbeatAck)
 
 def _no_stickiness(self: Follower, sender: NodeId, boot: Boot, message: Propose, now: float) -> Steps:
     """A voter that follows a leader promises another candidate all the same, at once."""
-    leader, self.leader = self.leader, None
+    leader = self.leader
+    self.leader = None
     self._guard_until = self._startup_guard_until
     steps = _real_proposed(self, sender, boot, message, now)
     self.leader = leader

@@ -317,7 +317,8 @@ def load(data: bytes) -> Schedule:
 
 
 def _check_knobs(schedule: Schedule) -> None:
-    knobs, nodes = schedule.knobs, len(schedule.node_ids)
+    knobs = schedule.knobs
+    nodes = len(schedule.node_ids)
     for name, values in (("drift_ppm", knobs.drift_ppm), ("event_us", knobs.event_us)):
         if len(values) not in {0, nodes}:
             raise ValueError(f"{name} is there for {len(values)} nodes of {nodes}: give all, or none")

@@ -110,7 +110,8 @@ def _remove_needless_nodes(schedule: Schedule, still_fails: Fails) -> Schedule:
         smaller = False
         for candidate in _list_smaller_clusters(schedule):
             if still_fails(candidate):
-                schedule, smaller = candidate, True
+                schedule = candidate
+                smaller = True
                 break
     return schedule
 
@@ -221,7 +222,8 @@ def ddmin(items: Sequence[T], fails: Callable[[tuple[T, ...]], bool]) -> tuple[T
         for start in range(0, len(kept), size):
             rest = kept[:start] + kept[start + size :]
             if rest and fails(rest):
-                kept, parts = rest, max(parts - 1, 2)
+                kept = rest
+                parts = max(parts - 1, 2)
                 break
         else:
             if size == 1:

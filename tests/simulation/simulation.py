@@ -83,7 +83,8 @@ class Simulation:
 
     def run(self) -> SimulationReport:
         """Run the whole schedule; an invariant that fails ends the run."""
-        violation, where = "", ""
+        violation = ""
+        where = ""
         try:
             self._run_faults()
             self._converge()
@@ -94,7 +95,8 @@ class Simulation:
                 violation = f"core: {violation}"
             where = traceback.format_exc()
         except Exception as error:  # a core that raises is a finding like any other
-            violation, where = f"raised: {type(error).__name__}: {error}", traceback.format_exc()
+            violation = f"raised: {type(error).__name__}: {error}"
+            where = traceback.format_exc()
         cluster = self.cluster
         return SimulationReport(
             seed=self.schedule.seed,
@@ -161,7 +163,8 @@ class Simulation:
 
     def _run_quiet_phase(self) -> None:
         """Check the quiet phase: the leader stays, pending jobs end, and new jobs go through."""
-        cluster, checks = self.cluster, self.cluster.checks
+        cluster = self.cluster
+        checks = self.cluster.checks
         checks.quiet = True
         checks.strict = not self.schedule.broken
         requests = [
@@ -205,7 +208,8 @@ class Simulation:
         self, number: int, request: ScheduledRequest, at: int
     ) -> tuple[int, tuple[ScheduledRequest, int]]:
         """Let a client that was refused, as old jobs fill the queue, ask again when it was told to."""
-        result, now = self.cluster.checks.requests[number].result, self.cluster.now
+        result = self.cluster.checks.requests[number].result
+        now = self.cluster.now
         if not isinstance(result, Refusal) or result.reason is not RefusalReason.OVERLOADED:
             return number, (request, at)
         late = now >= at + int(result.retry_after_s * SECOND)
@@ -213,7 +217,8 @@ class Simulation:
 
     def _overload_one_worker(self) -> None:
         """Let many ask for a JDK that one worker alone has, and then others for nothing special (W15)."""
-        cluster, leader = self.cluster, self.find_leader()
+        cluster = self.cluster
+        leader = self.find_leader()
         assert leader is not None, "quiet times"
         rare_worker = max(node for node in self.schedule.peer_ids if node != leader[0])
         cluster.change_host(RuntimeChange(0, rare_worker, (USUAL, RARE)))
@@ -243,7 +248,8 @@ class Simulation:
             require(not runs, f"W9 node {node} runs for request {number}, whose client left")
 
     def _check_no_work_left(self) -> None:
-        checks, hosts = self.cluster.checks, self.cluster.hosts
+        checks = self.cluster.checks
+        hosts = self.cluster.hosts
         for number, request in checks.requests.items():
             if not (request.lost or request.abandoned):
                 require(request.result is not None, f"liveness: request {number} got no answer")
@@ -253,7 +259,8 @@ class Simulation:
             incarnation = hosts[node].incarnation
             assert incarnation is not None
             incarnation.core.validate()
-            executor, scheduler = incarnation.core.work.executor, incarnation.core.work.scheduler
+            executor = incarnation.core.work.executor
+            scheduler = incarnation.core.work.scheduler
             if executor is not None:
                 snapshot = executor.snapshot()
                 running = [key for key in snapshot.running if key.job not in probes]

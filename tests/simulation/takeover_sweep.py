@@ -10,7 +10,8 @@ from tests.simulation.chance import Chance
 from tests.simulation.schedule import Crash, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
 
-GATEWAY, OTHER = 101, 102
+GATEWAY = 101
+OTHER = 102
 DIES_MS = 4000
 LEASE_MS = (10_000, 14_000)
 """Time from the death of a gateway until another has its jobs."""

@@ -23,7 +23,8 @@ def test_replay_prints_and_shrinks_the_violation_of_a_canary(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Afterwards the cores work as before: without the mutation the small schedule holds."""
-    plain, small = tmp_path / "plain.json", tmp_path / "small.json"
+    plain = tmp_path / "plain.json"
+    small = tmp_path / "small.json"
     plain.write_bytes(dump(msgspec.structs.replace(generate(0), faults=(), requests=(), chaos_ms=2000)))
     canary = ("--canary", "promise not durable")
     assert replay(monkeypatch, str(plain), *canary) == 1

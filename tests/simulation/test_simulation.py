@@ -127,14 +127,16 @@ def test_a_trace_depends_on_content_sender_receiver_time_and_order() -> None:
 
 def _compute_traces(response: fx.Respond, moment: int) -> tuple[int, int]:
     """Return the trace after that response, and the one after a write of the first record at that moment."""
-    responding, writing = Cluster(generate(0)), Cluster(generate(0))
+    responding = Cluster(generate(0))
+    writing = Cluster(generate(0))
     text = response.result.runs[0].value or b"" if isinstance(response.result, JobResult) else b""
     responding.checks.clients.add(1, Request(101, Boot(1), text.decode(), response.job, 0))
     responding.checks.check_response(responding.hosts[101], response)
     host = writing.hosts[1]
     writing.start(host)
     assert host.incarnation is not None
-    host.incarnation.on_disk, host.incarnation.written_at = host.disk.durable, moment
+    host.incarnation.on_disk = host.disk.durable
+    host.incarnation.written_at = moment
     writing.now = moment
     writing._on_write_done(host, host.incarnation, moment)
     return responding.trace, writing.trace
@@ -152,7 +154,8 @@ def test_a_trace_depends_on_responses_and_on_the_times_of_writes() -> None:
 
 
 def test_a_draw_depends_on_its_purpose_and_its_number_alone() -> None:
-    one, other = Chance(7), Chance(7)
+    one = Chance(7)
+    other = Chance(7)
     first = one.stream("datagram", 1, 2)
     other.stream("datagram", 2, 1).bits()
     second = other.stream("datagram", 1, 2)
@@ -296,7 +299,8 @@ def test_the_response_watch_detects_early_refusals_and_late_responses() -> None:
         watch.on_request(1, 100.0)
         watch.check_response(fx.Respond(1, "job", result), 100.0 + waited, still_s)
 
-    no_leader, expired = Refusal(RefusalReason.NO_LEADER, "none"), JobResult(Verdict.EXPIRED, "no outcome")
+    no_leader = Refusal(RefusalReason.NO_LEADER, "none")
+    expired = JobResult(Verdict.EXPIRED, "no outcome")
     check(no_leader, 10.0)
     check(expired, 12.0)
     check(expired, 15.0, still_s=0.0)
@@ -363,7 +367,8 @@ def test_a_failing_schedule_is_shrunk_to_what_it_needs() -> None:
     small = shrink(whole, fails)
     assert [type(fault) for fault in small.faults] == [Crash]
     assert len(small.requests) == 2
-    assert (small.knobs.loss, small.knobs.drift_ppm) == (0.0, ())
+    assert small.knobs.loss == 0.0
+    assert small.knobs.drift_ppm == ()
     assert small.seed == whole.seed
 
 
@@ -375,7 +380,7 @@ def test_gossip_keeps_its_invariants_while_members_join_and_leave(seed: int) -> 
 
 def test_a_stale_mutation_counts_as_missed(monkeypatch: pytest.MonkeyPatch) -> None:
     fitting = CANARIES["boots ignored"]
-    unfit = attrs.evolve(fitting, patches=((Follower, "heartbeat", lambda: ()),))
+    unfit = attrs.evolve(fitting, patches=((Follower, "on_heartbeat", lambda: ()),))
     monkeypatch.setitem(CANARIES, "unfit", unfit)
     found = search_canary("unfit", 1)
     assert found.seeds == 0
@@ -391,7 +396,8 @@ def test_the_page_of_mutations_lists_each_as_found() -> None:
 
 def test_the_gossip_endurance_run_kills_no_node_twice_in_a_row() -> None:
     """Some nodes may still show the last one as FAILED, and so can't detect its failure anew."""
-    stream, victims = Chance(1).stream("victim"), [0]
+    stream = Chance(1).stream("victim")
+    victims = [0]
     for _ in range(200):
         victims.append(next_victim(stream, [1, 2, 3], victims[-1]))
     assert set(victims[1:]) == {1, 2, 3}
