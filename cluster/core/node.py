@@ -162,7 +162,7 @@ class NodeCore:
         self._now = now
         effects: list[Effect] = []
         self._resolve_decisions(steps, effects, now)
-        if self.work.holds and self.consensus.may_act(now):
+        if self.work.has_held_frames and self.consensus.may_act(now):
             self._resolve_decisions(self.work.release_held(now), effects, now)
         if changed := self.consensus.apply_state_change(now):
             self._resolve_decisions(changed, effects, now)
@@ -190,7 +190,7 @@ class NodeCore:
             case events.FrameArrived():
                 return self._on_frame(event, now, may_act=may_act)
             case events.ChannelOpened():
-                return self.work.opened(event)
+                return self.work.on_channel_opened(event)
             case events.IdClaimed():
                 return self._duplicate_ids.on_claim(event, now) if may_act else ()
             case events.PeerReached():
@@ -198,7 +198,7 @@ class NodeCore:
                 return ()
             case events.ChannelClosed():
                 self._link_monitor.on_channel_closed(event.channel)
-                return self.work.closed(event, now, may_act=may_act)
+                return self.work.on_channel_closed(event, now, may_act=may_act)
             case events.DialFailed():
                 self._health_monitor.channel_error = event.reason
                 text = f"{self._me}: can't connect to node {event.peer}: {event.reason}"
@@ -207,7 +207,7 @@ class NodeCore:
                 return self.consensus.on_persisted(event.token, now)
             case events.PersistFailed():
                 failed = self.consensus.on_persist_failed(event.token, event.reason, now)
-                return (*failed, *self.work.persist_failed(event.token, now))
+                return (*failed, *self.work.on_persist_failed(event.token, now))
             case events.LoopLagged():
                 self.membership.on_loop_lag(event.seconds, now)
                 self._link_monitor.on_loop_lag(event.seconds)
@@ -230,7 +230,7 @@ class NodeCore:
             case events.StopRequested():
                 return self._on_stop_requested(now, drain=event.drain)
             case _:
-                return self.work.local(event, now, may_act=may_act)
+                return self.work.on_local_event(event, now, may_act=may_act)
 
     def _on_offer_changed(self, event: events.RunnerOfferChanged, now: float, *, may_act: bool) -> Steps:
         """Publish this worker's JDKs and libraries in gossip, and report them to the leader (G5, W2)."""
@@ -241,7 +241,7 @@ class NodeCore:
             jdks=event.offer.java,
             libraries=tuple(library.name for library in event.offer.libraries),
         )
-        return (*steps, *self.work.local(event, now, may_act=may_act))
+        return (*steps, *self.work.on_local_event(event, now, may_act=may_act))
 
     def _on_drain_changed(self, event: events.DrainChanged, now: float, *, may_act: bool) -> Steps:
         """Take no new jobs and avoid leadership (E7, L8), or do both again; the node votes as before."""
@@ -260,7 +260,7 @@ class NodeCore:
 
     def _on_frame(self, event: events.FrameArrived, now: float, *, may_act: bool) -> Steps:
         frame = event.frame
-        peer = self.work.peer_of(event.channel)
+        peer = self.work.get_peer_node(event.channel)
         if peer is None:
             return ()
         if isinstance(frame, FactsRequest):
@@ -268,7 +268,7 @@ class NodeCore:
             return (SendFrame(event.channel, reply),)
         if isinstance(frame, FactsReply):
             return self.membership.merge_metadata(frame.facts, now)
-        steps = self.work.frame(event, now, may_act=may_act)
+        steps = self.work.on_frame(event, now, may_act=may_act)
         if self._settings.role is Role.GATEWAY and peer == self.consensus.follower.leader:
             return (*steps, *self._link_monitor.on_leader_frame(event.channel, peer, frame, now))
         return steps
@@ -290,7 +290,7 @@ class NodeCore:
                 return self._on_following(decision, now)
             case LostLeader():
                 lost = f"lost leader {decision.leader} of epoch {decision.epoch}: {decision.reason}"
-                return (Log(Level.SUMMARY, f"{self._me}: {lost}"), *self.work.leader_lost(now))
+                return (Log(Level.SUMMARY, f"{self._me}: {lost}"), *self.work.on_leader_lost(now))
             case LeaderChannelBroke():
                 self._health_monitor.channel_error = decision.reason
                 reason = f"its channel broke ({decision.reason})"
@@ -300,9 +300,9 @@ class NodeCore:
             case MemberFailed():
                 lost_leader = self.consensus.abandon_leader(decision.node, "gossip declared it failed")
                 may_act = self.consensus.may_act(now)
-                return (*lost_leader, *self.work.member_failed(decision.node, now, may_act=may_act))
+                return (*lost_leader, *self.work.on_member_failed(decision.node, now, may_act=may_act))
             case FetchMetadata():
-                channel = self.work.channel_to(decision.peer)
+                channel = self.work.find_channel_to(decision.peer)
                 return () if channel is None else (SendFrame(channel, FactsRequest(decision.known)),)
             case _:
                 return ()  # MemberRecovered: membership has logged it, and other parts ask it for the status
@@ -384,7 +384,7 @@ class NodeCore:
 
     def _publish_metadata(self, now: float) -> None:
         """Publish this node's current state and load in gossip; never LEADING without the lease (G5, I11)."""
-        load = self.work.load()
+        load = self.work.measure_load()
         draining = self._stopping_since is not None
         state, leader, epoch = self.consensus.get_public_view(now)
         published = (state, leader, epoch, load, draining, self.health.trouble, self.health.findings)
@@ -428,7 +428,7 @@ class NodeCore:
     def _finish_stopping(self, now: float) -> Steps:
         if self._stopping_since is None or self._stopped or now < self._linger_until:
             return ()
-        if not self.work.idle and now < self._drain_deadline:
+        if not self.work.is_idle and now < self._drain_deadline:
             return ()
         self._stopped = True
         return (Log(Level.SUMMARY, f"{self._me}: stopped"), *self.membership.leave(), Stopped())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 
 from cluster.core.dialogue_events import DialogueEvent, Output, Restarted
-from cluster.core.jobs.gateway.output_assembler import WROTE_MAX, whole_characters
+from cluster.core.jobs.gateway.output_assembler import CHUNK_BYTES_MAX, measure_whole_characters
 from cluster.limits import DIALOGUE_INPUT_MAX
 from cluster.wire.jobs import Program, Stream
 
@@ -96,7 +96,7 @@ class Dialogue:
             offset = before.offset
             data = before.data + data
         start = 0
-        while size := whole_characters(data[start : start + WROTE_MAX]):
+        while size := measure_whole_characters(data[start : start + CHUNK_BYTES_MAX]):
             self._on_event(Output(stream, offset + start, data[start : start + size]))
             start += size
         if start < len(data):

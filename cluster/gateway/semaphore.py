@@ -40,7 +40,7 @@ class _WeightedSemaphore:
 
     def _release(self, weight: int) -> None:
         self.held -= weight
-        while (key := self._queue.head()) is not None:
+        while (key := self._queue.peek()) is not None:
             waiter, needed = self._waiters[key]
             if self.held + needed > self._capacity():
                 return

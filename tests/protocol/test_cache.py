@@ -8,8 +8,8 @@ import pytest
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import StreamProgress
 from cluster.core.events import RequestArrived, RunnerOfferChanged
-from cluster.core.jobs.gateway.cache import Cache, cache_key
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.cache import ResultCache, cache_key
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.ids import Epoch
 from cluster.limits import Limits
 from cluster.wire.features import FEATURES
@@ -31,21 +31,23 @@ from tests.support.work import GATEWAY, LEADER, answers, frames, outcome, progra
 from tests.support.world import World
 
 
-def connected(cache: int = 10_000) -> Requests:
+def connected(cache: int = 10_000) -> ClientRequests:
     """A gateway that leader 5 of epoch 1 welcomed on channel 4."""
-    client_requests = Requests(WorkSettings(), GatewaySettings(), CacheSettings(bytes_max=cache), GATEWAY)
-    client_requests.epoch_changed(Epoch(1))
-    client_requests.welcomed(4, LEADER, Epoch(1), 0.0, frozenset(FEATURES))
+    client_requests = ClientRequests(
+        WorkSettings(), GatewaySettings(), CacheSettings(bytes_max=cache), GATEWAY
+    )
+    client_requests.on_epoch_changed(Epoch(1))
+    client_requests.on_welcome(4, LEADER, Epoch(1), 0.0, frozenset(FEATURES))
     return client_requests
 
 
 def run(
-    client_requests: Requests, number: int, text: str, result: JobResult | None = None, **flags: bool
+    client_requests: ClientRequests, number: int, text: str, result: JobResult | None = None, **flags: bool
 ) -> None:
     """One request that runs to its end at second `number`."""
     name = f"job{number}"
-    assert frames(client_requests.request(request(number, name, text, **flags), float(number)), Submit)
-    client_requests.receive(4, Result(1, name, result or outcome()), float(number))
+    assert frames(client_requests.on_request(request(number, name, text, **flags), float(number)), Submit)
+    client_requests.on_frame(4, Result(1, name, result or outcome()), float(number))
 
 
 # --- C1 ----------------------------------------------------------------------------------------------
@@ -76,16 +78,16 @@ def test_c1_an_outcome_counts_whether_or_not_uploads_came_along() -> None:
     named = msgspec.structs.replace(program(), uploads=(Upload("stdin", "a" * 64, size=1),))
     along = msgspec.structs.replace(named, contents=(b"x",))
     client_requests = connected()
-    client_requests.request(RequestArrived(1, "job1", named), 0.0)
+    client_requests.on_request(RequestArrived(1, "job1", named), 0.0)
     # The job in flight may be on the worker that lacks the upload.
-    assert frames(client_requests.request(RequestArrived(2, "job2", along), 0.0), Submit)
-    client_requests.receive(4, Result(1, "job2", outcome()), 1.0)
-    (found,) = answers(client_requests.request(RequestArrived(3, "job3", named), 2.0))
+    assert frames(client_requests.on_request(RequestArrived(2, "job2", along), 0.0), Submit)
+    client_requests.on_frame(4, Result(1, "job2", outcome()), 1.0)
+    (found,) = answers(client_requests.on_request(RequestArrived(3, "job3", named), 2.0))
     assert found.cached
 
 
 def test_c1_least_recently_used_goes_first_and_bytes_are_bounded() -> None:
-    cache = Cache(CacheSettings(bytes_max=4000))
+    cache = ResultCache(CacheSettings(bytes_max=4000))
     keys = [cache_key(program(str(number)), "17") for number in range(3)]
     cache.put(keys[0], outcome(stdout=b"x" * 1000), 0.0)
     cache.put(keys[1], outcome(stdout=b"x" * 1000), 1.0)
@@ -98,7 +100,7 @@ def test_c1_least_recently_used_goes_first_and_bytes_are_bounded() -> None:
 
 def test_c1_what_is_larger_than_the_cache_is_not_kept_and_zero_switches_it_off() -> None:
     for size, kept in ((10_000, b"x" * 20_000), (0, b"")):
-        cache = Cache(CacheSettings(bytes_max=size))
+        cache = ResultCache(CacheSettings(bytes_max=size))
         cache.put(b"key", outcome(stdout=kept), 0.0)
         cache.validate()
         assert cache.get(b"key", 0.0) is None
@@ -132,7 +134,7 @@ def test_c1_the_jdks_that_the_workers_have_are_in_the_key() -> None:
 def test_c2_only_deterministic_outcomes_are_kept(verdict: Verdict) -> None:
     client_requests = connected()
     run(client_requests, 1, "same", outcome(verdict))
-    steps = client_requests.request(request(2, "job2", "same"), 2.0)
+    steps = client_requests.on_request(request(2, "job2", "same"), 2.0)
     kept = verdict in {Verdict.OK, Verdict.WRONG_ANSWER, Verdict.COMPILE_ERROR, Verdict.RUNTIME_ERROR}
     assert [answer.cached for answer in answers(steps)] == ([True] if kept else [])
 
@@ -142,7 +144,7 @@ def test_c2_what_a_compiler_that_crashed_came_to_is_not_kept() -> None:
     client_requests = connected()
     crashed = JobResult(Verdict.COMPILE_ERROR, "it gave up", Compilation(crashed=True))
     run(client_requests, 1, "same", crashed)
-    assert answers(client_requests.request(request(2, "job2", "same"), 2.0)) == []
+    assert answers(client_requests.on_request(request(2, "job2", "same"), 2.0)) == []
 
 
 # --- C3 ----------------------------------------------------------------------------------------------
@@ -151,7 +153,7 @@ def test_c2_what_a_compiler_that_crashed_came_to_is_not_kept() -> None:
 def test_c3_a_hit_says_so_and_how_old_it_is() -> None:
     client_requests = connected()
     run(client_requests, 1, "same")
-    (answer,) = answers(client_requests.request(request(2, "job2", "same"), 8.5))
+    (answer,) = answers(client_requests.on_request(request(2, "job2", "same"), 8.5))
     assert (answer.cached, answer.age_s) == (True, 7.5)
     assert answer.result == outcome()
 
@@ -161,18 +163,18 @@ def test_c3_another_epoch_empties_it(by: str) -> None:
     client_requests = connected()
     run(client_requests, 1, "same")
     if by == "heartbeat":
-        client_requests.epoch_changed(Epoch(2))
+        client_requests.on_epoch_changed(Epoch(2))
     else:
-        client_requests.welcomed(4, LEADER, Epoch(2), 2.0)
-    assert answers(client_requests.request(request(2, "job2", "same"), 3.0)) == []
+        client_requests.on_welcome(4, LEADER, Epoch(2), 2.0)
+    assert answers(client_requests.on_request(request(2, "job2", "same"), 3.0)) == []
 
 
 def test_c3_the_same_epoch_again_leaves_it() -> None:
     client_requests = connected()
     run(client_requests, 1, "same")
-    client_requests.disconnected(2.0)
-    client_requests.epoch_changed(Epoch(1))
-    assert [a.cached for a in answers(client_requests.request(request(2, "job2", "same"), 3.0))] == [True]
+    client_requests.on_disconnected(2.0)
+    client_requests.on_epoch_changed(Epoch(1))
+    assert [a.cached for a in answers(client_requests.on_request(request(2, "job2", "same"), 3.0))] == [True]
 
 
 def test_c3_no_cache_bypasses_and_no_store_is_not_kept() -> None:
@@ -180,7 +182,7 @@ def test_c3_no_cache_bypasses_and_no_store_is_not_kept() -> None:
     run(client_requests, 1, "same", keep=False)
     run(client_requests, 2, "same")
     run(client_requests, 3, "same", use_cache=False)
-    assert [a.cached for a in answers(client_requests.request(request(4, "job4", "same"), 4.0))] == [True]
+    assert [a.cached for a in answers(client_requests.on_request(request(4, "job4", "same"), 4.0))] == [True]
 
 
 # --- C4 ----------------------------------------------------------------------------------------------
@@ -188,78 +190,78 @@ def test_c3_no_cache_bypasses_and_no_store_is_not_kept() -> None:
 
 def test_c4_equal_jobs_in_flight_run_once_and_all_are_answered() -> None:
     client_requests = connected()
-    steps = client_requests.request(request(1, "job1", "same"), 0.0)
-    steps += client_requests.request(request(2, "job2", "same"), 0.1)
+    steps = client_requests.on_request(request(1, "job1", "same"), 0.0)
+    steps += client_requests.on_request(request(2, "job2", "same"), 0.1)
     assert [frame.job.id for frame in frames(steps, Submit)] == ["job1"]
-    given = answers(client_requests.receive(4, Result(1, "job1", outcome()), 1.0))
+    given = answers(client_requests.on_frame(4, Result(1, "job1", outcome()), 1.0))
     assert [(answer.request, answer.job) for answer in given] == [(1, "job1"), (2, "job1")]
-    assert client_requests.idle
+    assert client_requests.is_idle
 
 
 def test_c4_no_cache_and_differing_limits_are_not_shared() -> None:
     client_requests = connected()
-    client_requests.request(request(1, "job1", "same"), 0.0)
+    client_requests.on_request(request(1, "job1", "same"), 0.0)
     alone = request(2, "job2", "same", use_cache=False)
-    assert frames(client_requests.request(alone, 0.0), Submit)
+    assert frames(client_requests.on_request(alone, 0.0), Submit)
     third = request(3, "job3", "same")
     other = type(third)(3, "job3", msgspec.structs.replace(third.program, limits=Limits(cpu_s=1.0)))
-    assert frames(client_requests.request(other, 0.0), Submit)
+    assert frames(client_requests.on_request(other, 0.0), Submit)
 
 
 def test_c4_a_run_is_shared_within_a_tenant_as_it_waits_in_that_ones_queue() -> None:
     """An equal job of another tenant neither waits in the flooder's queue nor shares its refusal (W4)."""
     client_requests = connected()
-    client_requests.request(msgspec.structs.replace(request(1, "job1", "same"), tenant="flood"), 0.0)
+    client_requests.on_request(msgspec.structs.replace(request(1, "job1", "same"), tenant="flood"), 0.0)
     own = msgspec.structs.replace(request(2, "job2", "same"), tenant="good", share=5)
-    (frame,) = frames(client_requests.request(own, 0.01), Submit)
+    (frame,) = frames(client_requests.on_request(own, 0.01), Submit)
     assert (frame.job.id, frame.tenant, frame.share) == ("job2", "good", 5)
     for number, tenant in ((3, "flood"), (4, "good")):
         event = msgspec.structs.replace(request(number, f"job{number}", "same"), tenant=tenant)
-        assert frames(client_requests.request(event, 0.02), Submit) == [], "each tenant's runs once"
+        assert frames(client_requests.on_request(event, 0.02), Submit) == [], "each tenant's runs once"
     refusal = Refusal(RefusalReason.QUEUE_TIMEOUT, "all 4 slots stayed busy")
-    refused = answers(client_requests.receive(4, Refused(1, "job1", refusal), 10.0))
+    refused = answers(client_requests.on_frame(4, Refused(1, "job1", refusal), 10.0))
     assert [answer.request for answer in refused] == [1, 3]
-    done = answers(client_requests.receive(4, Result(1, "job2", outcome()), 10.1))
+    done = answers(client_requests.on_frame(4, Result(1, "job2", outcome()), 10.1))
     assert [answer.request for answer in done] == [2, 4]
     client_requests.validate()
-    assert client_requests.idle
+    assert client_requests.is_idle
 
 
 def test_c4_one_waiters_leaving_does_not_cancel_the_others() -> None:
     client_requests = connected()
-    client_requests.request(request(1, "job1", "same"), 0.0)
-    client_requests.request(request(2, "job2", "same"), 0.0)
-    assert frames(client_requests.abandon(1, 0.5), Withdraw) == []
-    assert frames(client_requests.abandon(2, 0.6), Withdraw) == [Withdraw(("job1",))]
-    assert client_requests.idle
+    client_requests.on_request(request(1, "job1", "same"), 0.0)
+    client_requests.on_request(request(2, "job2", "same"), 0.0)
+    assert frames(client_requests.on_request_abandoned(1, 0.5), Withdraw) == []
+    assert frames(client_requests.on_request_abandoned(2, 0.6), Withdraw) == [Withdraw(("job1",))]
+    assert client_requests.is_idle
 
 
 def test_c4_each_waiter_has_its_own_deadline() -> None:
     client_requests = connected()
-    client_requests.request(request(1, "job1", "same"), 0.0)
-    client_requests.request(request(2, "job2", "same"), 20.0)
+    client_requests.on_request(request(1, "job1", "same"), 0.0)
+    client_requests.on_request(request(2, "job2", "same"), 20.0)
     assert [answer.request for answer in answers(client_requests.tick(60.0))] == [1]
     assert [
-        answer.request for answer in answers(client_requests.receive(4, Result(1, "job1", outcome()), 61.0))
+        answer.request for answer in answers(client_requests.on_frame(4, Result(1, "job1", outcome()), 61.0))
     ] == [2]
 
 
 def test_c4_a_run_is_shared_only_while_half_of_its_deadline_is_left() -> None:
     client_requests = connected()
-    client_requests.request(request(1, "job1", "same"), 0.0)
-    assert not frames(client_requests.request(request(2, "job2", "same"), 30.0), Submit)
-    (own,) = frames(client_requests.request(request(3, "job3", "same"), 30.1), Submit)
+    client_requests.on_request(request(1, "job1", "same"), 0.0)
+    assert not frames(client_requests.on_request(request(2, "job2", "same"), 30.0), Submit)
+    (own,) = frames(client_requests.on_request(request(3, "job3", "same"), 30.1), Submit)
     assert own.job.id == "job3"
     assert own.remaining_s == pytest.approx(60.0), "it does not end with the first client's patience"
-    assert not frames(client_requests.request(request(4, "job4", "same"), 31.0), Submit), (
+    assert not frames(client_requests.on_request(request(4, "job4", "same"), 31.0), Submit), (
         "shared with the newer run"
     )
     client_requests.validate()
-    first = answers(client_requests.receive(4, Result(1, "job1", outcome()), 32.0))
-    second = answers(client_requests.receive(4, Result(1, "job3", outcome()), 33.0))
+    first = answers(client_requests.on_frame(4, Result(1, "job1", outcome()), 32.0))
+    second = answers(client_requests.on_frame(4, Result(1, "job3", outcome()), 33.0))
     assert [[answer.request for answer in given] for given in (first, second)] == [[1, 2], [3, 4]]
     client_requests.validate()
-    assert client_requests.idle
+    assert client_requests.is_idle
 
 
 # --- chance and time ---------------------------------------------------------------------------------
@@ -270,10 +272,10 @@ DICE = msgspec.structs.replace(outcome(stdout=b"4"), compilation=Compilation(var
 def test_c2_what_chance_decides_is_not_kept_unless_a_setting_says_so() -> None:
     for asked, kept in ((False, []), (True, [True])):
         settings = CacheSettings(nondeterministic=asked)
-        client_requests = Requests(WorkSettings(), GatewaySettings(), settings, GATEWAY)
-        client_requests.welcomed(4, LEADER, Epoch(1), 0.0)
+        client_requests = ClientRequests(WorkSettings(), GatewaySettings(), settings, GATEWAY)
+        client_requests.on_welcome(4, LEADER, Epoch(1), 0.0)
         run(client_requests, 1, "dice", DICE)
-        again = client_requests.request(request(2, "job2", "dice"), 2.0)
+        again = client_requests.on_request(request(2, "job2", "dice"), 2.0)
         assert [answer.cached for answer in answers(again)] == kept
 
 
@@ -292,39 +294,39 @@ def test_c2_every_run_of_an_outcome_counts(last: Run, cached: bool, coalesced: b
     result = JobResult(Verdict.WRONG_ANSWER, "", Compilation(), (Run(Verdict.WRONG_ANSWER), last))
     client_requests = connected()
     for number in (1, 2):
-        client_requests.request(request(number, f"job{number}", "same"), 0.0)
-    steps = client_requests.receive(4, Result(1, "job1", result), 1.0)
+        client_requests.on_request(request(number, f"job{number}", "same"), 0.0)
+    steps = client_requests.on_frame(4, Result(1, "job1", result), 1.0)
     assert [answer.request for answer in answers(steps)] == ([1, 2] if coalesced else [1])
-    assert bool(answers(client_requests.request(request(3, "job3", "same"), 2.0))) is cached
+    assert bool(answers(client_requests.on_request(request(3, "job3", "same"), 2.0))) is cached
     client_requests.validate()
 
 
 def test_c4_equal_requests_are_run_each_where_chance_decides() -> None:
     client_requests = connected()
-    client_requests.request(request(1, "job1", "dice", progress=True), 0.0)
-    client_requests.request(request(2, "job2", "dice"), 1.0)
-    client_requests.request(request(3, "job3", "dice", progress=True), 2.0)
-    client_requests.request(request(4, "job2", "dice"), 3.0)  # the same idempotency key as the second
-    steps = client_requests.receive(4, Result(1, "job1", DICE), 5.0)
+    client_requests.on_request(request(1, "job1", "dice", progress=True), 0.0)
+    client_requests.on_request(request(2, "job2", "dice"), 1.0)
+    client_requests.on_request(request(3, "job3", "dice", progress=True), 2.0)
+    client_requests.on_request(request(4, "job2", "dice"), 3.0)  # the same idempotency key as the second
+    steps = client_requests.on_frame(4, Result(1, "job1", DICE), 5.0)
     client_requests.validate()
     assert [answer.request for answer in answers(steps)] == [1]
     again = frames(steps, Submit)
     assert [frame.job.id for frame in again] == ["job2", "job3"]
     assert [frame.remaining_s for frame in again] == [56.0, 57.0], "each keeps its client's deadline"
     assert [frame.job.progress for frame in again] == [False, True]
-    steps = client_requests.receive(4, Result(1, "job2", DICE), 6.0)
+    steps = client_requests.on_frame(4, Result(1, "job2", DICE), 6.0)
     assert [answer.request for answer in answers(steps)] == [2, 4]
     client_requests.validate()
-    later = [client_requests.request(request(number, f"job{number}", "dice"), 7.0) for number in (5, 6)]
+    later = [client_requests.on_request(request(number, f"job{number}", "dice"), 7.0) for number in (5, 6)]
     assert [len(frames(each, Submit)) for each in later] == [1, 1], "known to vary, they wait for no other"
 
 
 def test_c4_a_coalesced_request_sees_no_live_output_of_a_nondeterministic_run() -> None:
     client_requests = connected()
     for number in (1, 2):
-        client_requests.request(request(number, f"job{number}", "dice", progress=True), 0.0)
+        client_requests.on_request(request(number, f"job{number}", "dice", progress=True), 0.0)
     frame = Progressed(Epoch(1), 1, DispatchKey("job1", 1, 1), compilation=DICE.compilation)
-    steps = client_requests.receive(4, frame, 1.0)
+    steps = client_requests.on_frame(4, frame, 1.0)
     client_requests.validate()
     assert [step.requests for step in steps if isinstance(step, StreamProgress)] == [(1,)]
     assert [submit.job.id for submit in frames(steps, Submit)] == ["job2"]
@@ -333,9 +335,9 @@ def test_c4_a_coalesced_request_sees_no_live_output_of_a_nondeterministic_run() 
 def test_c4_a_request_whose_first_client_left_gets_the_run() -> None:
     client_requests = connected()
     for number in (1, 2, 3):
-        client_requests.request(request(number, f"job{number}", "dice"), 0.0)
-    client_requests.abandon(1, 1.0)
-    steps = client_requests.receive(4, Result(1, "job1", DICE), 5.0)
+        client_requests.on_request(request(number, f"job{number}", "dice"), 0.0)
+    client_requests.on_request_abandoned(1, 1.0)
+    steps = client_requests.on_frame(4, Result(1, "job1", DICE), 5.0)
     assert [answer.request for answer in answers(steps)] == [2]
     assert [frame.job.id for frame in frames(steps, Submit)] == ["job3"]
     client_requests.validate()
@@ -346,10 +348,10 @@ def test_c3_a_fresh_run_replaces_what_is_kept_and_is_shared_with_nobody() -> Non
     run(client_requests, 1, "same", outcome(stdout=b"first"))
     run(client_requests, 2, "same", outcome(stdout=b"second"), use_cache=False)
     run(client_requests, 3, "same", outcome(stdout=b"third"), use_cache=False, keep=False)
-    (again,) = answers(client_requests.request(request(4, "job4", "same"), 4.0))
+    (again,) = answers(client_requests.on_request(request(4, "job4", "same"), 4.0))
     assert again.result.runs[0].stdout == b"second"
     for number in (5, 6):
-        fresh = client_requests.request(request(number, f"job{number}", "same", use_cache=False), 5.0)
+        fresh = client_requests.on_request(request(number, f"job{number}", "same", use_cache=False), 5.0)
         assert frames(fresh, Submit)
     client_requests.validate()
 
@@ -369,12 +371,12 @@ def owned(number: int, tenant: str, *, stored: bool) -> RequestArrived:
 @pytest.mark.parametrize("other", ["bob", ""])
 def test_c5_a_tenant_gets_neither_the_run_nor_the_cached_result_of_another(stored, other) -> None:
     client_requests = connected()
-    client_requests.request(owned(1, "ann", stored=stored), 0.0)
-    assert frames(client_requests.request(owned(2, "eve", stored=stored), 0.0), Submit)
-    assert len(answers(client_requests.receive(4, Result(1, "job1", outcome()), 1.0))) == 1
-    (submit,) = frames(client_requests.request(owned(3, other, stored=stored), 2.0), Submit)
+    client_requests.on_request(owned(1, "ann", stored=stored), 0.0)
+    assert frames(client_requests.on_request(owned(2, "eve", stored=stored), 0.0), Submit)
+    assert len(answers(client_requests.on_frame(4, Result(1, "job1", outcome()), 1.0))) == 1
+    (submit,) = frames(client_requests.on_request(owned(3, other, stored=stored), 2.0), Submit)
     assert submit.job.tenant == (other or ANONYMOUS)
-    (own,) = answers(client_requests.request(owned(4, "ann", stored=not stored), 2.0))
+    (own,) = answers(client_requests.on_request(owned(4, "ann", stored=not stored), 2.0))
     assert own.cached
     client_requests.validate()
 
@@ -382,7 +384,7 @@ def test_c5_a_tenant_gets_neither_the_run_nor_the_cached_result_of_another(store
 def test_c5_a_request_that_leaves_a_shared_run_keeps_its_owner() -> None:
     client_requests = connected()
     for number in (1, 2):
-        client_requests.request(owned(number, "ann", stored=True), 0.0)
+        client_requests.on_request(owned(number, "ann", stored=True), 0.0)
     varying = JobResult(Verdict.OK, compilation=Compilation(varies=True))
-    (submit,) = frames(client_requests.receive(4, Result(1, "job1", varying), 1.0), Submit)
+    (submit,) = frames(client_requests.on_frame(4, Result(1, "job1", varying), 1.0), Submit)
     assert (submit.tenant, submit.job.tenant) == ("@jobs", "ann")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.core.jobs.gateway.cancellations import LOST_S, TOLD_MAX, Cancellations
+from cluster.core.jobs.gateway.cancellations import RESEND_WINDOW_S, SENT_MAX, Cancellations
 from tests.simulation.schedule import LEADER, Cut, Schedule, ScheduledRequest, list_both_directions
 from tests.simulation.simulation import Simulation
 
@@ -31,20 +31,20 @@ def test_w9_what_was_said_shortly_before_a_channel_ended_is_said_again() -> None
     assert cancellations.take(1.0) == ("early",)
     for job in ("late", "wanted again"):
         cancellations.add(job)
-    assert cancellations.take(1.5 + LOST_S) == ("late", "wanted again")
-    cancellations.channel_ended(2.0 + LOST_S)
+    assert cancellations.take(1.5 + RESEND_WINDOW_S) == ("late", "wanted again")
+    cancellations.on_channel_lost(2.0 + RESEND_WINDOW_S)
     cancellations.add("since")
-    cancellations.wanted("wanted again")
+    cancellations.discard("wanted again")
     assert cancellations.take(20.0) == ("late", "since")
     assert not cancellations.take(20.0)
-    cancellations.channel_ended(20.0 + 2 * LOST_S)
-    assert not cancellations.take(20.0 + 2 * LOST_S)
+    cancellations.on_channel_lost(20.0 + 2 * RESEND_WINDOW_S)
+    assert not cancellations.take(20.0 + 2 * RESEND_WINDOW_S)
 
 
 def test_w9_what_is_remembered_is_bounded() -> None:
     cancellations = Cancellations()
-    for number in range(TOLD_MAX + 5):
+    for number in range(SENT_MAX + 5):
         cancellations.add(str(number))
         cancellations.take(0.0)
-    cancellations.channel_ended(0.0)
-    assert len(cancellations.take(0.0)) == TOLD_MAX
+    cancellations.on_channel_lost(0.0)
+    assert len(cancellations.take(0.0)) == SENT_MAX

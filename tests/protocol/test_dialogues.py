@@ -10,7 +10,7 @@ from cluster.config.dialogues import DialogueSettings
 from cluster.core.dialogue_events import Compiled, Output, Restarted, Waiting
 from cluster.core.effects import FeedRun, ResumeRun, StartRun, StreamDialogue
 from cluster.core.events import InputArrived, RunProgressed
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.gateway.dialogue import Dialogue, InputRefused
@@ -51,28 +51,28 @@ class Gateway:
 
     def __init__(self, features=FEATURES, **limits):
         work = WorkSettings(dialogues=DialogueSettings(**limits))
-        self.requests = Requests(work, GatewaySettings(), CacheSettings(), GATEWAY)
-        self.requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0, frozenset(features))
+        self.requests = ClientRequests(work, GatewaySettings(), CacheSettings(), GATEWAY)
+        self.requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0, frozenset(features))
         self.first = self.ask(1, "a")
 
     def ask(self, number, name, interactive=True, **flags):
-        return self.requests.request(
+        return self.requests.on_request(
             request(number, name, "class A {}", interactive=interactive, **flags), 0.0
         )
 
     def type(self, data, end=False):
-        return self.requests.add_input(InputArrived(1, data, end), 0.0)
+        return self.requests.on_input(InputArrived(1, data, end), 0.0)
 
     def report(self, data=b"", offset=0, *, run=1, compilation=COMPILED, **state):
         pieces = (Piece(0, Stream.STDOUT, offset, data),)
         dialogue = DialogueState(run, stdout=offset + len(data), **state)
-        steps = self.requests.receive(CHANNEL, Progressed(EPOCH, 2, KEY, compilation, pieces, dialogue), 0.0)
+        steps = self.requests.on_frame(CHANNEL, Progressed(EPOCH, 2, KEY, compilation, pieces, dialogue), 0.0)
         self.requests.validate()
         return steps
 
     def end(self, stdout):
         done = JobResult(Verdict.OK, "", COMPILED, (Run(Verdict.OK, stdout=stdout),))
-        return self.requests.receive(CHANNEL, Result(EPOCH, "a", done), 0.0)
+        return self.requests.on_frame(CHANNEL, Result(EPOCH, "a", done), 0.0)
 
 
 def test_d2_input_is_sent_in_parts_and_repeated_until_it_is_acknowledged():
@@ -147,7 +147,7 @@ def test_d5_a_program_that_never_reads_is_cached_whatever_its_client_sends():
 def test_d5_dialogues_are_neither_shared_nor_cached_nor_served_a_batch_result():
     gateway = Gateway()
     assert frames(gateway.ask(2, "batch", interactive=False), Submit)
-    gateway.requests.receive(CHANNEL, Result(EPOCH, "batch", outcome()), 0.0)
+    gateway.requests.on_frame(CHANNEL, Result(EPOCH, "batch", outcome()), 0.0)
     assert frames(gateway.ask(3, "b"), Submit)
     gateway.report(waiting=True)
     gateway.type(b"", end=True)
@@ -160,7 +160,7 @@ def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
     assert "this tenant has 1" in answers(gateway.ask(2, "b"))[0].result.message
     assert not answers(gateway.ask(3, "c", tenant="other"))
     assert answers(gateway.ask(4, "d", tenant="third"))[0].result.reason is RefusalReason.OVERLOADED
-    gateway.requests.abandon(1, 0.0)
+    gateway.requests.on_request_abandoned(1, 0.0)
     assert not answers(gateway.ask(5, "e"))
     gateway.requests.validate()
 
@@ -175,7 +175,7 @@ def test_v3_an_old_leader_gets_neither_job_nor_input_and_the_client_the_reason()
 def test_v3_a_running_dialogue_waits_for_a_newer_leader_before_it_fails():
     gateway = Gateway()
     gateway.report(waiting=True)
-    steps = gateway.requests.welcomed(CHANNEL + 1, LEADER, EPOCH, 0.0, frozenset(FEATURES) - {INTERACTIVE})
+    steps = gateway.requests.on_welcome(CHANNEL + 1, LEADER, EPOCH, 0.0, frozenset(FEATURES) - {INTERACTIVE})
     steps = (*steps, *gateway.type(b"x"), *gateway.requests.tick(2.0))
     assert not answers(steps)
     steps = (*steps, *gateway.requests.tick(10.0))
@@ -209,17 +209,17 @@ def test_d2_d6_the_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot()
 
 def test_d2_d6_a_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(1, LEADER))
-    executor.capacity(1, 0.0)
-    executor.welcomed(CHANNEL, EPOCH, 0.0)
+    executor.on_capacity_changed(1, 0.0)
+    executor.on_welcome(CHANNEL, EPOCH, 0.0)
 
     def order(frame):
-        return executor.receive(CHANNEL, LEADER, BOOT, frame, 0.0)
+        return executor.on_frame(CHANNEL, LEADER, BOOT, frame, 0.0)
 
     def starts(asked):
         return any(isinstance(step, StartRun) for step in order(Assign(EPOCH, 1, asked, 60.0)))
 
     def report(slot):
-        return executor.run_progressed(RunProgressed("a", dialogue=DialogueState(1, slot=slot)))
+        return executor.on_run_progressed(RunProgressed("a", dialogue=DialogueState(1, slot=slot)))
 
     assert starts(interactive("a"))
     assert order(Feed(EPOCH, "a", 1)) == (FeedRun(Feed(EPOCH, "a", 1)),)
@@ -227,7 +227,7 @@ def test_d2_d6_a_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs()
     report(SlotUse.RELEASED)
     assert starts(job("b"))
     assert ResumeRun("a") not in report(SlotUse.WANTED)
-    assert ResumeRun("a") in executor.run_finished("b", outcome(), 0.0)
+    assert ResumeRun("a") in executor.on_run_finished("b", outcome(), 0.0)
     report(SlotUse.WANTED)  # sent before it was resumed
     assert not starts(job("c"))
     executor.validate()

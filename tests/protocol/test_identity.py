@@ -13,7 +13,7 @@ from cluster.core.consensus.election import Election
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Log, Persist, SendDatagram
 from cluster.core.events import DatagramArrived
-from cluster.core.jobs.handshake import Handshake, Peer
+from cluster.core.jobs.handshake import ChannelPeer, Handshake
 from cluster.core.quorum import VoterSet, compute_quorum
 from cluster.core.record import Record
 from cluster.errors import ConfigError
@@ -373,16 +373,16 @@ def test_v5_the_digest_of_a_profile_is_that_of_every_release() -> None:
 def test_g7_node_with_other_intervals_is_refused() -> None:
     voter_set = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
     leader = Handshake("c", NodeId(1), Role.PEER, "lan", voter_set)
-    peer = Peer(NodeId(2), Role.PEER, dialled=False)
+    peer = ChannelPeer(NodeId(2), Role.PEER, dialled=False)
 
     def build_hello(timing: str) -> Hello:
         handshake = Handshake("c", NodeId(2), Role.PEER, timing, voter_set)
-        return handshake.hello(
+        return handshake.build_hello(
             boot=1, epoch=Epoch(1), slots=1, java="17", running=(), kept=(), draining=False
         )
 
-    assert not leader.problem_with(peer, build_hello("lan"))
-    assert "G7" in leader.problem_with(peer, build_hello("slow"))
+    assert not leader.check_hello(peer, build_hello("lan"))
+    assert "G7" in leader.check_hello(peer, build_hello("slow"))
 
 
 def test_l4_a_guard_shorter_than_the_lease_allows_is_refused() -> None:

@@ -565,11 +565,11 @@ def test_l5_a_higher_leaders_own_heartbeat_ends_leadership_and_is_followed() -> 
 
 def claim_epoch(world: World, node: NodeId, claim: str, epoch: int) -> None:
     """Let the node tell the leader on its channel that this epoch is established, whether true or not."""
-    channel = world.core(node).work.channel_to(leader_of(world))
+    channel = world.core(node).work.find_channel_to(leader_of(world))
     assert channel is not None
     voter_set = VoterSet.of(world.cluster, world.peers)
     handshake = Handshake(world.cluster, node, world.role(node), "same", voter_set)
-    hello = handshake.hello(
+    hello = handshake.build_hello(
         boot=world.incarnations[node].boot, epoch=epoch, slots=2, java="", running=(), kept=(), draining=False
     )
     world._send_frame(node, channel, Fenced(epoch) if claim == "FENCED" else hello)

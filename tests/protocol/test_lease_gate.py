@@ -28,7 +28,9 @@ def handshake(node: NodeId) -> Handshake:
 
 
 def hello(node: NodeId, epoch: int = EPOCH) -> Hello:
-    said = handshake(node).hello(boot=1, epoch=epoch, slots=2, java="", running=(), kept=(), draining=False)
+    said = handshake(node).build_hello(
+        boot=1, epoch=epoch, slots=2, java="", running=(), kept=(), draining=False
+    )
     return replace(said, node=node)
 
 
@@ -38,7 +40,7 @@ def lease_gate(*, leads: bool = True) -> tuple[LeaseGate, DurableState]:
         Record("c", ME, VOTERS.hash, boot=1, may_vote=True, accepted=6, fence_epoch=6)
     )
     connections = Connections()
-    connections.opened(ChannelOpened(CHANNEL, TWO, Role.PEER, dialled=False))
+    connections.on_opened(ChannelOpened(CHANNEL, TWO, Role.PEER, dialled=False))
     made = LeaseGate(handshake(ME), durable_state, WorkSettings(), connections)
     if leads:
         made.start_leading(EPOCH, 0.0, frozenset(), hello(ME))

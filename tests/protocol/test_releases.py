@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import OWN_CHANNEL
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
 from cluster.version import PROTOCOL_VERSION
@@ -34,8 +34,8 @@ NEW = frozenset(FEATURES)
 OLD: frozenset[str] = frozenset()
 
 
-def gateway() -> Requests:
-    return Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
+def gateway() -> ClientRequests:
+    return ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
 
 
 def build_request(number: int, name: str, *, assertions: bool):
@@ -60,15 +60,15 @@ def test_v2_leader_sends_its_features_in_welcome() -> None:
 def test_v3_job_waits_for_a_leader_with_its_features() -> None:
     """A leader of an earlier release would pass the job on without the fields that it does not know."""
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0, OLD)
-    assert frames(client_requests.request(build_request(1, "new", assertions=True), 0.0), Submit) == []
-    (plain,) = frames(client_requests.request(build_request(2, "plain", assertions=False), 0.0), Submit)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, OLD)
+    assert frames(client_requests.on_request(build_request(1, "new", assertions=True), 0.0), Submit) == []
+    (plain,) = frames(client_requests.on_request(build_request(2, "plain", assertions=False), 0.0), Submit)
     assert plain.job.id == "plain"
     assert plain.job.needs == ()
     client_requests.validate()
     (sent,) = (
         frame
-        for frame in frames(client_requests.welcomed(5, NodeId(3), Epoch(2), 1.0, NEW), Submit)
+        for frame in frames(client_requests.on_welcome(5, NodeId(3), Epoch(2), 1.0, NEW), Submit)
         if frame.job.id == "new"
     )
     assert sent.job.needs == (ASSERTIONS,)
@@ -77,8 +77,8 @@ def test_v3_job_waits_for_a_leader_with_its_features() -> None:
 
 def test_v3_refusal_names_the_feature_that_the_leader_lacks() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0, OLD)
-    client_requests.request(build_request(1, "new", assertions=True), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, OLD)
+    client_requests.on_request(build_request(1, "new", assertions=True), 0.0)
     (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is RefusalReason.NO_WORKER

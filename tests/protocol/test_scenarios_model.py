@@ -286,4 +286,4 @@ def are_workers_idle(simulation: Simulation) -> bool:
     """Whether no worker still runs or keeps anything."""
     incarnations = [host.incarnation for host in simulation.cluster.hosts.values()]
     executors = [incarnation.core.work.executor for incarnation in incarnations if incarnation is not None]
-    return all(work is None or work.idle for work in executors)
+    return all(work is None or work.is_idle for work in executors)

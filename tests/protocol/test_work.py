@@ -8,7 +8,7 @@ import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import CloseChannel, Persist, StartRun, StopRun
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import MAX_EPOCH_JUMP, Epoch, NodeId, Role
@@ -70,18 +70,18 @@ def leading(*workers: int, slots: int = 1, awaited: frozenset[NodeId] = NOBODY) 
 def executing(slots: int = 1, fence: int = 1) -> Executor:
     """A worker that its leader welcomed on channel 7."""
     executor = Executor(SETTINGS, NodeId(1), durable_state(fence, LEADER))
-    executor.capacity(slots, 0.0)
-    executor.welcomed(7, EPOCH, 0.0)
+    executor.on_capacity_changed(slots, 0.0)
+    executor.on_welcome(7, EPOCH, 0.0)
     return executor
 
 
-def gateway(**settings: Any) -> Requests:
-    return Requests(SETTINGS, GatewaySettings(**settings), CacheSettings(), GATEWAY)
+def gateway(**settings: Any) -> ClientRequests:
+    return ClientRequests(SETTINGS, GatewaySettings(**settings), CacheSettings(), GATEWAY)
 
 
 def assign(executor: Executor, name: str, attempt: int = 1, epoch: int = 1, now: float = 0.0) -> list[object]:
     frame = Assign(epoch, attempt, job(name), 60.0)
-    return list(quiet(executor.receive(7, LEADER, BOOT, frame, now)))
+    return list(quiet(executor.on_frame(7, LEADER, BOOT, frame, now)))
 
 
 # --- W1 ----------------------------------------------------------------------------------------------
@@ -89,17 +89,17 @@ def assign(executor: Executor, name: str, attempt: int = 1, epoch: int = 1, now:
 
 def test_w1_the_gateway_owns_a_job_until_its_client_has_the_answer() -> None:
     client_requests = gateway()
-    client_requests.request(request(1, "a"), 0.0)
-    first = frames(client_requests.welcomed(4, LEADER, EPOCH, 0.1), Submit)
-    client_requests.disconnected(1.0)
-    second = frames(client_requests.welcomed(5, NodeId(3), Epoch(2), 1.5), Submit)
+    client_requests.on_request(request(1, "a"), 0.0)
+    first = frames(client_requests.on_welcome(4, LEADER, EPOCH, 0.1), Submit)
+    client_requests.on_disconnected(1.0)
+    second = frames(client_requests.on_welcome(5, NodeId(3), Epoch(2), 1.5), Submit)
     assert [(s.job.id, s.job.gateway, s.again) for s in first + second] == [
         ("a", GATEWAY, False),
         ("a", GATEWAY, True),
     ]
-    steps = client_requests.receive(5, Result(2, "a", outcome()), 2.0)
+    steps = client_requests.on_frame(5, Result(2, "a", outcome()), 2.0)
     assert [(a.request, a.job) for a in answers(steps)] == [(1, "a")]
-    assert client_requests.idle
+    assert client_requests.is_idle
 
 
 # --- W2 ----------------------------------------------------------------------------------------------
@@ -114,10 +114,10 @@ def test_w2_a_worker_without_a_leader_keeps_jobs_and_results_and_reports_them() 
     executor = executing(slots=2)
     assign(executor, "a")
     assign(executor, "b")
-    executor.disconnected(1.0)
-    assert frames(executor.run_finished("a", outcome(), 2.0), Finished) == []
-    assert executor.hello_fields() == (2, (DispatchKey("b", 1, 1),), (DispatchKey("a", 1, 1),), False)
-    again = frames(executor.welcomed(8, Epoch(2), 3.0), Finished, 8)
+    executor.on_disconnected(1.0)
+    assert frames(executor.on_run_finished("a", outcome(), 2.0), Finished) == []
+    assert executor.prepare_hello() == (2, (DispatchKey("b", 1, 1),), (DispatchKey("a", 1, 1),), False)
+    again = frames(executor.on_welcome(8, Epoch(2), 3.0), Finished, 8)
     assert [frame.key.job for frame in again] == ["a"]
 
 
@@ -194,11 +194,11 @@ def test_w4_a_worker_takes_at_most_its_slots() -> None:
 def test_w4_slots_that_change_between_hello_and_welcome_are_told_after_it() -> None:
     """Otherwise the leader would never learn of a compiler that became ready just then, while it leads."""
     executor = Executor(SETTINGS, NodeId(1), durable_state(1, LEADER))
-    assert executor.hello_fields()[0] == 0
-    assert executor.capacity(2, 0.0) == ()
-    assert frames(executor.welcomed(7, EPOCH, 0.0), Slots) == [Slots(2)]
-    executor.hello_fields()
-    assert frames(executor.welcomed(8, EPOCH, 0.0), Slots) == []
+    assert executor.prepare_hello()[0] == 0
+    assert executor.on_capacity_changed(2, 0.0) == ()
+    assert frames(executor.on_welcome(7, EPOCH, 0.0), Slots) == [Slots(2)]
+    executor.prepare_hello()
+    assert frames(executor.on_welcome(8, EPOCH, 0.0), Slots) == []
 
 
 # --- W5 ----------------------------------------------------------------------------------------------
@@ -208,7 +208,7 @@ def test_w5_a_job_that_runs_answers_for_the_newest_attempt() -> None:
     executor = executing()
     assign(executor, "a", attempt=1)
     assert assign(executor, "a", attempt=2) == []
-    (finished,) = frames(executor.run_finished("a", outcome(), 1.0), Finished)
+    (finished,) = frames(executor.on_run_finished("a", outcome(), 1.0), Finished)
     assert finished.key == DispatchKey("a", 1, 2)
     assert finished.outcome.worker == 1
 
@@ -216,8 +216,8 @@ def test_w5_a_job_that_runs_answers_for_the_newest_attempt() -> None:
 def test_w5_a_stored_result_answers_a_new_attempt_without_a_run() -> None:
     executor = executing()
     assign(executor, "a")
-    executor.run_finished("a", outcome(), 1.0)
-    steps = executor.receive(7, NodeId(3), BOOT, Assign(2, 1, job("a"), 60.0), 2.0)
+    executor.on_run_finished("a", outcome(), 1.0)
+    steps = executor.on_frame(7, NodeId(3), BOOT, Assign(2, 1, job("a"), 60.0), 2.0)
     (write,) = (step for step in steps if isinstance(step, Persist))
     assert [frame.key for frame in frames(write.then, Finished)] == [DispatchKey("a", 2, 1)]
     assert not any(isinstance(step, StartRun) for step in write.then)
@@ -226,8 +226,8 @@ def test_w5_a_stored_result_answers_a_new_attempt_without_a_run() -> None:
 def test_w5_one_attempt_runs_once() -> None:
     executor = executing()
     assign(executor, "a")
-    executor.run_finished("a", outcome(), 1.0)
-    executor.receive(7, LEADER, BOOT, Release(("a",)), 1.5)
+    executor.on_run_finished("a", outcome(), 1.0)
+    executor.on_frame(7, LEADER, BOOT, Release(("a",)), 1.5)
     assert frames(assign(executor, "a"), Returned) == [Returned(DispatchKey("a", 1, 1))]
     assert any(isinstance(step, StartRun) for step in assign(executor, "a", attempt=2))
 
@@ -235,23 +235,23 @@ def test_w5_one_attempt_runs_once() -> None:
 def test_w5_stored_results_are_bounded_by_bytes_and_age_but_never_the_newest() -> None:
     settings = WorkSettings(kept_bytes=3000, kept_s=60.0)
     executor = Executor(settings, NodeId(1), durable_state(1, LEADER))
-    executor.capacity(9, 0.0)
+    executor.on_capacity_changed(9, 0.0)
     for number, name in enumerate("abc"):
         assign(executor, name)
-        executor.run_finished(name, outcome(stdout=b"x" * 1000), float(number))
+        executor.on_run_finished(name, outcome(stdout=b"x" * 1000), float(number))
         executor.validate()
-    assert [key.job for key in executor.hello_fields()[2]] == ["c"]
+    assert [key.job for key in executor.prepare_hello()[2]] == ["c"]
     assign(executor, "d")
-    executor.run_finished("d", outcome(), 10.0)
+    executor.on_run_finished("d", outcome(), 10.0)
     assert executor.next_deadline() == 62.0
     executor.tick(1000.0)
-    assert [key.job for key in executor.hello_fields()[2]] == ["d"]
+    assert [key.job for key in executor.prepare_hello()[2]] == ["d"]
 
 
 def test_l6_work_of_a_lower_epoch_or_another_leader_of_the_same_is_fenced() -> None:
     executor = executing(fence=4)
     for epoch, leader in ((3, LEADER), (4, NodeId(2))):
-        steps = executor.receive(7, leader, BOOT, Assign(epoch, 1, job("a"), 9.0), 0.0)
+        steps = executor.on_frame(7, leader, BOOT, Assign(epoch, 1, job("a"), 9.0), 0.0)
         assert quiet(steps) == [s for s in steps if frames([s], Fenced)]
         assert frames(steps, Fenced, 7) == [Fenced(4)]
 
@@ -268,15 +268,15 @@ def test_n4_a_worker_fences_with_what_is_on_disk() -> None:
     """Otherwise the worker could announce an epoch that a crash then makes it forget."""
     state = durable_state(1, LEADER)
     executor = Executor(SETTINGS, NodeId(1), state)
-    executor.capacity(2, 0.0)
-    (fence,) = quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("a"), 9.0), 0.0))
+    executor.on_capacity_changed(2, 0.0)
+    (fence,) = quiet(executor.on_frame(7, NodeId(3), BOOT, Assign(6, 1, job("a"), 9.0), 0.0))
     assert isinstance(fence, Persist)
-    (waits,) = quiet(executor.receive(8, LEADER, BOOT, Assign(1, 1, job("b"), 9.0), 0.0))
+    (waits,) = quiet(executor.on_frame(8, LEADER, BOOT, Assign(1, 1, job("b"), 9.0), 0.0))
     assert isinstance(waits, Persist)
     assert frames(waits.then, Fenced, 8) == [Fenced(6)]
     state.on_persisted(fence.token)
     state.on_persisted(waits.token)
-    assert frames(executor.receive(9, LEADER, BOOT, CancelRun(1, ("b",)), 0.0), Fenced, 9) == [Fenced(6)]
+    assert frames(executor.on_frame(9, LEADER, BOOT, CancelRun(1, ("b",)), 0.0), Fenced, 9) == [Fenced(6)]
 
 
 def test_n6_an_order_of_an_epoch_far_beyond_any_raises_no_fence() -> None:
@@ -284,25 +284,25 @@ def test_n6_an_order_of_an_epoch_far_beyond_any_raises_no_fence() -> None:
     executor = executing(fence=4)
     far = 4 + MAX_EPOCH_JUMP + 1
     for order in (Assign(far, 1, job("a"), 60.0), CancelRun(far, ("a",))):
-        assert frames(executor.receive(7, LEADER, BOOT, order, 0.0), Fenced, 7) == [Fenced(4)]
+        assert frames(executor.on_frame(7, LEADER, BOOT, order, 0.0), Fenced, 7) == [Fenced(4)]
     assert executor.load()[1] == 0
 
 
 def test_l6_the_first_work_of_a_higher_epoch_starts_once_the_fence_is_durable() -> None:
     state = durable_state(1, LEADER)
     executor = Executor(SETTINGS, NodeId(1), state)
-    executor.capacity(2, 0.0)
-    (write,) = quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("a"), 9.0), 0.0))
+    executor.on_capacity_changed(2, 0.0)
+    (write,) = quiet(executor.on_frame(7, NodeId(3), BOOT, Assign(6, 1, job("a"), 9.0), 0.0))
     assert isinstance(write, Persist)
     assert (write.record.fence_epoch, write.record.fence_leader) == (6, 3)
     assert [type(step) for step in quiet(write.then)] == [StartRun]
-    (second,) = quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("b"), 9.0), 0.0))
+    (second,) = quiet(executor.on_frame(7, NodeId(3), BOOT, Assign(6, 1, job("b"), 9.0), 0.0))
     assert isinstance(second, Persist), "equal, but not yet on disk (N4)"
     state.on_persisted(write.token)
     state.on_persisted(second.token)
-    executor.run_finished("a", outcome(), 1.0)
+    executor.on_run_finished("a", outcome(), 1.0)
     assert [
-        type(s) for s in quiet(executor.receive(7, NodeId(3), BOOT, Assign(6, 1, job("c"), 9.0), 1.0))
+        type(s) for s in quiet(executor.on_frame(7, NodeId(3), BOOT, Assign(6, 1, job("c"), 9.0), 1.0))
     ] == [StartRun]
 
 
@@ -381,11 +381,11 @@ def test_w6_a_job_that_lost_three_workers_ends() -> None:
 
 def test_w6_the_gateway_keeps_the_count_across_leaders() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
-    client_requests.receive(4, LossCounted(1, "a", 2), 1.0)
-    client_requests.disconnected(2.0)
-    assert [s.losses for s in frames(client_requests.welcomed(5, LEADER, Epoch(2), 3.0), Submit)] == [2]
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
+    client_requests.on_frame(4, LossCounted(1, "a", 2), 1.0)
+    client_requests.on_disconnected(2.0)
+    assert [s.losses for s in frames(client_requests.on_welcome(5, LEADER, Epoch(2), 3.0), Submit)] == [2]
 
 
 # --- W7 ----------------------------------------------------------------------------------------------
@@ -542,17 +542,17 @@ def test_w8_the_outcome_waits_for_the_gateway_and_the_acknowledgement_frees_the_
 
 def test_w8_unknown_jobs_are_acknowledged_and_stale_leaders_are_not_believed() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, Epoch(5), 0.0)
-    client_requests.request(request(1, "a"), 0.0)
-    assert frames(client_requests.receive(4, Result(5, "x", outcome()), 1.0), ResultAck) == [
+    client_requests.on_welcome(4, LEADER, Epoch(5), 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
+    assert frames(client_requests.on_frame(4, Result(5, "x", outcome()), 1.0), ResultAck) == [
         ResultAck(("x",))
     ]
-    assert client_requests.receive(4, Result(4, "a", outcome()), 1.0) == ()
+    assert client_requests.on_frame(4, Result(4, "a", outcome()), 1.0) == ()
     assert client_requests.snapshot().stale == 1
-    steps = client_requests.receive(4, Result(6, "a", outcome()), 1.0)
+    steps = client_requests.on_frame(4, Result(6, "a", outcome()), 1.0)
     assert len(answers(steps)) == 1
     assert frames(steps, ResultAck) == [ResultAck(("a",))]
-    late = client_requests.receive(4, Result(6, "a", outcome()), 1.1)
+    late = client_requests.on_frame(4, Result(6, "a", outcome()), 1.1)
     assert answers(late) == []
     assert frames(late, ResultAck) == [ResultAck(("a",))]
 
@@ -570,9 +570,9 @@ def test_w8_one_answer_to_every_request_whatever_breaks(seed: int) -> None:
 
 def test_w9_a_client_that_goes_away_cancels_its_job_wherever_it_is() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
-    assert frames(client_requests.abandon(1, 1.0), Withdraw, 4) == [Withdraw(("a",))]
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
+    assert frames(client_requests.on_request_abandoned(1, 1.0), Withdraw, 4) == [Withdraw(("a",))]
     scheduler = leading(1)
     for name in "ab":
         scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
@@ -581,8 +581,8 @@ def test_w9_a_client_that_goes_away_cancels_its_job_wherever_it_is() -> None:
     assert scheduler.snapshot().queued == 0
     executor = executing()
     assign(executor, "a")
-    assert quiet(executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)) == [StopRun("a")]
-    stopped = executor.run_finished("a", JobResult(Verdict.CANCELLED), 1.1)
+    assert quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)) == [StopRun("a")]
+    stopped = executor.on_run_finished("a", JobResult(Verdict.CANCELLED), 1.1)
     assert frames(stopped, Finished) == []
     (returned,) = frames(stopped, Returned)
     scheduler.on_frame(10, returned, 1.2)
@@ -598,22 +598,22 @@ def test_w9_a_client_that_leaves_while_no_leader_hears_of_it_cancels_at_the_next
     A job that no leader ever got need not be cancelled.
     """
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
     for number, name in enumerate("abc", 1):
-        client_requests.request(request(number, name, text=name), 0.0)
-    client_requests.disconnected(0.5)
-    client_requests.request(request(4, "d", text="d"), 0.6)
+        client_requests.on_request(request(number, name, text=name), 0.0)
+    client_requests.on_disconnected(0.5)
+    client_requests.on_request(request(4, "d", text="d"), 0.6)
     for number in (3, 1, 4):
-        assert not frames(client_requests.abandon(number, 1.0), Withdraw)
+        assert not frames(client_requests.on_request_abandoned(number, 1.0), Withdraw)
     client_requests.validate()
-    steps = client_requests.welcomed(5, leader, epoch, 2.0)
+    steps = client_requests.on_welcome(5, leader, epoch, 2.0)
     assert frames(steps, Withdraw, 5) == [Withdraw(("c", "a"))]
     assert [frame.job.id for frame in frames(steps, Submit, 5)] == ["b"]
-    client_requests.disconnected(3.0)
-    again = client_requests.welcomed(6, leader, epoch, 4.0)
+    client_requests.on_disconnected(3.0)
+    again = client_requests.on_welcome(6, leader, epoch, 4.0)
     assert frames(again, Withdraw, 6) == [Withdraw(("c", "a"))], "it may be lost with its channel"
-    client_requests.disconnected(30.0)
-    assert not frames(client_requests.welcomed(7, leader, epoch, 31.0), Withdraw), "it has been told"
+    client_requests.on_disconnected(30.0)
+    assert not frames(client_requests.on_welcome(7, leader, epoch, 31.0), Withdraw), "it has been told"
 
 
 @pytest.mark.parametrize("how", ["absence", "failed", "restarted"])
@@ -639,10 +639,10 @@ def test_w10_a_stopping_worker_finishes_what_runs_and_takes_nothing_new() -> Non
     assign(executor, "a")
     assert frames(executor.drain(1.0), Slots, 7) == [Slots(2, draining=True)]
     assert frames(assign(executor, "b"), Returned) == [Returned(DispatchKey("b", 1, 1))]
-    assert frames(executor.run_finished("a", outcome(), 2.0), Finished)
-    assert not executor.idle, "its result is not yet acknowledged"
-    executor.receive(7, LEADER, BOOT, Release(("a",)), 2.1)
-    assert executor.idle
+    assert frames(executor.on_run_finished("a", outcome(), 2.0), Finished)
+    assert not executor.is_idle, "its result is not yet acknowledged"
+    executor.on_frame(7, LEADER, BOOT, Release(("a",)), 2.1)
+    assert executor.is_idle
 
 
 def test_w10_what_outlives_the_drain_timeout_is_handed_back() -> None:
@@ -653,7 +653,7 @@ def test_w10_what_outlives_the_drain_timeout_is_handed_back() -> None:
     steps = executor.tick(21.0)
     assert StopRun("a") in steps
     assert frames(steps, Returned, 7) == [Returned(DispatchKey("a", 1, 1))]
-    assert executor.idle
+    assert executor.is_idle
 
 
 def test_w10_a_job_handed_back_goes_to_another_worker_and_is_no_loss() -> None:
@@ -668,15 +668,15 @@ def test_w10_a_job_handed_back_goes_to_another_worker_and_is_no_loss() -> None:
 
 def test_w10_a_stopping_gateway_refuses_what_is_new_and_answers_what_it_holds() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     client_requests.drain(1.0)
-    (refused,) = answers(client_requests.request(request(2, "b"), 1.0))
+    (refused,) = answers(client_requests.on_request(request(2, "b"), 1.0))
     assert isinstance(refused.result, Refusal)
     assert refused.result.reason is RefusalReason.STOPPING
-    assert not client_requests.idle
-    assert answers(client_requests.receive(4, Result(1, "a", outcome()), 2.0))
-    assert client_requests.idle
+    assert not client_requests.is_idle
+    assert answers(client_requests.on_frame(4, Result(1, "a", outcome()), 2.0))
+    assert client_requests.is_idle
 
 
 # --- W11 ---------------------------------------------------------------------------------------------
@@ -684,8 +684,8 @@ def test_w10_a_stopping_gateway_refuses_what_is_new_and_answers_what_it_holds() 
 
 def test_w11_without_a_leader_clients_wait_the_queue_timeout_and_learn_the_reason() -> None:
     client_requests = gateway()
-    client_requests.explain(RefusalReason.NO_LEADER, "2 of 5 voters are heard, 3 are needed")
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.set_no_leader_reason(RefusalReason.NO_LEADER, "2 of 5 voters are heard, 3 are needed")
+    client_requests.on_request(request(1, "a"), 0.0)
     assert answers(client_requests.tick(9.9)) == []
     (answer,) = answers(client_requests.tick(10.0))
     assert isinstance(answer.result, Refusal)
@@ -695,10 +695,10 @@ def test_w11_without_a_leader_clients_wait_the_queue_timeout_and_learn_the_reaso
 
 def test_w11_losing_the_leader_sets_the_clock_anew() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     assert answers(client_requests.tick(30.0)) == []
-    client_requests.disconnected(30.0)
+    client_requests.on_disconnected(30.0)
     assert answers(client_requests.tick(39.9)) == []
     assert len(answers(client_requests.tick(40.0))) == 1
 
@@ -721,8 +721,8 @@ def test_w11_without_a_free_worker_jobs_wait_the_queue_timeout(
 
 def test_w11_past_the_deadline_a_client_is_answered_whatever_the_cluster_does() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     steps = client_requests.tick(60.0)
     (answer,) = answers(steps)
     assert isinstance(answer.result, JobResult)

@@ -9,7 +9,7 @@ import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import RequestArrived
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId
 from cluster.wire.jobs import Refusal, RefusalReason
@@ -144,19 +144,19 @@ def test_a_lost_workers_job_is_next_of_its_tenant() -> None:
 
 
 def test_the_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
-    gateway = Requests(WorkSettings(), GatewaySettings(pending_max=4), CacheSettings(), GATEWAY)
-    gateway.welcomed(1, NodeId(5), EPOCH, 0.0)
+    gateway = ClientRequests(WorkSettings(), GatewaySettings(pending_max=4), CacheSettings(), GATEWAY)
+    gateway.on_welcome(1, NodeId(5), EPOCH, 0.0)
 
     def asks(number: int, tenant: str, share: int = 2) -> RequestArrived:
         return msgspec.structs.replace(request(number, f"{number:032x}"), tenant=tenant, share=share)
 
     for number in range(4):
-        (frame,) = frames(gateway.request(asks(number, "flood"), 0.0), Submit)
+        (frame,) = frames(gateway.on_request(asks(number, "flood"), 0.0), Submit)
         assert (frame.tenant, frame.share) == ("flood", 2)
-    (refused,) = answers(gateway.request(asks(4, "flood"), 0.0))
+    (refused,) = answers(gateway.on_request(asks(4, "flood"), 0.0))
     assert isinstance(refused.result, Refusal)
     assert refused.result.retry_after_s >= 1
-    assert [bool(answers(gateway.request(asks(number, "quiet"), 0.0))) for number in (5, 6, 7)] == [
+    assert [bool(answers(gateway.on_request(asks(number, "quiet"), 0.0))) for number in (5, 6, 7)] == [
         False,
         False,
         True,
@@ -165,10 +165,10 @@ def test_the_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
 
 
 def test_whatever_a_tenant_calls_itself_the_frame_stays_within_its_bounds() -> None:
-    gateway = Requests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
-    gateway.welcomed(1, NodeId(5), EPOCH, 0.0)
+    gateway = ClientRequests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
+    gateway.on_welcome(1, NodeId(5), EPOCH, 0.0)
     event = msgspec.structs.replace(request(1, f"{1:032x}"), tenant="t" * 10_000, share=10**9)
-    (frame,) = frames(gateway.request(event, 0.0), Submit)
+    (frame,) = frames(gateway.on_request(event, 0.0), Submit)
     assert len(frame.tenant) <= 64
     assert frame.share <= 1000
 

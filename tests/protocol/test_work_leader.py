@@ -97,11 +97,11 @@ def test_w3_leader_slots_are_limited_by_the_slots_of_the_node():
 
 def test_w3_a_drained_worker_takes_no_job_until_that_is_undone():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(EPOCH, LEADER))
-    executor.capacity(1, 0.0)
-    executor.welcomed(4, EPOCH, 0.0)
+    executor.on_capacity_changed(1, 0.0)
+    executor.on_welcome(4, EPOCH, 0.0)
     assert frames(executor.set_drained(drained=True), Slots) == [Slots(1, draining=True)]
-    assert frames(executor.receive(4, LEADER, BOOT, Assign(EPOCH, 1, job("a"), 9.0), 0.0), Returned)
+    assert frames(executor.on_frame(4, LEADER, BOOT, Assign(EPOCH, 1, job("a"), 9.0), 0.0), Returned)
     assert executor.next_deadline() is None
     assert frames(executor.set_drained(drained=False), Slots) == [Slots(1)]
-    effects = executor.receive(4, LEADER, BOOT, Assign(EPOCH, 2, job("a"), 9.0), 0.0)
+    effects = executor.on_frame(4, LEADER, BOOT, Assign(EPOCH, 2, job("a"), 9.0), 0.0)
     assert any(isinstance(effect, StartRun) for effect in effects)

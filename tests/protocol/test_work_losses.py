@@ -6,7 +6,7 @@ import pytest
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effects
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
 from cluster.wire.jobs import JobResult, Verdict
@@ -31,17 +31,17 @@ NEXT = Epoch(2)
 LATER = NodeId(6)
 
 
-def gateway() -> Requests:
-    client_requests = Requests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+def gateway() -> ClientRequests:
+    client_requests = ClientRequests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     return client_requests
 
 
-def sent_again(client_requests: Requests) -> Submit:
+def sent_again(client_requests: ClientRequests) -> Submit:
     """Return the gateway's SUBMIT of its one job to the next leader."""
-    client_requests.disconnected(2.0)
-    (again,) = frames(client_requests.welcomed(5, LATER, NEXT, 3.0), Submit)
+    client_requests.on_disconnected(2.0)
+    (again,) = frames(client_requests.on_welcome(5, LATER, NEXT, 3.0), Submit)
     return again
 
 
@@ -83,23 +83,23 @@ def test_so_it_is_of_a_job_that_ran_before_this_leader_led() -> None:
 
 def test_the_gateway_tells_the_next_leader_where_the_job_was() -> None:
     client_requests = gateway()
-    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)), ("unknown", WorkerBoot(2, 7)))), 1.0)
+    client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)), ("unknown", WorkerBoot(2, 7)))), 1.0)
     assert sent_again(client_requests).placed == WorkerBoot(1, 7)
 
 
 def test_a_place_told_by_an_old_leader_is_not_believed() -> None:
     client_requests = gateway()
-    client_requests.disconnected(1.0)
-    client_requests.welcomed(5, LATER, NEXT, 1.5)
-    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.6)
+    client_requests.on_disconnected(1.0)
+    client_requests.on_welcome(5, LATER, NEXT, 1.5)
+    client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.6)
     assert sent_again(client_requests).placed is None
 
 
 @pytest.mark.parametrize(("worker", "left"), [(1, None), (2, WorkerBoot(1, 7))])
 def test_a_loss_that_was_counted_is_not_counted_again(worker: int, left: WorkerBoot | None) -> None:
     client_requests = gateway()
-    client_requests.receive(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.0)
-    client_requests.receive(4, LossCounted(1, "a", 1, worker), 1.5)
+    client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.0)
+    client_requests.on_frame(4, LossCounted(1, "a", 1, worker), 1.5)
     again = sent_again(client_requests)
     assert (again.losses, again.placed) == (1, left)
 

@@ -7,8 +7,8 @@ from msgspec.structs import replace
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import CloseChannel
 from cluster.core.events import OWN_CHANNEL
-from cluster.core.jobs.gateway.inventory import KEPT_S
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.inventory import OFFER_RETENTION_S
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.offer_announcer import OFFERS_S
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
@@ -110,14 +110,14 @@ def needing(name: str, **options: object) -> Submit:
     return replace(frame, job=replace(frame.job, program=program, needs=list_needs(program)))
 
 
-def gateway(default_java: int = 0) -> Requests:
-    return Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY, default_java)
+def gateway(default_java: int = 0) -> ClientRequests:
+    return ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY, default_java)
 
 
-def connected(*offers: Offer, default_java: int = 0) -> Requests:
+def connected(*offers: Offer, default_java: int = 0) -> ClientRequests:
     client_requests = gateway(default_java)
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
-    client_requests.receive(4, Offers(EPOCH, offers), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
+    client_requests.on_frame(4, Offers(EPOCH, offers), 0.0)
     return client_requests
 
 
@@ -235,29 +235,29 @@ def test_w15_more_offers_than_fit_are_told_as_unknown() -> None:
 
 def working() -> Executor:
     executor = Executor(SETTINGS, NodeId(1), durable_state(1, LEADER))
-    executor.capacity(2, 0.0)
-    executor.hello_fields()
-    executor.welcomed(1, EPOCH, 0.0)
+    executor.on_capacity_changed(2, 0.0)
+    executor.prepare_hello()
+    executor.on_welcome(1, EPOCH, 0.0)
     return executor
 
 
 def test_w15_a_worker_tells_its_offer_and_each_change_of_it() -> None:
     executor = working()
-    assert frames(executor.described(J17), Slots) == [Slots(2, offer=J17)]
-    assert frames(executor.described(J17), Slots) == []
-    assert frames(executor.described(J25), Slots) == [Slots(2, offer=J25)]
-    executor.disconnected(1.0)
-    executor.hello_fields()
-    executor.described(J17)
-    assert frames(executor.welcomed(2, EPOCH, 1.0), Slots) == [Slots(2, offer=J17)]
+    assert frames(executor.on_offer_changed(J17), Slots) == [Slots(2, offer=J17)]
+    assert frames(executor.on_offer_changed(J17), Slots) == []
+    assert frames(executor.on_offer_changed(J25), Slots) == [Slots(2, offer=J25)]
+    executor.on_disconnected(1.0)
+    executor.prepare_hello()
+    executor.on_offer_changed(J17)
+    assert frames(executor.on_welcome(2, EPOCH, 1.0), Slots) == [Slots(2, offer=J17)]
 
 
 def test_w15_a_worker_hands_back_what_it_can_no_longer_run() -> None:
     """The leader sent the job before it heard that the JDK is gone."""
     executor = working()
-    executor.described(J17)
+    executor.on_offer_changed(J17)
     late = Assign(EPOCH, 1, needing("a", java=25).job, 60.0)
-    assert frames(executor.receive(1, LEADER, BOOT, late, 0.0), Returned) == [
+    assert frames(executor.on_frame(1, LEADER, BOOT, late, 0.0), Returned) == [
         Returned(DispatchKey("a", EPOCH, 1))
     ]
     executor.validate()
@@ -268,7 +268,7 @@ def test_w15_a_worker_hands_back_what_it_can_no_longer_run() -> None:
 
 def test_w15_the_gateway_fills_in_what_a_program_leaves_out() -> None:
     client_requests = connected(J17, J25, default_java=17)
-    (sent,) = frames(client_requests.request(asking(1, "a", IMPORTS), 0.0), Submit)
+    (sent,) = frames(client_requests.on_request(asking(1, "a", IMPORTS), 0.0), Submit)
     assert sent.job.program.options == Options(java=17, libraries=("junit5",))
     assert {"java:17", "library:junit5"} <= set(sent.job.needs)
     client_requests.validate()
@@ -277,7 +277,7 @@ def test_w15_the_gateway_fills_in_what_a_program_leaves_out() -> None:
 def test_w15_what_no_worker_has_is_refused_at_once_and_can_be_asked_before() -> None:
     client_requests = connected(J17, J25)
     event = asking(1, "a", java=99)
-    (answer,) = answers(client_requests.request(event, 0.0))
+    (answer,) = answers(client_requests.on_request(event, 0.0))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is RefusalReason.UNSUPPORTED
     assert client_requests.scan(event.program).completed == answer.result
@@ -288,11 +288,11 @@ def test_w15_what_no_worker_has_is_refused_at_once_and_can_be_asked_before() -> 
 
 def test_w15_an_offer_counts_for_a_minute_after_it_was_last_told() -> None:
     client_requests = connected(J17, J25)
-    client_requests.receive(4, Offers(EPOCH, (J17,)), 10.0)
+    client_requests.on_frame(4, Offers(EPOCH, (J17,)), 10.0)
     wanted = asking(1, "a", java=25).program
-    client_requests.tick(9.0 + KEPT_S)
+    client_requests.tick(9.0 + OFFER_RETENTION_S)
     assert not isinstance(client_requests.scan(wanted).completed, Refusal)
-    client_requests.tick(10.0 + KEPT_S)
+    client_requests.tick(10.0 + OFFER_RETENTION_S)
     assert isinstance(client_requests.scan(wanted).completed, Refusal)
     client_requests.validate()
 
@@ -300,30 +300,30 @@ def test_w15_an_offer_counts_for_a_minute_after_it_was_last_told() -> None:
 def test_w15_a_program_that_may_need_a_library_waits_until_the_offers_are_told() -> None:
     """Without them it would be sent without the library, and not compile."""
     client_requests = gateway()
-    client_requests.request(asking(1, "early", IMPORTS), 0.0)
-    assert frames(client_requests.welcomed(4, LEADER, EPOCH, 0.1, frozenset(FEATURES)), Submit) == []
-    assert len(frames(client_requests.request(asking(2, "plain"), 0.2), Submit)) == 1
-    assert frames(client_requests.request(asking(3, "like", IMPORTS), 0.2), Submit) == []
+    client_requests.on_request(asking(1, "early", IMPORTS), 0.0)
+    assert frames(client_requests.on_welcome(4, LEADER, EPOCH, 0.1, frozenset(FEATURES)), Submit) == []
+    assert len(frames(client_requests.on_request(asking(2, "plain"), 0.2), Submit)) == 1
+    assert frames(client_requests.on_request(asking(3, "like", IMPORTS), 0.2), Submit) == []
     client_requests.validate()
-    (sent,) = frames(client_requests.receive(4, Offers(EPOCH, (J25,)), 0.3), Submit)
+    (sent,) = frames(client_requests.on_frame(4, Offers(EPOCH, (J25,)), 0.3), Submit)
     assert (sent.job.id, sent.job.program.options.libraries) == ("early", ("junit5",))
-    assert frames(client_requests.request(asking(4, "later", IMPORTS), 0.4), Submit) == [], "shared (C4)"
+    assert frames(client_requests.on_request(asking(4, "later", IMPORTS), 0.4), Submit) == [], "shared (C4)"
     client_requests.validate()
-    done = client_requests.receive(4, Result(EPOCH, "early", outcome()), 0.5)
+    done = client_requests.on_frame(4, Result(EPOCH, "early", outcome()), 0.5)
     assert [answer.request for answer in answers(done)] == [1, 3, 4]
 
 
 def test_w15_a_program_that_waited_for_the_offers_may_be_refused_by_them_or_by_time() -> None:
     client_requests = gateway()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
-    client_requests.request(asking(1, "late", IMPORTS, java=99), 0.0)
-    client_requests.request(asking(2, "last", IMPORTS), 0.0)
-    (answer,) = answers(client_requests.receive(4, Offers(EPOCH, (J17,)), 0.1))
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
+    client_requests.on_request(asking(1, "late", IMPORTS, java=99), 0.0)
+    client_requests.on_request(asking(2, "last", IMPORTS), 0.0)
+    (answer,) = answers(client_requests.on_frame(4, Offers(EPOCH, (J17,)), 0.1))
     assert answer.request == 1
     assert answer.result.reason is RefusalReason.UNSUPPORTED
     other = gateway()
-    other.welcomed(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
-    other.request(asking(1, "a", IMPORTS), 0.0)
+    other.on_welcome(4, LEADER, EPOCH, 0.0, frozenset(FEATURES))
+    other.on_request(asking(1, "a", IMPORTS), 0.0)
     (answer,) = answers(other.tick(SETTINGS.queue_timeout_s))
     assert answer.result.reason is RefusalReason.NO_WORKER
     other.validate()
@@ -331,10 +331,10 @@ def test_w15_a_program_that_waited_for_the_offers_may_be_refused_by_them_or_by_t
 
 def test_w15_a_repeated_request_is_the_same_whatever_was_filled_in_meanwhile() -> None:
     client_requests = connected(J17)
-    client_requests.request(asking(1, "key", IMPORTS), 0.0)
-    client_requests.receive(4, Offers(EPOCH, (J17, J25)), 1.0)
-    assert answers(client_requests.request(asking(2, "key", IMPORTS), 2.0)) == []
-    (refused,) = answers(client_requests.request(asking(3, "key", "class Other {}"), 2.0))
+    client_requests.on_request(asking(1, "key", IMPORTS), 0.0)
+    client_requests.on_frame(4, Offers(EPOCH, (J17, J25)), 1.0)
+    assert answers(client_requests.on_request(asking(2, "key", IMPORTS), 2.0)) == []
+    (refused,) = answers(client_requests.on_request(asking(3, "key", "class Other {}"), 2.0))
     assert isinstance(refused.result, JobResult)
     client_requests.validate()
 
@@ -342,13 +342,13 @@ def test_w15_a_repeated_request_is_the_same_whatever_was_filled_in_meanwhile() -
 def test_c1_outcomes_with_another_version_of_a_library_are_not_mixed_up() -> None:
     client_requests = connected(J25)
     event = asking(1, "a", IMPORTS)
-    client_requests.request(event, 0.0)
-    client_requests.receive(4, Result(EPOCH, "a", outcome()), 0.1)
-    (hit,) = answers(client_requests.request(replace(event, request=2, job_id="b"), 0.2))
+    client_requests.on_request(event, 0.0)
+    client_requests.on_frame(4, Result(EPOCH, "a", outcome()), 0.1)
+    (hit,) = answers(client_requests.on_request(replace(event, request=2, job_id="b"), 0.2))
     assert hit.cached
     newer = replace(J25, libraries=(replace(JUNIT5, digest="6"),))
-    client_requests.receive(4, Offers(EPOCH, (newer,)), 1.0)
-    assert answers(client_requests.request(replace(event, request=3, job_id="c"), 1.1)) == []
+    client_requests.on_frame(4, Offers(EPOCH, (newer,)), 1.0)
+    assert answers(client_requests.on_request(replace(event, request=3, job_id="c"), 1.1)) == []
 
 
 # --- old nodes -----------------------------------------------------------------------------------------
@@ -357,13 +357,13 @@ def test_c1_outcomes_with_another_version_of_a_library_are_not_mixed_up() -> Non
 def test_v3_a_leader_of_the_first_release_gets_what_it_can_deal_with() -> None:
     """An old leader gives a program for the default JDK to any worker, as it gives all programs."""
     client_requests = gateway(default_java=17)
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0, frozenset())
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0, frozenset())
     steps = [
-        *client_requests.request(asking(1, "plain"), 0.0),
-        *client_requests.request(asking(2, "default", java=17), 0.0),
-        *client_requests.request(asking(3, "imports", IMPORTS), 0.0),
-        *client_requests.request(asking(4, "newer", java=25), 0.0),
-        *client_requests.request(asking(5, "checked", IMPORTS, assertions=True), 0.0),
+        *client_requests.on_request(asking(1, "plain"), 0.0),
+        *client_requests.on_request(asking(2, "default", java=17), 0.0),
+        *client_requests.on_request(asking(3, "imports", IMPORTS), 0.0),
+        *client_requests.on_request(asking(4, "newer", java=25), 0.0),
+        *client_requests.on_request(asking(5, "checked", IMPORTS, assertions=True), 0.0),
     ]
     assert [frame.job.id for frame in frames(steps, Submit)] == ["plain", "default", "imports"]
     waited = {answer.request: answer.result for answer in answers(client_requests.tick(10.0))}

@@ -8,7 +8,7 @@ import pytest
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effect, ResendProgress, StreamProgress
 from cluster.core.events import RequestArrived, RunProgressed
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import Epoch, NodeId, Role
@@ -69,18 +69,18 @@ def submitted(name: str) -> Submit:
 
 def executing() -> Executor:
     executor = Executor(SETTINGS, NodeId(1), durable_state(1, LEADER))
-    executor.capacity(1, 0.0)
-    executor.welcomed(7, EPOCH, 0.0)
-    executor.receive(7, LEADER, BOOT, Assign(1, 1, watched("a"), 60.0), 0.0)
+    executor.on_capacity_changed(1, 0.0)
+    executor.on_welcome(7, EPOCH, 0.0)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 1, watched("a"), 60.0), 0.0)
     return executor
 
 
-def waiting(*requests: RequestArrived) -> Requests:
-    client_requests = Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
-    client_requests.epoch_changed(EPOCH)
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
+def waiting(*requests: RequestArrived) -> ClientRequests:
+    client_requests = ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
+    client_requests.on_epoch_changed(EPOCH)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
     for event in requests:
-        client_requests.request(event, 0.0)
+        client_requests.on_request(event, 0.0)
     return client_requests
 
 
@@ -112,27 +112,27 @@ def test_w13_a_job_that_does_not_ask_sends_nothing_but_its_outcome() -> None:
 
 def test_w13_a_worker_tells_its_leader_under_the_attempt_that_began_the_run() -> None:
     executor = executing()
-    (told,) = frames(executor.run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
+    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
     assert told == Progress(DispatchKey("a", 1, 1), pieces=PIECES)
-    executor.receive(7, LEADER, BOOT, Assign(1, 2, watched("a"), 60.0), 1.0)
-    (told,) = frames(executor.run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 2, watched("a"), 60.0), 1.0)
+    (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
     assert told.key == DispatchKey("a", 1, 1), "the run is the same, whoever sends the job again"
 
 
 def test_w13_nothing_is_told_without_a_leader_or_of_a_run_that_is_unknown_or_cancelled() -> None:
     executor = executing()
-    assert executor.run_progressed(RunProgressed("b", pieces=PIECES)) == ()
-    executor.disconnected(1.0)
-    assert executor.run_progressed(RunProgressed("a", pieces=PIECES)) == ()
-    executor.welcomed(8, EPOCH, 2.0)
-    executor.receive(8, LEADER, BOOT, CancelRun(1, ("a",)), 2.0)
-    assert executor.run_progressed(RunProgressed("a", pieces=PIECES)) == ()
+    assert executor.on_run_progressed(RunProgressed("b", pieces=PIECES)) == ()
+    executor.on_disconnected(1.0)
+    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
+    executor.on_welcome(8, EPOCH, 2.0)
+    executor.on_frame(8, LEADER, BOOT, CancelRun(1, ("a",)), 2.0)
+    assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
 
 
 def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
     executor = executing()
-    assert quiet(executor.receive(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [ResendProgress("a")]
-    refused = executor.receive(9, NodeId(3), BOOT, Recount(0, ("a",)), 1.0)
+    assert quiet(executor.on_frame(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [ResendProgress("a")]
+    refused = executor.on_frame(9, NodeId(3), BOOT, Recount(0, ("a",)), 1.0)
     assert frames(refused, Fenced, 9) == [Fenced(1)]
     assert not any(isinstance(step, ResendProgress) for step in refused)
 
@@ -150,7 +150,7 @@ def test_w13_the_leader_tells_of_each_attempt_and_passes_on_what_its_run_comes_t
 
 def test_w13_live_results_pass_from_the_run_through_the_leader() -> None:
     results = LiveResults({"A": 1})
-    (frame,) = frames(executing().run_progressed(RunProgressed("a", results=results)), Progress, 7)
+    (frame,) = frames(executing().on_run_progressed(RunProgressed("a", results=results)), Progress, 7)
     scheduler = leading(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
     (passed_on,) = frames(scheduler.on_frame(10, frame, 0.1), Progressed, GATEWAY_CHANNEL)
@@ -200,37 +200,41 @@ def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway
 
 def test_w13_the_gateway_shows_it_to_those_who_asked() -> None:
     client_requests = waiting(asking(1, "a"), asking(2, "b", "a"), request(3, "c", "a"))
-    shown = client_requests.receive(4, progressed(), 1.0)
+    shown = client_requests.on_frame(4, progressed(), 1.0)
     assert shown == (StreamProgress((1, 2), progressed()),)
-    client_requests.abandon(1, 1.0)
-    assert client_requests.receive(4, progressed(), 1.1) == (StreamProgress((2,), progressed()),)
+    client_requests.on_request_abandoned(1, 1.0)
+    assert client_requests.on_frame(4, progressed(), 1.1) == (StreamProgress((2,), progressed()),)
     client_requests.validate()
 
 
 def test_w13_a_leader_of_the_past_and_an_attempt_of_the_past_show_nothing() -> None:
     client_requests = waiting(asking(1, "a"))
-    assert client_requests.receive(4, progressed(attempt=2), 1.0) != ()
-    assert client_requests.receive(4, progressed(attempt=1), 1.1) == ()
-    client_requests.epoch_changed(Epoch(3))
-    assert client_requests.receive(4, progressed(attempt=3), 1.2) == ()
+    assert client_requests.on_frame(4, progressed(attempt=2), 1.0) != ()
+    assert client_requests.on_frame(4, progressed(attempt=1), 1.1) == ()
+    client_requests.on_epoch_changed(Epoch(3))
+    assert client_requests.on_frame(4, progressed(attempt=3), 1.2) == ()
     run_goes_on = progressed(attempt=2, epoch=3)
-    assert client_requests.receive(4, run_goes_on, 1.3) == (StreamProgress((1,), run_goes_on),)
+    assert client_requests.on_frame(4, run_goes_on, 1.3) == (StreamProgress((1,), run_goes_on),)
 
 
 def test_w13_what_comes_after_the_answer_is_shown_to_nobody() -> None:
     client_requests = waiting(asking(1, "a"))
-    client_requests.receive(4, Result(1, "a", outcome()), 1.0)
-    assert client_requests.receive(4, progressed(), 1.1) == ()
+    client_requests.on_frame(4, Result(1, "a", outcome()), 1.0)
+    assert client_requests.on_frame(4, progressed(), 1.1) == ()
 
 
 def test_w13_who_asks_shares_a_run_that_tells_and_only_before_it_began() -> None:
     client_requests = waiting(request(1, "a", "same"))
-    assert [s.job.id for s in frames(client_requests.request(asking(2, "b", "same"), 0.1), Submit)] == ["b"]
-    assert frames(client_requests.request(asking(3, "c", "same"), 0.2), Submit) == []
+    assert [s.job.id for s in frames(client_requests.on_request(asking(2, "b", "same"), 0.1), Submit)] == [
+        "b"
+    ]
+    assert frames(client_requests.on_request(asking(3, "c", "same"), 0.2), Submit) == []
     begun = Progressed(1, 1, DispatchKey("b", 1, 1))
-    assert client_requests.receive(4, begun, 0.3) == (StreamProgress((2, 3), begun),)
-    assert [s.job.id for s in frames(client_requests.request(asking(4, "d", "same"), 0.4), Submit)] == ["d"]
-    assert frames(client_requests.request(request(5, "e", "same"), 0.5), Submit) == []
+    assert client_requests.on_frame(4, begun, 0.3) == (StreamProgress((2, 3), begun),)
+    assert [s.job.id for s in frames(client_requests.on_request(asking(4, "d", "same"), 0.4), Submit)] == [
+        "d"
+    ]
+    assert frames(client_requests.on_request(request(5, "e", "same"), 0.5), Submit) == []
     client_requests.validate()
 
 

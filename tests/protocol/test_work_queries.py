@@ -91,9 +91,9 @@ def test_q1_only_workers_with_the_feature_get_queries():
 
 def test_q2_a_worker_counts_no_slot_for_a_query():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(EPOCH, LEADER))
-    executor.capacity(1, 0.0)
+    executor.on_capacity_changed(1, 0.0)
     for each in (query("before").job, job("run"), query("beside").job):
-        steps = executor.receive(7, LEADER, BOOT, Assign(EPOCH, 1, each, 10.0), 0.0)
+        steps = executor.on_frame(7, LEADER, BOOT, Assign(EPOCH, 1, each, 10.0), 0.0)
         assert any(isinstance(step, StartRun) for step in steps)
     assert executor.load() == (1, 1)
     executor.validate()

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.events import OWN_CHANNEL
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.leader.worker_reports import RETURN_PAUSE_S
 from cluster.ids import Epoch, Role
@@ -69,9 +69,9 @@ def start(workers, frame=None, **settings):
 
 
 def connect_gateway():
-    requests = Requests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
-    requests.welcomed(4, LEADER, EPOCH, 0.0)
-    requests.request(request(1, "a"), 0.0)
+    requests = ClientRequests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
+    requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    requests.on_request(request(1, "a"), 0.0)
     return requests
 
 
@@ -213,15 +213,15 @@ def test_w16_a_failure_whose_release_was_lost_counts_once(workers):
 
 def test_w16_the_gateway_tells_the_leader_of_a_clients_own_retry():
     requests = connect_gateway()
-    (frame,) = frames(requests.request(replace(request(2, "b"), is_client_retry=True), 0.0), Submit)
+    (frame,) = frames(requests.on_request(replace(request(2, "b"), is_client_retry=True), 0.0), Submit)
     assert frame.is_client_retry
 
 
 def test_w16_the_gateway_keeps_the_retries_for_the_next_leader():
     (report,) = frames(finish(start(2), 1, 1, STARVED), LossCounted)
     requests = connect_gateway()
-    requests.receive(4, report, 1.0)
-    (again,) = frames(requests.welcomed(5, LEADER, NEXT_EPOCH, 2.0), Submit)
+    requests.on_frame(4, report, 1.0)
+    (again,) = frames(requests.on_welcome(5, LEADER, NEXT_EPOCH, 2.0), Submit)
     assert again.retries == (JobRetry(1, "starved"),)
     assert assigned(lead(2, NEXT_EPOCH).on_frame(GATEWAY_CHANNEL, again, 2.0)) == [(20, "a")]
 
@@ -248,7 +248,7 @@ def test_w16_the_result_lists_a_lost_worker():
 
 def test_w16_a_request_that_expires_at_its_gateway_names_the_starved_worker():
     requests = connect_gateway()
-    requests.receive(4, LossCounted(EPOCH, "a", 0, 1, (JobRetry(1, "starved"),)), 1.0)
+    requests.on_frame(4, LossCounted(EPOCH, "a", 0, 1, (JobRetry(1, "starved"),)), 1.0)
     (answer,) = answers(requests.tick(WorkSettings().deadline_s))
     assert "worker 1 was starved" in answer.result.message
 
@@ -256,8 +256,8 @@ def test_w16_a_request_that_expires_at_its_gateway_names_the_starved_worker():
 def test_w16_a_cached_outcome_has_no_retries():
     requests = connect_gateway()
     retried = replace(outcome(), retries=(JobRetry(1, "starved"),))
-    (first,) = answers(requests.receive(4, Result(EPOCH, "a", retried), 1.0))
-    (second,) = answers(requests.request(request(2, "b", "a"), 1.0))
+    (first,) = answers(requests.on_frame(4, Result(EPOCH, "a", retried), 1.0))
+    (second,) = answers(requests.on_request(request(2, "b", "a"), 1.0))
     assert first.result.retries == retried.retries
     assert second.cached
     assert second.result.retries == ()

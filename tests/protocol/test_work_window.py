@@ -13,7 +13,7 @@ import pytest
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effect, Effects
 from cluster.core.events import RequestArrived
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.job_table import RESULTS_FACTOR
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
@@ -60,8 +60,8 @@ SETTINGS = WorkSettings()
 CHANNEL = 4
 
 
-def gateway() -> Requests:
-    return Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
+def gateway() -> ClientRequests:
+    return ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
 
 
 def large(number: int, size: int = 14 * MIB, tenant: str = "") -> RequestArrived:
@@ -82,25 +82,25 @@ def asked(steps: Effects) -> int:
 def test_w14_a_new_leader_gets_what_it_reads_and_in_the_end_all_of_it() -> None:
     client_requests = gateway()
     for number in range(9):
-        assert client_requests.request(large(number), 0.0) == ()
-    steps = client_requests.welcomed(CHANNEL, LEADER, EPOCH, 1.0)
+        assert client_requests.on_request(large(number), 0.0) == ()
+    steps = client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 1.0)
     seen = []
     while submitted(steps):
         assert len(submitted(steps)) == 1, "one is more than the window already"
         seen += submitted(steps)
         client_requests.validate()
-        steps = client_requests.receive(CHANNEL, Pong(asked(steps)), 1.0)
+        steps = client_requests.on_frame(CHANNEL, Pong(asked(steps)), 1.0)
     assert seen == list(range(9)), "the oldest first"
 
 
 def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
     steps: list[Effect] = []
     for number in range(10_000):
-        steps += client_requests.request(large(number, 100), 0.0)
+        steps += client_requests.on_request(large(number, 100), 0.0)
         if number % 100 == 0 and frames(steps, Ping):
-            client_requests.receive(CHANNEL, Pong(asked(tuple(steps))), 0.0)
+            client_requests.on_frame(CHANNEL, Pong(asked(tuple(steps))), 0.0)
     assert len(frames(steps, Submit)) == 2000, "as many as may wait"
     assert len(frames(steps, Ping)) <= 2
     client_requests.validate()
@@ -108,32 +108,32 @@ def test_w14_small_jobs_go_at_once_and_share_their_pings() -> None:
 
 def test_w14_another_tenants_job_overtakes_what_one_has_waiting() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
-    steps = client_requests.request(large(0, tenant="flood"), 0.0)
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
+    steps = client_requests.on_request(large(0, tenant="flood"), 0.0)
     for number in range(1, 9):
-        assert client_requests.request(large(number, tenant="flood"), 0.0) == ()
-    assert client_requests.request(large(9, 100, tenant="other"), 0.1) == ()
+        assert client_requests.on_request(large(number, tenant="flood"), 0.0) == ()
+    assert client_requests.on_request(large(9, 100, tenant="other"), 0.1) == ()
     order = []
     while submitted(steps):
         order += submitted(steps)
-        steps = client_requests.receive(CHANNEL, Pong(asked(steps)), 0.2)
+        steps = client_requests.on_frame(CHANNEL, Pong(asked(steps)), 0.2)
     assert order.index(9) <= 2, "one turn, not the flood"
 
 
 def test_w14_the_times_of_a_job_that_waited_count_from_when_it_goes() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
-    first = client_requests.request(large(0), 0.0)
-    client_requests.request(large(1), 0.0)
-    (frame,) = frames(client_requests.receive(CHANNEL, Pong(asked(first)), 4.0), Submit)
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
+    first = client_requests.on_request(large(0), 0.0)
+    client_requests.on_request(large(1), 0.0)
+    (frame,) = frames(client_requests.on_frame(CHANNEL, Pong(asked(first)), 4.0), Submit)
     assert (frame.queue_s, frame.remaining_s) == (SETTINGS.queue_timeout_s - 4, SETTINGS.deadline_s - 4)
 
 
 def test_w11_a_job_that_the_leader_has_no_room_for_is_refused_with_the_reason() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
-    client_requests.request(large(0), 0.0)
-    client_requests.request(large(1), 0.0)
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
+    client_requests.on_request(large(0), 0.0)
+    client_requests.on_request(large(1), 0.0)
     (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
     assert (answer.request, answer.result.reason) == (1, RefusalReason.OVERLOADED)
@@ -143,23 +143,23 @@ def test_w11_a_job_that_the_leader_has_no_room_for_is_refused_with_the_reason() 
 
 def test_w9_a_job_withdrawn_before_it_went_never_goes() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
-    first = client_requests.request(large(0), 0.0)
-    client_requests.request(large(1), 0.0)
-    client_requests.request(large(2), 0.0)
-    assert not frames(client_requests.abandon(1, 0.1), Withdraw)
-    assert submitted(client_requests.receive(CHANNEL, Pong(asked(first)), 0.2)) == [2]
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
+    first = client_requests.on_request(large(0), 0.0)
+    client_requests.on_request(large(1), 0.0)
+    client_requests.on_request(large(2), 0.0)
+    assert not frames(client_requests.on_request_abandoned(1, 0.1), Withdraw)
+    assert submitted(client_requests.on_frame(CHANNEL, Pong(asked(first)), 0.2)) == [2]
 
 
 def test_w14_another_leader_begins_with_an_empty_channel() -> None:
     client_requests = gateway()
-    client_requests.welcomed(CHANNEL, LEADER, EPOCH, 0.0)
-    first = client_requests.request(large(0), 0.0)
-    client_requests.request(large(1), 0.0)
-    client_requests.disconnected(1.0)
+    client_requests.on_welcome(CHANNEL, LEADER, EPOCH, 0.0)
+    first = client_requests.on_request(large(0), 0.0)
+    client_requests.on_request(large(1), 0.0)
+    client_requests.on_disconnected(1.0)
     client_requests.validate()
-    assert client_requests.receive(CHANNEL, Pong(asked(first)), 1.0) == (), "nobody to send it to"
-    assert submitted(client_requests.welcomed(CHANNEL + 1, LEADER, Epoch(2), 1.1)) == [0]
+    assert client_requests.on_frame(CHANNEL, Pong(asked(first)), 1.0) == (), "nobody to send it to"
+    assert submitted(client_requests.on_welcome(CHANNEL + 1, LEADER, Epoch(2), 1.1)) == [0]
     client_requests.validate()
 
 
@@ -273,10 +273,10 @@ def test_w14_a_job_that_ended_while_its_outcome_waited_is_not_told() -> None:
 def worker_with(*names: str, size: int = 14 * MIB, **settings: int) -> Executor:
     """Return a worker that has run these jobs without a leader, each with `size` bytes of output."""
     executor = Executor(WorkSettings(**settings), NodeId(1), durable_state(fence=1, leader=LEADER))
-    executor.capacity(len(names) or 8, 0.0)
+    executor.on_capacity_changed(len(names) or 8, 0.0)
     for at, name in enumerate(names):
-        executor.receive(40, LEADER, BOOT, Assign(1, 1, job(name), 60.0), float(at))
-        executor.run_finished(name, outcome(stdout=bytes(size)), float(at))
+        executor.on_frame(40, LEADER, BOOT, Assign(1, 1, job(name), 60.0), float(at))
+        executor.on_run_finished(name, outcome(stdout=bytes(size)), float(at))
     return executor
 
 
@@ -286,33 +286,33 @@ def reported(steps: Effects) -> str:
 
 def test_w14_a_new_leader_gets_every_stored_result_as_it_reads() -> None:
     executor = worker_with("a", "b", "c", "d")
-    steps = executor.welcomed(40, EPOCH, 5.0)
+    steps = executor.on_welcome(40, EPOCH, 5.0)
     seen = reported(steps)
     assert seen == "a"
     while seen != "abcd":
         executor.validate()
-        steps = executor.read(asked(steps))
+        steps = executor.on_pong(asked(steps))
         assert len(reported(steps)) == 1
         seen += reported(steps)
-    assert executor.read(asked(steps)) == ()
+    assert executor.on_pong(asked(steps)) == ()
 
 
 def test_w14_a_due_result_that_is_released_does_not_go() -> None:
     executor = worker_with("a", "b", "c")
-    steps = executor.welcomed(40, EPOCH, 5.0)
-    executor.receive(40, LEADER, BOOT, Release(("b",)), 5.0)
+    steps = executor.on_welcome(40, EPOCH, 5.0)
+    executor.on_frame(40, LEADER, BOOT, Release(("b",)), 5.0)
     executor.validate()
-    assert reported(executor.read(asked(steps))) == "c"
+    assert reported(executor.on_pong(asked(steps))) == "c"
 
 
 def test_w14_a_result_that_no_room_is_left_for_before_it_went_is_handed_back() -> None:
     executor = worker_with("a", "b", kept_bytes=40 * MIB)
-    executor.welcomed(40, EPOCH, 5.0)
-    executor.receive(40, LEADER, BOOT, Assign(1, 1, job("c"), 60.0), 6.0)
-    steps = executor.run_finished("c", outcome(stdout=bytes(14 * MIB)), 7.0)
+    executor.on_welcome(40, EPOCH, 5.0)
+    executor.on_frame(40, LEADER, BOOT, Assign(1, 1, job("c"), 60.0), 6.0)
+    steps = executor.on_run_finished("c", outcome(stdout=bytes(14 * MIB)), 7.0)
     assert frames(steps, Returned) == [], "a has gone already"
-    executor.receive(40, LEADER, BOOT, Assign(1, 1, job("d"), 60.0), 7.0)
-    steps = executor.run_finished("d", outcome(stdout=bytes(14 * MIB)), 8.0)
+    executor.on_frame(40, LEADER, BOOT, Assign(1, 1, job("d"), 60.0), 7.0)
+    steps = executor.on_run_finished("d", outcome(stdout=bytes(14 * MIB)), 8.0)
     assert [frame.key.job for frame in frames(steps, Returned)] == ["b"]
     executor.validate()
 
@@ -340,18 +340,18 @@ def test_w14_whatever_is_answered_when_a_window_bounds_and_opens_again(seed: int
     rng = random.Random(seed)
     window, under_way, pings = SendWindow(1000), 0, []
     for _ in range(500):
-        if window.open and rng.random() < 0.7:
+        if window.is_open and rng.random() < 0.7:
             assert under_way < 1000
             size = rng.randrange(1, 3000)
             under_way += size
-            if (ping := window.sent(size)) is not None:
+            if (ping := window.record_sent(size)) is not None:
                 pings.append((ping.nonce, under_way))
         elif pings:
             nonce, before = pings.pop(0)
-            window.read(nonce)
-            window.read(rng.choice((0, 1, nonce - 1, 10**9)))  # old or unknown nonces change nothing
+            window.on_pong(nonce)
+            window.on_pong(rng.choice((0, 1, nonce - 1, 10**9)))  # old or unknown nonces change nothing
             under_way -= before
             pings = [(later, upto - before) for later, upto in pings]
     for nonce, _ in pings:
-        window.read(nonce)
-    assert window.open, "nothing closes it for ever"
+        window.on_pong(nonce)
+    assert window.is_open, "nothing closes it for ever"

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import attrs
 
 from cluster.core import effects as fx
-from cluster.core.jobs.gateway.output_assembler import Wrote
-from cluster.core.jobs.worker.deadline import time_to_run
+from cluster.core.jobs.gateway.output_assembler import OutputChunk
+from cluster.core.jobs.worker.deadline import compute_run_timeout
 from cluster.wire.jobs import Job, JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import Assign, LossCounted, Placed, Result, Submit
 from tests.simulation.channels import Link
@@ -198,7 +198,7 @@ class Clients:
             return  # `DegradedHosts` has checked it when the leader sent it (I17)
         require(verdict is Verdict.EXPIRED, f"I10 {name} ends with {verdict}")
         after = self._seconds_since(first_request.submitted_at)
-        deadline = time_to_run(self._cluster.schedule.knobs.deadline_s)
+        deadline = compute_run_timeout(self._cluster.schedule.knobs.deadline_s)
         require(after >= deadline - MILLISECOND, f"W4 {name} expired after {after:.3f} s of {deadline}")
 
     def _check_refusal(self, host: Host, effect: fx.Respond, refusal: Refusal) -> None:
@@ -245,10 +245,10 @@ class Clients:
             if request.attempt not in {(0, 0), attempt}:
                 self._probes["progress of a second attempt shown"] += 1
             request.attempt = attempt
-            for output_event in request.output.take(effect.progress):
-                if isinstance(output_event, Wrote):
+            for output_event in request.output.on_progress(effect.progress):
+                if isinstance(output_event, OutputChunk):
                     self._probes["output shown as it came"] += 1
                     text = request.text.encode()[output_event.offset :][: output_event.length]
                     require(
-                        request.output.text(output_event) == text, f"W13 request {number} is shown otherwise"
+                        request.output.read(output_event) == text, f"W13 request {number} is shown otherwise"
                     )

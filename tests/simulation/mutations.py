@@ -16,7 +16,7 @@ from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
-from cluster.core.jobs.gateway.requests import PendingJob, Requests
+from cluster.core.jobs.gateway.requests import ClientRequests, PendingJob
 from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.lease_gate import LeaseGate
@@ -302,7 +302,7 @@ def _silence_counts(self: Rejoin, now: float) -> Steps:
 
 # --- work -------------------------------------------------------------------------------------------
 
-_real_executor_receive = Executor.receive
+_real_executor_receive = Executor.on_frame
 
 
 def _no_fence(
@@ -380,7 +380,7 @@ def _results_not_offered(self: Executor, channel: int, _epoch: Epoch, _now: floa
 
 def _attempt_not_checked(self: Executor, channel: int, key: Any, now: float, frame: Assign) -> Effects:
     """A job that runs, or whose result is stored, is taken for a new one."""
-    self._results.forget(key.job)
+    self._results.remove(key.job)
     self._seen.clear()
     run = self._runs.pop(key.job, None)
     del run
@@ -389,11 +389,11 @@ def _attempt_not_checked(self: Executor, channel: int, key: Any, now: float, fra
 
 _real_decide = Executor._decide
 
-_real_answer = Requests._answer
-_real_requests_receive = Requests.receive
+_real_answer = ClientRequests._answer
+_real_requests_receive = ClientRequests.on_frame
 
 
-def _result_accepted_twice(self: Requests, channel: int, frame: Any, now: float) -> Effects:
+def _result_accepted_twice(self: ClientRequests, channel: int, frame: Any, now: float) -> Effects:
     """Each result of a job is passed on to the clients that asked for it, also after the first."""
     if isinstance(frame, Result):
         asked = self.__dict__.setdefault("asked", {})
@@ -405,10 +405,10 @@ def _result_accepted_twice(self: Requests, channel: int, frame: Any, now: float)
     return _real_requests_receive(self, channel, frame, now)
 
 
-_real_let_wait = Requests._let_wait
+_real_let_wait = ClientRequests._let_wait
 
 
-def _not_sent_again(self: Requests, pending: PendingJob) -> None:
+def _not_sent_again(self: ClientRequests, pending: PendingJob) -> None:
     """A new leader gets only jobs that no leader had before."""
     if pending.sent:
         self._timers.clear(("wait", pending.job.id))
@@ -416,10 +416,10 @@ def _not_sent_again(self: Requests, pending: PendingJob) -> None:
         _real_let_wait(self, pending)
 
 
-_real_disconnected = Requests.disconnected
+_real_disconnected = ClientRequests.on_disconnected
 
 
-def _expired_with_its_leader(self: Requests, now: float) -> Effects:
+def _expired_with_its_leader(self: ClientRequests, now: float) -> Effects:
     """When a gateway loses its leader, every job ends as if its deadline had passed."""
     if self._channel is None:
         return ()
@@ -429,12 +429,12 @@ def _expired_with_its_leader(self: Requests, now: float) -> Effects:
     return tuple(steps)
 
 
-def _nothing_withdrawn(self: Requests, request: int, now: float) -> Effects:
+def _nothing_withdrawn(self: ClientRequests, request: int, now: float) -> Effects:
     """A gateway does not tell its leader that a client left."""
     return tuple(step for step in _real_abandon_request(self, request, now) if isinstance(step, Log))
 
 
-_real_abandon_request = Requests.abandon
+_real_abandon_request = ClientRequests.on_request_abandoned
 
 
 def _first_loss_is_one_too_many(self: JobLifecycle, job: str, now: float) -> None:
@@ -500,7 +500,7 @@ def _verdict_copied(
     return update
 
 
-def _ignore_leader_features(_self: Requests, _needs: Any) -> bool:
+def _ignore_leader_features(_self: ClientRequests, _needs: Any) -> bool:
     """Any leader is given any job."""
     return True
 
@@ -525,17 +525,17 @@ def _accept_any_needs(self: Executor, offer: Offer) -> Effects:
     return steps
 
 
-_described = Executor.described
+_described = Executor.on_offer_changed
 
 
-def _block_behind_head(self: FairQueue, fits: Any = None, but: Any = ()) -> str | None:
+def _block_behind_head(self: FairQueue, fits: Any = None, skipped: Any = ()) -> str | None:
     """The job whose turn it is holds up all others until it can be sent."""
     job = _real_head(self)
-    suits = fits is None or job is None or fits(self._place_of[job][1])
-    return job if suits and job not in but else None
+    suits = fits is None or job is None or fits(self._tenant_and_kind[job][1])
+    return job if suits and job not in skipped else None
 
 
-_real_head = FairQueue.head
+_real_head = FairQueue.peek
 
 
 def _treat_all_as_new(_self: MemberTable, _node: NodeId, _boot: int, _heartbeat: int) -> bool:
@@ -570,10 +570,10 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "quorum from gossip": ("N1", ((NodeCore, "tick", _quorum_from_gossip),)),
     "silence counts as a leader": ("N5", ((Rejoin, "tick", _silence_counts),)),
     "amnesiac votes": ("N5", ((Rejoin, "__init__", _vote_with_empty_disk),)),
-    "no fence": ("L6", ((Executor, "receive", _no_fence),)),
+    "no fence": ("L6", ((Executor, "on_frame", _no_fence),)),
     "lower epochs taken": (
         "L6",
-        ((Executor, "receive", _old_epochs_taken), (Connections, "follow", _old_leader_kept)),
+        ((Executor, "on_frame", _old_epochs_taken), (Connections, "follow", _old_leader_kept)),
     ),
     "work before the fence is durable": ("L6, N4", ((DurableState, "when_durable", _fence_not_durable),)),
     "lease by timer": ("L3", ((Leadership, "may_act", _lease_by_timer),)),
@@ -597,30 +597,30 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "acts without lease": ("L3", ((LeaseGate, "on_frame", _acts_without_lease),)),
     "frames dropped without lease": ("L3", ((LeaseGate, "on_frame", _dropped_without_lease),)),
     "read without lease": ("L3, W14", ((LeaseGate, "on_frame", _read_without_lease),)),
-    "results not offered again": ("W5, W7", ((Executor, "welcomed", _results_not_offered),)),
-    "pending jobs not sent again": ("W7", ((Requests, "_let_wait", _not_sent_again),)),
+    "results not offered again": ("W5, W7", ((Executor, "on_welcome", _results_not_offered),)),
+    "pending jobs not sent again": ("W7", ((ClientRequests, "_let_wait", _not_sent_again),)),
     DUPLICATE_DISPATCH: ("W5", ((Executor, "_decide", _attempt_not_checked),)),
-    "result accepted twice": ("W8", ((Requests, "receive", _result_accepted_twice),)),
+    "result accepted twice": ("W8", ((ClientRequests, "on_frame", _result_accepted_twice),)),
     "reset counts as loss": ("W6", ((Scheduler, "_remove_connection", _reset_counts_as_loss),)),
     "first loss is the last": (
         "W6",
         ((JobLifecycle, "_fail_if_too_many_losses", _first_loss_is_one_too_many),),
     ),
     "poison passed on": ("W6", ((JobLifecycle, "_fail_if_too_many_losses", _allow_unlimited_losses),)),
-    "expired with its leader": ("W4", ((Requests, "disconnected", _expired_with_its_leader),)),
+    "expired with its leader": ("W4", ((ClientRequests, "on_disconnected", _expired_with_its_leader),)),
     LEASED_JOBS_CANCELLED: ("W9", ((JobTable, "disown_gateway_jobs", JobTable.list_gateway_jobs),)),
-    "nothing withdrawn": ("W9", ((Requests, "abandon", _nothing_withdrawn),)),
+    "nothing withdrawn": ("W9", ((ClientRequests, "on_request_abandoned", _nothing_withdrawn),)),
     "lost worker's jobs stay": ("W6", ((Scheduler, "_remove_connection", _forget_to_requeue),)),
-    "a leader's features ignored": ("V3", ((Requests, "_leader_takes", _ignore_leader_features),)),
+    "a leader's features ignored": ("V3", ((ClientRequests, "_leader_takes", _ignore_leader_features),)),
     "a worker's features ignored": ("V4", ((WorkerTable, "choose_round_robin", _ignore_worker_features),)),
     "a worker's JDKs ignored": (
         "W15",
         (
             (WorkerTable, "choose_round_robin", _ignore_worker_features),
-            (Executor, "described", _accept_any_needs),
+            (Executor, "on_offer_changed", _accept_any_needs),
         ),
     ),
-    HEAD_OF_LINE_BLOCKING: ("W15", ((FairQueue, "head", _block_behind_head),)),
+    HEAD_OF_LINE_BLOCKING: ("W15", ((FairQueue, "peek", _block_behind_head),)),
     "first sight is alive": ("G2", ((MemberTable, "merge", _first_sight_is_alive),)),
     "tombstone forgotten": ("G3", ((MemberTable, "remove", _tombstone_forgotten),)),
     "hearsay keeps alive": (

@@ -7,7 +7,7 @@ from collections import Counter
 import msgspec
 import pytest
 
-from cluster.core.jobs.gateway.dialogue import Dialogue
+from cluster.core.jobs.gateway.dialogue import DialogueTracker
 from cluster.core.jobs.gateway.transcript import Transcript
 from cluster.core.jobs.leader.worker_table import WorkerTable
 from cluster.core.jobs.worker.executor import Executor
@@ -33,14 +33,14 @@ def test_i13_dialogues_survive_faults():
         assert probes[f"dialogue {name}"], name
 
 
-def _keep_log(self, reason, real=Dialogue._discard):
+def _keep_log(self, reason, real=DialogueTracker._discard_log):
     log = self._log
     restarted = real(self, reason)
     self._log = log
     return restarted
 
 
-def _skip_input(self, real=Dialogue._feed):
+def _skip_input(self, real=DialogueTracker._feed_input):
     return [msgspec.structs.replace(feed, data=feed.data[-4:]) for feed in real(self)]
 
 
@@ -49,8 +49,8 @@ def _repeat_output(self):
 
 
 MUTATIONS = {
-    "old input after a restart": (Dialogue, "_discard", _keep_log),
-    "input skipped": (Dialogue, "_feed", _skip_input),
+    "old input after a restart": (DialogueTracker, "_discard_log", _keep_log),
+    "input skipped": (DialogueTracker, "_feed_input", _skip_input),
     "output shown again": (Transcript, "rewind", _repeat_output),
     "waiting holds a slot": (WorkerTable, "set_parked", lambda *_args, **_kwargs: None),
     "never resumed": (Executor, "_resume", lambda _self: ()),

@@ -25,7 +25,7 @@ from cluster.core.effects import (
     StreamProgress,
 )
 from cluster.core.events import ChannelId, RunProgressed
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import Boot, Epoch, NodeId, Role
@@ -87,7 +87,7 @@ class WorkWorld:
         self.scheduler: Scheduler | None = None
         self.leader = NodeId(50)
         self.gateway_boot = 1
-        self.client_requests = Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
+        self.client_requests = ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
         self.durable_states = {NodeId(n): durable_state(node=n) for n in (1, 2, 3)}
         self.workers = {n: self._new_worker(n, 1) for n in self.durable_states}
         self.wires: dict[ChannelId, Wire] = {}
@@ -101,7 +101,7 @@ class WorkWorld:
 
     def _new_worker(self, node: NodeId, boot: int) -> Worker:
         worker = Worker(node, Executor(SETTINGS, node, self.durable_states[node]), boot)
-        worker.executor.capacity(SLOTS, self.now)
+        worker.executor.on_capacity_changed(SLOTS, self.now)
         return worker
 
     # --- events ------------------------------------------------------------------------------------
@@ -117,7 +117,7 @@ class WorkWorld:
             event, tenant=self.rng.choice(("", "one", "two")), share=self.rng.randrange(1, 4)
         )
         event = msgspec.structs.replace(event, progress=self.rng.random() < 0.3)
-        self._gateway(self.client_requests.request(event, self.now))
+        self._gateway(self.client_requests.on_request(event, self.now))
 
     def abandon(self) -> None:
         """A client leaves."""
@@ -125,7 +125,7 @@ class WorkWorld:
         if waiting:
             number = self.rng.choice(waiting)
             self.abandoned.add(number)
-            self._gateway(self.client_requests.abandon(number, self.now))
+            self._gateway(self.client_requests.on_request_abandoned(number, self.now))
 
     def elect(self) -> None:
         """Another leader, of a higher epoch."""
@@ -135,7 +135,7 @@ class WorkWorld:
         self.scheduler = Scheduler(
             SETTINGS, self.leader, Epoch(self.epoch), self.now, awaited=frozenset(self.workers)
         )
-        self.client_requests.epoch_changed(Epoch(self.epoch))
+        self.client_requests.on_epoch_changed(Epoch(self.epoch))
 
     def depose(self) -> None:
         """No leader any longer."""
@@ -151,9 +151,9 @@ class WorkWorld:
         if self.scheduler is not None:
             self._leader(self.scheduler.on_channel_closed(channel, "cut", self.now))
         if wire.node == GATEWAY:
-            self._gateway(self.client_requests.disconnected(self.now))
+            self._gateway(self.client_requests.on_disconnected(self.now))
         else:
-            self._worker(self.workers[wire.node], self.workers[wire.node].executor.disconnected(self.now))
+            self._worker(self.workers[wire.node], self.workers[wire.node].executor.on_disconnected(self.now))
 
     def connect(self, node: NodeId) -> None:
         """A node without a channel dials the leader and says HELLO."""
@@ -165,7 +165,7 @@ class WorkWorld:
             wire.up.append(hello(node, Role.GATEWAY, slots=0, boot=self.gateway_boot, epoch=self.epoch))
             return
         worker = self.workers[node]
-        slots, running, kept, draining = worker.executor.hello_fields()
+        slots, running, kept, draining = worker.executor.prepare_hello()
         wire.up.append(
             hello(
                 node,
@@ -199,8 +199,8 @@ class WorkWorld:
             self.cut(channel)
         self.abandoned |= {number for number, given in self.answers.items() if not given}
         self.gateway_boot += 1
-        self.client_requests = Requests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
-        self.client_requests.epoch_changed(Epoch(self.epoch))
+        self.client_requests = ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
+        self.client_requests.on_epoch_changed(Epoch(self.epoch))
 
     def advance(self, seconds: float, *, disk_fails: bool = False) -> None:
         """Let time pass: runs end, writes complete, deadlines are met."""
@@ -214,10 +214,10 @@ class WorkWorld:
                 if at <= self.now:
                     del worker.ends[job]
                     result = JobResult(Verdict.CANCELLED) if stopped else outcome(stdout=job.encode())
-                    self._worker(worker, worker.executor.run_finished(job, result, self.now))
+                    self._worker(worker, worker.executor.on_run_finished(job, result, self.now))
             self._worker(worker, self.durable_states[worker.node].tick(self.now))
             self._worker(worker, worker.executor.tick(self.now))
-            if worker.draining and worker.executor.idle:
+            if worker.draining and worker.executor.is_idle:
                 self.crash(worker.node)
         self._gateway(self.client_requests.tick(self.now))
         if self.scheduler is not None:
@@ -266,20 +266,20 @@ class WorkWorld:
         elif node == GATEWAY:
             if isinstance(frame, Welcome):
                 self._gateway(
-                    self.client_requests.welcomed(channel, self.leader, Epoch(frame.epoch), self.now)
+                    self.client_requests.on_welcome(channel, self.leader, Epoch(frame.epoch), self.now)
                 )
             else:
                 assert isinstance(frame, Result | Refused | LossCounted | Placed | Progressed | Pong)
-                self._gateway(self.client_requests.receive(channel, frame, self.now))
+                self._gateway(self.client_requests.on_frame(channel, frame, self.now))
         else:
             worker = self.workers[node]
             if isinstance(frame, Welcome):
-                self._worker(worker, worker.executor.welcomed(channel, Epoch(frame.epoch), self.now))
+                self._worker(worker, worker.executor.on_welcome(channel, Epoch(frame.epoch), self.now))
             elif isinstance(frame, Pong):
-                self._worker(worker, worker.executor.read(frame.nonce))
+                self._worker(worker, worker.executor.on_pong(frame.nonce))
             else:
                 assert isinstance(frame, Assign | CancelRun | Recount | Release)
-                self._worker(worker, worker.executor.receive(channel, self.leader, Boot(1), frame, self.now))
+                self._worker(worker, worker.executor.on_frame(channel, self.leader, Boot(1), frame, self.now))
 
     def _leader(self, steps: Steps) -> None:
         for step in steps:
@@ -331,13 +331,13 @@ class WorkWorld:
     def _write(self, worker: Worker, job: str) -> None:
         """The job's program writes the job's id to its standard output."""
         pieces = (Piece(0, Stream.STDOUT, 0, job.encode()),)
-        self._worker(worker, worker.executor.run_progressed(RunProgressed(job, pieces=pieces)))
+        self._worker(worker, worker.executor.on_run_progressed(RunProgressed(job, pieces=pieces)))
 
     def _write_done(self, worker: Worker, write: Persist, *, failed: bool) -> None:
         disk = self.durable_states[worker.node]
         if failed:
             disk.on_persist_failed(write.token, self.now)
-            self._worker(worker, worker.executor.persist_failed(write.token, self.now))
+            self._worker(worker, worker.executor.on_persist_failed(write.token, self.now))
         else:
             self._worker(worker, write.then)
             disk.on_persisted(write.token)
@@ -390,14 +390,14 @@ class WorkWorld:
             assert len(given) == (number not in self.abandoned), f"request {number}: {given}"
             for answer in given:
                 self._check_answer(answer)
-        assert self.client_requests.idle
+        assert self.client_requests.is_idle
         assert self.scheduler is not None
         view = self.scheduler.snapshot()
         assert (view.queued, view.running, view.finished, view.unclaimed) == (0, 0, 0, 0), view
         assert [(w.slots, w.running) for w in view.workers] == [(SLOTS, 0)] * 3, "a slot leaked"
         for worker in self.workers.values():
             assert not worker.executor.snapshot().running
-            assert worker.executor.idle, "a result is kept for ever"
+            assert worker.executor.is_idle, "a result is kept for ever"
 
     def _check_answer(self, answer: Respond) -> None:
         if isinstance(answer.result, JobResult):

@@ -94,7 +94,9 @@ class HealthMonitor:
         requests = self._work.client_requests
         if requests is not None and not self._is_connected():
             voters = self._membership.views((self._settings.me, *self._settings.voters), now)
-            requests.explain(RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now)))
+            requests.set_no_leader_reason(
+                RefusalReason.NO_LEADER, explain_missing_leader(self._observe(voters, now))
+            )
         return tuple(steps)
 
     def on_layout_observed(self, event: LayoutObserved, now: float) -> Steps:
@@ -136,7 +138,7 @@ class HealthMonitor:
 
     def _offer_slots(self, now: float) -> Steps:
         offered = CapacityChanged(0 if self._is_withdrawn else self._runner_slots)
-        return self._work.local(offered, now, may_act=self._consensus.may_act(now))
+        return self._work.on_local_event(offered, now, may_act=self._consensus.may_act(now))
 
     def _check_heartbeats(self, now: float) -> str:
         """Return the fault of a peer that has missed the heartbeats of a live leader for too long."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.core.effects import CloseChannel, Dial, Steps, StopDialling
 from cluster.core.events import ChannelId, ChannelOpened
-from cluster.core.jobs.handshake import Peer
+from cluster.core.jobs.handshake import ChannelPeer
 from cluster.ids import Epoch, NodeId
 from cluster.wire.messages import Hello
 
@@ -20,7 +20,7 @@ class Connections:
     def __init__(self) -> None:
         self.target: tuple[NodeId, Epoch] | None = None
         self.dialled: ChannelId | None = None
-        self._peers: dict[ChannelId, Peer] = {}
+        self._peers: dict[ChannelId, ChannelPeer] = {}
         self._boots: dict[ChannelId, int] = {}
 
     def __len__(self) -> int:
@@ -29,29 +29,29 @@ class Connections:
 
     def follow(self, leader: NodeId, epoch: Epoch) -> Steps:
         """Dial this leader, unless that is being done already."""
-        before = self.target
+        previous = self.target
         self.target = (leader, epoch)
-        if before is not None and before[0] == leader:
+        if previous is not None and previous[0] == leader:
             return ()
         self.dialled = None
-        hang_up = () if before is None else (StopDialling(f"node {leader} leads"),)
-        return (*hang_up, Dial(leader))
+        stop_dialling = () if previous is None else (StopDialling(f"node {leader} leads"),)
+        return (*stop_dialling, Dial(leader))
 
-    def leave(self, reason: str) -> Steps:
+    def stop_dialling(self, reason: str) -> Steps:
         """Stop dialling the leader, and hang up: this node leads itself."""
-        before = self.target
+        previous = self.target
         self.target = None
         self.dialled = None
-        return () if before is None else (StopDialling(reason),)
+        return () if previous is None else (StopDialling(reason),)
 
-    def opened(self, event: ChannelOpened) -> Steps:
+    def on_opened(self, event: ChannelOpened) -> Steps:
         """Add a new channel. If dialled, it replaces an older one; else only its HELLO does that."""
         steps: Steps = tuple(
             CloseChannel(channel, "replaced by a newer channel")
             for channel, peer in self._peers.items()
             if peer.node == event.peer and peer.dialled and event.dialled
         )
-        self._peers[event.channel] = Peer(event.peer, event.role, event.dialled)
+        self._peers[event.channel] = ChannelPeer(event.peer, event.role, event.dialled)
         if not event.dialled:
             return steps
         if self.target is None or self.target[0] != event.peer:
@@ -59,7 +59,7 @@ class Connections:
         self.dialled = event.channel
         return steps
 
-    def introduced(self, channel: ChannelId, hello: Hello) -> str:
+    def check_boot(self, channel: ChannelId, hello: Hello) -> str:
         """Note the boot in a HELLO; return a reason to refuse it if a later boot is connected (G9)."""
         for other, boot in self._boots.items():
             if boot > hello.boot and self._peers[other].node == hello.node:
@@ -67,23 +67,23 @@ class Connections:
         self._boots[channel] = hello.boot
         return ""
 
-    def closed(self, channel: ChannelId) -> tuple[Peer | None, bool]:
+    def on_closed(self, channel: ChannelId) -> tuple[ChannelPeer | None, bool]:
         """Remove a closed channel; return its peer, and whether it was the channel to the leader."""
-        to_leader = channel == self.dialled
-        if to_leader:
+        is_leader_channel = channel == self.dialled
+        if is_leader_channel:
             self.dialled = None
         self._boots.pop(channel, None)
-        return self._peers.pop(channel, None), to_leader
+        return self._peers.pop(channel, None), is_leader_channel
 
-    def peer(self, channel: ChannelId) -> Peer | None:
+    def get_peer(self, channel: ChannelId) -> ChannelPeer | None:
         """The peer at the other end; None when the channel is unknown."""
         return self._peers.get(channel)
 
-    def to(self, node: NodeId) -> ChannelId | None:
+    def find_channel_to(self, node: NodeId) -> ChannelId | None:
         """An open channel to this node, if there is one."""
         return next((channel for channel, peer in self._peers.items() if peer.node == node), None)
 
-    def inbound(self) -> list[ChannelId]:
+    def list_inbound(self) -> list[ChannelId]:
         """The channels that others dialled."""
         return [channel for channel, peer in self._peers.items() if not peer.dialled]
 

@@ -13,7 +13,7 @@ from cluster.wire.runtimes import NO_OFFER, Offer
 
 
 @attrs.frozen
-class Peer:
+class ChannelPeer:
     """The other end of a channel, as its certificate names it (X2)."""
 
     node: NodeId
@@ -37,7 +37,7 @@ class Handshake:
     timing: str
     voter_set: VoterSet
 
-    def hello(
+    def build_hello(
         self,
         *,
         boot: int,
@@ -68,7 +68,7 @@ class Handshake:
             offer=offer,
         )
 
-    def problem_with(self, peer: Peer, hello: Hello) -> str:
+    def check_hello(self, peer: ChannelPeer, hello: Hello) -> str:
         """The reason to refuse the sender, written for people on both sides; empty when it is accepted."""
         if hello.protocol != PROTOCOL_VERSION:
             mine = f"and this node {PROTOCOL_VERSION}"

@@ -41,7 +41,7 @@ from cluster.core.events import (
     RunProgressed,
 )
 from cluster.core.jobs.connections import Connections
-from cluster.core.jobs.gateway.requests import Requests, RequestsSnapshot
+from cluster.core.jobs.gateway.requests import ClientRequests, RequestsSnapshot
 from cluster.core.jobs.handshake import Handshake
 from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.jobs.leader.scheduler import Scheduler, SchedulerSnapshot
@@ -85,7 +85,7 @@ FROM_LEADER = (Welcome, Assign, CancelRun, Recount, Feed, Release)
 """Frames that go to this node's own worker side when they are sent on `OWN_CHANNEL`."""
 
 
-class Load(msgspec.Struct, frozen=True):
+class NodeLoad(msgspec.Struct, frozen=True):
     """Slots of this node, the busy ones, (leader) the queued jobs, and programs that hold no slot (D6)."""
 
     slots: int
@@ -132,12 +132,12 @@ class JobRouter:
         self.java = ""
         self.executor = Executor(settings, me, durable_state) if role is not Role.GATEWAY else None
         self.client_requests = (
-            Requests(settings, gateway, cache, me, default_java) if role is Role.GATEWAY else None
+            ClientRequests(settings, gateway, cache, me, default_java) if role is Role.GATEWAY else None
         )
         self._connections = Connections()
         self._lease_gate = LeaseGate(handshake, durable_state, settings, self._connections)
         self._leader_boot = Boot(0)
-        self._welcomed = False
+        self._is_welcomed = False
 
     @property
     def scheduler(self) -> Scheduler | None:
@@ -150,94 +150,96 @@ class JobRouter:
         """Dial the leader that this node follows now; on an open channel to it, say HELLO again (W2)."""
         self._leader_boot = boot
         if self.client_requests is not None:
-            self.client_requests.epoch_changed(epoch)
-        steps = (*self._disconnected(now), *self._connections.follow(leader, epoch))
+            self.client_requests.on_epoch_changed(epoch)
+        steps = (*self._on_disconnected(now), *self._connections.follow(leader, epoch))
         if self._connections.dialled is not None:
-            steps = (*steps, *self._say_hello(self._connections.dialled, epoch))
+            steps = (*steps, *self._send_hello(self._connections.dialled, epoch))
         return steps
 
     def lead(self, epoch: Epoch, now: float, awaited: frozenset[NodeId]) -> Steps:
         """Start assigning jobs; this node's own jobs and results are the first to be counted (W7)."""
-        steps = (*self._disconnected(now), *self._connections.leave("this node leads"))
+        steps = (*self._on_disconnected(now), *self._connections.stop_dialling("this node leads"))
         self._leader_boot = Boot(self._durable_state.record.boot)
-        self._lease_gate.start_leading(epoch, now, awaited, self._hello(epoch))
+        self._lease_gate.start_leading(epoch, now, awaited, self._build_hello(epoch))
         return steps
 
     def stop_leading(self, now: float) -> Steps:
         """Drop the held frames and close the channels: gateways and workers still have everything (L3)."""
-        return (*self._disconnected(now), *self._lease_gate.stop_leading())
+        return (*self._on_disconnected(now), *self._lease_gate.stop_leading())
 
-    def leader_lost(self, now: float) -> Steps:
+    def on_leader_lost(self, now: float) -> Steps:
         """Handle a lost leader: a worker keeps its jobs, results and channel (W2), clients wait (W11)."""
-        return self.client_requests.disconnected(now) if self.client_requests is not None else ()
+        return self.client_requests.on_disconnected(now) if self.client_requests is not None else ()
 
-    def _disconnected(self, now: float) -> Steps:
-        self._welcomed = False
+    def _on_disconnected(self, now: float) -> Steps:
+        self._is_welcomed = False
         steps: Steps = ()
         if self.executor is not None:
-            steps = self.executor.disconnected(now)
+            steps = self.executor.on_disconnected(now)
         if self.client_requests is not None:
-            steps = (*steps, *self.client_requests.disconnected(now))
+            steps = (*steps, *self.client_requests.on_disconnected(now))
         return steps
 
     # --- channels -------------------------------------------------------------------------------------
 
-    def opened(self, event: ChannelOpened) -> Steps:
+    def on_channel_opened(self, event: ChannelOpened) -> Steps:
         """Handle a new channel; on the one to the leader, say HELLO."""
-        steps = self._connections.opened(event)
+        steps = self._connections.on_opened(event)
         if event.channel != self._connections.dialled or self._connections.target is None:
             return steps
-        return (*steps, *self._say_hello(event.channel, self._connections.target[1]))
+        return (*steps, *self._send_hello(event.channel, self._connections.target[1]))
 
-    def closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
+    def on_channel_closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
         """Handle the closing of a channel."""
-        peer, to_leader = self._connections.closed(event.channel)
+        peer, to_leader = self._connections.on_closed(event.channel)
         if peer is None:
             return ()
         if to_leader:
-            return (*self._disconnected(now), LeaderChannelBroke(peer.node, event.reason))
+            return (*self._on_disconnected(now), LeaderChannelBroke(peer.node, event.reason))
         if peer.dialled:
             return ()
-        return self._routed(
+        return self._deliver_own_frames(
             self._lease_gate.on_channel_closed(event, now, may_act=may_act), now, may_act=may_act
         )
 
-    def peer_of(self, channel: ChannelId) -> NodeId | None:
+    def get_peer_node(self, channel: ChannelId) -> NodeId | None:
         """The node at the other end; None when the channel is unknown."""
-        peer = self._connections.peer(channel)
+        peer = self._connections.get_peer(channel)
         return peer.node if peer else None
 
-    def channel_to(self, node: NodeId) -> ChannelId | None:
+    def find_channel_to(self, node: NodeId) -> ChannelId | None:
         """An open channel to this node, if there is one."""
-        return self._connections.to(node)
+        return self._connections.find_channel_to(node)
 
     # --- frames ---------------------------------------------------------------------------------------
 
-    def frame(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
+    def on_frame(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
         """Handle a frame that arrived on an open channel, or on `OWN_CHANNEL`."""
         if event.channel == OWN_CHANNEL:
-            return self._routed(self._lease_gate.on_frame(event, now, may_act=may_act), now, may_act=may_act)
-        peer = self._connections.peer(event.channel)
+            return self._deliver_own_frames(
+                self._lease_gate.on_frame(event, now, may_act=may_act), now, may_act=may_act
+            )
+        peer = self._connections.get_peer(event.channel)
         if peer is None:
             return ()
         if peer.dialled:
-            steps = self._from_leader(event.channel, peer.node, event.frame, now)
+            steps = self._on_leader_frame(event.channel, peer.node, event.frame, now)
         else:
             steps = self._lease_gate.on_frame(event, now, may_act=may_act)
-        return self._routed(steps, now, may_act=may_act)
+        return self._deliver_own_frames(steps, now, may_act=may_act)
 
-    def _from_leader(self, channel: ChannelId, leader: NodeId, frame: Frame, now: float) -> Steps:
+    def _on_leader_frame(self, channel: ChannelId, leader: NodeId, frame: Frame, now: float) -> Steps:
         match frame:
             case Welcome():
-                return self._welcome(channel, frame, now)
+                return self._on_welcome(channel, frame, now)
             case Assign() | CancelRun() | Recount() | Feed() | Release() if self.executor is not None:
-                return self.executor.receive(channel, leader, self._leader_boot, frame, now)
+                return self.executor.on_frame(channel, leader, self._leader_boot, frame, now)
             case Result() | Refused() | LossCounted() | Placed() | Progressed() | Pong() | Offers() if (
                 self.client_requests is not None
             ):
-                return self.client_requests.receive(channel, frame, now)
+                return self.client_requests.on_frame(channel, frame, now)
             case Pong() if self.executor is not None:
-                return self.executor.read(frame.nonce)
+                return self.executor.on_pong(frame.nonce)
             case Ping():
                 return (SendFrame(channel, Pong(frame.nonce)),)
             case Fenced():
@@ -246,33 +248,33 @@ class JobRouter:
             case _:
                 return ()
 
-    def _welcome(self, channel: ChannelId, frame: Welcome, now: float) -> Steps:
+    def _on_welcome(self, channel: ChannelId, frame: Welcome, now: float) -> Steps:
         if channel == OWN_CHANNEL:
             assert self.executor is not None, "gateways never lead"
-            return self.executor.welcomed(channel, Epoch(frame.epoch), now)
+            return self.executor.on_welcome(channel, Epoch(frame.epoch), now)
         target = self._connections.target
         if target is None or frame.epoch != target[1] or channel != self._connections.dialled:
             return ()
-        self._welcomed = True
+        self._is_welcomed = True
         leader, epoch = target
         if self.executor is not None:
-            return self.executor.welcomed(channel, epoch, now)
+            return self.executor.on_welcome(channel, epoch, now)
         assert self.client_requests is not None
-        return self.client_requests.welcomed(channel, leader, epoch, now, frozenset(frame.features))
+        return self.client_requests.on_welcome(channel, leader, epoch, now, frozenset(frame.features))
 
     def release_held(self, now: float) -> Steps:
         """Act on the held frames, in order, now that the lease is back (L3)."""
         steps: Steps = ()
-        while self.holds and self.scheduler is not None:
-            steps = (*steps, *self._routed(self._lease_gate.release_one(now), now, may_act=True))
+        while self.has_held_frames and self.scheduler is not None:
+            steps = (*steps, *self._deliver_own_frames(self._lease_gate.release_one(now), now, may_act=True))
         return steps
 
     # --- HELLO ----------------------------------------------------------------------------------------
 
-    def _hello(self, epoch: Epoch) -> Hello:
+    def _build_hello(self, epoch: Epoch) -> Hello:
         nothing: tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool] = (0, (), (), False)
-        slots, running, kept, draining = self.executor.hello_fields() if self.executor else nothing
-        return self._handshake.hello(
+        slots, running, kept, draining = self.executor.prepare_hello() if self.executor else nothing
+        return self._handshake.build_hello(
             boot=self._durable_state.record.boot,
             epoch=epoch,
             slots=slots,
@@ -283,69 +285,69 @@ class JobRouter:
             offer=self.executor.offer if self.executor else NO_OFFER,
         )
 
-    def _say_hello(self, channel: ChannelId, epoch: Epoch) -> Steps:
-        return (SendFrame(channel, self._hello(epoch)),)
+    def _send_hello(self, channel: ChannelId, epoch: Epoch) -> Steps:
+        return (SendFrame(channel, self._build_hello(epoch)),)
 
     # --- frames to this node itself -------------------------------------------------------------------
 
-    def _routed(self, steps: Steps, now: float, *, may_act: bool) -> Steps:
+    def _deliver_own_frames(self, steps: Steps, now: float, *, may_act: bool) -> Steps:
         """Deliver the frames sent on `OWN_CHANNEL`; return all other steps."""
         if not any(isinstance(step, SendFrame) and step.channel == OWN_CHANNEL for step in steps):
             return steps
-        result: Steps = ()
+        effects: Steps = ()
         for step in steps:
             if not isinstance(step, SendFrame) or step.channel != OWN_CHANNEL:
-                result = (*result, step)
+                effects = (*effects, step)
                 continue
             frame = step.frame
             if isinstance(frame, Ping):
                 frame = Pong(frame.nonce)
             if isinstance(frame, FROM_LEADER):
-                more = self._from_leader(OWN_CHANNEL, self._me, frame, now)
+                replies = self._on_leader_frame(OWN_CHANNEL, self._me, frame, now)
             else:
-                more = self._lease_gate.on_frame(FrameArrived(OWN_CHANNEL, frame), now, may_act=may_act)
-            result = (*result, *self._routed(more, now, may_act=may_act))
-        return result
+                replies = self._lease_gate.on_frame(FrameArrived(OWN_CHANNEL, frame), now, may_act=may_act)
+            effects = (*effects, *self._deliver_own_frames(replies, now, may_act=may_act))
+        return effects
 
-    def member_failed(self, node: NodeId, now: float, *, may_act: bool) -> Steps:
+    def on_member_failed(self, node: NodeId, now: float, *, may_act: bool) -> Steps:
         """Treat a node that gossip declared failed as lost (W6); without the lease, pings show it later."""
         if self.scheduler is None or not may_act:
             return ()
-        return self._routed(self.scheduler.on_member_failed(node, now), now, may_act=may_act)
+        return self._deliver_own_frames(self.scheduler.on_member_failed(node, now), now, may_act=may_act)
 
-    def persist_failed(self, token: int, now: float) -> Steps:
+    def on_persist_failed(self, token: int, now: float) -> Steps:
         """Handle a failed write: the runs that waited for it never start (N4)."""
         if self.executor is None:
             return ()
-        return self._routed(self.executor.persist_failed(token, now), now, may_act=False)
+        return self._deliver_own_frames(self.executor.on_persist_failed(token, now), now, may_act=False)
 
-    def local(self, event: LocalEvent, now: float, *, may_act: bool) -> Steps:
+    def on_local_event(self, event: LocalEvent, now: float, *, may_act: bool) -> Steps:
         """Handle an event of this node itself: a run's end, a client's request, part of a long frame."""
         steps: Steps = ()
         match event:
             case ChannelProgressed() if self.scheduler is not None:
                 self.scheduler.on_channel_progressed(event.channel, now)
             case RunNotStarted() if self.executor is not None:
-                steps = self.executor.run_unstarted(event.job, now)
+                steps = self.executor.on_run_not_started(event.job, now)
             case RunFinished() if self.executor is not None:
-                steps = self.executor.run_finished(event.job, event.outcome, now)
+                steps = self.executor.on_run_finished(event.job, event.outcome, now)
             case RunProgressed() if self.executor is not None:
-                steps = self.executor.run_progressed(event)
+                steps = self.executor.on_run_progressed(event)
             case CapacityChanged() if self.executor is not None:
-                steps = self.executor.capacity(event.slots, now)
+                steps = self.executor.on_capacity_changed(event.slots, now)
             case RunnerOfferChanged() if self.executor is not None:
                 self.java = event.java
                 offer = event.offer if event.offer.java else Offer((event.java,), event.offer.libraries)
-                steps = self.executor.described(offer)
+                steps = self.executor.on_offer_changed(offer)
             case RequestArrived() if self.client_requests is not None:
-                steps = self.client_requests.request(event, now)
+                steps = self.client_requests.on_request(event, now)
             case InputArrived() if self.client_requests is not None:
-                steps = self.client_requests.add_input(event, now)
+                steps = self.client_requests.on_input(event, now)
             case RequestAbandoned() if self.client_requests is not None:
-                steps = self.client_requests.abandon(event.request, now)
+                steps = self.client_requests.on_request_abandoned(event.request, now)
             case _:
                 pass
-        return self._routed(steps, now, may_act=may_act)
+        return self._deliver_own_frames(steps, now, may_act=may_act)
 
     # --- time -----------------------------------------------------------------------------------------
 
@@ -353,43 +355,43 @@ class JobRouter:
         """Let each side act on its deadlines; the leader side only while it may act (L3)."""
         steps: Steps = ()
         if may_act and self.scheduler is not None:
-            steps = self._routed(self.scheduler.tick(now), now, may_act=may_act)
+            steps = self._deliver_own_frames(self.scheduler.tick(now), now, may_act=may_act)
         if self.executor is not None:
-            steps = (*steps, *self._routed(self.executor.tick(now), now, may_act=may_act))
+            steps = (*steps, *self._deliver_own_frames(self.executor.tick(now), now, may_act=may_act))
         if self.client_requests is not None:
             steps = (*steps, *self.client_requests.tick(now))
         return steps
 
     def next_deadline(self, *, may_act: bool) -> float | None:
         """When `tick` has something to do."""
-        soonest = None
+        earliest = None
         for side in (self.scheduler if may_act else None, self.executor, self.client_requests):
-            moment = None if side is None else side.next_deadline()
-            if moment is not None and (soonest is None or moment < soonest):
-                soonest = moment
-        return soonest
+            deadline = None if side is None else side.next_deadline()
+            if deadline is not None and (earliest is None or deadline < earliest):
+                earliest = deadline
+        return earliest
 
     @property
     def is_welcomed(self) -> bool:
         """Whether the leader has accepted this node's HELLO on a channel that is still open (W2)."""
-        return self._welcomed
+        return self._is_welcomed
 
     @property
-    def holds(self) -> bool:
+    def has_held_frames(self) -> bool:
         """Whether frames wait for the lease."""
         return len(self._lease_gate) > 0
 
     @property
-    def idle(self) -> bool:
+    def is_idle(self) -> bool:
         """Whether this node owes no client a response and no leader a result (W10)."""
-        execution_idle = self.executor is None or self.executor.idle
-        return execution_idle and (self.client_requests is None or self.client_requests.idle)
+        execution_idle = self.executor is None or self.executor.is_idle
+        return execution_idle and (self.client_requests is None or self.client_requests.is_idle)
 
     def drain(self, now: float) -> Steps:
         """Accept no new jobs from now on (W10); a leader has resigned before."""
         steps: Steps = ()
         if self.executor is not None:
-            steps = self._routed(self.executor.drain(now), now, may_act=False)
+            steps = self._deliver_own_frames(self.executor.drain(now), now, may_act=False)
         if self.client_requests is not None:
             steps = (*steps, *self.client_requests.drain(now))
         return steps
@@ -398,18 +400,18 @@ class JobRouter:
         """Let this node's worker side take no new jobs, or take jobs again, as an operator has ordered."""
         if self.executor is None:
             return ()
-        return self._routed(self.executor.set_drained(drained=drained), now, may_act=may_act)
+        return self._deliver_own_frames(self.executor.set_drained(drained=drained), now, may_act=may_act)
 
-    def load(self) -> Load:
+    def measure_load(self) -> NodeLoad:
         """Capacity and queue length, for the node metadata in gossip (G5)."""
         slots, running = self.executor.load() if self.executor else (0, 0)
         waiting = self.executor.waiting if self.executor else 0
-        return Load(slots, running, self.scheduler.queued if self.scheduler else 0, waiting)
+        return NodeLoad(slots, running, self.scheduler.queued if self.scheduler else 0, waiting)
 
     def snapshot(self) -> JobsSnapshot:
         """Figures for people and metrics."""
         return JobsSnapshot(
-            self._welcomed,
+            self._is_welcomed,
             len(self._connections),
             len(self._lease_gate),
             self.scheduler.snapshot() if self.scheduler else None,

@@ -16,7 +16,7 @@ Kind = tuple[str, ...]
 """The features that a job needs of its receiver: either all jobs of one kind can be sent now, or none."""
 
 
-def _anyone(_kind: Kind) -> bool:
+def _accept_any_kind(_kind: Kind) -> bool:
     return True
 
 
@@ -52,10 +52,10 @@ class _TenantQueue:
             self.last += 1
             jobs[job] = self.last
 
-    def head(self, kinds: Collection[Kind], but: Collection[str]) -> str | None:
-        """The first job of these kinds that is not in `but`."""
+    def peek(self, kinds: Collection[Kind], skipped: Collection[str]) -> str | None:
+        """The first job of these kinds that is not in `skipped`."""
         heads = (
-            next(((number, job) for job, number in self.kinds[kind].items() if job not in but), None)
+            next(((number, job) for job, number in self.kinds[kind].items() if job not in skipped), None)
             for kind in kinds
             if kind in self.kinds
         )
@@ -78,19 +78,19 @@ class FairQueue:
 
     def __init__(self) -> None:
         self._queues: OrderedDict[str, _TenantQueue] = OrderedDict()
-        self._place_of: dict[str, tuple[str, Kind]] = {}
+        self._tenant_and_kind: dict[str, tuple[str, Kind]] = {}
         self._kinds: Counter[Kind] = Counter()
 
     def __len__(self) -> int:
         """How many jobs wait."""
-        return len(self._place_of)
+        return len(self._tenant_and_kind)
 
     def __contains__(self, job: object) -> bool:
-        return job in self._place_of
+        return job in self._tenant_and_kind
 
     def __iter__(self) -> Iterator[str]:
         """Every job, in no particular order."""
-        return iter(self._place_of)
+        return iter(self._tenant_and_kind)
 
     def push(self, job: str, tenant: str, share: int, kind: Kind = (), *, head: bool = False) -> None:
         """Add a job at the end of its tenant's queue, or at its head (W6)."""
@@ -99,15 +99,17 @@ class FairQueue:
             queue = self._queues[tenant] = _TenantQueue(share, share)
         queue.share = share
         queue.push(job, kind, head=head)
-        self._place_of[job] = tenant, kind
+        self._tenant_and_kind[job] = tenant, kind
         self._kinds[kind] += 1
 
-    def head(self, fits: Callable[[Kind], bool] = _anyone, but: Collection[str] = ()) -> str | None:
-        """The job whose turn it is, of the kinds that fit and not in `but`; None when there is none."""
+    def peek(
+        self, fits: Callable[[Kind], bool] = _accept_any_kind, skipped: Collection[str] = ()
+    ) -> str | None:
+        """The job whose turn it is, of the kinds that fit and not in `skipped`; None when there is none."""
         kinds = [kind for kind in self._kinds if fits(kind)]
         if not kinds:
             return None
-        return next(filter(None, (queue.head(kinds, but) for queue in self._queues.values())), None)
+        return next(filter(None, (queue.peek(kinds, skipped) for queue in self._queues.values())), None)
 
     def take(self, job: str) -> None:
         """Remove a job that was the head, and count it against its tenant's turn."""
@@ -116,7 +118,7 @@ class FairQueue:
 
     def count_turn(self, job: str) -> None:
         """Count a job against its tenant's turn, but leave it in the queue."""
-        tenant, _kind = self._place_of[job]
+        tenant, _kind = self._tenant_and_kind[job]
         queue = self._queues[tenant]
         queue.credit -= 1
         if queue.credit <= 0:
@@ -125,9 +127,9 @@ class FairQueue:
 
     def discard(self, job: str) -> None:
         """Remove a job, if it is here, without counting it against its tenant's turn."""
-        if job not in self._place_of:
+        if job not in self._tenant_and_kind:
             return
-        tenant, kind = self._place_of.pop(job)
+        tenant, kind = self._tenant_and_kind.pop(job)
         self._kinds[kind] -= 1
         if not self._kinds[kind]:
             del self._kinds[kind]
@@ -136,7 +138,7 @@ class FairQueue:
         if not queue.kinds:
             del self._queues[tenant]
 
-    def of(self, tenant: str, fits: Callable[[Kind], bool] = _anyone) -> int:
+    def count_tenant_jobs(self, tenant: str, fits: Callable[[Kind], bool] = _accept_any_kind) -> int:
         """How many jobs of this tenant wait, of the kinds that fit."""
         queue = self._queues.get(tenant)
         return 0 if queue is None else queue.count(fits)
@@ -145,13 +147,15 @@ class FairQueue:
         """How many jobs of the kinds that fit wait."""
         return sum(number for kind, number in self._kinds.items() if fits(kind))
 
-    def ahead(self, tenant: str, share: int, fits: Callable[[Kind], bool] = _anyone) -> int:
+    def count_ahead(self, tenant: str, share: int, fits: Callable[[Kind], bool] = _accept_any_kind) -> int:
         """How many jobs, of the kinds that fit, would go before one that this tenant adds now."""
         fitting = {kind for kind in self._kinds if fits(kind)}
         found = {name: queue.count(fitting.__contains__) for name, queue in self._queues.items()}
-        mine = found.pop(tenant, 0)
-        turns = mine // share + 1
-        return mine + sum(min(number, turns * self._queues[name].share) for name, number in found.items())
+        own_count = found.pop(tenant, 0)
+        turns = own_count // share + 1
+        return own_count + sum(
+            min(number, turns * self._queues[name].share) for name, number in found.items()
+        )
 
     def validate(self) -> None:
         """Assert the invariants of the class."""
@@ -161,7 +165,7 @@ class FairQueue:
             for kind, jobs in queue.kinds.items()
             for job in jobs
         }
-        assert found == self._place_of
+        assert found == self._tenant_and_kind
         assert self._kinds == Counter(kind for _, kind in found.values())
         for queue in self._queues.values():
             assert queue.kinds, "an empty queue of a tenant"

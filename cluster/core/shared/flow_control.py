@@ -1,6 +1,6 @@
 """Flow control: a limit on the bytes sent on a channel that its other end has not read yet (W14).
 
-Jobs and outcomes are large, and several hundred MiB of them may be due at once: to a new leader, or to a
+Jobs and results are large, and several hundred MiB of them may be due at once: to a new leader, or to a
 worker or gateway that came back. Handed to the network in one go they would keep everything else on the
 channel waiting, fill memory, and be out of date when they arrive. Those that wait at the sender instead can
 still be cancelled, be sent to another node, or let another tenant have its turn.
@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from cluster.wire.messages import Ping
 
-ASK_PART = 4
+PINGS_PER_WINDOW = 4
 """The number of parts of a window; after each part a ping asks whether the other end has read it."""
 
 
@@ -22,27 +22,27 @@ class SendWindow:
     own channel.
 
     Attributes:
-        open: whether one more job or outcome may be sent; it may be larger than the space that is left, so
+        is_open: whether one more job or result may be sent; it may be larger than the space that is left, so
             that any size gets through.
     """
 
     def __init__(self, size: float) -> None:
         """Open a window of `size` bytes; infinite where nothing goes over the network."""
         self._size = size
-        self._sent = self._asked = self._read = 0
-        self.open = True
+        self._sent_bytes = self._pinged_bytes = self._read_bytes = 0
+        self.is_open = True
 
-    def sent(self, size: int) -> Ping | None:
+    def record_sent(self, size: int) -> Ping | None:
         """Count `size` bytes as sent; return the ping that must follow them, if any."""
-        self._sent += size
-        self.open = self._sent - self._read < self._size
-        if self._sent - self._asked < self._size / ASK_PART:
+        self._sent_bytes += size
+        self.is_open = self._sent_bytes - self._read_bytes < self._size
+        if self._sent_bytes - self._pinged_bytes < self._size / PINGS_PER_WINDOW:
             return None
-        self._asked = self._sent
-        return Ping(self._asked)
+        self._pinged_bytes = self._sent_bytes
+        return Ping(self._pinged_bytes)
 
-    def read(self, nonce: int) -> None:
+    def on_pong(self, nonce: int) -> None:
         """Note the pong to a ping; the nonces of pings that only ask for a sign of life are lower."""
-        if self._read < nonce <= self._asked:
-            self._read = nonce
-            self.open = self._sent - self._read < self._size
+        if self._read_bytes < nonce <= self._pinged_bytes:
+            self._read_bytes = nonce
+            self.is_open = self._sent_bytes - self._read_bytes < self._size

@@ -15,18 +15,18 @@ from typing import TypeVar
 Name = TypeVar("Name", bound=Hashable)
 
 
-PLACES_FACTOR = 2
+CAPACITY_FACTOR = 2
 """Places of a table, as a multiple of those that one holder alone may take (`admits`)."""
 
 
-def admits(room: int, held: int, mine: int, size: int = 1) -> bool:
-    """Whether a holder that has `mine` of `held` may take `size` more of `room`.
+def admits(capacity: int, held: int, own: int, size: int = 1) -> bool:
+    """Whether a holder that has `own` of `held` may take `size` more of `capacity`.
 
     A holder that has nothing may take the last place: small tables fit several holders, too.
     """
-    if not held or (not mine and size == 1):
-        return held + size <= room
-    return mine + size <= room - held - size
+    if not held or (not own and size == 1):
+        return held + size <= capacity
+    return own + size <= capacity - held - size
 
 
 class Quota:
@@ -35,9 +35,9 @@ class Quota:
     Invariants: every listed holder has something; together they have `held`.
     """
 
-    def __init__(self, room: int) -> None:
-        """Start with `room` free places or bytes."""
-        self.room = room
+    def __init__(self, capacity: int) -> None:
+        """Start with `capacity` free places or bytes."""
+        self.capacity = capacity
         self.held = 0
         self._held_by: dict[str, int] = {}
 
@@ -46,27 +46,27 @@ class Quota:
         """How much each holder has."""
         return self._held_by
 
-    def of(self, holder: str) -> int:
+    def get_held(self, holder: str) -> int:
         """How much this holder has."""
         return self._held_by.get(holder, 0)
 
     def admits(self, holder: str, size: int = 1) -> bool:
         """Whether this holder may take `size` more."""
-        return admits(self.room, self.held, self.of(holder), size)
+        return admits(self.capacity, self.held, self.get_held(holder), size)
 
     def take(self, holder: str, size: int = 1) -> None:
         """Give this holder `size` more without a check; where the rule applies, ask `admits` before."""
         self.held += size
-        self._held_by[holder] = self.of(holder) + size
+        self._held_by[holder] = self.get_held(holder) + size
         if not self._held_by[holder]:
             del self._held_by[holder]
 
-    def give_back(self, holder: str, size: int = 1) -> None:
+    def release(self, holder: str, size: int = 1) -> None:
         """Take `size` back from this holder."""
         self.take(holder, -size)
 
-    def evict_for(self, holder: str, more: int, things: Iterable[tuple[Name, str, int]]) -> set[Name] | None:
-        """Choose the things to remove so that this holder can have `more`.
+    def evict_for(self, holder: str, needed: int, items: Iterable[tuple[Name, str, int]]) -> set[Name] | None:
+        """Choose the things to remove so that this holder can have `needed`.
 
         The holder that has most loses the first of its things, and so on; of several that have equally much,
         any. No holder loses something to one that would then have more than it. None if that does not make
@@ -74,40 +74,40 @@ class Quota:
 
         Args:
             holder: the one that needs capacity; whether it may take that much is not checked here (`admits`).
-            more: how much capacity it needs.
-            things: the things that may be removed, each with its name, its holder and its size; the first are
+            needed: how much capacity it needs.
+            items: the things that may be removed, each with its name, its holder and its size; the first are
                 removed first. Only as many are looked at as necessary: seldom many, because the holder that
                 has most tends to have one of the first.
         """
         evicted: set[Name] = set()
-        over = self.held + more - self.room
-        if over <= 0:
+        excess = self.held + needed - self.capacity
+        if excess <= 0:
             return evicted
-        has = {**self._held_by, holder: self.of(holder) + more}
-        left: dict[str, deque[tuple[Name, int]]] = {}
-        source = iter(things)
+        usage = {**self._held_by, holder: self.get_held(holder) + needed}
+        candidates: dict[str, deque[tuple[Name, int]]] = {}
+        remaining = iter(items)
 
-        def look() -> str | None:
+        def read_next_item() -> str | None:
             """Look at the next thing and return its holder; None after the last."""
-            name, other, size = next(source, (None, "", 0))
+            name, other, size = next(remaining, (None, "", 0))
             if name is None:
                 return None
-            left.setdefault(other, deque()).append((name, size))
+            candidates.setdefault(other, deque()).append((name, size))
             return other
 
-        while over > 0:
-            top = max(has.values())
-            found = any(has[other] == top for other in left)
-            while not found and (seen := look()) is not None:
-                found = has[seen] == top
-            most = max(left, key=has.__getitem__, default=holder)
-            if most not in left or has[most] < has[holder]:
+        while excess > 0:
+            highest_usage = max(usage.values())
+            has_candidate = any(usage[other] == highest_usage for other in candidates)
+            while not has_candidate and (next_holder := read_next_item()) is not None:
+                has_candidate = usage[next_holder] == highest_usage
+            victim = max(candidates, key=usage.__getitem__, default=holder)
+            if victim not in candidates or usage[victim] < usage[holder]:
                 return None
-            name, size = left[most].popleft()
-            if not left[most]:
-                del left[most]
-            has[most] -= size
-            over -= size
+            name, size = candidates[victim].popleft()
+            if not candidates[victim]:
+                del candidates[victim]
+            usage[victim] -= size
+            excess -= size
             evicted.add(name)
         return evicted
 

@@ -1,4 +1,4 @@
-"""The causes of retries, and how an outcome reports them (W16)."""
+"""The causes of retries, and how a result reports them (W16)."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ _DESCRIPTIONS: dict[str, str] = {
 }
 
 
-def classify_failure(outcome: JobResult) -> str:
+def classify_failure(result: JobResult) -> str:
     """Return the cause for which the worker failed the job, or an empty string if it did not."""
-    if outcome.verdict is not Verdict.INTERNAL_ERROR or outcome.missing or outcome.request_fault:
+    if result.verdict is not Verdict.INTERNAL_ERROR or result.missing or result.request_fault:
         return ""
-    return outcome.host_fault[:CAUSE_MAX] or ERROR
+    return result.host_fault[:CAUSE_MAX] or ERROR
 
 
 def select_failures(retries: Retries) -> list[JobRetry]:
@@ -35,22 +35,20 @@ def describe_cause(cause: str) -> str:
     return _DESCRIPTIONS.get(cause, "had an internal error")
 
 
-def add_retries(outcome: JobResult, retries: Retries) -> JobResult:
-    """Return the outcome with its retries. If it has no result of the program, its message names them.
+def add_retries(result: JobResult, retries: Retries) -> JobResult:
+    """Return the result with its retries. If it has no result of the program, its message names them.
 
     A job that expires after a host fault has lost its time to that host, so it keeps the fault.
     """
     if not retries:
-        return outcome
-    outcome = msgspec.structs.replace(outcome, retries=retries)
+        return result
+    result = msgspec.structs.replace(result, retries=retries)
     failures = select_failures(retries)
-    has_expired = outcome.verdict is Verdict.EXPIRED and not outcome.preparing
-    if not failures or not (has_expired or classify_failure(outcome)):
-        return outcome
+    has_expired = result.verdict is Verdict.EXPIRED and not result.preparing
+    if not failures or not (has_expired or classify_failure(result)):
+        return result
     earlier = ", ".join(f"worker {retry.worker} {describe_cause(retry.cause)}" for retry in failures)
-    fault = outcome.host_fault
+    fault = result.host_fault
     if has_expired and not fault:
         fault = next((retry.cause for retry in failures if retry.cause != ERROR), "")
-    return msgspec.structs.replace(
-        outcome, message=f"{outcome.message} (before, {earlier})", host_fault=fault
-    )
+    return msgspec.structs.replace(result, message=f"{result.message} (before, {earlier})", host_fault=fault)

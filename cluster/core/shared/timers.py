@@ -28,42 +28,42 @@ class Timers(Generic[K]):
     """
 
     def __init__(self) -> None:
-        self._when: dict[K, tuple[float, int]] = {}
+        self._deadlines: dict[K, tuple[float, int]] = {}
         self._heap: list[tuple[float, int, K]] = []
-        self._count = 0
+        self._sequence = 0
 
-    def set(self, key: K, when: float) -> None:
-        """Set the deadline of `key` to `when`, in place of an earlier one."""
-        self._count += 1
-        self._when[key] = (when, self._count)
-        heapq.heappush(self._heap, (when, self._count, key))
-        if len(self._heap) > COMPACT_ABOVE + 2 * len(self._when):
-            self._heap = [(when, number, key) for key, (when, number) in self._when.items()]
+    def set(self, key: K, deadline: float) -> None:
+        """Set the deadline of `key` to `deadline`, in place of an earlier one."""
+        self._sequence += 1
+        self._deadlines[key] = (deadline, self._sequence)
+        heapq.heappush(self._heap, (deadline, self._sequence, key))
+        if len(self._heap) > COMPACT_ABOVE + 2 * len(self._deadlines):
+            self._heap = [(deadline, number, key) for key, (deadline, number) in self._deadlines.items()]
             heapq.heapify(self._heap)
 
     def clear(self, key: K) -> None:
         """Remove the deadline of `key`, if it has one."""
-        self._when.pop(key, None)
+        self._deadlines.pop(key, None)
 
     def __contains__(self, key: object) -> bool:
-        return key in self._when
+        return key in self._deadlines
 
     def pop_due(self, now: float) -> K | None:
         """Remove and return the next key whose deadline has passed; None when there is none."""
-        self._drop_dead()
+        self._drop_obsolete()
         if not self._heap or self._heap[0][0] > now:
             return None
         _, _, key = heapq.heappop(self._heap)
-        del self._when[key]
+        del self._deadlines[key]
         return key
 
-    def next(self) -> float | None:
+    def next_deadline(self) -> float | None:
         """The earliest deadline."""
         if not self._heap:
             return None
-        self._drop_dead()
+        self._drop_obsolete()
         return self._heap[0][0] if self._heap else None
 
-    def _drop_dead(self) -> None:
-        while self._heap and self._when.get(self._heap[0][2], (0.0, -1))[1] != self._heap[0][1]:
+    def _drop_obsolete(self) -> None:
+        while self._heap and self._deadlines.get(self._heap[0][2], (0.0, -1))[1] != self._heap[0][1]:
             heapq.heappop(self._heap)

@@ -156,7 +156,7 @@ class StudentRoutes:
                 finally:
                     finished.addErrback(lambda _cancelled: None).cancel()
         finally:
-            self._waits.give_back(holder)
+            self._waits.release(holder)
         size = len(stored[1]) + len(stored[2] or b"")
         describe = partial(
             describe_attempt, stored, reveal=_is_revealed(session), late=is_late(stored[0], session.rules)

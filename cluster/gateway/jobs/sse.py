@@ -33,12 +33,12 @@ from cluster.api.schemas import (
 )
 from cluster.api.times import round_time
 from cluster.core.jobs.gateway.output_assembler import (
-    Assigned,
-    Compiled,
-    Happening,
+    JobCompiled,
+    JobDispatched,
+    LiveEvent,
     OutputAssembler,
-    Restarted,
-    Wrote,
+    OutputChunk,
+    OutputReset,
 )
 from cluster.gateway.server.body_stream import unit_test_result
 from cluster.wire.jobs import JobResult, LiveResults, Stream
@@ -64,7 +64,7 @@ class _Entry:
     """One event in the log; `happening` is None for the job's end."""
 
     number: int
-    happening: Happening | None
+    happening: LiveEvent | None
 
 
 class EventLog:
@@ -86,12 +86,12 @@ class EventLog:
         self._readers: dict[EventStream, None] = {}
         if self._first:
             self._last = self._first + 1
-            self._entries.append(_Entry(self._last, Restarted()))
+            self._entries.append(_Entry(self._last, OutputReset()))
 
     def take(self, progress: Progressed) -> None:
         """Log the live progress of a run (W13)."""
         if len(self._entries) < EVENTS_MAX and self._last - self._first < LIFE_EVENTS - EVENTS_MAX:
-            self._add(self.output.take(progress))
+            self._add(self.output.on_progress(progress))
 
     def end(self, outcome: JobResult | None) -> None:
         """Log the job's end; `outcome` is None when the cluster refused the job."""
@@ -99,7 +99,7 @@ class EventLog:
             self.ended = True
             # The outcome has these results too, and the assembler now releases their share of the quota.
             self._entries = [each for each in self._entries if not isinstance(each.happening, LiveResults)]
-            self._add((*self.output.end(outcome), None))
+            self._add((*self.output.finish(outcome), None))
 
     def close(self) -> None:
         """End all streams: the job is forgotten, and nothing more can be reported about it."""
@@ -128,9 +128,9 @@ class EventLog:
     def unfollow(self, reader: EventStream) -> None:
         self._readers.pop(reader, None)
 
-    def _add(self, happenings: tuple[Happening | None, ...]) -> None:
+    def _add(self, happenings: tuple[LiveEvent | None, ...]) -> None:
         for happening in happenings:
-            if isinstance(happening, Restarted):
+            if isinstance(happening, OutputReset):
                 self._entries.clear()
             self._last = self._last + 1 if happening is not None else self._first + LIFE_EVENTS - 1
             self._entries.append(_Entry(self._last, happening))
@@ -223,24 +223,24 @@ class EventStream:
                 head = b"id: %d\nevent: verdict\ndata: " % entry.number
                 self._request.in_chunks = True  # type: ignore[attr-defined]  # no keep-alive comment fits inside
                 self._last_event = chain((head,), self._document(), (b"\n\n",))
-            case Assigned(worker, epoch, attempt):
+            case JobDispatched(worker, epoch, attempt):
                 event = AssignedEvent(self._job, worker, epoch, attempt)
                 self._write(entry.number, "assigned", event)
-            case Restarted():
+            case OutputReset():
                 self._write(entry.number, "restarted", RestartedEvent(self._job))
-            case Compiled(found):
+            case JobCompiled(found):
                 seconds = round_time(found.seconds)
                 text = found.text or UNSET
                 compiled = CompiledEvent(self._job, seconds, found.diagnostics, found.main_class, text)
                 self._write(entry.number, "compiled", compiled)
-            case Wrote() as wrote:
+            case OutputChunk() as wrote:
                 self._write(entry.number, "output", self._output(wrote))
             case LiveResults(listed, tests):
                 results = tuple(map(unit_test_result, tests))
                 self._write(entry.number, "tests", TestsEvent(self._job, listed, results))
 
-    def _output(self, wrote: Wrote) -> OutputEvent:
-        data = self._log.output.text(wrote)
+    def _output(self, wrote: OutputChunk) -> OutputEvent:
+        data = self._log.output.read(wrote)
         text: str | UnsetType = UNSET
         encoded: str | UnsetType = UNSET
         try:

@@ -43,7 +43,7 @@ class LiveOutputQuota:
 
     def close(self) -> None:
         """Release everything: the job has ended."""
-        self._quota.give_back(self._tenant, self._held)
+        self._quota.release(self._tenant, self._held)
         self._held = 0
         self._closed = True
 

@@ -14,7 +14,7 @@ from twisted.web.server import Request
 from cluster.api.job_log import Correlation
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import GatewaySettings
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.gateway.auth.token_headers import authorization_of
 from cluster.gateway.auth.tokens_and_rate_limits import Access, Caller, Header
 from cluster.gateway.callbacks.delivery import Callbacks
@@ -158,7 +158,7 @@ class RouteContext(GatewayContext):
 
 def weigh_response(response: JobResponse) -> int:
     """Return the size of work on a response, for `offload`."""
-    return outcome_bytes(response.result) if isinstance(response.result, JobResult) else 0
+    return result_bytes(response.result) if isinstance(response.result, JobResult) else 0
 
 
 def _sum_phases(outcome: JobResult) -> float:

@@ -49,4 +49,4 @@ def within_quota(quota: Quota, holder: str, what: str) -> Iterator[None]:
     try:
         yield
     finally:
-        quota.give_back(holder)
+        quota.release(holder)

@@ -20,7 +20,7 @@ from cluster.api.job_store import STORE_UNAVAILABLE
 from cluster.api.schemas import JobDocument, Problem
 from cluster.api.times import round_time
 from cluster.core.shared.quota import Quota
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
@@ -239,7 +239,7 @@ class JobRoutes:
     def _job_reply(self, job: StoredJob, status: HTTPStatus) -> Reply:
         headers = {"Location": f"/v1/jobs/{job.id}", **self._headers(job)}
         if (large := large_outcome(job.response)) is not None:
-            chunks = BodyChunks(chain(self._document_chunks(job), (b"\n",)), large, outcome_bytes(large))
+            chunks = BodyChunks(chain(self._document_chunks(job), (b"\n",)), large, result_bytes(large))
             return Reply(status, b"", JSON, headers, chunks)
         return line_reply(self._document(job), status, headers)
 

@@ -26,7 +26,7 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.schemas import CompilationResult, Problem, ProgramResult, RunResult
 from cluster.api.times import round_time
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hints, format_first
 from cluster.gateway.problems import (
@@ -144,8 +144,8 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
     if truncated := _truncated(run):
         headers["X-Output-Truncated"] = truncated
     text = _result(result, run) if result.verdict is Verdict.OK else _failure_text(result, run, hint)
-    if outcome_bytes(result) > LARGE:
-        return Reply(status, b"", TEXT, headers, BodyChunks(text, result, outcome_bytes(result)))
+    if result_bytes(result) > LARGE:
+        return Reply(status, b"", TEXT, headers, BodyChunks(text, result, result_bytes(result)))
     return Reply(status, b"".join(text), TEXT, headers)
 
 
@@ -224,7 +224,7 @@ OURS = frozenset(
 def large_outcome(response: JobResponse | None) -> JobResult | None:
     """Return the outcome if it is so large that it is sent in chunks, else None."""
     result = None if response is None else response.result
-    if not isinstance(result, JobResult) or outcome_bytes(result) <= LARGE:
+    if not isinstance(result, JobResult) or result_bytes(result) <= LARGE:
         return None
     if result.verdict in OURS and not (result.runs or result.unit_tests):
         return None
@@ -304,7 +304,7 @@ def json_reply(response: JobResponse, view: View = None) -> Reply:
         status = status_of(response.result)
         kind = PROBLEM
     if large is not None:
-        chunks = BodyChunks(with_runs(body, large), large, outcome_bytes(large))
+        chunks = BodyChunks(with_runs(body, large), large, result_bytes(large))
         return Reply(status, b"", kind, job_headers(response), chunks)
     return Reply(status, body, kind, job_headers(response), cause=cause)
 

@@ -17,7 +17,7 @@ from twisted.web.server import Request
 from cluster.api.interactive import MESSAGE_BYTES_MAX
 from cluster.core.dialogue_events import DialogueEvent, Output
 from cluster.core.shared.quota import Quota
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens_and_rate_limits import Caller, Header
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
@@ -242,5 +242,5 @@ class SocketSession:
 
 def _size(item: DialogueEvent | JobResponse) -> int:
     if isinstance(item, JobResponse):
-        return outcome_bytes(item.result) if isinstance(item.result, JobResult) else 0
+        return result_bytes(item.result) if isinstance(item.result, JobResult) else 0
     return _EVENT_BYTES + (len(item.data) if isinstance(item, Output) else 0)

@@ -86,11 +86,11 @@ class Outgoing:
         try:
             yield
         finally:
-            self._responses.give_back(holder)
+            self._responses.release(holder)
             self._readers[key] -= 1
             if not self._readers[key]:
                 del self._readers[key]
-                self._bytes.give_back(holder, chunks.size)
+                self._bytes.release(holder, chunks.size)
 
     def write(self, request: Request, chunks: BodyChunks) -> Deferred[None]:
         """Write a response as its client takes it.

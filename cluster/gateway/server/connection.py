@@ -709,7 +709,7 @@ class BoundedRequest(Request):
             self._linger = None
 
     def _release(self) -> None:
-        self._server.bodies.give_back(self._holder, self._held)
+        self._server.bodies.release(self._holder, self._held)
         self._held = 0
 
 

@@ -75,7 +75,7 @@ class ConnectionTable:
     def left(self, channel: Connection) -> None:
         if channel in self._open:
             del self._open[channel]
-            self._from.give_back(channel.address)
+            self._from.release(channel.address)
         self.busy(channel)
 
     def busy(self, channel: Connection) -> None:
@@ -140,7 +140,7 @@ class ConnectionTable:
         return True
 
     def _to_evict_for(self, address: str) -> Connection | None:
-        if max(self._from.holders.values()) <= self._from.of(address) + 1:
+        if max(self._from.holders.values()) <= self._from.get_held(address) + 1:
             return None  # the two addresses would only close each other's connections in turn
         going = self._from.evict_for(address, 1, ((one, one.address, 1) for one in self._open))
         return None if going is None else next(iter(going))

@@ -250,7 +250,7 @@ class WebSocket:
 
     def _release(self) -> None:
         quota, holder, held = self._charged
-        quota.give_back(holder, held)
+        quota.release(holder, held)
         self._charged = (quota, holder, 0)
         self._partial = bytearray()
 

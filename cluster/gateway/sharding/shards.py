@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 import msgspec
 
-from cluster.core.jobs.worker.deadline import at_deadline
+from cluster.core.jobs.worker.deadline import mark_expired
 from cluster.core.shared.sizes import program_bytes
 from cluster.limits import MIB, RUNS_MAX
 from cluster.wire.jobs import JobResult, Program, Run, Sharing, Upload, Verdict
@@ -181,7 +181,7 @@ def merge_outcomes(program: Program, shards: Sequence[tuple[range, JobResult | N
         host_fault="" if failure is None else failure.host_fault,
         queue_s=min(outcome.queue_s for _tests, outcome in reported),
     )
-    return at_deadline(whole, len(program.inputs)) if whole.verdict is Verdict.EXPIRED else whole
+    return mark_expired(whole, len(program.inputs)) if whole.verdict is Verdict.EXPIRED else whole
 
 
 def _not_run(program: Program, number: int, reason: JobResult) -> Run:

@@ -27,7 +27,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.core.jobs.gateway.requests import patience_s
+from cluster.core.jobs.gateway.requests import request_timeout_s
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, Placement, SubmitOptions, ignore_cancellation
 from cluster.gateway.semaphore import ByteSemaphore
@@ -341,12 +341,12 @@ class _Submission:
             return options.queue_s, options.run_s
         if options.queue_s:
             return max(BACKOFF_MIN_S, options.queue_s - spent), options.run_s
-        return 0.0, max(BACKOFF_MIN_S, patience_s(self._program, self._owner.deadline_s) - spent)
+        return 0.0, max(BACKOFF_MIN_S, request_timeout_s(self._program, self._owner.deadline_s) - spent)
 
     def _is_late(self) -> bool:
         """Whether no shard may be sent any longer."""
         options = self._options
-        most = options.queue_s or patience_s(self._program, self._owner.deadline_s)
+        most = options.queue_s or request_timeout_s(self._program, self._owner.deadline_s)
         return self._owner.clock.seconds() - self._began >= most
 
     def _on_response(self, shard: _Shard, response: JobResponse) -> None:

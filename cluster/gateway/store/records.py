@@ -15,7 +15,7 @@ import attrs
 import msgspec
 
 from cluster.api.job_log import NO_CORRELATION, Correlation
-from cluster.core.shared.sizes import outcome_bytes, program_bytes
+from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.errors import StorageError
 from cluster.wire.features import JUNIT_OPTIONS, PROTECTED_TESTS, list_needs
 from cluster.wire.jobs import JobResult, Program, Sharing
@@ -207,7 +207,7 @@ class Ownership(Enum):
 
 def size_of(result: StoredResult, extra_bytes: int) -> int:
     """Return the bytes of an ended job."""
-    return outcome_bytes(result.outcome) + extra_bytes
+    return result_bytes(result.outcome) + extra_bytes
 
 
 def pack(value: msgspec.Struct) -> bytes:

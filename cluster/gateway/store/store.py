@@ -97,7 +97,7 @@ class JobStore:
         with self.transaction():
             self._usage.recount(self._execute)
             assert not self._usage.changed  # noqa: S101
-        assert all(quota.held <= quota.room for quota in self._usage.stored)  # noqa: S101
+        assert all(quota.held <= quota.capacity for quota in self._usage.stored)  # noqa: S101
 
     # --- jobs -----------------------------------------------------------------------------------------
 
@@ -404,7 +404,7 @@ class JobStore:
         pending = self._usage.pending[0]
         if pending.held <= ahead_max:
             return pending.held
-        own = pending.of(job.tenant)
+        own = pending.get_held(job.tenant)
         turns = own // job.share + 1
         return own + sum(min(count, turns) for other, count in pending.holders.items() if other != job.tenant)
 
@@ -421,7 +421,7 @@ class JobStore:
         latest: dict[str, tuple[float | None, int]] = {}
         weights: list[Callable[[_Row], int]] = [lambda _row: 1, lambda row: row.size]
         for quota, more, weigh in zip(self._usage.stored, (number, size), weights, strict=True):
-            if (excess := quota.held + more - quota.room - sum(map(weigh, victims))) <= 0:
+            if (excess := quota.held + more - quota.capacity - sum(map(weigh, victims))) <= 0:
                 continue
             used = Counter(quota.holders)
             used[tenant] += more

@@ -39,14 +39,14 @@ class Usage:
         if scope == "kind":
             return self.kinds[name], 0
         count, size = self._quotas[scope]
-        return count.of(name), size.of(name)
+        return count.get_held(name), size.get_held(name)
 
     def set(self, key: Key, tally: Tally) -> None:
         """Replace a tally, without recording a change."""
         scope, name = key
         if scope != "kind":
             for quota, value in zip(self._quotas[scope], tally, strict=True):
-                quota.take(name, value - quota.of(name))
+                quota.take(name, value - quota.get_held(name))
         elif tally[0]:
             self.kinds[name] = tally[0]
         else:

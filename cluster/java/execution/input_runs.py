@@ -7,7 +7,7 @@ from typing import Any
 
 from twisted.internet.defer import Deferred, inlineCallbacks
 
-from cluster.core.jobs.worker.deadline import at_deadline
+from cluster.core.jobs.worker.deadline import mark_expired
 from cluster.java.compile.classfile import MalformedClass, parse
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
@@ -126,4 +126,4 @@ def _build_result(
         decisive = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
     decisive = decisive or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
     outcome = JobResult(decisive.verdict, decisive.message, compilation, tuple(runs))
-    return at_deadline(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome
+    return mark_expired(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome

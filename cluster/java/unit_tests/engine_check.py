@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from cluster.core.jobs.gateway.library_detector import runners
+from cluster.core.jobs.gateway.library_detector import find_test_runners
 from cluster.java.vm.protocol import SupportWithJars, jar_files
 from cluster.wire.jobs import (
     HostFault,
@@ -50,7 +50,7 @@ def create_control(program: Program) -> Program:
     tests = program.unit_tests or UnitTests()
     sources = tests.sources or program.sources
     controls = []
-    if "org.junit.vintage" in runners(sources):
+    if "org.junit.vintage" in find_test_runners(sources):
         controls.append(_VINTAGE)
     if not controls or any("org.junit.jupiter" in source.text for source in sources):
         controls.append(_JUPITER)

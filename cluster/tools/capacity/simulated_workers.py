@@ -204,7 +204,7 @@ class SimulatedWorker:
                 pass
 
     def _hello(self) -> Frame:
-        return self._terms.hello(
+        return self._terms.build_hello(
             boot=self.boot,
             epoch=self._epoch,
             slots=self._slots,

@@ -18,7 +18,7 @@ from cluster.config.lti import LtiSettings
 from cluster.config.tokens import Token
 from cluster.core.effects import Respond
 from cluster.core.events import RequestArrived
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.gateway import problems
 from cluster.gateway.auth.tokens_and_rate_limits import digest_of
 from cluster.gateway.compat.judge0 import query_and_body, results
@@ -67,7 +67,7 @@ class CountingClient:
         )
         gateway.view = a_view(nodes=tuple(attrs.evolve(node, java="17.0.15") for node in gateway.view.nodes))
         gateway.access.replace([Token(name="ann", sha256=digest_of("ann"), rate=10_000, burst=10_000)])
-        self.core = Requests(WorkSettings(), gateway.settings, CacheSettings(), 0)
+        self.core = ClientRequests(WorkSettings(), gateway.settings, CacheSettings(), 0)
         gateway.jobs.use_scanner(self.core.scan)
         gateway.requests.new_job_id = map("{:032x}".format, count(1)).__next__
         gateway.in_thread = self.defer
@@ -114,8 +114,8 @@ class CountingClient:
                 execute(work).addBoth(lambda result, done=done: self.turn(done.callback, result))
             elif gateway.events:
                 if isinstance(event := gateway.events.pop(0), RequestArrived):
-                    self.turn(self.core.request, event, 0.0)
-                    self.core.abandon(event.request, 0.0)
+                    self.turn(self.core.on_request, event, 0.0)
+                    self.core.on_request_abandoned(event.request, 0.0)
                     self.turn(
                         gateway.requests.answered, Respond(event.request, event.job_id, run(event.program))
                     )

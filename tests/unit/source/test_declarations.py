@@ -14,8 +14,8 @@ from cluster.core.jobs.gateway.library_detector import (
     LibraryDetector,
     count_tests,
     detect_unit_tests,
+    find_test_runners,
     may_need_libraries,
-    runners,
 )
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.judge0.scripts import read_scripts
@@ -112,7 +112,7 @@ def decisions(text):
     return (
         detect_unit_tests(program).unit_tests,
         count_tests(program),
-        runners(program.sources),
+        find_test_runners(program.sources),
         expected_path(read_declarations(text), "my file.java"),
         find_identifiers(text),
         [tag for _line, tag in _find_tags(text)],
@@ -129,12 +129,12 @@ def test_comments_and_literals_change_no_decision(template, comment, literal):
     plain = template.replace("§", " ").replace("¶", '""')
     assert decisions(template.replace("§", comment).replace("¶", literal)) == decisions(plain)
     commented = Program((Source("", template.replace("§", comment).replace("¶", '""')),))
-    assert LIBRARIES.of(commented.sources) == LIBRARIES.of([Source("", plain)])
+    assert LIBRARIES.find_mentioned(commented.sources) == LIBRARIES.find_mentioned([Source("", plain)])
     assert may_need_libraries(commented) == may_need_libraries(Program((Source("", plain),)))
 
 
 def test_a_class_name_in_a_string_mentions_its_library():
-    assert LIBRARIES.of([Source("", 'Class.forName("org.h2.Driver")')]) == {"org.h2.": {"h2"}}
+    assert LIBRARIES.find_mentioned([Source("", 'Class.forName("org.h2.Driver")')]) == {"org.h2.": {"h2"}}
 
 
 @given(st.text("/*\"'\\\na ", max_size=40))

@@ -1,4 +1,4 @@
-"""The gateway's result cache: whole outcomes, keyed by everything that determines them (C1-C3)."""
+"""The gateway's result cache: whole results, keyed by everything that determines them (C1-C3)."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import attrs
 import msgspec
 
 from cluster.config import CacheSettings
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.wire.jobs import (
     DETERMINISTIC_VERDICTS,
     JobResult,
@@ -31,20 +31,20 @@ _MATCH_BYTES = 16
 """More than a match and its lookahead have."""
 _WINDOW_BYTES = 1024
 SEARCHED_BYTES_MAX = 512 * 1024
-"""Bounds the time for which the search in an outcome blocks the gateway."""
+"""Bounds the time for which the search in a result blocks the gateway."""
 
 
-def is_nondeterministic(outcome: JobResult) -> bool:
+def is_nondeterministic(result: JobResult) -> bool:
     """Whether another run may have another result, judging by the program's classes and by its runs.
 
     The classes show neither an uncaught stack overflow, whose depth depends on the JIT compiler, nor an
     implicit call of `Object.toString`.
     """
-    if compilation_varies(outcome) or any("StackOverflowError" in run.message for run in outcome.runs):
+    if compilation_varies(result) or any("StackOverflowError" in run.message for run in result.runs):
         return True
     return _may_have_identity_hash(
         text
-        for run in outcome.runs
+        for run in result.runs
         for text in (run.stdout, run.stderr, run.value or b"", *(file.data for file in run.files))
     )
 
@@ -65,7 +65,7 @@ def _may_have_identity_hash(texts: Iterable[bytes]) -> bool:
 
 
 def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:
-    """SHA-256 over all that decides a deterministic outcome (C1): the program, and what may run it.
+    """SHA-256 over all that decides a deterministic result (C1): the program, and what may run it.
 
     Bytes of uploads that are sent along don't count, as the program has their hashes. The tenant counts,
     because a hit would show it what another one has run (C5).
@@ -76,9 +76,9 @@ def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:
 
 
 @attrs.frozen
-class _Entry:
-    outcome: JobResult
-    at: float
+class _CacheEntry:
+    result: JobResult
+    stored_at: float
     size: int
 
 
@@ -93,51 +93,51 @@ class CacheSnapshot:
     evictions: int
 
 
-class Cache:
-    """An LRU cache bounded by bytes; keeps no outcome that time or a fault of the cluster decided (C2)."""
+class ResultCache:
+    """An LRU cache bounded by bytes; keeps no result that time or a fault of the cluster decided (C2)."""
 
     def __init__(self, settings: CacheSettings) -> None:
         self._settings = settings
-        self._entries: OrderedDict[CacheKey, _Entry] = OrderedDict()
+        self._entries: OrderedDict[CacheKey, _CacheEntry] = OrderedDict()
         self._bytes = 0
         self._varying: OrderedDict[CacheKey, None] = OrderedDict()
         self._hits = self._misses = self._evictions = 0
 
     def get(self, key: CacheKey, now: float) -> tuple[JobResult, float] | None:
-        """The outcome and its age in seconds (C3)."""
+        """The result and its age in seconds (C3)."""
         entry = self._entries.get(key)
         if entry is None:
             self._misses += 1
             return None
         self._hits += 1
         self._entries.move_to_end(key)
-        return entry.outcome, now - entry.at
+        return entry.result, now - entry.stored_at
 
-    def put(self, key: CacheKey, outcome: JobResult, now: float) -> None:
-        """Keep an outcome if it is deterministic (C2) and fits."""
-        size = outcome_bytes(outcome)
-        if not self._is_kept(outcome) or size > self._settings.bytes_max:
+    def put(self, key: CacheKey, result: JobResult, now: float) -> None:
+        """Keep a result if it is deterministic (C2) and fits."""
+        size = result_bytes(result)
+        if not self._is_cacheable(result) or size > self._settings.bytes_max:
             return
-        self._drop(key)
-        if outcome.retries:
-            outcome = msgspec.structs.replace(outcome, retries=())
-        self._entries[key] = _Entry(outcome, now, size)
+        self._remove(key)
+        if result.retries:
+            result = msgspec.structs.replace(result, retries=())
+        self._entries[key] = _CacheEntry(result, now, size)
         self._bytes += size
         while self._bytes > self._settings.bytes_max:
-            self._drop(next(iter(self._entries)))
+            self._remove(next(iter(self._entries)))
             self._evictions += 1
 
-    def _is_kept(self, outcome: JobResult) -> bool:
-        # The outcome has the verdict of the first run that failed; a later one may have reached a limit.
-        if not has_deterministic_verdict(outcome) or any(
-            run.verdict not in DETERMINISTIC_VERDICTS for run in outcome.runs
+    def _is_cacheable(self, result: JobResult) -> bool:
+        # The result has the verdict of the first run that failed; a later one may have reached a limit.
+        if not has_deterministic_verdict(result) or any(
+            run.verdict not in DETERMINISTIC_VERDICTS for run in result.runs
         ):
             return False
-        return self._settings.nondeterministic or not is_nondeterministic(outcome)
+        return self._settings.nondeterministic or not is_nondeterministic(result)
 
-    def must_run_each(self, key: CacheKey, outcome: JobResult) -> bool:
-        """Whether each request needs a run of its own, as chance or time decides the outcome (C4)."""
-        if self._settings.nondeterministic or not is_nondeterministic(outcome):
+    def requires_separate_runs(self, key: CacheKey, result: JobResult) -> bool:
+        """Whether each request needs a run of its own, as chance or time decides the result (C4)."""
+        if self._settings.nondeterministic or not is_nondeterministic(result):
             return False
         self._varying[key] = None
         self._varying.move_to_end(key)
@@ -159,13 +159,13 @@ class Cache:
         return CacheSnapshot(len(self._entries), self._bytes, self._hits, self._misses, self._evictions)
 
     def validate(self) -> None:
-        """Assert the bound, and that only deterministic outcomes are in."""
+        """Assert the bound, and that only deterministic results are in."""
         assert self._bytes == sum(entry.size for entry in self._entries.values())
         assert self._bytes <= self._settings.bytes_max
-        assert all(self._is_kept(entry.outcome) for entry in self._entries.values())
+        assert all(self._is_cacheable(entry.result) for entry in self._entries.values())
         assert len(self._varying) <= VARYING_MAX
 
-    def _drop(self, key: CacheKey) -> None:
+    def _remove(self, key: CacheKey) -> None:
         entry = self._entries.pop(key, None)
         if entry is not None:
             self._bytes -= entry.size

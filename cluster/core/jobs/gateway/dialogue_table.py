@@ -12,7 +12,7 @@ from cluster.config.dialogues import DialogueSettings
 from cluster.core.dialogue_events import Restarted
 from cluster.core.effects import Effect, Effects, StreamDialogue
 from cluster.core.events import InputArrived, RequestArrived
-from cluster.core.jobs.gateway.dialogue import Dialogue, Step
+from cluster.core.jobs.gateway.dialogue import DialogueStep, DialogueTracker
 from cluster.core.jobs.gateway.refusals import RETRY_STOPPING_S
 from cluster.core.shared.timers import Timers
 from cluster.limits import TENANT_MAX
@@ -21,16 +21,16 @@ from cluster.wire.messages import Feed, Progressed
 
 
 @attrs.frozen
-class _Entry:
-    dialogue: Dialogue
+class _DialogueEntry:
+    dialogue: DialogueTracker
     request: int
     tenant: str
     opened_at: float
 
 
-def show_cached(request: int, outcome: JobResult) -> Effects:
+def stream_cached_result(request: int, result: JobResult) -> Effects:
     """Return the events of an interactive request that is served from the cache."""
-    events = tuple(step for step in Dialogue("", 0.0).finish(outcome) if not isinstance(step, Feed))
+    events = tuple(step for step in DialogueTracker("", 0.0).finish(result) if not isinstance(step, Feed))
     return (StreamDialogue(request, events),)
 
 
@@ -48,7 +48,7 @@ class DialogueTable:
     def __init__(self, settings: DialogueSettings, send: Callable[[Feed], Effects]) -> None:
         self._settings = settings
         self._send = send
-        self._entries: dict[str, _Entry] = {}
+        self._entries: dict[str, _DialogueEntry] = {}
         self._tenants: Counter[str] = Counter()
         self._timers: Timers[str] = Timers()
         self.restarts = 0
@@ -69,7 +69,9 @@ class DialogueTable:
 
     def open(self, event: RequestArrived, now: float) -> None:
         """Add the job of a request."""
-        entry = _Entry(Dialogue(event.job_id, now), event.request, event.tenant[:TENANT_MAX], now)
+        entry = _DialogueEntry(
+            DialogueTracker(event.job_id, now), event.request, event.tenant[:TENANT_MAX], now
+        )
         self._entries[event.job_id] = entry
         self._tenants[entry.tenant] += 1
         self._timers.set(event.job_id, entry.dialogue.poll_at)
@@ -87,39 +89,39 @@ class DialogueTable:
         entry = self._entries.get(job)
         if entry is None:
             return ()
-        return self._perform(job, entry.dialogue.add_input(event.data, now, end=event.end))
+        return self._to_effects(job, entry.dialogue.add_input(event.data, now, end=event.end))
 
-    def progressed(self, frame: Progressed, now: float) -> Effects:
+    def on_progress(self, frame: Progressed, now: float) -> Effects:
         """Take the report of a job's run."""
         job = frame.key.job
-        return self._perform(job, self._entries[job].dialogue.progressed(frame, now))
+        return self._to_effects(job, self._entries[job].dialogue.on_progress(frame, now))
 
     def had_input(self, job: str) -> bool:
-        """Return whether a job's outcome may depend on its client (D5)."""
+        """Return whether a job's result may depend on its client (D5)."""
         return self._entries[job].dialogue.had_input
 
-    def finish(self, job: str, outcome: JobResult, now: float) -> tuple[Effects, JobResult]:
-        """Return a job's last events, and its outcome as the client gets it."""
+    def finish(self, job: str, result: JobResult, now: float) -> tuple[Effects, JobResult]:
+        """Return a job's last events, and its result as the client gets it."""
         entry = self._entries[job]
         started_at = entry.dialogue.started_at
-        compile_s = outcome.compilation.seconds if outcome.compilation is not None else 0.0
+        compile_s = result.compilation.seconds if result.compilation is not None else 0.0
         queue_s = max(0.0, (now if started_at is None else started_at) - entry.opened_at - compile_s)
-        outcome = msgspec.structs.replace(outcome, queue_s=queue_s)
-        if outcome.verdict is Verdict.EXPIRED and outcome.runs:
+        result = msgspec.structs.replace(result, queue_s=queue_s)
+        if result.verdict is Verdict.EXPIRED and result.runs:
             text = f"an interactive program may run for {self._settings.total_s:g} s at most"
-            outcome = msgspec.structs.replace(outcome, message=text)
-        return self._perform(job, entry.dialogue.finish(outcome)), outcome
+            result = msgspec.structs.replace(result, message=text)
+        return self._to_effects(job, entry.dialogue.finish(result)), result
 
     def tick(self, now: float) -> Effects:
         """Poll the runs that are due."""
         effects: list[Effect] = []
         while (job := self._timers.pop_due(now)) is not None:
-            effects.extend(self._perform(job, self._entries[job].dialogue.poll(now)))
+            effects.extend(self._to_effects(job, self._entries[job].dialogue.poll(now)))
         return tuple(effects)
 
     def next_deadline(self) -> float | None:
         """Return when `tick` has something to do."""
-        return self._timers.next()
+        return self._timers.next_deadline()
 
     def validate(self, jobs: set[str]) -> None:
         """Assert the invariants, given the ids of the gateway's interactive jobs."""
@@ -127,7 +129,7 @@ class DialogueTable:
         assert all(job in self._timers for job in jobs)
         assert self._tenants == Counter(entry.tenant for entry in self._entries.values())
 
-    def _perform(self, job: str, steps: Sequence[Step]) -> Effects:
+    def _to_effects(self, job: str, steps: Sequence[DialogueStep]) -> Effects:
         entry = self._entries[job]
         self._timers.set(job, entry.dialogue.poll_at)
         frames = tuple(effect for step in steps if isinstance(step, Feed) for effect in self._send(step))

@@ -8,11 +8,11 @@ from math import inf
 import msgspec
 
 from cluster.core.jobs.gateway import refusals
-from cluster.core.jobs.gateway.library_detector import LibraryDetector, find_foreign, runners
+from cluster.core.jobs.gateway.library_detector import LibraryDetector, find_foreign, find_test_runners
 from cluster.wire.jobs import Helper, Judging, Options, Program, Refusal, Source
 from cluster.wire.runtimes import Offer, collect_capabilities, feature_release, java_need, library_need
 
-KEPT_S = 60.0
+OFFER_RETENTION_S = 60.0
 """Seconds that an offer counts after its last report, so that no program is refused because a worker
 restarts, or because a new leader has not heard all workers yet."""
 
@@ -31,47 +31,51 @@ class Inventory:
         """Start without offers; `default_java` is the release of the JDK for programs that ask for none."""
         self.default_java = default_java
         self._known_until = -inf
-        self._until: dict[Offer, float] = {}
-        self._has: dict[Offer, frozenset[str]] = {}
-        self._mentions = LibraryDetector(())
+        self._expires_at: dict[Offer, float] = {}
+        self._capabilities: dict[Offer, frozenset[str]] = {}
+        self._detector = LibraryDetector(())
 
     @property
     def offers(self) -> tuple[Offer, ...]:
         """The offers that count now."""
-        return tuple(self._until)
+        return tuple(self._expires_at)
 
     @property
     def is_known(self) -> bool:
         """Whether a leader has reported the offers, so that programs can be completed."""
         return self._known_until > -inf
 
-    def tell(self, offers: Iterable[Offer], now: float) -> None:
+    def on_offers(self, offers: Iterable[Offer], now: float) -> None:
         """Take the offers that the present leader reports; those that it leaves out count for a while."""
-        self.leader_lost(now)
+        self.on_leader_lost(now)
         self._known_until = inf
-        self._until = self._until | dict.fromkeys(offers, inf)
-        self._learn()
+        self._expires_at = self._expires_at | dict.fromkeys(offers, inf)
+        self._rebuild_indexes()
 
-    def leader_lost(self, now: float) -> None:
+    def on_leader_lost(self, now: float) -> None:
         """Note that nobody reports the offers any longer; they count for a while."""
-        self._known_until = min(self._known_until, now + KEPT_S)
-        self._until = {offer: min(until, now + KEPT_S) for offer, until in self._until.items()}
+        self._known_until = min(self._known_until, now + OFFER_RETENTION_S)
+        self._expires_at = {
+            offer: min(expiry, now + OFFER_RETENTION_S) for offer, expiry in self._expires_at.items()
+        }
 
-    def lapse(self, now: float) -> None:
+    def expire(self, now: float) -> None:
         """Forget what was reported too long ago."""
         if self._known_until <= now:
             self._known_until = -inf
-        self._until = {offer: until for offer, until in self._until.items() if until > now}
-        self._learn()
+        self._expires_at = {offer: expiry for offer, expiry in self._expires_at.items() if expiry > now}
+        self._rebuild_indexes()
 
-    def next_lapse(self) -> float | None:
-        """When `lapse` has something to do."""
-        moments = [until for until in (self._known_until, *self._until.values()) if -inf < until < inf]
-        return min(moments, default=None)
+    def next_expiry(self) -> float | None:
+        """When `expire` has something to do."""
+        expiries = [
+            expiry for expiry in (self._known_until, *self._expires_at.values()) if -inf < expiry < inf
+        ]
+        return min(expiries, default=None)
 
-    def _learn(self) -> None:
-        self._has = {offer: collect_capabilities((), "", offer) for offer in self._until}
-        self._mentions = LibraryDetector(library for offer in self._until for library in offer.libraries)
+    def _rebuild_indexes(self) -> None:
+        self._capabilities = {offer: collect_capabilities((), "", offer) for offer in self._expires_at}
+        self._detector = LibraryDetector(library for offer in self._expires_at for library in offer.libraries)
 
     # --- programs ----------------------------------------------------------------------------------
 
@@ -85,37 +89,39 @@ class Inventory:
         asked = program.options
         java = asked.java or self.default_java
         if java and asked.release > java:
-            return refusals.release_above(asked.release, java, by_default=not asked.java)
+            return refusals.refuse_release_above_jdk(asked.release, java, by_default=not asked.java)
         tests = program.unit_tests
         sources = (*program.sources, *(tests.sources if tests is not None else ()))
-        libraries = self._mentioned(asked.libraries, sources, java, program)
-        if tests is not None and self._until:
-            libraries = self._with_runners(libraries, sources)
+        libraries = self._resolve_libraries(asked.libraries, sources, java, program)
+        if tests is not None and self._expires_at:
+            libraries = self._add_test_runners(libraries, sources)
         assertions = asked.assertions or (tests is not None and not asked.assertions_off)
         options = msgspec.structs.replace(
             asked, java=java, libraries=tuple(sorted(libraries)), assertions=assertions
         )
-        judging = self._with_libraries(program.judging, java) if program.judging is not None else None
-        if self._until and not self._covering(options):
-            return refusals.unsupported(options, self.offers, by_default=not asked.java)
-        together = _together(options, judging)
-        if self._until and not self._covering(together):
-            return refusals.unsupported(together, self.offers, by_default=not asked.java)
+        judging = self._complete_judging(program.judging, java) if program.judging is not None else None
+        if self._expires_at and not self._find_matching_offers(options):
+            return refusals.refuse_unsupported(options, self.offers, by_default=not asked.java)
+        merged = _merge_helper_libraries(options, judging)
+        if self._expires_at and not self._find_matching_offers(merged):
+            return refusals.refuse_unsupported(merged, self.offers, by_default=not asked.java)
         if (options, judging) == (asked, program.judging):
             return program
         return msgspec.structs.replace(program, options=options, judging=judging)
 
-    def _mentioned(
+    def _resolve_libraries(
         self, asked: Iterable[str], sources: Collection[Source], java: int, program: Program | Helper
     ) -> set[str]:
         """Return the libraries that are asked for, and those of other packages that the sources mention.
 
         A package that may be the program's own does not make it unsupported.
         """
-        mentioned = self._mentions.of(sources)
-        libraries = _choose(asked, mentioned.values())
-        if mentioned and not self._covering(Options(java=java, libraries=tuple(libraries))):
-            libraries = _choose(asked, (mentioned[package] for package in find_foreign(mentioned, program)))
+        mentioned = self._detector.find_mentioned(sources)
+        libraries = _choose_libraries(asked, mentioned.values())
+        if mentioned and not self._find_matching_offers(Options(java=java, libraries=tuple(libraries))):
+            libraries = _choose_libraries(
+                asked, (mentioned[package] for package in find_foreign(mentioned, program))
+            )
         return libraries | self._find_providers(libraries, sources, java)
 
     def _find_providers(self, libraries: set[str], sources: Iterable[Source], java: int) -> set[str]:
@@ -123,29 +129,31 @@ class Inventory:
 
         Nobody asked for them, so workers that differ in them must not make a program unsupported.
         """
-        providers = self._mentions.find_providers(sources)
-        offers = self._covering(Options(java=java, libraries=tuple(libraries))) if providers else ()
+        providers = self._detector.find_providers(sources)
+        offers = (
+            self._find_matching_offers(Options(java=java, libraries=tuple(libraries))) if providers else ()
+        )
         choices = (providers & {library.name for library in offer.libraries} for offer in offers)
         return max(choices, key=lambda names: (len(names), sorted(names)), default=set())
 
-    def _with_libraries(self, judging: Judging, java: int) -> Judging:
+    def _complete_judging(self, judging: Judging, java: int) -> Judging:
         """Fill in the libraries of checker and interactor."""
         found = {}
         for role in ("checker", "interactor"):
             helper: Helper | None = getattr(judging, role)
             if helper is not None:
-                libraries = self._mentioned(helper.options.libraries, helper.sources, java, helper)
+                libraries = self._resolve_libraries(helper.options.libraries, helper.sources, java, helper)
                 options = msgspec.structs.replace(helper.options, libraries=tuple(sorted(libraries)))
                 found[role] = msgspec.structs.replace(helper, options=options)
         return msgspec.structs.replace(judging, **found)
 
-    def _with_runners(self, libraries: set[str], sources: Collection[Source]) -> set[str]:
+    def _add_test_runners(self, libraries: set[str], sources: Collection[Source]) -> set[str]:
         """Add what runs the unit tests in the sources, if none of the libraries does."""
         completed = set(libraries)
-        for package, default in runners(sources).items():
+        for package, default in find_test_runners(sources).items():
             providers = {
                 library.name
-                for offer in self._until
+                for offer in self._expires_at
                 for library in offer.libraries
                 if any(f"{name}.".startswith(f"{package}.") for name in library.packages)
             }
@@ -153,15 +161,15 @@ class Inventory:
                 completed.add(min(providers or {default}))
         return completed
 
-    def _covering(self, options: Options) -> list[Offer]:
+    def _find_matching_offers(self, options: Options) -> list[Offer]:
         needs = {java_need(options.java)} if options.java else set()
         needs.update(map(library_need, options.libraries))
-        return [offer for offer, has in self._has.items() if has >= needs]
+        return [offer for offer, capabilities in self._capabilities.items() if capabilities >= needs]
 
-    def runtimes(self, options: Options) -> list[Runtime]:
-        """Return the JDKs and libraries that may run a completed program: they decide its outcome (C1)."""
+    def list_runtimes(self, options: Options) -> list[Runtime]:
+        """Return the JDKs and libraries that may run a completed program: they decide its result (C1)."""
         found = set()
-        for offer in self._covering(options):
+        for offer in self._find_matching_offers(options):
             own = offer.java[:1]
             asked = tuple(version for version in offer.java if feature_release(version) == options.java)
             digests = tuple(
@@ -171,7 +179,7 @@ class Inventory:
         return sorted(found)
 
 
-def _choose(asked: Iterable[str], packages: Iterable[frozenset[str]]) -> set[str]:
+def _choose_libraries(asked: Iterable[str], packages: Iterable[frozenset[str]]) -> set[str]:
     """Return the libraries that are asked for, and one of the libraries that have each package."""
     libraries = set(asked)
     # Packages with one candidate first: that library may have the others too, as JUnit 4 has Hamcrest.
@@ -181,8 +189,8 @@ def _choose(asked: Iterable[str], packages: Iterable[frozenset[str]]) -> set[str
     return libraries
 
 
-def _together(options: Options, judging: Judging | None) -> Options:
+def _merge_helper_libraries(options: Options, judging: Judging | None) -> Options:
     """Return a program's options with the libraries of its checker and its interactor, too."""
     helpers = (judging.checker, judging.interactor) if judging is not None else ()
-    more = {name for helper in helpers if helper is not None for name in helper.options.libraries}
-    return msgspec.structs.replace(options, libraries=tuple(sorted({*options.libraries, *more})))
+    helper_libraries = {name for helper in helpers if helper is not None for name in helper.options.libraries}
+    return msgspec.structs.replace(options, libraries=tuple(sorted({*options.libraries, *helper_libraries})))

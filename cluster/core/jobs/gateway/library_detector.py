@@ -18,7 +18,7 @@ from cluster.source.lexer import strip_code, strip_comments
 from cluster.wire.jobs import Helper, Input, Program, Source, Support, UnitTests
 from cluster.wire.runtimes import Library
 
-_FOREIGN = tuple(
+_FOREIGN_NAMES = tuple(
     re.compile(
         rf"{start}(?<![\w.$]{start}){rest}"
     )  # with the lookbehind first, a search takes ten times as long
@@ -39,7 +39,7 @@ _OLD_TESTS = re.compile(
 """Matches a name from JUnit 4 or 3."""
 _OLD_TEST_CASE = re.compile(rf"{JUNIT3_CLASS}(?<!\w{JUNIT3_CLASS})\b")
 _OLD_NAMES = re.compile(rf"void(?<!\wvoid)\s+{JUNIT3_PREFIX}\w*")
-_STARTED = re.compile(r"main(?<!\wmain)\s*\("), re.compile(r"String(?<!\wString)\s+run\s*\(")
+_ENTRY_POINTS = re.compile(r"main(?<!\wmain)\s*\("), re.compile(r"String(?<!\wString)\s+run\s*\(")
 """Match the names of tests, and of methods that a program starts with.
 
 Each begins with characters that have to be there: so it is searched for ten times as fast as after a `\\b`.
@@ -55,14 +55,16 @@ def may_need_libraries(program: Program) -> bool:
     helpers = (judging.checker, judging.interactor) if judging is not None else ()
     sources = [*program.sources, *(source for helper in helpers if helper for source in helper.sources)]
     return program.unit_tests is not None or any(
-        form.search(text) for text in (strip_comments(source.text) for source in sources) for form in _FOREIGN
+        pattern.search(text)
+        for text in (strip_comments(source.text) for source in sources)
+        for pattern in _FOREIGN_NAMES
     )
 
 
-def runners(sources: Iterable[Source]) -> dict[str, str]:
+def find_test_runners(sources: Iterable[Source]) -> dict[str, str]:
     """Return the packages that run the unit tests in these sources, and a library for each."""
-    old = any(_OLD_TESTS.search(strip_code(source.text)) for source in sources)
-    return _RUNNERS | _OLD_RUNNERS if old else _RUNNERS
+    has_old_tests = any(_OLD_TESTS.search(strip_code(source.text)) for source in sources)
+    return _RUNNERS | _OLD_RUNNERS if has_old_tests else _RUNNERS
 
 
 def count_tests(program: Program) -> int:
@@ -92,7 +94,7 @@ def _has_only_tests(sources: Sequence[Source]) -> bool:
     codes = [strip_code(source.text) for source in sources]
     return any(
         "junit" in code and (count_possible_marks(code) or _OLD_TEST_CASE.search(code)) for code in codes
-    ) and not any(form.search(code) for form in _STARTED for code in codes)
+    ) and not any(pattern.search(code) for pattern in _ENTRY_POINTS for code in codes)
 
 
 def find_foreign(packages: Iterable[str], program: Program | Helper) -> list[str]:
@@ -137,7 +139,7 @@ class LibraryDetector:
         self._providers: dict[str, set[str]] = defaultdict(set)
         for library in libraries:
             for service in library.services:
-                for trigger in _triggers(service):
+                for trigger in _list_triggers(service):
                     self._providers[trigger].add(library.name)
             for package in library.packages:
                 names[package].add(library.name)
@@ -145,10 +147,10 @@ class LibraryDetector:
         for package in sorted(names):
             root = package.partition(".")[0] + "."
             self._by_root[root].append(
-                _Package(f"{package}.", _mention(package, names), frozenset(names[package]))
+                _Package(f"{package}.", _compile_mention(package, names), frozenset(names[package]))
             )
 
-    def of(self, sources: Iterable[Source]) -> dict[str, frozenset[str]]:
+    def find_mentioned(self, sources: Iterable[Source]) -> dict[str, frozenset[str]]:
         """Return the libraries of each package that is mentioned, by its name and a dot: each one has it."""
         found: dict[str, frozenset[str]] = {}
         for source in sources:
@@ -160,7 +162,9 @@ class LibraryDetector:
                 if package.start not in found and package.start in source.text
             ]
             text = strip_comments(source.text) if candidates else ""
-            found.update({each.start: each.libraries for each in candidates if each.mention.search(text)})
+            found.update(
+                {package.start: package.libraries for package in candidates if package.mention.search(text)}
+            )
         return found
 
     def find_providers(self, sources: Iterable[Source]) -> set[str]:
@@ -173,7 +177,7 @@ class LibraryDetector:
         return found
 
 
-def _triggers(service: str) -> tuple[str, ...]:
+def _list_triggers(service: str) -> tuple[str, ...]:
     """Return texts of which a program that uses a service has one: usually the package of its API."""
     package, _, name = service.rpartition(".")
     api = package.removesuffix(".spi")
@@ -182,7 +186,7 @@ def _triggers(service: str) -> tuple[str, ...]:
     return ("java.sql.", "javax.sql.") if api == "java.sql" else (f"{api}.",)
 
 
-def _mention(package: str, names: Iterable[str]) -> re.Pattern[str]:
+def _compile_mention(package: str, names: Iterable[str]) -> re.Pattern[str]:
     """Return the pattern of a package's name; `org.junit.jupiter.` is no mention of `org.junit`."""
     start = re.escape(f"{package}.")
     longer = [re.escape(name[len(package) + 1 :] + ".") for name in names if name.startswith(f"{package}.")]

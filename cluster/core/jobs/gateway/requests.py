@@ -17,15 +17,15 @@ from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, StreamProgress
 from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived
 from cluster.core.jobs.gateway import refusals
-from cluster.core.jobs.gateway.cache import Cache, CacheKey, CacheSnapshot, cache_key
+from cluster.core.jobs.gateway.cache import CacheKey, CacheSnapshot, ResultCache, cache_key
 from cluster.core.jobs.gateway.cancellations import Cancellations
-from cluster.core.jobs.gateway.dialogue_table import DialogueTable, show_cached
+from cluster.core.jobs.gateway.dialogue_table import DialogueTable, stream_cached_result
 from cluster.core.jobs.gateway.inventory import Inventory
 from cluster.core.jobs.gateway.library_detector import may_need_libraries
 from cluster.core.shared.fair_queue import FairQueue
 from cluster.core.shared.flow_control import SendWindow
 from cluster.core.shared.private_text import PRIVATE
-from cluster.core.shared.quota import PLACES_FACTOR, Quota
+from cluster.core.shared.quota import CAPACITY_FACTOR, Quota
 from cluster.core.shared.retries import add_retries
 from cluster.core.shared.sizes import program_bytes
 from cluster.core.shared.timers import Timers
@@ -86,7 +86,7 @@ class PendingJob:
     Attributes:
         asked: the program as its first client sent it; `job` has the JDK and the libraries filled in.
         incomplete: it may need libraries, and waits until a leader reports what its workers have.
-        key: the key for sharing the job and caching its outcome; None where its first client forbade both.
+        key: the key for sharing the job and caching its result; None where its first client forbade both.
         requests: the waiting requests by number, the oldest first.
         deadline: when its first client stops waiting; the cluster stops working for it then.
         wait_until: when it has waited long enough for a leader and a worker (W11).
@@ -133,7 +133,7 @@ class RequestsSnapshot:
     Attributes:
         requests, jobs, bytes: waiting now.
         stale: frames of leaders older than the one followed (W8).
-        late: outcomes of jobs that nobody waits for any longer (W8).
+        late: results of jobs that nobody waits for any longer (W8).
         offers: the distinct sets of JDKs and libraries that workers have, as far as they are known.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
         dialogues: interactive jobs now; restarts: those announced to their clients so far (D4).
@@ -189,7 +189,7 @@ def with_queue_time(outcome: JobResult, seconds: float) -> JobResult:
     return msgspec.structs.replace(outcome, queue_s=max(0.0, seconds - busy))
 
 
-def patience_s(program: Program, deadline_s: float) -> float:
+def request_timeout_s(program: Program, deadline_s: float) -> float:
     """Return how long a client waits: longer for a program that may run longer than by default."""
     default = Limits()
     limits = program.limits
@@ -208,7 +208,7 @@ _TimerKey = tuple[str, int | str]
 _OFFERS: _TimerKey = ("offers", "")
 
 
-class Requests:
+class ClientRequests:
     """The requests that wait at this gateway, and the jobs that they wait for.
 
     Invariants: every request waits for exactly one job; every job has a request; both tables are bounded.
@@ -225,7 +225,7 @@ class Requests:
         self._work = work
         self._settings = gateway
         self._me = me
-        self._cache = Cache(cache)
+        self._cache = ResultCache(cache)
         self.java = ""
         """The workers' own JDKs, by gossip: part of each cache key while no leader reports more (C1)."""
         self._inventory = Inventory(default_java)
@@ -238,7 +238,7 @@ class Requests:
         self._unsent = FairQueue()
         self._jobs: OrderedDict[str, PendingJob] = OrderedDict()
         self._job_of: dict[int, str] = {}
-        self._places = Quota(PLACES_FACTOR * gateway.pending_max)
+        self._places = Quota(CAPACITY_FACTOR * gateway.pending_max)
         self._shared: dict[tuple[CacheKey, str], str] = {}
         self._bytes = Quota(gateway.pending_bytes)
         self._timers: Timers[_TimerKey] = Timers()
@@ -250,7 +250,7 @@ class Requests:
 
     # --- clients -----------------------------------------------------------------------------------
 
-    def request(self, event: RequestArrived, now: float) -> Effects:
+    def on_request(self, event: RequestArrived, now: float) -> Effects:
         """Serve a client's request from the cache, from a run in flight, or from a job of its own."""
         if event.scan is None or event.scan.generation != self._published[0]:
             event = msgspec.structs.replace(event, scan=self.scan(event.program))
@@ -259,25 +259,25 @@ class Requests:
         if isinstance(program, Refusal):
             return self._refuse(event, program)
         if self._draining:
-            return self._refuse(event, refusals.stopping())
+            return self._refuse(event, refusals.refuse_stopping())
         key = (
             self._key(program, _owner_of(event), event.interactive) if event.use_cache or event.keep else None
         )
         if key is not None and event.use_cache and (hit := self._cache.get(key, now)) is not None:
             outcome, age = hit
-            shown = show_cached(event.request, outcome) if event.interactive else ()
+            shown = stream_cached_result(event.request, outcome) if event.interactive else ()
             return (*shown, Respond(event.request, event.job_id, outcome, cached=True, age_s=age))
         if not self._has_room(event):
-            return self._refuse(event, refusals.crowded(len(self._job_of)))
+            return self._refuse(event, refusals.refuse_queue_full(len(self._job_of)))
         if event.interactive and event.job_id not in self._jobs:
             return self._open_dialogue(event, program, key, now)
         same = event.job_id if event.job_id in self._jobs else self._to_share(key, event, now)
-        deadline = now + (event.queue_s + event.run_s or self._patience_s(event.program))
+        deadline = now + (event.queue_s + event.run_s or self._request_timeout_s(event.program))
         if same is None:
             return self._open(event, program, key, now, deadline)
         return self._join(same, event, deadline)
 
-    def add_input(self, event: InputArrived, now: float) -> Effects:
+    def on_input(self, event: InputArrived, now: float) -> Effects:
         """Take the input of an interactive request's client (D1)."""
         return self._dialogues.add_input(self._job_of.get(event.request, ""), event, now)
 
@@ -289,10 +289,10 @@ class Requests:
 
     def _key(self, program: Program, owner: str, interactive: bool) -> CacheKey:
         """Return the cache key of a program whose JDK and libraries are filled in (C1, C5)."""
-        runtimes = self._inventory.runtimes(program.options) or self.java
+        runtimes = self._inventory.list_runtimes(program.options) or self.java
         return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes, owner)
 
-    def abandon(self, request: int, now: float) -> Effects:
+    def on_request_abandoned(self, request: int, now: float) -> Effects:
         """Drop the request of a client that is gone; the last one of a job cancels the job (W9, C4)."""
         return self._leave(request, now) if request in self._job_of else ()
 
@@ -303,13 +303,13 @@ class Requests:
         return ()
 
     @property
-    def idle(self) -> bool:
+    def is_idle(self) -> bool:
         """Whether no client waits any longer."""
         return not self._jobs
 
     # --- the leader --------------------------------------------------------------------------------
 
-    def welcomed(
+    def on_welcome(
         self,
         channel: ChannelId,
         leader: NodeId,
@@ -336,7 +336,7 @@ class Requests:
         log = self._log(f"sending {len(self._jobs)} pending jobs to leader {leader}, epoch {epoch}")
         return (*cancellations, log, *self._send_waiting(now))
 
-    def disconnected(self, now: float) -> Effects:
+    def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel: all jobs wait for the next, with new timeouts (W11)."""
         if self._channel is None:
             return ()
@@ -347,15 +347,15 @@ class Requests:
             self._timers.set(("wait", job), pending.wait_until)
         return ()
 
-    def epoch_changed(self, epoch: Epoch) -> None:
+    def on_epoch_changed(self, epoch: Epoch) -> None:
         """Note the epoch that is followed now; a new one empties the cache (C3)."""
         self._follow(epoch)
 
-    def explain(self, reason: RefusalReason, text: str) -> None:
+    def set_no_leader_reason(self, reason: RefusalReason, text: str) -> None:
         """Set the reason why jobs wait now; it becomes the message of a 503 (W11)."""
         self._why = (reason, text)
 
-    def receive(
+    def on_frame(
         self,
         channel: ChannelId,
         frame: Result | Refused | LossCounted | Placed | Progressed | Pong | Offers,
@@ -363,10 +363,10 @@ class Requests:
     ) -> Effects:
         """Handle a leader's message about a job, or its pong for the jobs that it has read (W14)."""
         if isinstance(frame, Pong):
-            self._window.read(frame.nonce)
+            self._window.on_pong(frame.nonce)
             return self._send_waiting(now)
         if isinstance(frame, Offers):
-            return self._told(frame, now)
+            return self._on_offers(frame, now)
         if isinstance(frame, Progressed):
             return self._progressed(frame, now)
         if isinstance(frame, Placed):
@@ -390,13 +390,13 @@ class Requests:
         if pending.job.interactive:
             return (SendFrame(channel, ResultAck((job,))), *self._end_dialogue(pending, frame.outcome, now))
         outcome = with_queue_time(
-            frame.outcome, now - (pending.deadline - self._patience_s(pending.job.program))
+            frame.outcome, now - (pending.deadline - self._request_timeout_s(pending.job.program))
         )
         if pending.key is None:
             return (SendFrame(channel, ResultAck((job,))), *self._answer(pending, outcome))
         if any(waiting.keep for waiting in pending.requests.values()):
             self._cache.put(pending.key, outcome, now)
-        others = self._separate(pending) if self._cache.must_run_each(pending.key, outcome) else ()
+        others = self._separate(pending) if self._cache.requires_separate_runs(pending.key, outcome) else ()
         steps = [SendFrame(channel, ResultAck((job,))), *self._answer(pending, outcome)]
         for event, deadline in others:
             steps.extend(self._run_alone(event, pending.job.program, now, deadline))
@@ -411,7 +411,7 @@ class Requests:
         if pending is None or frame.epoch < self._epoch:
             return ()
         if pending.job.interactive:
-            return self._dialogues.progressed(frame, now)
+            return self._dialogues.on_progress(frame, now)
         if not pending.watchers:
             return ()
         attempt = (frame.key.epoch, frame.key.attempt)
@@ -420,7 +420,7 @@ class Requests:
         pending.shown = attempt
         # Coalesced requests must not see the output of a run that will not be theirs (C4).
         compiled = JobResult(Verdict.OK, compilation=frame.compilation)
-        varies = pending.key is not None and self._cache.must_run_each(pending.key, compiled)
+        varies = pending.key is not None and self._cache.requires_separate_runs(pending.key, compiled)
         others = self._separate(pending) if varies else ()
         steps: list[Effect] = [StreamProgress(tuple(pending.watchers), frame)] if pending.watchers else []
         for event, deadline in others:
@@ -445,7 +445,7 @@ class Requests:
         while (key := self._timers.pop_due(now)) is not None:
             kind, name = key
             if key == _OFFERS:
-                self._inventory.lapse(now)
+                self._inventory.expire(now)
                 self._watch_offers()
             elif kind == "wait":
                 pending = self._jobs[str(name)]
@@ -456,7 +456,7 @@ class Requests:
 
     def next_deadline(self) -> float | None:
         """When `tick` has something to do."""
-        deadline = self._timers.next()
+        deadline = self._timers.next_deadline()
         poll = self._dialogues.next_deadline()
         return deadline if poll is None or (deadline is not None and deadline < poll) else poll
 
@@ -485,7 +485,7 @@ class Requests:
         """Assert the invariants of the class."""
         self._cache.validate()
         assert Counter(self._jobs[job].tenant for job in self._job_of.values()) == self._places.holders
-        assert self._places.held <= self._places.room
+        assert self._places.held <= self._places.capacity
         self._places.validate()
         self._bytes.validate()
         assert self._bytes.held == sum(pending.size for pending in self._jobs.values())
@@ -496,7 +496,7 @@ class Requests:
             unsent = self._channel is None or job in self._unsent
             assert (("wait", job) in self._timers) == unsent, "nothing may hang (W11)"
         assert not self._unsent or self._channel is not None
-        assert self._unsent.head(self._leader_takes) is None or not self._window.open
+        assert self._unsent.peek(self._leader_takes) is None or not self._window.is_open
         assert not self._cancellations or self._channel is None, "a leader is there to be told (W9)"
         self._unsent.validate()
         assert all(("deadline", request) in self._timers for request in self._job_of)
@@ -510,7 +510,7 @@ class Requests:
     ) -> Effects:
         if self._channel is not None and INTERACTIVE not in self._leader_features:
             # Terminals and the page ask for every program, and then fall back: waiting would delay each run.
-            return self._refuse(event, refusals.older_leader((INTERACTIVE,)))
+            return self._refuse(event, refusals.refuse_old_leader((INTERACTIVE,)))
         if refusal := self._dialogues.check_capacity(event):
             return self._refuse(event, refusal)
         self._dialogues.open(event, now)
@@ -552,7 +552,7 @@ class Requests:
         if key is None or not event.use_cache or event.program.contents or self._cache.is_known_to_vary(key):
             return None
         job = self._shared.get((key, event.tenant[:TENANT_MAX]))
-        until = now + SHARE_LEAST * self._patience_s(event.program)
+        until = now + SHARE_LEAST * self._request_timeout_s(event.program)
         return job if job is not None and self._jobs[job].may_be_joined(until, event.progress) else None
 
     def _join(self, job: str, event: RequestArrived, deadline: float) -> Effects:
@@ -591,12 +591,12 @@ class Requests:
         pending.lease = event.lease
         pending.is_client_retry = event.is_client_retry
         self._jobs[job.id] = pending
-        self._cancellations.wanted(job.id)
+        self._cancellations.discard(job.id)
         self._bytes.take(tenant, size)
         if key is not None and event.use_cache and not event.interactive:
             self._shared[key, tenant] = job.id
         self._wait(pending, event, deadline)
-        if self._channel is not None and self._window.open and self._leader_takes(self._kind(pending)):
+        if self._channel is not None and self._window.is_open and self._leader_takes(self._kind(pending)):
             return self._submit(pending, now)
         self._let_wait(pending)
         return ()
@@ -605,12 +605,12 @@ class Requests:
         needs = list_needs(program, self._inventory.default_java)
         return (*needs, INTERACTIVE) if interactive else needs
 
-    def _told(self, frame: Offers, now: float) -> Effects:
+    def _on_offers(self, frame: Offers, now: float) -> Effects:
         """Learn what the workers have, and complete the jobs that waited for that."""
         if frame.epoch < self._epoch:
             self._stale += 1
             return ()
-        self._inventory.tell(frame.offers, now)
+        self._inventory.on_offers(frame.offers, now)
         self._watch_offers()
         steps: list[Effect] = []
         for pending in [pending for pending in self._jobs.values() if pending.incomplete]:
@@ -620,7 +620,7 @@ class Requests:
     def _watch_offers(self) -> None:
         """Publish the changed inventory, and set the timer for the offers that nobody reports any longer."""
         self._published = self._published[0] + 1, copy.copy(self._inventory)
-        lapse = self._inventory.next_lapse()
+        lapse = self._inventory.next_expiry()
         if lapse is None:
             self._timers.clear(_OFFERS)
         else:
@@ -676,7 +676,7 @@ class Requests:
         if event.job_id in self._jobs:
             return self._join(event.job_id, event, deadline)
         if not self._has_room(event):
-            return self._refuse(event, refusals.crowded(len(self._job_of)))
+            return self._refuse(event, refusals.refuse_queue_full(len(self._job_of)))
         return self._open(event, program, None, now, deadline)
 
     def _wait(self, pending: PendingJob, event: RequestArrived, deadline: float) -> None:
@@ -696,7 +696,7 @@ class Requests:
     def _send_waiting(self, now: float) -> Effects:
         """Send waiting jobs to the leader while flow control allows it."""
         steps: list[Effect] = []
-        while self._window.open and (job := self._unsent.head(self._leader_takes)) is not None:
+        while self._window.is_open and (job := self._unsent.peek(self._leader_takes)) is not None:
             self._unsent.take(job)
             pending = self._jobs[job]
             self._timers.clear(("wait", pending.job.id))
@@ -707,7 +707,7 @@ class Requests:
         """Send a job to the leader, which from now on decides how long it waits (W4)."""
         submit = self._to_leader(submission_of(pending, now, self._work.collect_s))
         pending.sent = True
-        ping = self._window.sent(pending.size)
+        ping = self._window.record_sent(pending.size)
         return (submit,) if ping is None else (submit, self._to_leader(ping))
 
     def _answer(self, pending: PendingJob, result: JobResult | Refusal) -> Effects:
@@ -731,7 +731,9 @@ class Requests:
         self._expired += 1
         job = self._job_of[request]
         asked = self._jobs[job].job
-        limit_s = self._work.dialogues.total_s if asked.interactive else self._patience_s(asked.program)
+        limit_s = (
+            self._work.dialogues.total_s if asked.interactive else self._request_timeout_s(asked.program)
+        )
         text = f"no outcome within {limit_s:g} s"
         answer = Respond(request, job, add_retries(JobResult(Verdict.EXPIRED, text), self._jobs[job].retries))
         return (answer, *self._leave(request, now))
@@ -754,8 +756,8 @@ class Requests:
         jobs = self._cancellations.take(now) if self._channel is not None else ()
         return (self._to_leader(Withdraw(jobs)),) if jobs else ()
 
-    def _patience_s(self, program: Program) -> float:
-        return patience_s(program, self._work.deadline_s)
+    def _request_timeout_s(self, program: Program) -> float:
+        return request_timeout_s(program, self._work.deadline_s)
 
     def _follow(self, epoch: Epoch) -> None:
         if epoch > self._epoch:
@@ -764,8 +766,8 @@ class Requests:
 
     def _channel_lost(self, now: float) -> None:
         """Handle a lost channel: the last cancellations are sent again, and waiting begins anew (W9, W11)."""
-        self._cancellations.channel_ended(now)
-        self._inventory.leader_lost(now)
+        self._cancellations.on_channel_lost(now)
+        self._inventory.on_leader_lost(now)
         self._watch_offers()
         for pending in self._jobs.values():
             pending.wait_until = now + self._work.queue_timeout_s
@@ -786,22 +788,22 @@ class Requests:
 
     def _waited(self, pending: PendingJob) -> Refusal:
         if self._channel is None:
-            return refusals.without_leader(self._why, self._work.queue_timeout_s)
+            return refusals.refuse_no_leader(self._why, self._work.queue_timeout_s)
         kind = self._kind(pending)
         if self._leader_takes(kind):
-            return refusals.unread()
+            return refusals.refuse_slow_leader()
         missing = tuple(need for need in kind if need not in {_INCOMPLETE, *self._leader_features})
-        return refusals.older_leader(missing) if missing else refusals.no_worker()
+        return refusals.refuse_old_leader(missing) if missing else refusals.refuse_no_worker()
 
     def _forget_request(self, request: int) -> None:
         pending = self._jobs[self._job_of.pop(request)]
         self._timers.clear(("deadline", request))
-        self._places.give_back(pending.tenant)
+        self._places.release(pending.tenant)
 
     def _forget_job(self, pending: PendingJob) -> None:
         del self._jobs[pending.job.id]
         self._dialogues.close(pending.job.id)
-        self._bytes.give_back(pending.tenant, pending.size)
+        self._bytes.release(pending.tenant, pending.size)
         self._timers.clear(("wait", pending.job.id))
         self._unsent.discard(pending.job.id)
         if pending.key is not None and self._shared.get((pending.key, pending.tenant)) == pending.job.id:

@@ -32,45 +32,47 @@ class Transcript:
     Only checksums are kept, so a long dialogue takes no memory at the gateway.
 
     Attributes:
-        differs: the current run wrote something else than what was shown.
+        has_diverged: the current run wrote something else than what was shown.
     """
 
     def __init__(self) -> None:
         self._shown = {stream: _Prefix() for stream in Stream}
-        self._seen = {stream: _Prefix() for stream in Stream}
-        self.differs = False
+        self._received = {stream: _Prefix() for stream in Stream}
+        self.has_diverged = False
 
     @property
-    def empty(self) -> bool:
+    def is_empty(self) -> bool:
         """Whether nothing was shown."""
         return not any(prefix.length for prefix in self._shown.values())
 
     @property
-    def reproduced(self) -> bool:
+    def is_reproduced(self) -> bool:
         """Whether the current run has written all that was shown."""
-        return all(seen.matches(self._shown[stream]) for stream, seen in self._seen.items())
+        return all(received.matches(self._shown[stream]) for stream, received in self._received.items())
 
-    def seen(self, stream: Stream) -> int:
+    def count_received(self, stream: Stream) -> int:
         """Return how many bytes of the current run's stream have arrived."""
-        return self._seen[stream].length
+        return self._received[stream].length
 
     def rewind(self) -> None:
         """Expect the output of another run, from its beginning."""
-        self._seen = {stream: _Prefix() for stream in Stream}
-        self.differs = False
+        self._received = {stream: _Prefix() for stream in Stream}
+        self.has_diverged = False
 
-    def take(self, stream: Stream, offset: int, data: bytes) -> Output | None:
-        """Take output that begins at or before `seen`; return the part that is new to the client."""
-        seen = self._seen[stream]
+    def add_output(self, stream: Stream, offset: int, data: bytes) -> Output | None:
+        """Add output that leaves no gap after the received bytes. Return the part that is new to the client."""
+        received = self._received[stream]
         shown = self._shown[stream]
-        data = data[seen.length - offset :]
-        repeated = shown.length - seen.length
-        seen.extend(data[:repeated])
-        self.differs = self.differs or (seen.length == shown.length and not seen.matches(shown))
+        data = data[received.length - offset :]
+        repeated = shown.length - received.length
+        received.extend(data[:repeated])
+        self.has_diverged = self.has_diverged or (
+            received.length == shown.length and not received.matches(shown)
+        )
         fresh = data[repeated:]
-        if self.differs or not fresh:
+        if self.has_diverged or not fresh:
             return None
         output = Output(stream, shown.length, fresh)
-        seen.extend(fresh)
+        received.extend(fresh)
         shown.extend(fresh)
         return output

@@ -44,7 +44,8 @@ class AdmissionControl:
             return AdmissionDecision.ACCEPT
         # The estimate comes last, because it counts the jobs of every tenant.
         estimate = estimate_wait(
-            self._workers.list_pools(needs), lambda fits: table.queue.ahead(frame.tenant, frame.share, fits)
+            self._workers.list_pools(needs),
+            lambda fits: table.queue.count_ahead(frame.tenant, frame.share, fits),
         )
         if not table.admits(frame.tenant, estimate.accepts if estimate.pools else None):
             return AdmissionDecision.QUEUE_FULL

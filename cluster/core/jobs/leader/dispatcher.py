@@ -46,7 +46,7 @@ class JobDispatcher:
         # Jobs that must wait for a certain worker, or for the end of an earlier run of them.
         skipped = set(table.kept_turns.values())
         while not self._workers.are_all_busy():
-            head = table.queue.head(self._workers.has_ready_worker, skipped)
+            head = table.queue.peek(self._workers.has_ready_worker, skipped)
             if head is None:
                 break
             if (worker := self._choose_worker(head, now)) is not None:

@@ -22,8 +22,8 @@ import attrs
 from cluster.config import WorkSettings
 from cluster.core.events import ChannelId
 from cluster.core.shared.fair_queue import FairQueue, Kind
-from cluster.core.shared.quota import PLACES_FACTOR, admits
-from cluster.core.shared.sizes import outcome_bytes, program_bytes
+from cluster.core.shared.quota import CAPACITY_FACTOR, admits
+from cluster.core.shared.sizes import program_bytes, result_bytes
 from cluster.ids import NodeId
 from cluster.wire.jobs import Job, JobResult, Refusal, Retries
 
@@ -220,7 +220,7 @@ class JobTable:
         assert entry.state is JobState.UNPLACED
         entry.state = JobState.FINISHED
         entry.result = result
-        entry.result_bytes = outcome_bytes(result)
+        entry.result_bytes = result_bytes(result)
         self.result_bytes += entry.result_bytes
         self._finished[job] = None
         excess_bytes = self.result_bytes - RESULTS_FACTOR * self._settings.kept_bytes
@@ -293,7 +293,7 @@ class JobTable:
 
     def is_full(self, slots: int) -> bool:
         """Return whether there is no capacity for any job of any tenant, beside the jobs in these slots."""
-        return len(self.jobs) >= PLACES_FACTOR * self._settings.queue_max + slots
+        return len(self.jobs) >= CAPACITY_FACTOR * self._settings.queue_max + slots
 
     def admits(self, tenant: str, competes: Callable[[Kind], bool] | None = None) -> bool:
         """Return whether the tenant's quota lets one more of its jobs wait (W4).
@@ -302,13 +302,13 @@ class JobTable:
         only the jobs count whose kind `competes` for the same workers: a long queue for one worker is no
         reason to refuse a job that others can run.
         """
-        places = PLACES_FACTOR * self._settings.queue_max
+        places = CAPACITY_FACTOR * self._settings.queue_max
         waiting = self.count_waiting()
-        if admits(places, waiting, self.queue.of(tenant)):
+        if admits(places, waiting, self.queue.count_tenant_jobs(tenant)):
             return True
         if competes is None:
             return False
-        return admits(places - places // 4, waiting, self.queue.of(tenant, competes))
+        return admits(places - places // 4, waiting, self.queue.count_tenant_jobs(tenant, competes))
 
     def validate(self, dispatches: Iterable[tuple[str, NodeId]]) -> None:
         """Assert the invariants, given the job and worker of each dispatch whose result is wanted."""

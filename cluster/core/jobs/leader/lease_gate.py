@@ -75,7 +75,9 @@ class LeaseGate:
         """Stop leading: drop the held frames and close the channels that others dialled (L3)."""
         self.scheduler = None
         self._held.clear()
-        return tuple(CloseChannel(channel, "no longer the leader") for channel in self._connections.inbound())
+        return tuple(
+            CloseChannel(channel, "no longer the leader") for channel in self._connections.list_inbound()
+        )
 
     def on_frame(self, event: FrameArrived, now: float, *, may_act: bool) -> Steps:
         """Handle a frame for the leader side."""
@@ -143,13 +145,13 @@ class LeaseGate:
 
     def _on_hello(self, scheduler: Scheduler, channel: ChannelId, hello: Hello, now: float) -> Steps:
         """Check a HELLO against the certificate and the configuration, then welcome it (W2, X2, G7)."""
-        peer = self._connections.peer(channel)
+        peer = self._connections.get_peer(channel)
         if peer is None and channel != OWN_CHANNEL:
             return ()
         problem = ""
         if peer is not None:
-            problem = self._handshake.problem_with(peer, hello)
-            problem = problem or self._connections.introduced(channel, hello)
+            problem = self._handshake.check_hello(peer, hello)
+            problem = problem or self._connections.check_boot(channel, hello)
         if problem:
             self.refused += 1
             text = f"{self._handshake.me}: refusing node {hello.node}: {problem}"
@@ -168,7 +170,7 @@ class LeaseGate:
         """
         if not self.epoch < epoch <= self.epoch + MAX_EPOCH_JUMP:
             return ()
-        peer = self._connections.peer(channel)
+        peer = self._connections.get_peer(channel)
         if peer is None or peer.role is Role.PEER:
             return (HigherEpochProven(Epoch(epoch)),)
         self.refused += 1

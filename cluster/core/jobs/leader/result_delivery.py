@@ -64,7 +64,7 @@ class ResultDelivery:
 
     def on_pong(self, gateway: NodeConnection, nonce: int) -> None:
         """Send further results, now that the gateway has read the earlier ones."""
-        gateway.window.read(nonce)
+        gateway.window.on_pong(nonce)
         self._send_due_results(gateway)
 
     def is_result_unsent(self, job: str) -> bool:
@@ -76,7 +76,7 @@ class ResultDelivery:
         return channel is not None and request.result_sent_on != channel
 
     def _send_due_results(self, gateway: NodeConnection) -> None:
-        while gateway.unsent_results and gateway.window.open:
+        while gateway.unsent_results and gateway.window.is_open:
             job = next(iter(gateway.unsent_results))
             del gateway.unsent_results[job]
             entry = self._job_table.jobs.get(job)
@@ -86,5 +86,5 @@ class ResultDelivery:
                 continue
             entry.request.result_sent_on = gateway.channel
             self._outbox.send(gateway.channel, Result(self._epoch, job, entry.result))
-            if (ping := gateway.window.sent(entry.result_bytes)) is not None:
+            if (ping := gateway.window.record_sent(entry.result_bytes)) is not None:
                 self._outbox.send(gateway.channel, ping)

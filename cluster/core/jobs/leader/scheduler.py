@@ -202,7 +202,7 @@ class Scheduler:
     def set_suspects(self, nodes: frozenset[NodeId]) -> None:
         """Let the round robin skip exactly these nodes, which gossip suspects to have failed."""
         has_changed = self._workers.set_suspects(nodes)
-        if has_changed and self._job_table.queue.head(self._workers.has_ready_worker) is not None:
+        if has_changed and self._job_table.queue.peek(self._workers.has_ready_worker) is not None:
             self._timers.set(timer_keys.DispatchQueuedJobs(), 0.0)
 
     def tick(self, now: float) -> Effects:
@@ -230,7 +230,7 @@ class Scheduler:
 
     def next_deadline(self) -> float | None:
         """Return when `tick` has something to do."""
-        deadlines = (self._timers.next(), self._workers.next_deadline())
+        deadlines = (self._timers.next_deadline(), self._workers.next_deadline())
         return min([deadline for deadline in deadlines if deadline is not None], default=None)
 
     @property

@@ -94,4 +94,4 @@ class Worker:
 
     def has_free_slot(self) -> bool:
         """Return whether the worker could take a job now, if it were not paused."""
-        return self.window.open and not self.draining and self.running < self.slots
+        return self.window.is_open and not self.draining and self.running < self.slots

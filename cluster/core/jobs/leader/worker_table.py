@@ -148,7 +148,7 @@ class WorkerTable:
 
     def next_deadline(self) -> float | None:
         """Return when `check_liveness` has something to do."""
-        return self._ping_timers.next()
+        return self._ping_timers.next_deadline()
 
     # --- queries -------------------------------------------------------------------------------------
 
@@ -298,7 +298,7 @@ class WorkerTable:
         fewest_queries = QUERIES_MAX
         for node in self._sorted_ids:
             worker = self._workers[node]
-            has_capacity = worker.is_ready() if jobs_wait else worker.window.open
+            has_capacity = worker.is_ready() if jobs_wait else worker.window.is_open
             is_eligible = self._is_available(worker) and worker.pool.accepts(needs)
             if not has_capacity or not is_eligible or job in worker.dispatches:
                 continue
@@ -369,14 +369,14 @@ class WorkerTable:
 
     def on_job_sent(self, worker: Worker, size: int) -> Ping | None:
         """Count `size` bytes against a worker's send window. Return the ping that must follow, if any."""
-        ping = worker.window.sent(size)
-        if not worker.window.open:
+        ping = worker.window.record_sent(size)
+        if not worker.window.is_open:
             self._update_readiness(worker)
         return ping
 
     def on_pong(self, worker: Worker, nonce: int) -> None:
         """Reopen a worker's send window, now that it has read the earlier jobs (W14)."""
-        worker.window.read(nonce)
+        worker.window.on_pong(nonce)
         self._update_readiness(worker)
 
     def set_paused(self, worker: Worker, *, paused: bool) -> None:

@@ -27,9 +27,9 @@ from cluster.core.effects import (
     StopRun,
 )
 from cluster.core.events import OWN_CHANNEL, ChannelId, RunProgressed
-from cluster.core.jobs.worker.deadline import at_deadline, time_to_run
-from cluster.core.jobs.worker.result_store import ResultStore, StoredResult
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.jobs.worker.deadline import compute_run_timeout, mark_expired
+from cluster.core.jobs.worker.result_store import ResultStore, StoredRunResult
+from cluster.core.shared.sizes import result_bytes
 from cluster.core.shared.timers import Timers
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.wire.dialogues import SlotUse
@@ -146,7 +146,7 @@ class Executor:
 
     # --- events from the node ----------------------------------------------------------------------
 
-    def capacity(self, slots: int, now: float) -> Effects:
+    def on_capacity_changed(self, slots: int, now: float) -> Effects:
         """Set how many jobs the runner can take at once from now on."""
         del now
         if slots == self._slots:
@@ -154,7 +154,7 @@ class Executor:
         self._slots = slots
         return (*self._send_slots(), *self._resume())
 
-    def described(self, offer: Offer) -> Effects:
+    def on_offer_changed(self, offer: Offer) -> Effects:
         """Set which JDKs and libraries this host has from now on."""
         if offer == self.offer:
             return ()
@@ -165,7 +165,7 @@ class Executor:
     def _capacity(self) -> Slots:
         return Slots(self._slots, self._refuses_jobs(), self.offer)
 
-    def welcomed(self, channel: ChannelId, epoch: Epoch, now: float) -> Effects:
+    def on_welcome(self, channel: ChannelId, epoch: Epoch, now: float) -> Effects:
         """Send a leader that accepted this node every stored result (W5).
 
         The leader also learns which jobs were handed back meanwhile, and how many slots there are if that has
@@ -173,7 +173,7 @@ class Executor:
         """
         del now
         self._channel = channel
-        self._results.connected(itself=channel == OWN_CHANNEL)
+        self._results.on_connected(is_own_leader=channel == OWN_CHANNEL)
         handed_back = tuple(self._to_leader(Returned(key)) for key in self._to_hand_back)
         self._to_hand_back.clear()
         news = self._send_slots() if self._capacity_told != self._capacity() else ()
@@ -181,25 +181,25 @@ class Executor:
         reports = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.interactive)
         return news + handed_back + self._send_results() + reports
 
-    def hello_fields(self) -> tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool]:
+    def prepare_hello(self) -> tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool]:
         """Slots, attempts running, attempts whose results are stored, draining: for HELLO (W2)."""
         running = tuple(run.key for run in self._runs.values() if not run.cancelled)
         self._capacity_told = self._capacity()  # a change before the WELCOME is sent after it
         return self._slots, running, self._results.keys(), self._refuses_jobs()
 
-    def disconnected(self, now: float) -> Effects:
+    def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel; jobs and results stay (W2)."""
         del now
         self._channel = None
-        self._results.disconnected()
+        self._results.on_disconnected()
         return ()
 
-    def read(self, nonce: int) -> Effects:
+    def on_pong(self, nonce: int) -> Effects:
         """Note that the leader has read earlier results, and send the next ones (W14)."""
-        self._results.read(nonce)
+        self._results.on_pong(nonce)
         return self._send_results()
 
-    def receive(
+    def on_frame(
         self,
         channel: ChannelId,
         leader: NodeId,
@@ -210,7 +210,7 @@ class Executor:
         """Handle an order of the leader at the other end of `channel`."""
         if isinstance(frame, Release):
             for job in frame.jobs:
-                self._results.forget(job)
+                self._results.remove(job)
             return ()
         fence = self._durable_state.record
         implausible = frame.epoch > fence.accepted + MAX_EPOCH_JUMP  # an accepted epoch can't be undone (N6)
@@ -226,7 +226,7 @@ class Executor:
             return (FeedRun(frame),) if frame.job in self._runs else ()
         return self._assign(channel, leader, leader_boot, frame, now)
 
-    def persist_failed(self, token: int, now: float) -> Effects:
+    def on_persist_failed(self, token: int, now: float) -> Effects:
         """Handle a failed write: runs that waited for it never start, so their jobs are handed back (N4)."""
         del now
         lost = [job for job, run in self._runs.items() if run.token == token]
@@ -240,7 +240,7 @@ class Executor:
                 steps.extend(self._stop(job))
         return (*steps, *self._resume())
 
-    def run_progressed(self, event: RunProgressed) -> Effects:
+    def on_run_progressed(self, event: RunProgressed) -> Effects:
         """Send a run's live output to the leader, if there is one; it is not stored (W13)."""
         run = self._runs.get(event.job)
         if run is None:
@@ -255,7 +255,7 @@ class Executor:
             ),
         )
 
-    def run_finished(self, job: str, outcome: JobResult, now: float) -> Effects:
+    def on_run_finished(self, job: str, result: JobResult, now: float) -> Effects:
         """Store the result of a finished run, and send it if there is a leader (W5)."""
         run = self._runs.pop(job, None)
         if run is None:
@@ -265,19 +265,19 @@ class Executor:
         resumed = self._note_slot(job, None)
         if run.cancelled:
             return (*resumed, *self._hand_back(self._channel, run.key))
-        if run.expired and outcome.verdict is Verdict.CANCELLED:
-            outcome = at_deadline(outcome, run.inputs)
-        outcome = msgspec.structs.replace(outcome, worker=self._me)
+        if run.expired and result.verdict is Verdict.CANCELLED:
+            result = mark_expired(result, run.inputs)
+        result = msgspec.structs.replace(result, worker=self._me)
         self._finished += 1
-        self._results.add(StoredResult(run.key, outcome, now, outcome_bytes(outcome)))
-        log = self._log(f"finished job {job[:8]}: {describe_verdict(outcome)}")
+        self._results.add(StoredRunResult(run.key, result, now, result_bytes(result)))
+        log = self._log(f"finished job {job[:8]}: {describe_verdict(result)}")
         return (log, *resumed, *self._send_results(), *self._make_room(now))
 
-    def run_unstarted(self, job: str, now: float) -> Effects:
+    def on_run_not_started(self, job: str, now: float) -> Effects:
         """Hand back a job that this host can't run now: another may be able to (W10)."""
         run = self._runs.get(job)
         if run is not None and run.expired:
-            return self.run_finished(job, JobResult(Verdict.CANCELLED), now)
+            return self.on_run_finished(job, JobResult(Verdict.CANCELLED), now)
         if run is None:
             self._strays += 1
             return ()
@@ -305,7 +305,7 @@ class Executor:
         return self._draining or self._drained
 
     @property
-    def idle(self) -> bool:
+    def is_idle(self) -> bool:
         """Whether the process may exit: no run or stored result is left, or draining took too long (W10)."""
         return self._drain_over or not (self._runs or len(self._results))
 
@@ -324,7 +324,7 @@ class Executor:
 
     def next_deadline(self) -> float | None:
         """When `tick` has something to do."""
-        deadline = self._timers.next()
+        deadline = self._timers.next_deadline()
         expiry = self._results.next_deadline()
         if deadline is None or expiry is None:
             return expiry if deadline is None else deadline
@@ -400,12 +400,12 @@ class Executor:
                 return self._hand_back(channel, key)
             run.key = max(run.key, key, key=_order)
             return ()
-        result = self._results.get(key.job)
-        if result is not None:
-            result.key = max(result.key, key, key=_order)
-            if self._results.is_due(key.job):
+        stored = self._results.get(key.job)
+        if stored is not None:
+            stored.key = max(stored.key, key, key=_order)
+            if self._results.is_unsent(key.job):
                 return ()  # the result will be sent anyway
-            return (SendFrame(channel, Finished(result.key, result.outcome)),)
+            return (SendFrame(channel, Finished(stored.key, stored.result)),)
         # The leader may not have heard yet that a JDK or a library is gone.
         able = self._has.issuperset(frame.job.needs)
         is_query = frame.job.program.query is not None
@@ -415,7 +415,7 @@ class Executor:
         self._seen[key] = None
         if len(self._seen) > SEEN_MAX:
             self._seen.popitem(last=False)
-        left = time_to_run(frame.remaining_s)
+        left = compute_run_timeout(frame.remaining_s)
         self._runs[key.job] = Run(key, key, now + left, len(frame.job.program.inputs), token=None)
         self._runs[key.job].interactive = frame.job.interactive
         self._runs[key.job].is_query = is_query
@@ -435,7 +435,7 @@ class Executor:
 
     def _cancel(self, job: str) -> Effects:
         """Stop and forget a job: no result of it is stored or sent (W9)."""
-        self._results.forget(job)
+        self._results.remove(job)
         run = self._runs.get(job)
         if run is None or run.cancelled:
             return ()
@@ -509,8 +509,8 @@ class Executor:
     def _send_results(self) -> Effects:
         """Send results while the leader reads them (W14)."""
         steps: list[Effect] = []
-        for result, ping in self._results.take_due():
-            steps.append(self._to_leader(Finished(result.key, result.outcome)))
+        for stored, ping in self._results.take_sendable():
+            steps.append(self._to_leader(Finished(stored.key, stored.result)))
             if ping is not None:
                 steps.append(self._to_leader(ping))
         return tuple(steps)
@@ -520,7 +520,7 @@ class Executor:
 
         A job whose result the leader has not got is handed back, so that it runs again.
         """
-        dropped = self._results.crowded(now)
+        dropped = self._results.evict(now)
         return tuple(step for key in dropped for step in self._hand_back(self._channel, key))
 
     def _send_slots(self) -> Effects:

@@ -18,12 +18,12 @@ RESULTS_MAX = 10_000
 
 
 @attrs.define
-class StoredResult:
-    """A result that waits for its `Release`; `at` is when it came."""
+class StoredRunResult:
+    """A result that waits for its `Release`; `stored_at` is when it came."""
 
     key: DispatchKey
-    outcome: JobResult
-    at: float
+    result: JobResult
+    stored_at: float
     size: int
 
 
@@ -40,8 +40,8 @@ class ResultStore:
 
     def __init__(self, settings: WorkSettings) -> None:
         self._settings = settings
-        self._results: OrderedDict[str, StoredResult] = OrderedDict()
-        self._due: OrderedDict[str, None] = OrderedDict()
+        self._results: OrderedDict[str, StoredRunResult] = OrderedDict()
+        self._unsent: OrderedDict[str, None] = OrderedDict()
         self._window: SendWindow | None = None
         self.bytes = 0
         self.dropped = 0
@@ -53,77 +53,77 @@ class ResultStore:
     def __contains__(self, job: object) -> bool:
         return job in self._results
 
-    def get(self, job: str) -> StoredResult | None:
+    def get(self, job: str) -> StoredRunResult | None:
         """The result of this job."""
         return self._results.get(job)
 
     def keys(self) -> tuple[DispatchKey, ...]:
         """The attempt that each result belongs to."""
-        return tuple(result.key for result in self._results.values())
+        return tuple(stored.key for stored in self._results.values())
 
-    def is_due(self, job: str) -> bool:
+    def is_unsent(self, job: str) -> bool:
         """Whether the result of this job is yet to be sent to the leader."""
-        return job in self._due
+        return job in self._unsent
 
-    def connected(self, *, itself: bool) -> None:
-        """Make every result due to a new leader (W5); `itself` says that this node is the leader."""
-        self._window = SendWindow(inf if itself else self._settings.window_bytes)
-        self._due = OrderedDict.fromkeys(self._results)
+    def on_connected(self, *, is_own_leader: bool) -> None:
+        """Make every result due to a new leader (W5); `is_own_leader` says that this node is the leader."""
+        self._window = SendWindow(inf if is_own_leader else self._settings.window_bytes)
+        self._unsent = OrderedDict.fromkeys(self._results)
 
-    def disconnected(self) -> None:
+    def on_disconnected(self) -> None:
         """Note that there is no leader; the next one is sent every result."""
         self._window = None
-        self._due.clear()
+        self._unsent.clear()
 
-    def read(self, nonce: int) -> None:
+    def on_pong(self, nonce: int) -> None:
         """Note that the leader has read the results sent before (W14)."""
         if self._window is not None:
-            self._window.read(nonce)
+            self._window.on_pong(nonce)
 
-    def add(self, result: StoredResult) -> None:
-        """Store one more result; `crowded` drops those that do not fit any longer."""
-        self._results[result.key.job] = result
-        self.bytes += result.size
+    def add(self, stored: StoredRunResult) -> None:
+        """Store one more result; `evict` drops those that do not fit any longer."""
+        self._results[stored.key.job] = stored
+        self.bytes += stored.size
         if self._window is not None:
-            self._due[result.key.job] = None
+            self._unsent[stored.key.job] = None
 
-    def forget(self, job: str) -> None:
+    def remove(self, job: str) -> None:
         """Drop the result of this job, if there is one."""
-        self._due.pop(job, None)
-        result = self._results.pop(job, None)
-        if result is not None:
-            self.bytes -= result.size
+        self._unsent.pop(job, None)
+        stored = self._results.pop(job, None)
+        if stored is not None:
+            self.bytes -= stored.size
 
-    def take_due(self) -> Iterator[tuple[StoredResult, Ping | None]]:
+    def take_sendable(self) -> Iterator[tuple[StoredRunResult, Ping | None]]:
         """Take the results that may go to the leader now, each with the ping that must follow it, if any."""
-        while self._window is not None and self._due and self._window.open:
-            result = self._results[self._due.popitem(last=False)[0]]
-            yield result, self._window.sent(result.size)
+        while self._window is not None and self._unsent and self._window.is_open:
+            stored = self._results[self._unsent.popitem(last=False)[0]]
+            yield stored, self._window.record_sent(stored.size)
 
-    def crowded(self, now: float) -> list[DispatchKey]:
+    def evict(self, now: float) -> list[DispatchKey]:
         """Drop results that are too many or too old; return those that the leader was still to be sent."""
-        missed = []
+        unsent_keys = []
         while len(self._results) > 1:
             oldest = next(iter(self._results.values()))
             fits = self.bytes <= self._settings.kept_bytes and len(self._results) <= RESULTS_MAX
-            if fits and oldest.at + self._settings.kept_s > now:
+            if fits and oldest.stored_at + self._settings.kept_s > now:
                 break
-            if oldest.key.job in self._due:
-                missed.append(oldest.key)
-            self.forget(oldest.key.job)
+            if oldest.key.job in self._unsent:
+                unsent_keys.append(oldest.key)
+            self.remove(oldest.key.job)
             self.dropped += 1
-        return missed
+        return unsent_keys
 
     def next_deadline(self) -> float | None:
         """When the oldest result grows too old; the newest never does."""
         if len(self._results) <= 1:
             return None
-        return next(iter(self._results.values())).at + self._settings.kept_s
+        return next(iter(self._results.values())).stored_at + self._settings.kept_s
 
     def validate(self) -> None:
         """Assert the invariants of the class."""
-        assert self.bytes == sum(result.size for result in self._results.values())
+        assert self.bytes == sum(stored.size for stored in self._results.values())
         assert self.bytes <= self._settings.kept_bytes or len(self._results) == 1
         assert len(self._results) <= RESULTS_MAX
-        assert self._due.keys() <= self._results.keys()
-        assert not self._due or (self._window is not None and not self._window.open)
+        assert self._unsent.keys() <= self._results.keys()
+        assert not self._unsent or (self._window is not None and not self._window.is_open)

@@ -85,7 +85,7 @@ class Files:
         return True
 
     def _drop(self, key: tuple[str | None, str]) -> None:
-        self._quota.give_back(key[0] or "", _size(key, self._files.pop(key)))
+        self._quota.release(key[0] or "", _size(key, self._files.pop(key)))
 
 
 def _size(key: tuple[str | None, str], data: bytes) -> int:

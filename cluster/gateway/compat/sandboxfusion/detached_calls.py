@@ -16,7 +16,7 @@ from twisted.internet.defer import CancelledError, Deferred, TimeoutError
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
 from cluster.core.shared.quota import Quota
-from cluster.core.shared.sizes import OVERHEAD, outcome_bytes
+from cluster.core.shared.sizes import OVERHEAD, result_bytes
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import shielded
 from cluster.limits import MIB
@@ -76,7 +76,7 @@ class DetachedCalls:
         self._calls[key].remove(kept)
         if not self._calls[key]:
             del self._calls[key]
-        self._bytes.give_back(key[0], kept.size)
+        self._bytes.release(key[0], kept.size)
         if kept.expires.active():
             kept.expires.cancel()
         return kept
@@ -98,7 +98,7 @@ class DetachedCalls:
         """
         if kept in self._calls.get(key, ()):
             result = response and response.result
-            size = outcome_bytes(result) if isinstance(result, JobResult) else OVERHEAD
+            size = result_bytes(result) if isinstance(result, JobResult) else OVERHEAD
             if response is not None and self._bytes.admits(key[0], size):
                 self._bytes.take(key[0], size)
                 kept.size += size

@@ -11,7 +11,7 @@ from cluster.core.shared.fair_queue import FairQueue
 
 def taken(queue: FairQueue) -> list[str]:
     order = []
-    while (head := queue.head()) is not None:
+    while (head := queue.peek()) is not None:
         queue.take(head)
         queue.validate()
         order.append(head)
@@ -43,10 +43,10 @@ def test_a_turn_is_as_long_as_the_share() -> None:
 
 def test_who_would_go_first_is_known_beforehand() -> None:
     queue = filled(*((f"a{n}", "a", 1) for n in range(10)), *((f"b{n}", "b", 3) for n in range(2)))
-    assert queue.ahead("a", 1) == 10 + 2
-    assert queue.ahead("b", 3) == 2 + 1
-    assert queue.ahead("c", 1) == 1 + 2
-    assert FairQueue().ahead("c", 1) == 0
+    assert queue.count_ahead("a", 1) == 10 + 2
+    assert queue.count_ahead("b", 3) == 2 + 1
+    assert queue.count_ahead("c", 1) == 1 + 2
+    assert FairQueue().count_ahead("c", 1) == 0
 
 
 def test_what_is_discarded_leaves_no_trace() -> None:
@@ -74,7 +74,7 @@ def test_whatever_happens_every_job_comes_out_once(seed: int) -> None:
                 del waiting[gone]
             case _:
                 known = rng.choice([{"new", "newer"}, {"new"}, set()])
-                head = queue.head(known.issuperset)
+                head = queue.peek(known.issuperset)
                 assert (head is None) == (not any(known.issuperset(kind) for kind in waiting.values()))
                 if head is not None:
                     assert known.issuperset(waiting.pop(head))
@@ -88,14 +88,14 @@ def test_what_nobody_can_take_now_holds_up_no_other_and_keeps_its_place() -> Non
     queue = FairQueue()
     for job, kind in (("a0", ("new",)), ("a1", ()), ("a2", ("new",)), ("a3", ())):
         queue.push(job, "a", 1, kind)
-    assert queue.head(frozenset[str]().issuperset) == "a1"
+    assert queue.peek(frozenset[str]().issuperset) == "a1"
     queue.take("a1")
     assert taken(queue) == ["a0", "a2", "a3"]
 
 
 def test_those_left_out_are_passed_over_and_keep_their_place() -> None:
     queue = filled(("a0", "a", 1), ("a1", "a", 1), ("b0", "b", 1))
-    assert queue.head(but={"a0"}) == "a1"
-    assert queue.head(but={"a0", "a1"}) == "b0"
-    assert queue.head(but={"a0", "a1", "b0"}) is None
+    assert queue.peek(skipped={"a0"}) == "a1"
+    assert queue.peek(skipped={"a0", "a1"}) == "b0"
+    assert queue.peek(skipped={"a0", "a1", "b0"}) is None
     assert taken(queue) == ["a0", "b0", "a1"]

@@ -23,7 +23,7 @@ def test_what_was_set_last_rings_once_in_order_of_time(actions: list[tuple[str, 
         else:
             timers.clear(key)
             model.pop(key, None)
-        assert timers.next() == min(model.values(), default=None)
+        assert timers.next_deadline() == min(model.values(), default=None)
         assert (key in timers) == (key in model)
     expired = []
     while (key_due := timers.pop_due(5.0)) is not None:
@@ -38,7 +38,7 @@ def test_moving_one_deadline_for_ever_takes_no_more_room() -> None:
     for number in range(10_000):
         timers.set("same", float(number))
     assert len(timers._heap) <= COMPACT_ABOVE + 3
-    assert timers.next() == 9999.0
+    assert timers.next_deadline() == 9999.0
 
 
 @given(st.floats(0, 1e8), st.sampled_from([0.05, 0.1, 0.25, 0.3, 1.0]))

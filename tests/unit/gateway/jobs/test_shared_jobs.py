@@ -11,7 +11,7 @@ import pytest
 from twisted.internet.defer import Deferred
 
 from cluster.core.events import RequestAbandoned
-from cluster.core.jobs.gateway.output_assembler import Restarted
+from cluster.core.jobs.gateway.output_assembler import OutputReset
 from cluster.errors import StorageError
 from cluster.gateway.jobs.leases import POLL_S, RENEW_S, STUCK_S, Leases
 from cluster.gateway.jobs.shared_jobs import ALL, SharedJobs
@@ -164,7 +164,7 @@ def test_event_reader_from_the_previous_owner_gets_a_restart_event(
     )
     entry = second.after(second.seen(first._last + 50))
     assert entry is not None
-    assert isinstance(entry.happening, Restarted)
+    assert isinstance(entry.happening, OutputReset)
 
 
 def test_lease_is_renewed_until_stop(scene: Shared) -> None:

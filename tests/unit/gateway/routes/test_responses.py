@@ -8,7 +8,7 @@ import msgspec
 import pytest
 
 from cluster.config import CacheSettings
-from cluster.core.jobs.gateway.cache import Cache, cache_key
+from cluster.core.jobs.gateway.cache import ResultCache, cache_key
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.responses import json_reply, result_of
@@ -188,7 +188,7 @@ def test_the_cache_counts_files_and_keeps_none_that_vary():
     keys = [cache_key(Program((), return_files=each), ()) for each in (None, ReturnFiles(1, 1))]
     assert keys[0] != keys[1]
     for content, is_kept in ((b"text", True), (bytes(2000), False), (b"Point@1b6d3586", False)):
-        cache = Cache(CacheSettings(bytes_max=2000))
+        cache = ResultCache(CacheSettings(bytes_max=2000))
         cache.put(keys[1], outcome_with(content), 0.0)
         assert (cache.get(keys[1], 0.0) is not None) == is_kept
 

@@ -19,7 +19,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
 from cluster.core.effects import Level
-from cluster.core.shared.sizes import outcome_bytes
+from cluster.core.shared.sizes import result_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.routes.app import node_resource
@@ -161,7 +161,7 @@ def test_a_large_result_is_never_in_one_chunk() -> None:
     for reply in (json_reply(answered), job_reply(answered)):
         assert reply.chunks is not None
         assert reply.body == b""
-        assert reply.chunks.size == outcome_bytes(BINARY)
+        assert reply.chunks.size == result_bytes(BINARY)
         assert max(len(part) for part in reply.chunks.iterator) < 6 * CHUNK_BYTES
 
 
@@ -290,7 +290,7 @@ def test_unread_responses_of_one_client_are_bounded_and_shut_out_nobody(
     gateway: Gateway, connect: Connect
 ) -> None:
     """The data that a response is made from stays in memory until the response is sent."""
-    gateway.resource.site._outgoing = Outgoing(gateway.clock, bytes_max=4 * outcome_bytes(BINARY) + LARGE)
+    gateway.resource.site._outgoing = Outgoing(gateway.clock, bytes_max=4 * result_bytes(BINARY) + LARGE)
     held = []
     for _ in range(3):
         reader = connect("192.0.2.1")
@@ -304,7 +304,7 @@ def test_unread_responses_of_one_client_are_bounded_and_shut_out_nobody(
     post(other, "/v1/run", b'{"source": "class A {}"}')
     gateway.answer(remade())
     assert other.transport.value().startswith(b"HTTP/1.1 200")
-    assert gateway.resource.site._outgoing.held == 3 * outcome_bytes(BINARY)
+    assert gateway.resource.site._outgoing.held == 3 * result_bytes(BINARY)
     for reader in (*held, other):
         reader.gone()
     assert gateway.resource.site._outgoing.held == 0
@@ -321,7 +321,7 @@ def test_a_response_counts_once_however_often_it_is_read(gateway: Gateway, conne
     readers = [connect() for _ in range(40)]
     for reader in readers:
         reader.get(f"/v1/jobs/{JOB}")
-    assert gateway.resource.site._outgoing.held == outcome_bytes(BINARY)
+    assert gateway.resource.site._outgoing.held == result_bytes(BINARY)
     for reader in readers:
         assert reader.transport.value().startswith(b"HTTP/1.1 200")
         reader.gone()

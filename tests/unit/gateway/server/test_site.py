@@ -68,7 +68,7 @@ def test_bodies_of_one_client_shut_out_no_other(gateway: Gateway, clock: Clock) 
     part = HEAD + b"X-Tenant: %b\r\nContent-Length: 1000\r\n\r\n" + b"x" * 500
     answers = [Connection(site).send(part % b"greedy") for _ in range(8)]
     assert [answer[:12] for answer in answers] == [b""] * 4 + [b"HTTP/1.1 503"] * 4
-    assert site.bodies.of("greedy") == 2000
+    assert site.bodies.get_held("greedy") == 2000
     whole = HEAD + b"%bContent-Length: 500\r\n\r\n" + b"x" * 500
     for line in (b"X-Tenant: good\r\n", b""):
         other = Connection(site, address=IPv4Address("TCP", "192.0.2.7", 1))

@@ -5,7 +5,7 @@ from hypothesis import strategies as st
 
 from twisted.internet.task import Clock
 
-from cluster.core.jobs.gateway.output_assembler import ORDERED_MAX, OutputAssembler, Wrote
+from cluster.core.jobs.gateway.output_assembler import ORDERED_MAX, OutputAssembler, OutputChunk
 from cluster.java.sandbox.sandbox import STDOUT
 from cluster.java.vm.live_output import PAUSE_S, LiveOutput
 from cluster.limits import MIB, PIECES_MAX, SEGMENTS_MAX
@@ -44,7 +44,9 @@ def test_a_flood_of_empty_frames_ends_the_run():
 
 
 def _merged(assembler, happenings):
-    return b"".join(assembler.text(happening) for happening in happenings if isinstance(happening, Wrote))
+    return b"".join(
+        assembler.read(happening) for happening in happenings if isinstance(happening, OutputChunk)
+    )
 
 
 @given(st.lists(st.tuples(st.sampled_from(Stream), st.sampled_from(["send", "lose", "wait", "again"]))))
@@ -63,11 +65,11 @@ def test_events_keep_the_order_whatever_is_lost_or_repeated(steps):
         (live.resend if fate == "again" else live.on_change)()
         clock.advance(0 if fate == "wait" else PAUSE_S)
         for message in messages if fate != "lose" else ():
-            events += assembler.take(Progressed(1, 7, KEY, pieces=message.pieces))
+            events += assembler.on_progress(Progressed(1, 7, KEY, pieces=message.pieces))
         messages.clear()
     stdout, stderr = map(bytes, streams.values())
     run = Run(Verdict.OK, stdout=stdout, stderr=stderr, interleaving=record.freeze())
-    events += assembler.end(JobResult(Verdict.OK, runs=(run,)))
+    events += assembler.finish(JobResult(Verdict.OK, runs=(run,)))
     assert _merged(assembler, events) == b"".join(b"%4d" % number for number in range(len(steps)))
 
 
@@ -83,7 +85,7 @@ def test_messages_and_events_are_bounded_and_complete():
     assert max(len(message.pieces) for message in messages) <= PIECES_MAX
     assert b"".join(piece.data for message in messages for piece in message.pieces) == b"oe" * half
     assembler = OutputAssembler(1, MIB)
-    events = assembler.end(JobResult(Verdict.OK, runs=(run,)))
+    events = assembler.finish(JobResult(Verdict.OK, runs=(run,)))
     ordered = ORDERED_MAX // 2
     rest = half - ORDERED_MAX // 2
     assert _merged(assembler, events) == b"oe" * ordered + b"o" * rest + b"e" * rest

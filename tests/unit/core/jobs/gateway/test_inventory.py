@@ -7,7 +7,7 @@ import time
 import pytest
 from msgspec.structs import replace
 
-from cluster.core.jobs.gateway.inventory import KEPT_S, Inventory
+from cluster.core.jobs.gateway.inventory import OFFER_RETENTION_S, Inventory
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests, may_need_libraries
 from cluster.limits import MIB
 from cluster.wire.jobs import (
@@ -37,7 +37,7 @@ def program(text: str = "class A {}", **options: object) -> Program:
 
 def inventory(*offers: Offer, default: int = 0) -> Inventory:
     known = Inventory(default)
-    known.tell(offers, 0.0)
+    known.on_offers(offers, 0.0)
     return known
 
 
@@ -143,18 +143,18 @@ def test_an_offer_counts_for_a_while_after_it_was_last_told() -> None:
     """A worker restarts, then the leader is lost, and its successor has not heard of that worker yet."""
     old, new = Offer(("17",)), Offer(("21",))
     known = inventory(old, new)
-    assert known.next_lapse() is None
-    known.tell((new,), 100.0)
-    known.leader_lost(110.0)
-    assert known.next_lapse() == 100.0 + KEPT_S
-    known.lapse(100.0 + KEPT_S)
+    assert known.next_expiry() is None
+    known.on_offers((new,), 100.0)
+    known.on_leader_lost(110.0)
+    assert known.next_expiry() == 100.0 + OFFER_RETENTION_S
+    known.expire(100.0 + OFFER_RETENTION_S)
     assert known.offers == (new,)
     assert known.is_known
-    known.tell((new,), 165.0)
-    assert known.next_lapse() is None
-    known.leader_lost(200.0)
-    known.lapse(200.0 + KEPT_S)
-    assert (known.offers, known.is_known, known.next_lapse()) == ((), False, None)
+    known.on_offers((new,), 165.0)
+    assert known.next_expiry() is None
+    known.on_leader_lost(200.0)
+    known.expire(200.0 + OFFER_RETENTION_S)
+    assert (known.offers, known.is_known, known.next_expiry()) == ((), False, None)
 
 
 def test_c1_the_runtimes_of_a_program_are_those_that_may_run_it() -> None:
@@ -162,9 +162,9 @@ def test_c1_the_runtimes_of_a_program_are_those_that_may_run_it() -> None:
     known = inventory(
         Offer(("17.0.1", "21.0.1"), (JUNIT5,)), Offer(("21.0.2",), (JUNIT5,)), Offer(("17.0.1",), (other,))
     )
-    assert known.runtimes(Options()) == [(("17.0.1",), ()), (("21.0.2",), ())]
-    assert known.runtimes(Options(java=21)) == [(("21.0.1",), ()), (("21.0.2",), ())]
-    assert known.runtimes(Options(java=17, libraries=("junit5",))) == [
+    assert known.list_runtimes(Options()) == [(("17.0.1",), ()), (("21.0.2",), ())]
+    assert known.list_runtimes(Options(java=21)) == [(("21.0.1",), ()), (("21.0.2",), ())]
+    assert known.list_runtimes(Options(java=17, libraries=("junit5",))) == [
         (("17.0.1",), ("5",)),
         (("17.0.1",), ("other",)),
     ]

@@ -7,13 +7,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from cluster.core.jobs.gateway.output_assembler import (
-    Assigned,
-    Compiled,
-    Happening,
+    JobCompiled,
+    JobDispatched,
+    LiveEvent,
     OutputAssembler,
-    Restarted,
-    Wrote,
-    whole_characters,
+    OutputChunk,
+    OutputReset,
+    measure_whole_characters,
 )
 from cluster.wire.jobs import Compilation, JobResult, LiveResults, Piece, Run, Stream, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
@@ -31,61 +31,64 @@ def ended(stdout: bytes, stderr: bytes = b"") -> JobResult:
     return JobResult(Verdict.OK, compilation=Compilation(main_class="A"), runs=(run,))
 
 
-def texts(assembler: OutputAssembler, happenings: tuple[Happening, ...]) -> list[bytes]:
-    return [assembler.text(one) for one in happenings if isinstance(one, Wrote)]
+def texts(assembler: OutputAssembler, happenings: tuple[LiveEvent, ...]) -> list[bytes]:
+    return [assembler.read(one) for one in happenings if isinstance(one, OutputChunk)]
 
 
 def test_output_comes_out_in_order_whatever_is_repeated() -> None:
     assembler = OutputAssembler(1, MAX)
-    assert assembler.take(told()) == (Assigned(7, 1, 1),)
-    assert texts(assembler, assembler.take(told((0, b"one ")))) == [b"one "]
-    assert assembler.take(told((0, b"one "))) == ()
-    assert texts(assembler, assembler.take(told((0, b"one two "), (8, b"three")))) == [b"two ", b"three"]
-    assert texts(assembler, assembler.end(ended(b"one two three!"))) == [b"!"]
+    assert assembler.on_progress(told()) == (JobDispatched(7, 1, 1),)
+    assert texts(assembler, assembler.on_progress(told((0, b"one ")))) == [b"one "]
+    assert assembler.on_progress(told((0, b"one "))) == ()
+    assert texts(assembler, assembler.on_progress(told((0, b"one two "), (8, b"three")))) == [
+        b"two ",
+        b"three",
+    ]
+    assert texts(assembler, assembler.finish(ended(b"one two three!"))) == [b"!"]
 
 
 def test_a_gap_is_closed_by_a_repetition_or_by_the_outcome() -> None:
     assembler = OutputAssembler(1, MAX)
-    assert texts(assembler, assembler.take(told((4, b"late")))) == []
-    assert texts(assembler, assembler.take(told((0, b"ear")))) == [b"ear"]
-    assert texts(assembler, assembler.take(told((4, b"late")))) == []
-    assert texts(assembler, assembler.end(ended(b"early late"))) == [b"ly late"]
+    assert texts(assembler, assembler.on_progress(told((4, b"late")))) == []
+    assert texts(assembler, assembler.on_progress(told((0, b"ear")))) == [b"ear"]
+    assert texts(assembler, assembler.on_progress(told((4, b"late")))) == []
+    assert texts(assembler, assembler.finish(ended(b"early late"))) == [b"ly late"]
 
 
 def test_a_second_attempts_output_does_not_mix_with_the_firsts() -> None:
     assembler = OutputAssembler(1, MAX)
-    assembler.take(told((0, b"first"), attempt=1))
-    found = assembler.take(told((0, b"second"), attempt=2))
-    assert found[:2] == (Restarted(), Assigned(7, 1, 2))
+    assembler.on_progress(told((0, b"first"), attempt=1))
+    found = assembler.on_progress(told((0, b"second"), attempt=2))
+    assert found[:2] == (OutputReset(), JobDispatched(7, 1, 2))
     assert texts(assembler, found) == [b"second"]
-    assert assembler.take(told((0, b"first, later"), attempt=1)) == ()
+    assert assembler.on_progress(told((0, b"first, later"), attempt=1)) == ()
 
 
 def test_a_run_of_its_own_after_a_shared_one_begins_anew() -> None:
     """A program that chance decides is run for each request; its attempts count from 1 again (C4)."""
     assembler = OutputAssembler(1, MAX)
-    assembler.take(told((0, b"first"), attempt=2))
+    assembler.on_progress(told((0, b"first"), attempt=2))
     own = msgspec.structs.replace(told((0, b"second")), key=DispatchKey("b", 1, 1))
-    found = assembler.take(own)
-    assert found[:2] == (Restarted(), Assigned(7, 1, 1))
+    found = assembler.on_progress(own)
+    assert found[:2] == (OutputReset(), JobDispatched(7, 1, 1))
     assert texts(assembler, found) == [b"second"]
 
 
 def test_an_outcome_that_says_otherwise_begins_the_story_anew() -> None:
     assembler = OutputAssembler(1, MAX)
-    assembler.take(told((0, b"of an attempt that was lost")))
-    found = assembler.end(ended(b"of another", b"!"))
-    assert isinstance(found[0], Restarted)
-    assert isinstance(found[1], Compiled)
+    assembler.on_progress(told((0, b"of an attempt that was lost")))
+    found = assembler.finish(ended(b"of another", b"!"))
+    assert isinstance(found[0], OutputReset)
+    assert isinstance(found[1], JobCompiled)
     assert texts(assembler, found) == [b"of another", b"!"]
 
 
 def test_an_end_without_a_run_keeps_what_was_told() -> None:
     assembler = OutputAssembler(1, MAX)
-    assembler.take(told((0, b"so far")))
-    assert assembler.end(JobResult(Verdict.EXPIRED)) == ()
-    assert assembler.end(ended(b"too late")) == ()
-    assert assembler.take(told((0, b"so far and on"))) == ()
+    assembler.on_progress(told((0, b"so far")))
+    assert assembler.finish(JobResult(Verdict.EXPIRED)) == ()
+    assert assembler.finish(ended(b"too late")) == ()
+    assert assembler.on_progress(told((0, b"so far and on"))) == ()
 
 
 def test_nothing_past_its_bounds_is_held() -> None:
@@ -96,18 +99,18 @@ def test_nothing_past_its_bounds_is_held() -> None:
         return True
 
     assembler = OutputAssembler(1, 5, room)
-    assert texts(assembler, assembler.take(told((0, b"123"), (3, b"456")))) == [b"123", b"45"]
-    assert assembler.take(told((5, b"6"))) == ()
+    assert texts(assembler, assembler.on_progress(told((0, b"123"), (3, b"456")))) == [b"123", b"45"]
+    assert assembler.on_progress(told((5, b"6"))) == ()
     assert held == [3, 2]
-    assembler.take(told((0, b"12"), attempt=2))
+    assembler.on_progress(told((0, b"12"), attempt=2))
     assert held == [3, 2, -5, 2]
-    assembler.end(ended(b"12"))
+    assembler.finish(ended(b"12"))
     assert sum(held) == 0
     stranger = Progressed(1, 7, DispatchKey("a", 1, 1), pieces=(Piece(1, Stream.STDOUT, 0, b"x"),))
-    assert assembler.take(stranger) == ()
-    narrow = OutputAssembler(1, MAX, room=lambda size: size < 4)
-    assert texts(narrow, narrow.take(told((0, b"1234")))) == []
-    assert texts(narrow, narrow.end(ended(b"1234"))) == [b"1234"]
+    assert assembler.on_progress(stranger) == ()
+    narrow = OutputAssembler(1, MAX, reserve=lambda size: size < 4)
+    assert texts(narrow, narrow.on_progress(told((0, b"1234")))) == []
+    assert texts(narrow, narrow.finish(ended(b"1234"))) == [b"1234"]
 
 
 def test_what_an_outcome_does_not_replace_stays_accounted() -> None:
@@ -121,23 +124,23 @@ def test_what_an_outcome_does_not_replace_stays_accounted() -> None:
     for outcome, kept in ((None, 7), (JobResult(Verdict.EXPIRED), 7), (ended(b"1234"), 0)):
         held.clear()
         assembler = OutputAssembler(1, MAX, room)
-        assembler.take(told((0, b"1234")))
-        assembler.take(told((0, b"123"), stream=Stream.STDERR))
-        assembler.end(outcome)
+        assembler.on_progress(told((0, b"1234")))
+        assembler.on_progress(told((0, b"123"), stream=Stream.STDERR))
+        assembler.finish(outcome)
         assert sum(held) == kept
 
 
 def test_a_character_is_told_whole() -> None:
     assembler = OutputAssembler(1, MAX)
     both = "a€".encode()
-    assert texts(assembler, assembler.take(told((0, both[:2])))) == [b"a"]
-    assert texts(assembler, assembler.take(told((2, both[2:])))) == ["€".encode()]
+    assert texts(assembler, assembler.on_progress(told((0, both[:2])))) == [b"a"]
+    assert texts(assembler, assembler.on_progress(told((2, both[2:])))) == ["€".encode()]
 
 
 @given(st.text(), st.integers(0, 5))
 def test_a_cut_text_loses_less_than_a_character(text: str, cut: int) -> None:
     data = text.encode()[: max(0, len(text.encode()) - cut)]
-    kept = whole_characters(data)
+    kept = measure_whole_characters(data)
     assert len(data) - kept < 4
     data[:kept].decode()
 
@@ -145,8 +148,8 @@ def test_a_cut_text_loses_less_than_a_character(text: str, cut: int) -> None:
 @given(st.binary())
 def test_bytes_that_are_no_text_are_told_in_the_end(data: bytes) -> None:
     assembler = OutputAssembler(1, MAX)
-    found = texts(assembler, assembler.take(told((0, data))))
-    found += texts(assembler, assembler.end(ended(data)))
+    found = texts(assembler, assembler.on_progress(told((0, data))))
+    found += texts(assembler, assembler.finish(ended(data)))
     assert b"".join(found) == data
 
 
@@ -157,19 +160,19 @@ def test_whatever_comes_makes_one_text(cuts: list[tuple[int, int]]) -> None:
     found = b"".join(
         data
         for start, end in cuts
-        for data in texts(assembler, assembler.take(told((start, text[start:end]))))
+        for data in texts(assembler, assembler.on_progress(told((start, text[start:end]))))
     )
     assert text.startswith(found)
-    assert found + b"".join(texts(assembler, assembler.end(ended(text)))) == text
+    assert found + b"".join(texts(assembler, assembler.finish(ended(text)))) == text
 
 
 def test_live_results_take_capacity_until_the_end_and_are_dropped_without_it() -> None:
     results = LiveResults({"A": 1})
     progress = msgspec.structs.replace(told(), results=results)
-    assert results not in OutputAssembler(1, MAX, lambda _size: False).take(progress)
+    assert results not in OutputAssembler(1, MAX, lambda _size: False).on_progress(progress)
     sizes: list[int] = []
     assembler = OutputAssembler(1, MAX, lambda size: sizes.append(size) is None)
-    assert results in assembler.take(progress)
+    assert results in assembler.on_progress(progress)
     assert sum(sizes) > 0
-    assembler.end(None)
+    assembler.finish(None)
     assert sum(sizes) == 0

@@ -7,19 +7,19 @@ from typing import Any
 import msgspec
 
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
-from cluster.core.jobs.gateway.requests import Requests
+from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.ids import Epoch
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import LossCounted, Refused, Result, Submit
 from tests.support.work import EPOCH, GATEWAY, LEADER, answers, frames, outcome, request
 
 
-def make(**settings: Any) -> Requests:
-    return Requests(WorkSettings(), GatewaySettings(**settings), CacheSettings(), GATEWAY)
+def make(**settings: Any) -> ClientRequests:
+    return ClientRequests(WorkSettings(), GatewaySettings(**settings), CacheSettings(), GATEWAY)
 
 
-def refusal_of(client_requests: Requests, number: int, text: str = "") -> RefusalReason | None:
-    given = answers(client_requests.request(request(number, f"job{number}", text), 0.0))
+def refusal_of(client_requests: ClientRequests, number: int, text: str = "") -> RefusalReason | None:
+    given = answers(client_requests.on_request(request(number, f"job{number}", text), 0.0))
     return given[0].result.reason if given and isinstance(given[0].result, Refusal) else None
 
 
@@ -46,92 +46,92 @@ def test_bytes_of_one_tenant_shut_out_no_other() -> None:
         while True:
             arrived = request(number, f"job{number}", "x" * size + str(number), tenant="greedy")
             number += 1
-            if answers(client_requests.request(arrived, 0.0)):
+            if answers(client_requests.on_request(arrived, 0.0)):
                 break
     assert 45_000 < client_requests.snapshot().bytes <= 50_000
     for other in ("one", "two", "three"):
         arrived = request(number, f"job{number}", "x" * 2000, tenant=other)
         number += 1
-        assert not answers(client_requests.request(arrived, 0.0)), other
+        assert not answers(client_requests.on_request(arrived, 0.0)), other
     client_requests.validate()
 
 
 def test_a_kept_answer_is_given_even_when_full() -> None:
     client_requests = make(pending_max=1)
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "job1", "same"), 0.0)
-    client_requests.receive(4, Result(1, "job1", outcome()), 0.1)
-    client_requests.request(request(2, "job2", "other"), 0.2)
-    (answer,) = answers(client_requests.request(request(3, "job3", "same"), 0.3))
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "job1", "same"), 0.0)
+    client_requests.on_frame(4, Result(1, "job1", outcome()), 0.1)
+    client_requests.on_request(request(2, "job2", "other"), 0.2)
+    (answer,) = answers(client_requests.on_request(request(3, "job3", "same"), 0.3))
     assert answer.cached
 
 
 def test_a_repeated_id_shares_the_job_and_another_program_under_it_is_refused() -> None:
     client_requests = make()
-    client_requests.request(request(1, "job", "same", use_cache=False), 0.0)
-    assert client_requests.request(request(2, "job", "same", use_cache=False), 0.0) == ()
-    (answer,) = answers(client_requests.request(request(3, "job", "other"), 0.0))
+    client_requests.on_request(request(1, "job", "same", use_cache=False), 0.0)
+    assert client_requests.on_request(request(2, "job", "same", use_cache=False), 0.0) == ()
+    (answer,) = answers(client_requests.on_request(request(3, "job", "other"), 0.0))
     assert isinstance(answer.result, JobResult)
     assert answer.result.verdict is Verdict.INTERNAL_ERROR
     client_requests.validate()
-    client_requests.welcomed(4, LEADER, EPOCH, 1.0)
-    given = answers(client_requests.receive(4, Result(1, "job", outcome()), 2.0))
+    client_requests.on_welcome(4, LEADER, EPOCH, 1.0)
+    given = answers(client_requests.on_frame(4, Result(1, "job", outcome()), 2.0))
     assert [answer.request for answer in given] == [1, 2]
 
 
 def test_a_leaders_refusal_is_passed_on_and_not_retried() -> None:
     client_requests = make()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     refusal = Refusal(RefusalReason.OVERLOADED, "full", 3.0)
-    steps = client_requests.receive(4, Refused(1, "a", refusal), 0.1)
+    steps = client_requests.on_frame(4, Refused(1, "a", refusal), 0.1)
     assert [answer.result for answer in answers(steps)] == [refusal]
     assert frames(steps, Submit) == []
-    assert client_requests.receive(4, Refused(1, "a", refusal), 0.2) == ()
+    assert client_requests.on_frame(4, Refused(1, "a", refusal), 0.2) == ()
 
 
 def test_what_is_left_of_the_patience_travels_with_the_job() -> None:
     client_requests = make()
-    client_requests.request(request(1, "a"), 0.0)
-    (first,) = frames(client_requests.welcomed(4, LEADER, EPOCH, 4.0), Submit)
+    client_requests.on_request(request(1, "a"), 0.0)
+    (first,) = frames(client_requests.on_welcome(4, LEADER, EPOCH, 4.0), Submit)
     assert (first.queue_s, first.remaining_s) == (6.0, 56.0)
-    (second,) = frames(client_requests.welcomed(4, LEADER, Epoch(2), 55.0), Submit)
+    (second,) = frames(client_requests.on_welcome(4, LEADER, Epoch(2), 55.0), Submit)
     assert (second.queue_s, second.remaining_s) == (5.0, 5.0), "never beyond the deadline"
 
 
 def test_a_job_that_no_client_waits_for_has_times_of_its_own() -> None:
     client_requests = make()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
     arrived = msgspec.structs.replace(request(1, "a"), queue_s=300.0, run_s=900.0)
-    (sent,) = frames(client_requests.request(arrived, 0.0), Submit)
+    (sent,) = frames(client_requests.on_request(arrived, 0.0), Submit)
     assert (sent.queue_s, sent.remaining_s) == (300.0, 1200.0)
 
 
 def test_leaving_twice_or_without_having_come_does_nothing() -> None:
     client_requests = make()
-    client_requests.request(request(1, "a"), 0.0)
-    client_requests.abandon(1, 0.1)
-    assert client_requests.abandon(1, 0.2) == ()
-    assert client_requests.abandon(9, 0.2) == ()
+    client_requests.on_request(request(1, "a"), 0.0)
+    client_requests.on_request_abandoned(1, 0.1)
+    assert client_requests.on_request_abandoned(1, 0.2) == ()
+    assert client_requests.on_request_abandoned(9, 0.2) == ()
     assert client_requests.next_deadline() is None
 
 
 def test_w8_a_refusal_of_a_leader_below_the_one_followed_is_not_passed_on() -> None:
     client_requests = make()
-    client_requests.welcomed(4, LEADER, Epoch(3), 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, Epoch(3), 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     refusal = Refusal(RefusalReason.OVERLOADED, "full", 3.0)
-    assert client_requests.receive(4, Refused(2, "a", refusal), 0.1) == ()
+    assert client_requests.on_frame(4, Refused(2, "a", refusal), 0.1) == ()
     assert client_requests.snapshot().stale == 1
-    assert answers(client_requests.receive(4, Result(3, "a", outcome()), 0.2))
+    assert answers(client_requests.on_frame(4, Result(3, "a", outcome()), 0.2))
 
 
 def test_w6_the_gateway_never_counts_fewer_lost_workers() -> None:
     """A leader that has just taken over the job may know of fewer lost workers."""
     client_requests = make()
-    client_requests.welcomed(4, LEADER, EPOCH, 0.0)
-    client_requests.request(request(1, "a"), 0.0)
+    client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
+    client_requests.on_request(request(1, "a"), 0.0)
     for losses in (2, 1):
-        client_requests.receive(4, LossCounted(EPOCH, "a", losses, 7), 0.1)
-    (again,) = frames(client_requests.welcomed(5, LEADER, Epoch(2), 1.0), Submit)
+        client_requests.on_frame(4, LossCounted(EPOCH, "a", losses, 7), 0.1)
+    (again,) = frames(client_requests.on_welcome(5, LEADER, Epoch(2), 1.0), Submit)
     assert again.losses == 2

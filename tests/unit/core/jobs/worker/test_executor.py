@@ -20,21 +20,21 @@ from tests.support.work import BOOT, EPOCH, LEADER, durable_state, frames, hello
 
 def make(slots: int = 2, state: DurableState | None = None) -> Executor:
     executor = Executor(WorkSettings(), NodeId(1), state or durable_state(1, LEADER))
-    executor.capacity(slots, 0.0)
-    executor.welcomed(7, EPOCH, 0.0)
+    executor.on_capacity_changed(slots, 0.0)
+    executor.on_welcome(7, EPOCH, 0.0)
     return executor
 
 
 def assign(executor: Executor, name: str, left: float = 60.0) -> None:
-    executor.receive(7, LEADER, BOOT, Assign(1, 1, job(name), left), 0.0)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 1, job(name), left), 0.0)
 
 
 def test_a_change_of_capacity_is_reported_once() -> None:
     executor = make()
-    assert frames(executor.capacity(5, 1.0), Slots, 7) == [Slots(5)]
-    assert executor.capacity(5, 1.0) == ()
-    executor.disconnected(2.0)
-    assert executor.capacity(6, 2.0) == ()
+    assert frames(executor.on_capacity_changed(5, 1.0), Slots, 7) == [Slots(5)]
+    assert executor.on_capacity_changed(5, 1.0) == ()
+    executor.on_disconnected(2.0)
+    assert executor.on_capacity_changed(6, 2.0) == ()
 
 
 def test_a_run_that_outlives_its_deadline_is_stopped_and_reported_expired() -> None:
@@ -42,17 +42,17 @@ def test_a_run_that_outlives_its_deadline_is_stopped_and_reported_expired() -> N
     assign(executor, "a", left=3.0)
     assert executor.next_deadline() == 2.7, "its outcome is back before the client stops waiting"
     assert quiet(executor.tick(2.7)) == [StopRun("a")]
-    (finished,) = frames(executor.run_finished("a", JobResult(Verdict.CANCELLED), 3.1), Finished)
+    (finished,) = frames(executor.on_run_finished("a", JobResult(Verdict.CANCELLED), 3.1), Finished)
     assert finished.outcome.verdict is Verdict.EXPIRED
 
 
 def test_a_job_that_is_stopped_at_its_deadline_keeps_the_runs_that_it_had() -> None:
     executor = make()
     asked = msgspec.structs.replace(job("a"), program=Program((), inputs=(Input(),) * 5))
-    executor.receive(7, LEADER, BOOT, Assign(1, 1, asked, 3.0), 0.0)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 1, asked, 3.0), 0.0)
     executor.tick(3.0)
     stopped = JobResult(Verdict.CANCELLED, runs=(Run(Verdict.OK), Run(Verdict.CANCELLED, stdout=b"so far")))
-    (finished,) = frames(executor.run_finished("a", stopped, 3.1), Finished)
+    (finished,) = frames(executor.on_run_finished("a", stopped, 3.1), Finished)
     assert finished.outcome.message == "stopped at the job's deadline after 1 of 5 runs"
     assert [run.verdict for run in finished.outcome.runs] == [Verdict.OK, Verdict.EXPIRED]
     assert finished.outcome.runs[1].stdout == b"so far"
@@ -62,16 +62,18 @@ def test_a_run_that_ended_by_itself_at_its_deadline_keeps_its_verdict() -> None:
     executor = make()
     assign(executor, "a", left=3.0)
     executor.tick(3.0)
-    (finished,) = frames(executor.run_finished("a", outcome(), 3.0), Finished)
+    (finished,) = frames(executor.on_run_finished("a", outcome(), 3.0), Finished)
     assert finished.outcome.verdict is Verdict.OK
 
 
 def test_a_failed_write_hands_back_what_waited_for_it() -> None:
     executor = make()
-    (write,) = executor.receive(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
+    (write,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
     assert isinstance(write, Persist)
-    assert executor.persist_failed(write.token + 1, 0.1) == ()
-    assert frames(executor.persist_failed(write.token, 0.1), Returned) == [Returned(DispatchKey("a", 2, 1))]
+    assert executor.on_persist_failed(write.token + 1, 0.1) == ()
+    assert frames(executor.on_persist_failed(write.token, 0.1), Returned) == [
+        Returned(DispatchKey("a", 2, 1))
+    ]
     assert executor.load() == (2, 0)
     assert executor.next_deadline() is None
     executor.validate()
@@ -80,8 +82,8 @@ def test_a_failed_write_hands_back_what_waited_for_it() -> None:
 def test_a_stop_never_overtakes_a_start_that_waits_for_the_disk() -> None:
     state = durable_state(1, LEADER)
     executor = make(state=state)
-    (start,) = executor.receive(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
-    (stop,) = quiet(executor.receive(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.1))
+    (start,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
+    (stop,) = quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.1))
     assert isinstance(start, Persist)
     assert isinstance(stop, Persist)
     assert any(isinstance(step, StartRun) for step in start.then)
@@ -93,21 +95,21 @@ def test_a_stop_waits_for_no_write_but_that_of_its_own_start() -> None:
     """N4: a run that has begun is stopped at once, also on a host whose disk is slow or broken."""
     executor = make()
     assign(executor, "a")
-    (write,) = quiet(executor.receive(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.1))
+    (write,) = quiet(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.1))
     assert isinstance(write, Persist)
-    assert quiet(executor.receive(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.2)) == [StopRun("a")]
+    assert quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.2)) == [StopRun("a")]
 
 
 def test_a_stop_keeps_behind_its_start_when_that_write_changes_nothing_on_disk() -> None:
     """The first write made the fence durable, but the start of job `b` still waits for the second write."""
     state = durable_state(1, LEADER)
     executor = make(state=state)
-    (first,) = executor.receive(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
-    (second,) = quiet(executor.receive(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.0))
+    (first,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
+    (second,) = quiet(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.0))
     assert isinstance(first, Persist)
     assert isinstance(second, Persist)
     state.on_persisted(first.token)
-    (stop,) = quiet(executor.receive(7, LEADER, BOOT, CancelRun(2, ("b",)), 0.1))
+    (stop,) = quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("b",)), 0.1))
     assert isinstance(stop, Persist)
     assert second.token < stop.token
 
@@ -121,7 +123,7 @@ def test_a_stop_whose_write_fails_is_made_once_for_all() -> None:
     executor = make(state=state)
     writes = []
     for step in (Assign(2, 1, job("a"), 60.0), Assign(2, 1, job("b"), 60.0), CancelRun(2, ("a", "b"))):
-        found = executor.receive(7, LEADER, BOOT, step, 0.0)
+        found = executor.on_frame(7, LEADER, BOOT, step, 0.0)
         writes += [write for write in found if isinstance(write, Persist)]
     starts, stops = writes[:2], writes[2:]
     for write in starts:
@@ -129,38 +131,38 @@ def test_a_stop_whose_write_fails_is_made_once_for_all() -> None:
     made = []
     for write in stops:
         state.on_persist_failed(write.token, 0.1)
-        made += quiet(executor.persist_failed(write.token, 0.1))
+        made += quiet(executor.on_persist_failed(write.token, 0.1))
     assert made == [StopRun("a"), StopRun("b")]
 
 
 def test_a_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> None:
     executor = make()
     assign(executor, "a")
-    executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)
-    assert executor.hello_fields()[1] == ()
-    steps = executor.receive(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 1.1)
+    executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)
+    assert executor.prepare_hello()[1] == ()
+    steps = executor.on_frame(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 1.1)
     assert frames(steps, Returned) == [Returned(DispatchKey("a", 1, 2))]
-    assert executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.2) == ()
+    assert executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.2) == ()
 
 
 def test_cancelling_or_releasing_what_is_not_here_does_nothing() -> None:
     executor = make()
-    assert executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0) == ()
-    assert executor.receive(7, LEADER, BOOT, Release(("a",)), 1.0) == ()
+    assert executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0) == ()
+    assert executor.on_frame(7, LEADER, BOOT, Release(("a",)), 1.0) == ()
 
 
 def test_a_cancel_drops_a_stored_result() -> None:
     executor = make()
     assign(executor, "a")
-    executor.run_finished("a", outcome(), 1.0)
-    executor.receive(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.1)
-    assert executor.hello_fields()[2] == ()
+    executor.on_run_finished("a", outcome(), 1.0)
+    executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.1)
+    assert executor.prepare_hello()[2] == ()
     executor.validate()
 
 
 def test_the_end_of_a_run_that_nobody_started_is_counted() -> None:
     executor = make()
-    assert executor.run_finished("ghost", outcome(), 1.0) == ()
+    assert executor.on_run_finished("ghost", outcome(), 1.0) == ()
     assert executor.snapshot().strays == 1
 
 
@@ -168,19 +170,19 @@ def test_a_slot_freed_without_a_leader_is_told_with_the_next_welcome() -> None:
     """W9: else, after a HELLO on the same channel, the leader would count the slot as busy for ever."""
     executor = make()
     assign(executor, "a")
-    executor.receive(1, LEADER, BOOT, CancelRun(EPOCH, ("a",)), 1.0)
-    executor.disconnected(1.1)
-    assert not frames(executor.run_finished("a", JobResult(Verdict.CANCELLED), 1.2), Returned)
-    steps = executor.welcomed(1, EPOCH, 1.3)
+    executor.on_frame(1, LEADER, BOOT, CancelRun(EPOCH, ("a",)), 1.0)
+    executor.on_disconnected(1.1)
+    assert not frames(executor.on_run_finished("a", JobResult(Verdict.CANCELLED), 1.2), Returned)
+    steps = executor.on_welcome(1, EPOCH, 1.3)
     assert [frame.key.job for frame in frames(steps, Returned)] == ["a"]
-    assert not frames(executor.welcomed(1, EPOCH, 1.4), Returned)
+    assert not frames(executor.on_welcome(1, EPOCH, 1.4), Returned)
 
 
 def test_a_job_that_is_handed_back_does_not_wait_for_the_fence() -> None:
     """N4: a frame that does not depend on the record must not be lost with a write that fails."""
     executor = make(slots=0)
     order = Assign(EPOCH + 5, 1, job("a"), 60.0)
-    steps = executor.receive(1, LEADER, BOOT, order, 1.0)
+    steps = executor.on_frame(1, LEADER, BOOT, order, 1.0)
     assert [frame.key.job for frame in frames(steps, Returned)] == ["a"]
     assert any(isinstance(step, Persist) and not step.then for step in steps)
 
@@ -189,12 +191,12 @@ def test_a_job_that_this_host_can_not_work_on_is_handed_back() -> None:
     """W10: nothing of the job ran, so another worker may get it, or this one again under a new attempt."""
     executor = make()
     assign(executor, "a")
-    assert frames(executor.run_unstarted("a", 1.0), Returned) == [Returned(DispatchKey("a", 1, 1))]
+    assert frames(executor.on_run_not_started("a", 1.0), Returned) == [Returned(DispatchKey("a", 1, 1))]
     assert executor.load() == (2, 0)
     assert executor.next_deadline() is None
-    steps = executor.receive(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 2.0)
+    steps = executor.on_frame(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 2.0)
     assert [step for step in steps if isinstance(step, StartRun)]
-    assert executor.run_unstarted("ghost", 3.0) == ()
+    assert executor.on_run_not_started("ghost", 3.0) == ()
     executor.validate()
 
 
@@ -202,7 +204,7 @@ def test_a_job_that_could_not_be_begun_before_its_deadline_is_expired() -> None:
     executor = make()
     assign(executor, "a", left=3.0)
     executor.tick(3.0)
-    (finished,) = frames(executor.run_unstarted("a", 3.1), Finished)
+    (finished,) = frames(executor.on_run_not_started("a", 3.1), Finished)
     assert finished.outcome.verdict is Verdict.EXPIRED
 
 
@@ -212,8 +214,8 @@ def test_w5_results_are_bounded_by_number_too_so_that_hello_can_list_them() -> N
     for number in range(RESULTS_MAX + 100):
         name = f"{number:032x}"
         assign(executor, name)
-        executor.run_finished(name, outcome(stdout=b""), 1.0)
-    _, _, kept, _ = executor.hello_fields()
+        executor.on_run_finished(name, outcome(stdout=b""), 1.0)
+    _, _, kept, _ = executor.prepare_hello()
     assert len(kept) == RESULTS_MAX
     assert kept[-1].job == name
     worst = tuple(DispatchKey(key.job, 2**62, ATTEMPTS_MAX) for key in kept)
