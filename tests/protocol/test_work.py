@@ -194,7 +194,7 @@ def test_w4_a_worker_takes_at_most_its_slots() -> None:
 def test_w4_slots_that_change_between_hello_and_welcome_are_told_after_it() -> None:
     """Otherwise the leader would never learn of a compiler that became ready just then, while it leads."""
     executor = Executor(SETTINGS, NodeId(1), durable_state(1, LEADER))
-    assert executor.prepare_hello()[0] == 0
+    assert executor.prepare_hello().slots == 0
     assert executor.on_capacity_changed(2, 0.0) == ()
     assert frames(executor.on_welcome(7, EPOCH, 0.0), Slots) == [Slots(2)]
     executor.prepare_hello()
@@ -240,12 +240,12 @@ def test_w5_stored_results_are_bounded_by_bytes_and_age_but_never_the_newest() -
         assign(executor, name)
         executor.on_run_finished(name, outcome(stdout=b"x" * 1000), float(number))
         executor.validate()
-    assert [key.job for key in executor.prepare_hello()[2]] == ["c"]
+    assert [key.job for key in executor.prepare_hello().kept] == ["c"]
     assign(executor, "d")
     executor.on_run_finished("d", outcome(), 10.0)
     assert executor.next_deadline() == 62.0
     executor.tick(1000.0)
-    assert [key.job for key in executor.prepare_hello()[2]] == ["d"]
+    assert [key.job for key in executor.prepare_hello().kept] == ["d"]
 
 
 def test_l6_work_of_a_lower_epoch_or_another_leader_of_the_same_is_fenced() -> None:
@@ -285,7 +285,7 @@ def test_n6_an_order_of_an_epoch_far_beyond_any_raises_no_fence() -> None:
     far = 4 + MAX_EPOCH_JUMP + 1
     for order in (Assign(far, 1, job("a"), 60.0), CancelRun(far, ("a",))):
         assert frames(executor.on_frame(7, LEADER, BOOT, order, 0.0), Fenced, 7) == [Fenced(4)]
-    assert executor.load()[1] == 0
+    assert executor.busy_slots == 0
 
 
 def test_l6_the_first_work_of_a_higher_epoch_starts_once_the_fence_is_durable() -> None:

@@ -95,5 +95,6 @@ def test_q2_a_worker_counts_no_slot_for_a_query():
     for each in (query("before").job, job("run"), query("beside").job):
         steps = executor.on_frame(7, LEADER, BOOT, Assign(EPOCH, 1, each, 10.0), 0.0)
         assert any(isinstance(step, StartRun) for step in steps)
-    assert executor.load() == (1, 1)
+    assert executor.slots == 1
+    assert executor.busy_slots == 1
     executor.validate()

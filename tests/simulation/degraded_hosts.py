@@ -195,7 +195,7 @@ class DegradedHosts:
         request = scheduler._job_table.jobs[job].request
         assert request is not None
         is_late = request.deadline - leader.now(self._cluster.now) < LATE_S
-        can_run = executor._has.issuperset(request.job.needs) and not executor.snapshot().draining
+        can_run = executor._capabilities.issuperset(request.job.needs) and not executor.snapshot().draining
         is_exhausted = failures.total() > self._cluster.work.retries_max or leader.id in failures
         has_failed_of_late = self._cluster.now < self._failing_until.get(leader.id, 0)
         require(

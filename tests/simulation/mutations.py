@@ -16,7 +16,10 @@ from cluster.core.consensus.rejoin import Rejoin
 from cluster.core.durable_state import DurableState
 from cluster.core.effects import Dial, Effect, Effects, Log, Persist, Respond, SendDatagram, SendFrame, Steps
 from cluster.core.jobs.connections import Connections
-from cluster.core.jobs.gateway.requests import ClientRequests, PendingJob
+from cluster.core.jobs.gateway.job_sender import JobSender
+from cluster.core.jobs.gateway.pending_job import PendingJob
+from cluster.core.jobs.gateway.requests import ClientRequests
+from cluster.core.jobs.gateway.timer_keys import SendTimeout
 from cluster.core.jobs.leader.job_lifecycle import JobLifecycle
 from cluster.core.jobs.leader.job_table import JobTable
 from cluster.core.jobs.leader.lease_gate import LeaseGate
@@ -34,7 +37,6 @@ from cluster.net.disk.state_file import GroupCommit
 from cluster.wire.messages import (
     Assign,
     CancelRun,
-    DispatchKey,
     HeartbeatAck,
     Notification,
     Ping,
@@ -315,7 +317,7 @@ def _no_fence(
 ) -> Effects:
     """Work of any epoch is taken."""
     if isinstance(frame, Assign):
-        return self._decide(channel, DispatchKey(frame.job.id, frame.epoch, frame.attempt), now, frame)
+        return self._accept_or_hand_back(channel, frame, now)
     return _real_executor_receive(self, channel, leader, leader_boot, frame, now)
 
 
@@ -329,7 +331,7 @@ def _old_epochs_taken(
 ) -> Effects:
     """An `Assign` of a higher epoch raises the fence, and one of a lower epoch is taken all the same."""
     if isinstance(frame, Assign):
-        return self._assign(channel, leader, leader_boot, frame, now)
+        return self._on_assign(channel, leader, leader_boot, frame, now)
     return _real_executor_receive(self, channel, leader, leader_boot, frame, now)
 
 
@@ -378,18 +380,16 @@ def _results_not_offered(self: Executor, channel: int, _epoch: Epoch, _now: floa
     return ()
 
 
-def _attempt_not_checked(self: Executor, channel: int, key: Any, now: float, frame: Assign) -> Effects:
+def _attempt_not_checked(self: Executor, channel: int, frame: Assign, now: float) -> Effects:
     """A job that runs, or whose result is stored, is taken for a new one."""
-    self._results.remove(key.job)
-    self._seen.clear()
-    run = self._runs.pop(key.job, None)
-    del run
-    return _real_decide(self, channel, key, now, frame)
+    self._results.remove(frame.job.id)
+    self._seen_dispatches.clear()
+    self._runs.pop(frame.job.id, None)
+    return _real_accept(self, channel, frame, now)
 
 
-_real_decide = Executor._decide
+_real_accept = Executor._accept_or_hand_back
 
-_real_answer = ClientRequests._answer
 _real_requests_receive = ClientRequests.on_frame
 
 
@@ -397,7 +397,7 @@ def _result_accepted_twice(self: ClientRequests, channel: int, frame: Any, now: 
     """Each result of a job is passed on to the clients that asked for it, also after the first."""
     if isinstance(frame, Result):
         asked = self.__dict__.setdefault("asked", {})
-        pending = self._jobs.get(frame.job)
+        pending = self._table.jobs.get(frame.job)
         if pending is None and frame.job in asked:
             return tuple(Respond(request, frame.job, frame.outcome) for request in asked[frame.job])
         if pending is not None:
@@ -405,15 +405,16 @@ def _result_accepted_twice(self: ClientRequests, channel: int, frame: Any, now: 
     return _real_requests_receive(self, channel, frame, now)
 
 
-_real_let_wait = ClientRequests._let_wait
+_real_enqueue = JobSender._enqueue
 
 
-def _not_sent_again(self: ClientRequests, pending: PendingJob) -> None:
+def _not_sent_again(self: JobSender, pending: PendingJob) -> None:
     """A new leader gets only jobs that no leader had before."""
-    if pending.sent:
-        self._timers.clear(("wait", pending.job.id))
+    if pending.was_ever_sent:
+        pending.mark_sent()
+        self._timers.clear(SendTimeout(pending.job.id))
     else:
-        _real_let_wait(self, pending)
+        _real_enqueue(self, pending)
 
 
 _real_disconnected = ClientRequests.on_disconnected
@@ -421,11 +422,11 @@ _real_disconnected = ClientRequests.on_disconnected
 
 def _expired_with_its_leader(self: ClientRequests, now: float) -> Effects:
     """When a gateway loses its leader, every job ends as if its deadline had passed."""
-    if self._channel is None:
+    if not self._sender.is_connected:
         return ()
     steps = list(_real_disconnected(self, now))
-    for request in tuple(self._job_of):
-        steps.extend(self._expire(request, now))
+    for request in tuple(self._table.job_by_request):
+        steps.extend(self._on_request_deadline(request, now))
     return tuple(steps)
 
 
@@ -500,7 +501,7 @@ def _verdict_copied(
     return update
 
 
-def _ignore_leader_features(_self: ClientRequests, _needs: Any) -> bool:
+def _ignore_leader_features(_self: JobSender, _needs: Any) -> bool:
     """Any leader is given any job."""
     return True
 
@@ -521,7 +522,7 @@ class _Everything(frozenset[str]):
 def _accept_any_needs(self: Executor, offer: Offer) -> Effects:
     """A worker takes any job, without which `_ignore_worker_features` has no effect on JDKs."""
     steps = _described(self, offer)
-    self._has = _Everything()
+    self._capabilities = _Everything()
     return steps
 
 
@@ -598,8 +599,8 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     "frames dropped without lease": ("L3", ((LeaseGate, "on_frame", _dropped_without_lease),)),
     "read without lease": ("L3, W14", ((LeaseGate, "on_frame", _read_without_lease),)),
     "results not offered again": ("W5, W7", ((Executor, "on_welcome", _results_not_offered),)),
-    "pending jobs not sent again": ("W7", ((ClientRequests, "_let_wait", _not_sent_again),)),
-    DUPLICATE_DISPATCH: ("W5", ((Executor, "_decide", _attempt_not_checked),)),
+    "pending jobs not sent again": ("W7", ((JobSender, "_enqueue", _not_sent_again),)),
+    DUPLICATE_DISPATCH: ("W5", ((Executor, "_accept_or_hand_back", _attempt_not_checked),)),
     "result accepted twice": ("W8", ((ClientRequests, "on_frame", _result_accepted_twice),)),
     "reset counts as loss": ("W6", ((Scheduler, "_remove_connection", _reset_counts_as_loss),)),
     "first loss is the last": (
@@ -611,7 +612,7 @@ MUTATIONS: dict[str, tuple[str, tuple[tuple[Any, str, Any], ...]]] = {
     LEASED_JOBS_CANCELLED: ("W9", ((JobTable, "disown_gateway_jobs", JobTable.list_gateway_jobs),)),
     "nothing withdrawn": ("W9", ((ClientRequests, "on_request_abandoned", _nothing_withdrawn),)),
     "lost worker's jobs stay": ("W6", ((Scheduler, "_remove_connection", _forget_to_requeue),)),
-    "a leader's features ignored": ("V3", ((ClientRequests, "_leader_takes", _ignore_leader_features),)),
+    "a leader's features ignored": ("V3", ((JobSender, "_leader_supports", _ignore_leader_features),)),
     "a worker's features ignored": ("V4", ((WorkerTable, "choose_round_robin", _ignore_worker_features),)),
     "a worker's JDKs ignored": (
         "W15",

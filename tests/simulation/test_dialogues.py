@@ -53,7 +53,7 @@ MUTATIONS = {
     "input skipped": (DialogueTracker, "_feed_input", _skip_input),
     "output shown again": (Transcript, "rewind", _repeat_output),
     "waiting holds a slot": (WorkerTable, "set_parked", lambda *_args, **_kwargs: None),
-    "never resumed": (Executor, "_resume", lambda _self: ()),
+    "never resumed": (Executor, "_resume_suspended", lambda _self: ()),
 }
 
 

@@ -1,6 +1,8 @@
-"""The handshake between two nodes: making a HELLO, and checking one (W2, X2, G7)."""
+"""The handshake between two nodes: building a HELLO, and checking one (W2, X2, G7)."""
 
 from __future__ import annotations
+
+from typing import NamedTuple
 
 import attrs
 
@@ -14,11 +16,24 @@ from cluster.wire.runtimes import NO_OFFER, Offer
 
 @attrs.frozen
 class ChannelPeer:
-    """The other end of a channel, as its certificate names it (X2)."""
+    """The other end of a channel, as its certificate names it (X2); `dialled`: this node opened it."""
 
     node: NodeId
     role: Role
     dialled: bool
+
+
+class WorkerState(NamedTuple):
+    """A worker's part of a HELLO: its slots, its runs, its stored results, and whether it drains."""
+
+    slots: int
+    running: tuple[DispatchKey, ...]
+    kept: tuple[DispatchKey, ...]
+    draining: bool
+
+
+NO_WORKER = WorkerState(slots=0, running=(), kept=(), draining=False)
+"""The state that a gateway reports."""
 
 
 @attrs.frozen
@@ -49,7 +64,7 @@ class Handshake:
         draining: bool,
         offer: Offer = NO_OFFER,
     ) -> Hello:
-        """This node's HELLO to the leader of `epoch`."""
+        """Return this node's HELLO to the leader of `epoch`."""
         return Hello(
             protocol=PROTOCOL_VERSION,
             cluster=self.cluster,
@@ -69,10 +84,10 @@ class Handshake:
         )
 
     def check_hello(self, peer: ChannelPeer, hello: Hello) -> str:
-        """The reason to refuse the sender, written for people on both sides; empty when it is accepted."""
+        """Return the reason to refuse the sender, for the logs of both sides; empty if it is accepted."""
         if hello.protocol != PROTOCOL_VERSION:
-            mine = f"and this node {PROTOCOL_VERSION}"
-            return f"it speaks protocol {hello.protocol}, {mine}: update the older one"
+            versions = f"protocol {hello.protocol}, and this node {PROTOCOL_VERSION}"
+            return f"it speaks {versions}: update the older one"
         if hello.cluster != self.cluster:
             return f"it belongs to cluster {hello.cluster}, and this node to {self.cluster}"
         if (hello.node, hello.role) != (peer.node, peer.role):

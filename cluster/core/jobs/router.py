@@ -42,15 +42,15 @@ from cluster.core.events import (
 )
 from cluster.core.jobs.connections import Connections
 from cluster.core.jobs.gateway.requests import ClientRequests, RequestsSnapshot
-from cluster.core.jobs.handshake import Handshake
+from cluster.core.jobs.handshake import NO_WORKER, Handshake
 from cluster.core.jobs.leader.lease_gate import LeaseGate
 from cluster.core.jobs.leader.scheduler import Scheduler, SchedulerSnapshot
 from cluster.core.jobs.worker.executor import Executor, ExecutorSnapshot
+from cluster.core.shared.timers import find_earliest
 from cluster.ids import Boot, Epoch, NodeId, Role
 from cluster.wire.messages import (
     Assign,
     CancelRun,
-    DispatchKey,
     Feed,
     Fenced,
     Frame,
@@ -86,7 +86,7 @@ FROM_LEADER = (Welcome, Assign, CancelRun, Recount, Feed, Release)
 
 
 class NodeLoad(msgspec.Struct, frozen=True):
-    """Slots of this node, the busy ones, (leader) the queued jobs, and programs that hold no slot (D6)."""
+    """A node's slots, its busy slots, its queued jobs if it leads, and its runs that hold no slot."""
 
     slots: int
     running: int
@@ -99,6 +99,7 @@ class JobsSnapshot:
     """Figures for status, metrics and logs; None for a side that this node does not have.
 
     Attributes:
+        held: frames that wait for the leader's lease.
         refused: HELLOs that were refused, and claims of a later epoch by nodes that don't vote (X2, L5).
     """
 
@@ -157,7 +158,7 @@ class JobRouter:
         return steps
 
     def lead(self, epoch: Epoch, now: float, awaited: frozenset[NodeId]) -> Steps:
-        """Start assigning jobs; this node's own jobs and results are the first to be counted (W7)."""
+        """Start dispatching jobs; this node's own jobs and results are the first to be counted (W7)."""
         steps = (*self._on_disconnected(now), *self._connections.stop_dialling("this node leads"))
         self._leader_boot = Boot(self._durable_state.record.boot)
         self._lease_gate.start_leading(epoch, now, awaited, self._build_hello(epoch))
@@ -187,14 +188,14 @@ class JobRouter:
         steps = self._connections.on_opened(event)
         if event.channel != self._connections.dialled or self._connections.target is None:
             return steps
-        return (*steps, *self._send_hello(event.channel, self._connections.target[1]))
+        return (*steps, *self._send_hello(event.channel, self._connections.target.epoch))
 
     def on_channel_closed(self, event: ChannelClosed, now: float, *, may_act: bool) -> Steps:
         """Handle the closing of a channel."""
-        peer, to_leader = self._connections.on_closed(event.channel)
+        peer, was_leader_channel = self._connections.on_closed(event.channel)
         if peer is None:
             return ()
-        if to_leader:
+        if was_leader_channel:
             return (*self._on_disconnected(now), LeaderChannelBroke(peer.node, event.reason))
         if peer.dialled:
             return ()
@@ -203,12 +204,12 @@ class JobRouter:
         )
 
     def get_peer_node(self, channel: ChannelId) -> NodeId | None:
-        """The node at the other end; None when the channel is unknown."""
+        """Return the node at the other end; None when the channel is unknown."""
         peer = self._connections.get_peer(channel)
         return peer.node if peer else None
 
     def find_channel_to(self, node: NodeId) -> ChannelId | None:
-        """An open channel to this node, if there is one."""
+        """Return an open channel to this node, if there is one."""
         return self._connections.find_channel_to(node)
 
     # --- frames ---------------------------------------------------------------------------------------
@@ -253,7 +254,7 @@ class JobRouter:
             assert self.executor is not None, "gateways never lead"
             return self.executor.on_welcome(channel, Epoch(frame.epoch), now)
         target = self._connections.target
-        if target is None or frame.epoch != target[1] or channel != self._connections.dialled:
+        if target is None or frame.epoch != target.epoch or channel != self._connections.dialled:
             return ()
         self._is_welcomed = True
         leader, epoch = target
@@ -272,16 +273,15 @@ class JobRouter:
     # --- HELLO ----------------------------------------------------------------------------------------
 
     def _build_hello(self, epoch: Epoch) -> Hello:
-        nothing: tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool] = (0, (), (), False)
-        slots, running, kept, draining = self.executor.prepare_hello() if self.executor else nothing
+        worker = self.executor.prepare_hello() if self.executor else NO_WORKER
         return self._handshake.build_hello(
             boot=self._durable_state.record.boot,
             epoch=epoch,
-            slots=slots,
+            slots=worker.slots,
             java=self.java,
-            running=running,
-            kept=kept,
-            draining=draining,
+            running=worker.running,
+            kept=worker.kept,
+            draining=worker.draining,
             offer=self.executor.offer if self.executor else NO_OFFER,
         )
 
@@ -310,7 +310,7 @@ class JobRouter:
         return effects
 
     def on_member_failed(self, node: NodeId, now: float, *, may_act: bool) -> Steps:
-        """Treat a node that gossip declared failed as lost (W6); without the lease, pings show it later."""
+        """Treat a node that gossip declared failed as lost. Without the lease, pings detect it later."""
         if self.scheduler is None or not may_act:
             return ()
         return self._deliver_own_frames(self.scheduler.on_member_failed(node, now), now, may_act=may_act)
@@ -363,12 +363,14 @@ class JobRouter:
         return steps
 
     def next_deadline(self, *, may_act: bool) -> float | None:
-        """When `tick` has something to do."""
+        """Return when `tick` has something to do."""
         earliest = None
-        for side in (self.scheduler if may_act else None, self.executor, self.client_requests):
-            deadline = None if side is None else side.next_deadline()
-            if deadline is not None and (earliest is None or deadline < earliest):
-                earliest = deadline
+        if may_act and self.scheduler is not None:
+            earliest = self.scheduler.next_deadline()
+        if self.executor is not None:
+            earliest = find_earliest(earliest, self.executor.next_deadline())
+        if self.client_requests is not None:
+            earliest = find_earliest(earliest, self.client_requests.next_deadline())
         return earliest
 
     @property
@@ -403,21 +405,25 @@ class JobRouter:
         return self._deliver_own_frames(self.executor.set_drained(drained=drained), now, may_act=may_act)
 
     def measure_load(self) -> NodeLoad:
-        """Capacity and queue length, for the node metadata in gossip (G5)."""
-        slots, running = self.executor.load() if self.executor else (0, 0)
-        waiting = self.executor.waiting if self.executor else 0
-        return NodeLoad(slots, running, self.scheduler.queued if self.scheduler else 0, waiting)
+        """Return capacity and queue length, for the node metadata in gossip (G5)."""
+        queued = self.scheduler.queued if self.scheduler else 0
+        executor = self.executor
+        if executor is None:
+            return NodeLoad(slots=0, running=0, queued=queued, waiting=0)
+        return NodeLoad(
+            slots=executor.slots, running=executor.busy_slots, queued=queued, waiting=executor.waiting_runs
+        )
 
     def snapshot(self) -> JobsSnapshot:
-        """Figures for people and metrics."""
+        """Return the figures for status and metrics."""
         return JobsSnapshot(
-            self._is_welcomed,
-            len(self._connections),
-            len(self._lease_gate),
-            self.scheduler.snapshot() if self.scheduler else None,
-            self.executor.snapshot() if self.executor else None,
-            self.client_requests.snapshot() if self.client_requests else None,
-            self._lease_gate.refused,
+            welcomed=self._is_welcomed,
+            channels=len(self._connections),
+            held=len(self._lease_gate),
+            scheduler=self.scheduler.snapshot() if self.scheduler else None,
+            executor=self.executor.snapshot() if self.executor else None,
+            client_requests=self.client_requests.snapshot() if self.client_requests else None,
+            refused=self._lease_gate.refused,
         )
 
     def validate(self) -> None:

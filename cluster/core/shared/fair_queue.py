@@ -1,4 +1,4 @@
-"""A queue in which fair queuing (W4).
+"""A job queue with weighted fair queuing between tenants (W4).
 
 Each tenant's jobs wait in a queue of their own, and these queues are served by weighted round robin. A single
 tenant has a plain queue, oldest first. Of several, each may send as many jobs a turn as its share, so that a
@@ -53,7 +53,7 @@ class _TenantQueue:
             jobs[job] = self.last
 
     def peek(self, kinds: Collection[Kind], skipped: Collection[str]) -> str | None:
-        """The first job of these kinds that is not in `skipped`."""
+        """Return the first job of these kinds that is not in `skipped`."""
         heads = (
             next(((number, job) for job, number in self.kinds[kind].items() if job not in skipped), None)
             for kind in kinds
@@ -69,7 +69,7 @@ class _TenantQueue:
 
 
 class FairQueue:
-    """A queue of job ids; its head is the next job to be assigned.
+    """A queue of job ids; its head is the next job to be sent.
 
     A job that can't be sent now does not hold up any other.
 
@@ -96,7 +96,8 @@ class FairQueue:
         """Add a job at the end of its tenant's queue, or at its head (W6)."""
         queue = self._queues.get(tenant)
         if queue is None:
-            queue = self._queues[tenant] = _TenantQueue(share, share)
+            queue = _TenantQueue(share=share, credit=share)
+            self._queues[tenant] = queue
         queue.share = share
         queue.push(job, kind, head=head)
         self._tenant_and_kind[job] = tenant, kind
@@ -105,7 +106,7 @@ class FairQueue:
     def peek(
         self, fits: Callable[[Kind], bool] = _accept_any_kind, skipped: Collection[str] = ()
     ) -> str | None:
-        """The job whose turn it is, of the kinds that fit and not in `skipped`; None when there is none."""
+        """Return the job whose turn it is, of the kinds that fit and not in `skipped`, or None."""
         kinds = [kind for kind in self._kinds if fits(kind)]
         if not kinds:
             return None
@@ -139,16 +140,16 @@ class FairQueue:
             del self._queues[tenant]
 
     def count_tenant_jobs(self, tenant: str, fits: Callable[[Kind], bool] = _accept_any_kind) -> int:
-        """How many jobs of this tenant wait, of the kinds that fit."""
+        """Return how many jobs of this tenant wait, of the kinds that fit."""
         queue = self._queues.get(tenant)
         return 0 if queue is None else queue.count(fits)
 
     def count(self, fits: Callable[[Kind], bool]) -> int:
-        """How many jobs of the kinds that fit wait."""
+        """Return how many jobs of the kinds that fit wait."""
         return sum(number for kind, number in self._kinds.items() if fits(kind))
 
     def count_ahead(self, tenant: str, share: int, fits: Callable[[Kind], bool] = _accept_any_kind) -> int:
-        """How many jobs, of the kinds that fit, would go before one that this tenant adds now."""
+        """Return how many jobs, of the kinds that fit, would go before one that this tenant adds now."""
         fitting = {kind for kind in self._kinds if fits(kind)}
         found = {name: queue.count(fitting.__contains__) for name, queue in self._queues.items()}
         own_count = found.pop(tenant, 0)

@@ -29,7 +29,9 @@ class SendWindow:
     def __init__(self, size: float) -> None:
         """Open a window of `size` bytes; infinite where nothing goes over the network."""
         self._size = size
-        self._sent_bytes = self._pinged_bytes = self._read_bytes = 0
+        self._sent_bytes = 0
+        self._pinged_bytes = 0
+        self._read_bytes = 0
         self.is_open = True
 
     def record_sent(self, size: int) -> Ping | None:
@@ -42,7 +44,7 @@ class SendWindow:
         return Ping(self._pinged_bytes)
 
     def on_pong(self, nonce: int) -> None:
-        """Note the pong to a ping; the nonces of pings that only ask for a sign of life are lower."""
+        """Count the bytes before a ping as read. The pongs to liveness pings have lower nonces."""
         if self._read_bytes < nonce <= self._pinged_bytes:
             self._read_bytes = nonce
             self.is_open = self._sent_bytes - self._read_bytes < self._size

@@ -47,7 +47,7 @@ class Quota:
         return self._held_by
 
     def get_held(self, holder: str) -> int:
-        """How much this holder has."""
+        """Return how much this holder has."""
         return self._held_by.get(holder, 0)
 
     def admits(self, holder: str, size: int = 1) -> bool:
@@ -62,20 +62,20 @@ class Quota:
             del self._held_by[holder]
 
     def release(self, holder: str, size: int = 1) -> None:
-        """Take `size` back from this holder."""
+        """Release `size` of what this holder has."""
         self.take(holder, -size)
 
     def evict_for(self, holder: str, needed: int, items: Iterable[tuple[Name, str, int]]) -> set[Name] | None:
-        """Choose the things to remove so that this holder can have `needed`.
+        """Choose the items to remove so that this holder can have `needed`.
 
-        The holder that has most loses the first of its things, and so on; of several that have equally much,
+        The holder that has most loses the first of its items, and so on; of several that have equally much,
         any. No holder loses something to one that would then have more than it. None if that does not make
         enough capacity.
 
         Args:
             holder: the one that needs capacity; whether it may take that much is not checked here (`admits`).
             needed: how much capacity it needs.
-            items: the things that may be removed, each with its name, its holder and its size; the first are
+            items: the items that may be removed, each with its name, its holder and its size; the first are
                 removed first. Only as many are looked at as necessary: seldom many, because the holder that
                 has most tends to have one of the first.
         """
@@ -88,7 +88,7 @@ class Quota:
         remaining = iter(items)
 
         def read_next_item() -> str | None:
-            """Look at the next thing and return its holder; None after the last."""
+            """Look at the next item and return its holder; None after the last."""
             name, other, size = next(remaining, (None, "", 0))
             if name is None:
                 return None

@@ -10,7 +10,7 @@ ERROR = "error"
 """The cause of an internal error that the worker does not attribute to its host."""
 
 LOST = "lost"
-"""The cause of a retry whose worker was lost. W6 counts these, and W16 does not."""
+"""The cause of a retry whose worker was lost. These count as losses (W6), not as failures (W16)."""
 
 _DESCRIPTIONS: dict[str, str] = {
     HostFault.STARVED: "was starved of CPU time",
@@ -31,7 +31,7 @@ def select_failures(retries: Retries) -> list[JobRetry]:
 
 
 def describe_cause(cause: str) -> str:
-    """Return a predicate for people, whose subject is the worker."""
+    """Return the words that follow "worker 3" in a message about this cause."""
     return _DESCRIPTIONS.get(cause, "had an internal error")
 
 

@@ -20,6 +20,13 @@ def next_multiple(now: float, period_s: float) -> float:
     return count * period_s if count * period_s > now else (count + 1) * period_s
 
 
+def find_earliest(first: float | None, second: float | None) -> float | None:
+    """Return the earlier of two deadlines; None stands for no deadline."""
+    if first is None:
+        return second
+    return first if second is None else min(first, second)
+
+
 class Timers(Generic[K]):
     """Named deadlines in seconds of the monotonic clock; equal times expire in the order they were set.
 
@@ -33,7 +40,7 @@ class Timers(Generic[K]):
         self._sequence = 0
 
     def set(self, key: K, deadline: float) -> None:
-        """Set the deadline of `key` to `deadline`, in place of an earlier one."""
+        """Set the deadline of `key` to a new time, in place of an earlier one."""
         self._sequence += 1
         self._deadlines[key] = (deadline, self._sequence)
         heapq.heappush(self._heap, (deadline, self._sequence, key))
@@ -58,7 +65,7 @@ class Timers(Generic[K]):
         return key
 
     def next_deadline(self) -> float | None:
-        """The earliest deadline."""
+        """Return the earliest deadline."""
         if not self._heap:
             return None
         self._drop_obsolete()

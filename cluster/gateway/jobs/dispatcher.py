@@ -25,7 +25,7 @@ from twisted.python.failure import Failure
 from cluster.api.job_log import PREFIX_DIGITS
 from cluster.backoff import increase_backoff
 from cluster.core.jobs.gateway.library_detector import count_tests
-from cluster.core.jobs.gateway.requests import with_queue_time
+from cluster.core.jobs.gateway.timing import with_queue_time
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
 from cluster.gateway.jobs.stored_job import StoredJob

@@ -27,7 +27,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.python.failure import Failure
 
-from cluster.core.jobs.gateway.requests import request_timeout_s
+from cluster.core.jobs.gateway.timing import request_timeout_s
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, Placement, SubmitOptions, ignore_cancellation
 from cluster.gateway.semaphore import ByteSemaphore

@@ -65,7 +65,7 @@ def _may_have_identity_hash(texts: Iterable[bytes]) -> bool:
 
 
 def cache_key(program: Program, runtimes: object, tenant: str = "") -> CacheKey:
-    """SHA-256 over all that decides a deterministic result (C1): the program, and what may run it.
+    """Return the SHA-256 of all that decides a deterministic result (C1): the program and its runtimes.
 
     Bytes of uploads that are sent along don't count, as the program has their hashes. The tenant counts,
     because a hit would show it what another one has run (C5).
@@ -101,10 +101,12 @@ class ResultCache:
         self._entries: OrderedDict[CacheKey, _CacheEntry] = OrderedDict()
         self._bytes = 0
         self._varying: OrderedDict[CacheKey, None] = OrderedDict()
-        self._hits = self._misses = self._evictions = 0
+        self._hits = 0
+        self._misses = 0
+        self._evictions = 0
 
     def get(self, key: CacheKey, now: float) -> tuple[JobResult, float] | None:
-        """The result and its age in seconds (C3)."""
+        """Return the cached result and its age in seconds, or None."""
         entry = self._entries.get(key)
         if entry is None:
             self._misses += 1
@@ -114,7 +116,7 @@ class ResultCache:
         return entry.result, now - entry.stored_at
 
     def put(self, key: CacheKey, result: JobResult, now: float) -> None:
-        """Keep a result if it is deterministic (C2) and fits."""
+        """Store a result if it is deterministic (C2) and fits."""
         size = result_bytes(result)
         if not self._is_cacheable(result) or size > self._settings.bytes_max:
             return
@@ -129,14 +131,13 @@ class ResultCache:
 
     def _is_cacheable(self, result: JobResult) -> bool:
         # The result has the verdict of the first run that failed; a later one may have reached a limit.
-        if not has_deterministic_verdict(result) or any(
-            run.verdict not in DETERMINISTIC_VERDICTS for run in result.runs
-        ):
+        are_runs_deterministic = all(run.verdict in DETERMINISTIC_VERDICTS for run in result.runs)
+        if not has_deterministic_verdict(result) or not are_runs_deterministic:
             return False
         return self._settings.nondeterministic or not is_nondeterministic(result)
 
     def requires_separate_runs(self, key: CacheKey, result: JobResult) -> bool:
-        """Whether each request needs a run of its own, as chance or time decides the result (C4)."""
+        """Whether each request needs a run of its own, as the result is nondeterministic; remembers that."""
         if self._settings.nondeterministic or not is_nondeterministic(result):
             return False
         self._varying[key] = None
@@ -155,8 +156,14 @@ class ResultCache:
         self._bytes = 0
 
     def snapshot(self) -> CacheSnapshot:
-        """Figures for people and metrics."""
-        return CacheSnapshot(len(self._entries), self._bytes, self._hits, self._misses, self._evictions)
+        """Return the figures for status and metrics."""
+        return CacheSnapshot(
+            entries=len(self._entries),
+            bytes=self._bytes,
+            hits=self._hits,
+            misses=self._misses,
+            evictions=self._evictions,
+        )
 
     def validate(self) -> None:
         """Assert the bound, and that only deterministic results are in."""

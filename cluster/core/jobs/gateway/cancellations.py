@@ -8,11 +8,11 @@ RESEND_WINDOW_S = 10.0
 """Seconds; a cancellation sent so shortly before its channel ended may be lost with it (W2)."""
 
 SENT_MAX = 10_000
-"""Number of cancellations sent lately that are remembered; the oldest are dropped first."""
+"""Number of cancellations sent recently that are remembered; the oldest are dropped first."""
 
 
 class Cancellations:
-    """The ids of cancelled jobs: those still to be sent to the leader, and those that were sent lately.
+    """The ids of cancelled jobs: those still to be sent to the leader, and those that were sent recently.
 
     A leader that is notified of a job twice, or never had it, does nothing.
     """
@@ -39,9 +39,10 @@ class Cancellations:
         jobs = tuple(self._unsent)
         self._unsent.clear()
         self._sent_at.update(dict.fromkeys(jobs, now))
-        while self._sent_at and (
-            len(self._sent_at) > SENT_MAX or now - next(iter(self._sent_at.values())) > RESEND_WINDOW_S
-        ):
+        while self._sent_at:
+            oldest_age_s = now - next(iter(self._sent_at.values()))
+            if len(self._sent_at) <= SENT_MAX and oldest_age_s <= RESEND_WINDOW_S:
+                break
             self._sent_at.popitem(last=False)
         return jobs
 

@@ -53,13 +53,17 @@ class DialogueTracker:
         """Offsets in the log at which the program waited. A replay waits at each, too: a program with a
         second `Scanner` loses the lines that the first one has buffered."""
         self._announced_offset = -1
+        """The input offset at which the client was last told that the program waits."""
         self._fed_runs: set[int] = set()
+        """Runs that were sent input of the present log."""
         self._stale_runs: set[int] = set()
         """Runs that were sent input of a discarded log."""
         self._state = DialogueState(0)
         self._waited_offset = -1
+        """The input offset at which the current run last waited."""
         self._was_polled = False
         self._unacknowledged: tuple[int, bool] | None = None
+        """The end offset of the input in flight, and whether it ends the input."""
         self._is_recovering = False
         self.poll_at = now + POLL_S
         self.started_at: float | None = None
@@ -79,7 +83,7 @@ class DialogueTracker:
         return self._feed_input()
 
     def on_progress(self, frame: Progressed, now: float) -> list[DialogueStep]:
-        """Take a run's report."""
+        """Handle a run's report of its state and new output."""
         state = frame.dialogue
         if state is None:
             return []
@@ -137,7 +141,8 @@ class DialogueTracker:
         self._transcript.rewind()
         self._waited_offset = -1
         self._unacknowledged = None
-        self._was_polled = self._is_recovering = False
+        self._was_polled = False
+        self._is_recovering = False
         varies = self._compilation is not None and self._compilation.varies
         if varies and run not in self._stale_runs and (self._fed_runs or not self._transcript.is_empty):
             return [self._discard_log(RESTART_NONDETERMINISTIC)]
@@ -201,7 +206,7 @@ class DialogueTracker:
         return self._pauses[index] if index < len(self._pauses) else None
 
     def _request_recovery(self, action: FeedAction) -> list[DialogueStep]:
-        """Give an order once; the next poll allows it again."""
+        """Ask the run to resend its output or to restart, at most once between two polls."""
         if self._is_recovering:
             return []
         self._is_recovering = True
@@ -230,4 +235,4 @@ class DialogueTracker:
             return []
         self._fed_runs.add(state.run)
         self._unacknowledged = (stop, end)
-        return [Feed(0, self._job, state.run, state.received, data, end)]
+        return [Feed(epoch=0, job=self._job, run=state.run, offset=state.received, data=data, end=end)]

@@ -85,14 +85,14 @@ class DialogueTable:
             self._timers.clear(job)
 
     def add_input(self, job: str, event: InputArrived, now: float) -> Effects:
-        """Take a client's input."""
+        """Add a client's input to its job's log."""
         entry = self._entries.get(job)
         if entry is None:
             return ()
         return self._to_effects(job, entry.dialogue.add_input(event.data, now, end=event.end))
 
     def on_progress(self, frame: Progressed, now: float) -> Effects:
-        """Take the report of a job's run."""
+        """Handle the report of a job's run."""
         job = frame.key.job
         return self._to_effects(job, self._entries[job].dialogue.on_progress(frame, now))
 
@@ -134,5 +134,5 @@ class DialogueTable:
         self._timers.set(job, entry.dialogue.poll_at)
         frames = tuple(effect for step in steps if isinstance(step, Feed) for effect in self._send(step))
         events = tuple(step for step in steps if not isinstance(step, Feed))
-        self.restarts += sum(isinstance(event, Restarted) for event in events)
+        self.restarts += sum(1 for event in events if isinstance(event, Restarted))
         return (*frames, StreamDialogue(entry.request, events)) if events else frames

@@ -23,6 +23,7 @@ Runtime = tuple[tuple[str, ...], tuple[str, ...]]
 class Inventory:
     """The distinct offers of all workers.
 
+    An offer is a set of JDKs and libraries. Its expiry is infinite while the present leader reports it.
     Until a leader reports any, nothing is refused, and jobs wait for a worker as they do without an offer.
     No attribute is changed in place, so a shallow copy is a snapshot.
     """
@@ -46,14 +47,14 @@ class Inventory:
         return self._known_until > -inf
 
     def on_offers(self, offers: Iterable[Offer], now: float) -> None:
-        """Take the offers that the present leader reports; those that it leaves out count for a while."""
+        """Record the offers that the present leader reports; those that it leaves out count for a while."""
         self.on_leader_lost(now)
         self._known_until = inf
         self._expires_at = self._expires_at | dict.fromkeys(offers, inf)
         self._rebuild_indexes()
 
     def on_leader_lost(self, now: float) -> None:
-        """Note that nobody reports the offers any longer; they count for a while."""
+        """Record that nobody reports the offers any longer; they count for a while."""
         self._known_until = min(self._known_until, now + OFFER_RETENTION_S)
         self._expires_at = {
             offer: min(expiry, now + OFFER_RETENTION_S) for offer, expiry in self._expires_at.items()
@@ -67,7 +68,7 @@ class Inventory:
         self._rebuild_indexes()
 
     def next_expiry(self) -> float | None:
-        """When `expire` has something to do."""
+        """Return when `expire` has something to do."""
         expiries = [
             expiry for expiry in (self._known_until, *self._expires_at.values()) if -inf < expiry < inf
         ]

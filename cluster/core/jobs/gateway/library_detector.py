@@ -151,7 +151,7 @@ class LibraryDetector:
             )
 
     def find_mentioned(self, sources: Iterable[Source]) -> dict[str, frozenset[str]]:
-        """Return the libraries of each package that is mentioned, by its name and a dot: each one has it."""
+        """Return the libraries of each package that is mentioned, by its name and a dot."""
         found: dict[str, frozenset[str]] = {}
         for source in sources:
             candidates = [

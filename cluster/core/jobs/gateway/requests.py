@@ -1,14 +1,12 @@
-"""The gateway's side of work: one response to every request, even if leaders or workers fail (W1, W8).
+"""The gateway's event handlers: one response to every request, even if leaders or workers fail (W1, W8).
 
 The gateway owns a job until its clients have the response: it sends the job to each leader that accepts the
-gateway, counts the workers that the job lost, and gives up by its own clock. Equal jobs in flight are run
-once and shared (C4).
+gateway, counts the workers that the job lost, and times out by its own clock. Equal requests share one job.
 """
 
 from __future__ import annotations
 
 import copy
-from collections import Counter, OrderedDict
 
 import attrs
 import msgspec
@@ -16,22 +14,22 @@ import msgspec
 from cluster.config import CacheSettings, GatewaySettings, WorkSettings
 from cluster.core.effects import Effect, Effects, Level, Log, Respond, SendFrame, StreamProgress
 from cluster.core.events import ChannelId, InputArrived, ProgramScan, RequestArrived
-from cluster.core.jobs.gateway import refusals
+from cluster.core.jobs.gateway import refusals, timer_keys
 from cluster.core.jobs.gateway.cache import CacheKey, CacheSnapshot, ResultCache, cache_key
-from cluster.core.jobs.gateway.cancellations import Cancellations
 from cluster.core.jobs.gateway.dialogue_table import DialogueTable, stream_cached_result
 from cluster.core.jobs.gateway.inventory import Inventory
+from cluster.core.jobs.gateway.job_sender import JobSender
 from cluster.core.jobs.gateway.library_detector import may_need_libraries
-from cluster.core.shared.fair_queue import FairQueue
-from cluster.core.shared.flow_control import SendWindow
+from cluster.core.jobs.gateway.pending_job import PendingJob, PendingJobState
+from cluster.core.jobs.gateway.pending_job_table import PendingJobTable
+from cluster.core.jobs.gateway.timing import request_timeout_s, with_queue_time
 from cluster.core.shared.private_text import PRIVATE
-from cluster.core.shared.quota import CAPACITY_FACTOR, Quota
 from cluster.core.shared.retries import add_retries
 from cluster.core.shared.sizes import program_bytes
-from cluster.core.shared.timers import Timers
+from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import NO_EPOCH, Epoch, NodeId
-from cluster.limits import SHARE_MAX, TENANT_MAX, WAIT_MAX_S, Limits, measure_remaining
-from cluster.wire.features import INTERACTIVE, RUNTIMES, list_needs
+from cluster.limits import SHARE_MAX, TENANT_MAX
+from cluster.wire.features import INTERACTIVE, list_needs
 from cluster.wire.jobs import (
     ANONYMOUS,
     Features,
@@ -40,13 +38,11 @@ from cluster.wire.jobs import (
     Program,
     Refusal,
     RefusalReason,
-    Retries,
     Verdict,
     describe_verdict,
 )
 from cluster.wire.messages import (
     Feed,
-    Frame,
     LossCounted,
     Offers,
     Placed,
@@ -55,75 +51,11 @@ from cluster.wire.messages import (
     Refused,
     Result,
     ResultAck,
-    Submit,
-    Withdraw,
-    WorkerBoot,
 )
-from cluster.wire.runtimes import Offer, is_runtime_need
+from cluster.wire.runtimes import Offer
 
-
-@attrs.frozen
-class Waiting:
-    """A request that waits for a job.
-
-    Attributes:
-        job_id: the id of the job that it gets if it can't share this one.
-        deadline: when its client stops waiting.
-        keep: the response may be cached.
-        share: jobs of its tenant in each turn.
-    """
-
-    job_id: str
-    deadline: float
-    keep: bool
-    share: int
-
-
-@attrs.define
-class PendingJob:
-    """One job that this gateway owes a response for.
-
-    Attributes:
-        asked: the program as its first client sent it; `job` has the JDK and the libraries filled in.
-        incomplete: it may need libraries, and waits until a leader reports what its workers have.
-        key: the key for sharing the job and caching its result; None where its first client forbade both.
-        requests: the waiting requests by number, the oldest first.
-        deadline: when its first client stops waiting; the cluster stops working for it then.
-        wait_until: when it has waited long enough for a leader and a worker (W11).
-        sent: whether a leader was given the job, so that it is marked *again* from now on (W7).
-        tenant, share: of its first client, for its turn in the leader's queue.
-        losses: workers that it has lost so far (W6).
-        location: the worker that had it last, unless that one is counted in `losses`.
-        watchers: the requests that want live output (W13).
-        shown: epoch and attempt of the run whose output they saw last.
-        lease, retries, is_client_retry: see `Submit`.
-    """
-
-    job: Job
-    asked: Program
-    incomplete: bool
-    key: CacheKey | None
-    requests: dict[int, Waiting]
-    deadline: float
-    wait_until: float
-    size: int
-    tenant: str
-    share: int
-    sent: bool = False
-    losses: int = 0
-    location: WorkerBoot | None = None
-    watchers: dict[int, None] = attrs.Factory(dict)
-    shown: tuple[int, int] = (0, 0)
-    lease: int = 0
-    retries: Retries = ()
-    is_client_retry: bool = False
-
-    def may_be_joined(self, until: float, progress: bool) -> bool:
-        """Whether another client may share this job (C4).
-
-        Its deadline must not be before `until`, and a client that wants live output must get all of it (W13).
-        """
-        return self.deadline >= until and (not progress or (self.job.progress and self.shown == (0, 0)))
+SHARING_TIME_LEFT_MIN = 0.5
+"""The fraction of a request's timeout that a job must have left for the request to join it (C4)."""
 
 
 @attrs.frozen
@@ -132,8 +64,9 @@ class RequestsSnapshot:
 
     Attributes:
         requests, jobs, bytes: waiting now.
-        stale: frames of leaders older than the one followed (W8).
-        late: results of jobs that nobody waits for any longer (W8).
+        shared: requests that joined another's job.
+        stale: frames of leaders older than the one followed.
+        late: results of jobs that nobody waits for any longer.
         offers: the distinct sets of JDKs and libraries that workers have, as far as they are known.
         default_java: feature release of the JDK for programs that ask for none; 0: each worker's own.
         dialogues: interactive jobs now; restarts: those announced to their clients so far (D4).
@@ -157,61 +90,23 @@ class RequestsSnapshot:
     restarts: int = 0
 
 
-def submission_of(pending: PendingJob, now: float, collect_s: float) -> Submit:
-    """The frame that hands a job to the leader; its times count from now."""
-    remaining = measure_remaining(pending.deadline, now)
-    # A new leader may hold a repeated job back for `collect_s` (W7), so the job may always wait that long.
-    queue_s = min(max(pending.wait_until - now, collect_s), remaining)
-    return Submit(
-        pending.job,
-        pending.sent,
-        pending.losses,
-        queue_s,
-        remaining,
-        pending.tenant,
-        pending.share,
-        pending.location,
-        pending.lease,
-        pending.retries,
-        pending.is_client_retry,
-    )
+@attrs.define
+class _RequestCounters:
+    """Numbers of events since the start; see `RequestsSnapshot`."""
 
-
-def _owner_of(event: RequestArrived) -> str:
-    """Return the tenant whose caches a request uses (C5)."""
-    return (event.tenant if event.owner is None else event.owner)[:TENANT_MAX] or ANONYMOUS
-
-
-def with_queue_time(outcome: JobResult, seconds: float) -> JobResult:
-    """Set the queue time: the part of `seconds` in which the job neither compiled nor ran."""
-    busy = sum(run.wall_s for run in outcome.runs)
-    busy += outcome.compilation.seconds if outcome.compilation is not None else 0.0
-    return msgspec.structs.replace(outcome, queue_s=max(0.0, seconds - busy))
-
-
-def request_timeout_s(program: Program, deadline_s: float) -> float:
-    """Return how long a client waits: longer for a program that may run longer than by default."""
-    default = Limits()
-    limits = program.limits
-    more = max(limits.wall_s - default.wall_s, 0.0) + max(limits.compile_s - default.compile_s, 0.0)
-    return min(deadline_s + more, WAIT_MAX_S)
-
-
-SHARE_LEAST = 0.5
-"""A run in flight is shared while this part of its deadline is left; a later client gets a run of its own."""
-
-_INCOMPLETE = "?"
-"""Stands for the needs of a job that are not known yet: its gateway waits for the offers of the workers."""
-
-_TimerKey = tuple[str, int | str]
-
-_OFFERS: _TimerKey = ("offers", "")
+    answered: int = 0
+    refused: int = 0
+    expired: int = 0
+    shared: int = 0
+    stale: int = 0
+    late: int = 0
 
 
 class ClientRequests:
-    """The requests that wait at this gateway, and the jobs that they wait for.
+    """Handles the events of a gateway's clients, the frames of its leader, and its timers.
 
-    Invariants: every request waits for exactly one job; every job has a request; both tables are bounded.
+    Attributes:
+        java: the workers' own JDKs, by gossip. Cache keys use them while no leader reports the offers (C1).
     """
 
     def __init__(
@@ -222,92 +117,182 @@ class ClientRequests:
         me: NodeId,
         default_java: int = 0,
     ) -> None:
-        self._work = work
-        self._settings = gateway
+        self._settings = work
         self._me = me
-        self._cache = ResultCache(cache)
         self.java = ""
-        """The workers' own JDKs, by gossip: part of each cache key while no leader reports more (C1)."""
-        self._inventory = Inventory(default_java)
-        self._published = 0, copy.copy(self._inventory)
-        """The inventory's generation and a snapshot of it, which other threads may read."""
         self._epoch: Epoch = NO_EPOCH
-        self._channel: ChannelId | None = None
-        self._leader_features: frozenset[str] = frozenset()
-        self._window = SendWindow(work.window_bytes)
-        self._unsent = FairQueue()
-        self._jobs: OrderedDict[str, PendingJob] = OrderedDict()
-        self._job_of: dict[int, str] = {}
-        self._places = Quota(CAPACITY_FACTOR * gateway.pending_max)
-        self._shared: dict[tuple[CacheKey, str], str] = {}
-        self._bytes = Quota(gateway.pending_bytes)
-        self._timers: Timers[_TimerKey] = Timers()
-        self._why = (RefusalReason.NO_LEADER, "no leader is known")
-        self._cancellations = Cancellations()
+        self._is_stopping = False
+        self._timers: Timers[timer_keys.GatewayTimerKey] = Timers()
+        self._table = PendingJobTable(gateway, self._timers)
+        self._sender = JobSender(work, self._table, self._timers)
         self._dialogues = DialogueTable(work.dialogues, self._send_feed)
-        self._draining = False
-        self._answered = self._refused = self._expired = self._joined = self._stale = self._late = 0
+        self._cache = ResultCache(cache)
+        self._inventory = Inventory(default_java)
+        self._published_inventory = (0, copy.copy(self._inventory))
+        """A generation number and a snapshot, in one attribute so that other threads read them atomically."""
+        self._counters = _RequestCounters()
 
-    # --- clients -----------------------------------------------------------------------------------
+    # --- events of clients -------------------------------------------------------------------------
 
     def on_request(self, event: RequestArrived, now: float) -> Effects:
-        """Serve a client's request from the cache, from a run in flight, or from a job of its own."""
-        if event.scan is None or event.scan.generation != self._published[0]:
-            event = msgspec.structs.replace(event, scan=self.scan(event.program))
-        assert event.scan is not None
-        program = event.scan.completed
+        """Serve a client's request from the cache, from a pending job, or from a new job."""
+        generation, _ = self._published_inventory
+        scan = event.scan
+        if scan is None or scan.generation != generation:
+            scan = self.scan(event.program)
+            event = msgspec.structs.replace(event, scan=scan)
+        program = scan.completed
         if isinstance(program, Refusal):
             return self._refuse(event, program)
-        if self._draining:
+        if self._is_stopping:
             return self._refuse(event, refusals.refuse_stopping())
-        key = (
-            self._key(program, _owner_of(event), event.interactive) if event.use_cache or event.keep else None
-        )
+
+        key = None
+        if event.use_cache or event.keep:
+            key = self._compute_cache_key(program, _get_cache_owner(event), interactive=event.interactive)
         if key is not None and event.use_cache and (hit := self._cache.get(key, now)) is not None:
-            outcome, age = hit
-            shown = stream_cached_result(event.request, outcome) if event.interactive else ()
-            return (*shown, Respond(event.request, event.job_id, outcome, cached=True, age_s=age))
-        if not self._has_room(event):
-            return self._refuse(event, refusals.refuse_queue_full(len(self._job_of)))
-        if event.interactive and event.job_id not in self._jobs:
-            return self._open_dialogue(event, program, key, now)
-        same = event.job_id if event.job_id in self._jobs else self._to_share(key, event, now)
-        deadline = now + (event.queue_s + event.run_s or self._request_timeout_s(event.program))
-        if same is None:
-            return self._open(event, program, key, now, deadline)
-        return self._join(same, event, deadline)
+            result, age_s = hit
+            output = stream_cached_result(event.request, result) if event.interactive else ()
+            return (*output, Respond(event.request, event.job_id, result, cached=True, age_s=age_s))
+
+        if not self._table.has_capacity(event):
+            return self._refuse_queue_full(event)
+        pending = self._table.jobs.get(event.job_id)
+        if pending is None and event.interactive:
+            return self._create_interactive_job(event, program, key, now)
+        if pending is None:
+            pending = self._find_job_to_share(event, key, now)
+        stored_job_timeout_s = event.queue_s + event.run_s
+        deadline = now + (stored_job_timeout_s or self._request_timeout_s(event.program))
+        if pending is None:
+            return self._create_job(event, program, key, now, deadline=deadline)
+        return self._join_job(pending, event, deadline)
 
     def on_input(self, event: InputArrived, now: float) -> Effects:
-        """Take the input of an interactive request's client (D1)."""
-        return self._dialogues.add_input(self._job_of.get(event.request, ""), event, now)
-
-    def scan(self, program: Program) -> ProgramScan:
-        """Complete a program; nothing is sent or changed. Thread-safe."""
-        generation, inventory = self._published
-        incomplete = not inventory.is_known and may_need_libraries(program)
-        return ProgramScan(inventory.complete(program), incomplete, generation)
-
-    def _key(self, program: Program, owner: str, interactive: bool) -> CacheKey:
-        """Return the cache key of a program whose JDK and libraries are filled in (C1, C5)."""
-        runtimes = self._inventory.list_runtimes(program.options) or self.java
-        return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes, owner)
+        """Pass a client's input on to its interactive job, unless that has ended."""
+        job = self._table.job_by_request.get(event.request)
+        return () if job is None else self._dialogues.add_input(job, event, now)
 
     def on_request_abandoned(self, request: int, now: float) -> Effects:
-        """Drop the request of a client that is gone; the last one of a job cancels the job (W9, C4)."""
-        return self._leave(request, now) if request in self._job_of else ()
+        """Drop the request of a client that has disconnected (W9)."""
+        return self._drop_request(request, now) if request in self._table.job_by_request else ()
+
+    def scan(self, program: Program) -> ProgramScan:
+        """Fill in a program's JDK and libraries; nothing is sent or changed. Thread-safe."""
+        generation, inventory = self._published_inventory
+        needs_offers = not inventory.is_known and may_need_libraries(program)
+        return ProgramScan(inventory.complete(program), needs_offers, generation)
 
     def drain(self, now: float) -> Effects:
         """Refuse new requests from now on; those that wait are still served (W10)."""
         del now
-        self._draining = True
+        self._is_stopping = True
         return ()
 
     @property
     def is_idle(self) -> bool:
         """Whether no client waits any longer."""
-        return not self._jobs
+        return not self._table.jobs
 
-    # --- the leader --------------------------------------------------------------------------------
+    # --- new jobs ----------------------------------------------------------------------------------
+
+    def _find_job_to_share(
+        self, event: RequestArrived, key: CacheKey | None, now: float
+    ) -> PendingJob | None:
+        """Return an equal pending job that the request may join (C4).
+
+        Only jobs of its own tenant count, because a job waits in its tenant's queue and may be refused there.
+        """
+        brings_uploads = bool(event.program.contents)  # the equal job may be one that lacks them
+        if key is None or not event.use_cache or brings_uploads or self._cache.is_known_to_vary(key):
+            return None
+        pending = self._table.find_shareable(key, event.tenant[:TENANT_MAX])
+        if pending is None:
+            return None
+        min_deadline = now + SHARING_TIME_LEFT_MIN * self._request_timeout_s(event.program)
+        can_share = pending.can_be_shared(min_deadline=min_deadline, wants_progress=event.progress)
+        return pending if can_share else None
+
+    def _join_job(self, pending: PendingJob, event: RequestArrived, deadline: float) -> Effects:
+        """Let a request wait for an equal job, or for the job whose id its client has repeated."""
+        is_interactive = event.interactive or pending.job.interactive
+        has_id_conflict = event.job_id == pending.job.id and event.program != pending.original_program
+        if is_interactive or has_id_conflict:
+            text = "this job id is in use for another program: send a new idempotency key"
+            return (Respond(event.request, pending.job.id, JobResult(Verdict.INTERNAL_ERROR, text)),)
+        self._counters.shared += 1
+        self._table.add_request(pending, event, deadline)
+        return ()
+
+    def _create_job(
+        self, event: RequestArrived, program: Program, key: CacheKey | None, now: float, *, deadline: float
+    ) -> Effects:
+        needs_offers = not self._inventory.is_known and (event.scan or self.scan(program)).incomplete
+        job = Job(
+            id=event.job_id,
+            gateway=self._me,
+            program=program,
+            progress=event.progress or event.interactive,
+            needs=self._list_needs(program, interactive=event.interactive),
+            interactive=event.interactive,
+            tenant=_get_cache_owner(event),
+            worker=event.worker,
+        )
+        pending = PendingJob(
+            job=job,
+            state=PendingJobState.AWAITING_OFFERS if needs_offers else PendingJobState.UNSENT,
+            original_program=event.program,
+            cache_key=key,
+            deadline=deadline,
+            queue_deadline=now + (event.queue_s or self._settings.queue_timeout_s),
+            size=program_bytes(program),
+            tenant=event.tenant[:TENANT_MAX],
+            share=min(max(event.share, 1), SHARE_MAX),
+            lease=event.lease,
+            is_client_retry=event.is_client_retry,
+        )
+        self._table.add_job(pending, is_shareable=event.use_cache and not event.interactive)
+        self._table.add_request(pending, event, deadline)
+        return self._sender.add(pending, now)
+
+    def _create_interactive_job(
+        self, event: RequestArrived, program: Program, key: CacheKey | None, now: float
+    ) -> Effects:
+        if self._sender.is_connected and INTERACTIVE not in self._sender.leader_features:
+            # Terminals and the page ask for every program, and then fall back: waiting would delay each run.
+            return self._refuse(event, refusals.refuse_old_leader((INTERACTIVE,)))
+        if refusal := self._dialogues.check_capacity(event):
+            return self._refuse(event, refusal)
+        self._dialogues.open(event, now)
+        return self._create_job(event, program, key, now, deadline=now + self._settings.dialogues.total_s)
+
+    def _run_separately(
+        self, detached: list[tuple[RequestArrived, float]], program: Program, now: float
+    ) -> Effects:
+        """Give each request a job that only requests with the same job id share."""
+        effects: list[Effect] = []
+        for event, deadline in detached:
+            if (pending := self._table.jobs.get(event.job_id)) is not None:
+                effects.extend(self._join_job(pending, event, deadline))
+            elif self._table.has_capacity(event):
+                effects.extend(self._create_job(event, program, None, now, deadline=deadline))
+            else:
+                effects.extend(self._refuse_queue_full(event))
+        return tuple(effects)
+
+    def _compute_cache_key(self, program: Program, owner: str, *, interactive: bool) -> CacheKey:
+        """Return the cache key of a program whose JDK and libraries are filled in."""
+        runtimes = self._inventory.list_runtimes(program.options) or self.java
+        return cache_key(program, (runtimes, INTERACTIVE) if interactive else runtimes, owner)
+
+    def _list_needs(self, program: Program, *, interactive: bool) -> Features:
+        needs = list_needs(program, self._inventory.default_java)
+        return (*needs, INTERACTIVE) if interactive else needs
+
+    def _request_timeout_s(self, program: Program) -> float:
+        return request_timeout_s(program, self._settings.deadline_s)
+
+    # --- changes of leader -------------------------------------------------------------------------
 
     def on_welcome(
         self,
@@ -321,39 +306,37 @@ class ClientRequests:
 
         Jobs that need features which this leader does not have go on waiting.
         """
-        self._follow(epoch)
-        if self._channel is not None:
-            self._channel_lost(now)
-        self._channel = channel
-        self._unsent = FairQueue()
-        self._leader_features = features
-        self._window = SendWindow(self._work.window_bytes)
-        cancellations = self._send_cancellations(now)
-        for pending in self._jobs.values():
-            self._let_wait(pending)
-        if not self._jobs:
+        self.on_epoch_changed(epoch)
+        self._disconnect(now)
+        self._sender.on_connected(channel, features)
+        cancellations = self._sender.send_cancellations(now)
+        if not self._table.jobs:
             return cancellations
-        log = self._log(f"sending {len(self._jobs)} pending jobs to leader {leader}, epoch {epoch}")
-        return (*cancellations, log, *self._send_waiting(now))
+        log = self._log(f"sending {len(self._table.jobs)} pending jobs to leader {leader}, epoch {epoch}")
+        return (*cancellations, log, *self._sender.send_queued(now))
 
     def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel: all jobs wait for the next, with new timeouts (W11)."""
-        if self._channel is None:
-            return ()
-        self._channel = None
-        self._unsent = FairQueue()
-        self._channel_lost(now)
-        for job, pending in self._jobs.items():
-            self._timers.set(("wait", job), pending.wait_until)
+        self._disconnect(now)
         return ()
 
     def on_epoch_changed(self, epoch: Epoch) -> None:
-        """Note the epoch that is followed now; a new one empties the cache (C3)."""
-        self._follow(epoch)
+        """Record the epoch that this node follows; a new one empties the cache (C3)."""
+        if epoch > self._epoch:
+            self._epoch = epoch
+            self._cache.clear()
 
     def set_no_leader_reason(self, reason: RefusalReason, text: str) -> None:
         """Set the reason why jobs wait now; it becomes the message of a 503 (W11)."""
-        self._why = (reason, text)
+        self._sender.no_leader_reason = (reason, text)
+
+    def _disconnect(self, now: float) -> None:
+        if self._sender.is_connected:
+            self._inventory.on_leader_lost(now)
+            self._publish_inventory()
+            self._sender.on_disconnected(now)
+
+    # --- frames of the leader ----------------------------------------------------------------------
 
     def on_frame(
         self,
@@ -361,457 +344,245 @@ class ClientRequests:
         frame: Result | Refused | LossCounted | Placed | Progressed | Pong | Offers,
         now: float,
     ) -> Effects:
-        """Handle a leader's message about a job, or its pong for the jobs that it has read (W14)."""
+        """Handle a frame of the leader. Those of an earlier epoch than the one followed are ignored (W8)."""
         if isinstance(frame, Pong):
-            self._window.on_pong(frame.nonce)
-            return self._send_waiting(now)
+            return self._sender.on_pong(frame.nonce, now)
+        if isinstance(frame, Progressed):
+            return self._on_progress(frame, now)
+        if isinstance(frame, Result | Refused | LossCounted) and frame.job not in self._table.jobs:
+            self._counters.late += 1
+            # A late result is acknowledged too, so that its worker can drop it.
+            return (SendFrame(channel, ResultAck((frame.job,))),) if isinstance(frame, Result) else ()
+        if frame.epoch < self._epoch:
+            self._counters.stale += 1  # not acknowledged: the new leader may still want the stored result
+            return ()
         if isinstance(frame, Offers):
             return self._on_offers(frame, now)
-        if isinstance(frame, Progressed):
-            return self._progressed(frame, now)
         if isinstance(frame, Placed):
-            return self._note_locations(frame)
-        job = frame.job
-        if (pending := self._jobs.get(job)) is None:
-            self._late += 1
-            # Acknowledged all the same, so that the worker can free the stored result (W8).
-            return (SendFrame(channel, ResultAck((job,))),) if isinstance(frame, Result) else ()
-        if frame.epoch < self._epoch:
-            self._stale += 1  # not acknowledged: the new leader may still want the stored result
+            self._on_locations(frame)
             return ()
+        pending = self._table.jobs[frame.job]
         if isinstance(frame, LossCounted):
-            pending.losses = max(pending.losses, frame.losses)
-            pending.retries = frame.retries or pending.retries
-            if pending.location is not None and pending.location.node == frame.worker:
-                pending.location = None
+            _record_loss(pending, frame)
             return ()
         if isinstance(frame, Refused):
-            return self._answer(pending, frame.refusal)
+            return self._respond(pending, frame.refusal)
+        acknowledgement = SendFrame(channel, ResultAck((frame.job,)))
         if pending.job.interactive:
-            return (SendFrame(channel, ResultAck((job,))), *self._end_dialogue(pending, frame.outcome, now))
-        outcome = with_queue_time(
-            frame.outcome, now - (pending.deadline - self._request_timeout_s(pending.job.program))
-        )
-        if pending.key is None:
-            return (SendFrame(channel, ResultAck((job,))), *self._answer(pending, outcome))
-        if any(waiting.keep for waiting in pending.requests.values()):
-            self._cache.put(pending.key, outcome, now)
-        others = self._separate(pending) if self._cache.requires_separate_runs(pending.key, outcome) else ()
-        steps = [SendFrame(channel, ResultAck((job,))), *self._answer(pending, outcome)]
-        for event, deadline in others:
-            steps.extend(self._run_alone(event, pending.job.program, now, deadline))
-        return tuple(steps)
+            return (acknowledgement, *self._on_interactive_result(pending, frame.outcome, now))
+        return (acknowledgement, *self._on_result(pending, frame.outcome, now))
 
-    def _progressed(self, frame: Progressed, now: float) -> Effects:
-        """Show live output to the requests that asked for it, unless they saw a later attempt's (W13).
+    def _on_result(self, pending: PendingJob, result: JobResult, now: float) -> Effects:
+        """Respond to the job's clients. Of a nondeterministic program, only one gets this run."""
+        arrived_at = pending.deadline - self._request_timeout_s(pending.job.program)
+        result = with_queue_time(result, now - arrived_at)
+        if pending.cache_key is not None and pending.may_cache:
+            self._cache.put(pending.cache_key, result, now)
+        detached = self._detach_if_nondeterministic(pending, result)
+        responses = self._respond(pending, result)
+        return (*responses, *self._run_separately(detached, pending.job.program, now))
 
-        Output that is dropped here does no harm.
+    def _on_interactive_result(self, pending: PendingJob, result: JobResult, now: float) -> Effects:
+        """Respond to the client; only a program that never had input is cached (D5)."""
+        output, result = self._dialogues.finish(pending.job.id, result, now)
+        had_input = self._dialogues.had_input(pending.job.id)
+        if pending.cache_key is not None and pending.may_cache and not had_input:
+            self._cache.put(pending.cache_key, result, now)
+        return (*output, *self._respond(pending, result))
+
+    def _on_progress(self, frame: Progressed, now: float) -> Effects:
+        """Stream live output to the requests that asked for it, unless they saw a later dispatch's.
+
+        Dropping live output does no harm, because the result has all of it (W13).
         """
-        pending = self._jobs.get(frame.key.job)
+        pending = self._table.jobs.get(frame.key.job)
         if pending is None or frame.epoch < self._epoch:
             return ()
         if pending.job.interactive:
             return self._dialogues.on_progress(frame, now)
-        if not pending.watchers:
+        dispatch = (frame.key.epoch, frame.key.attempt)
+        if not pending.watchers or dispatch < pending.streamed_dispatch:
             return ()
-        attempt = (frame.key.epoch, frame.key.attempt)
-        if attempt < pending.shown:
-            return ()
-        pending.shown = attempt
-        # Coalesced requests must not see the output of a run that will not be theirs (C4).
-        compiled = JobResult(Verdict.OK, compilation=frame.compilation)
-        varies = pending.key is not None and self._cache.requires_separate_runs(pending.key, compiled)
-        others = self._separate(pending) if varies else ()
-        steps: list[Effect] = [StreamProgress(tuple(pending.watchers), frame)] if pending.watchers else []
-        for event, deadline in others:
-            steps.extend(self._run_alone(event, pending.job.program, now, deadline))
-        return tuple(steps)
+        pending.streamed_dispatch = dispatch
+        # Requests that joined must not see the output of a run that will not be theirs.
+        result_so_far = JobResult(Verdict.OK, compilation=frame.compilation)
+        detached = self._detach_if_nondeterministic(pending, result_so_far)
+        output = (StreamProgress(tuple(pending.watchers), frame),) if pending.watchers else ()
+        return (*output, *self._run_separately(detached, pending.job.program, now))
 
-    def _note_locations(self, frame: Placed) -> Effects:
+    def _detach_if_nondeterministic(
+        self, pending: PendingJob, result: JobResult
+    ) -> list[tuple[RequestArrived, float]]:
+        if pending.cache_key is None or not self._cache.requires_separate_runs(pending.cache_key, result):
+            return []
+        return self._table.detach_joined_requests(pending)
+
+    def _on_locations(self, frame: Placed) -> None:
         """Remember which worker has which job, in case this worker and the leader are lost together (W6)."""
-        if frame.epoch < self._epoch:
-            self._stale += 1
-            return ()
-        for job, place in frame.jobs:
-            if (pending := self._jobs.get(job)) is not None:
-                pending.location = place
+        for job, location in frame.jobs:
+            if (pending := self._table.jobs.get(job)) is not None:
+                pending.location = location
+
+    def _on_offers(self, frame: Offers, now: float) -> Effects:
+        """Record the workers' JDKs and libraries, and complete the jobs that waited for them."""
+        self._inventory.on_offers(frame.offers, now)
+        self._publish_inventory()
+        effects: list[Effect] = []
+        for pending in tuple(self._table.jobs.values()):
+            if pending.state is PendingJobState.AWAITING_OFFERS:
+                effects.extend(self._complete_job(pending))
+        return (*effects, *self._sender.send_queued(now))
+
+    def _complete_job(self, pending: PendingJob) -> Effects:
+        """Fill in the JDK and libraries of a job that awaited the offers, or refuse it."""
+        pending.mark_completed()
+        program = self._inventory.complete(pending.job.program)
+        if isinstance(program, Refusal):
+            return self._respond(pending, program)
+        interactive = pending.job.interactive
+        needs = self._list_needs(program, interactive=interactive)
+        pending.job = msgspec.structs.replace(pending.job, program=program, needs=needs)
+        if pending.cache_key is not None:
+            key = self._compute_cache_key(program, pending.job.tenant, interactive=interactive)
+            self._table.change_cache_key(pending, key)
+        self._sender.requeue(pending)
         return ()
 
-    # --- time --------------------------------------------------------------------------------------
+    def _publish_inventory(self) -> None:
+        """Publish the changed inventory to `scan`, and set the timer for its next expiry."""
+        generation, _ = self._published_inventory
+        self._published_inventory = (generation + 1, copy.copy(self._inventory))
+        expiry = self._inventory.next_expiry()
+        if expiry is None:
+            self._timers.clear(timer_keys.OfferExpiry())
+        else:
+            self._timers.set(timer_keys.OfferExpiry(), expiry)
+
+    def _send_feed(self, feed: Feed) -> Effects:
+        """Send input only to a leader that was sent its job: an older release can't decode the frame (V3)."""
+        if self._table.jobs[feed.job].state is not PendingJobState.SENT:
+            return ()
+        return (self._sender.send_frame(msgspec.structs.replace(feed, epoch=self._epoch)),)
+
+    # --- timers ------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Effects:
-        """Respond to the clients whose deadline has passed (W4, W11)."""
-        steps: list[Effect] = []
+        """Handle the timers that are due."""
+        effects: list[Effect] = []
         while (key := self._timers.pop_due(now)) is not None:
-            kind, name = key
-            if key == _OFFERS:
-                self._inventory.expire(now)
-                self._watch_offers()
-            elif kind == "wait":
-                pending = self._jobs[str(name)]
-                steps.extend(self._answer(pending, self._waited(pending)))
-            else:
-                steps.extend(self._expire(int(name), now))
-        return (*steps, *self._dialogues.tick(now))
+            effects.extend(self._on_timer(key, now))
+        return (*effects, *self._dialogues.tick(now))
 
     def next_deadline(self) -> float | None:
-        """When `tick` has something to do."""
-        deadline = self._timers.next_deadline()
-        poll = self._dialogues.next_deadline()
-        return deadline if poll is None or (deadline is not None and deadline < poll) else poll
+        """Return when `tick` has something to do."""
+        return find_earliest(self._timers.next_deadline(), self._dialogues.next_deadline())
+
+    def _on_timer(self, key: timer_keys.GatewayTimerKey, now: float) -> Effects:
+        match key:
+            case timer_keys.RequestDeadline():
+                return self._on_request_deadline(key.request, now)
+            case timer_keys.SendTimeout():
+                pending = self._table.jobs[key.job]
+                return self._respond(pending, self._sender.explain_timeout(pending))
+            case timer_keys.OfferExpiry():
+                self._inventory.expire(now)
+                self._publish_inventory()
+        return ()
+
+    def _on_request_deadline(self, request: int, now: float) -> Effects:
+        """Respond to a client that has waited long enough; others may go on waiting for the same job."""
+        self._counters.expired += 1
+        pending = self._table.get_job_of(request)
+        if pending.job.interactive:
+            timeout_s = self._settings.dialogues.total_s
+        else:
+            timeout_s = self._request_timeout_s(pending.job.program)
+        expired = JobResult(Verdict.EXPIRED, f"no outcome within {timeout_s:g} s")
+        response = Respond(request, pending.job.id, add_retries(expired, pending.retries))
+        return (response, *self._drop_request(request, now))
+
+    # --- the end of requests and jobs --------------------------------------------------------------
+
+    def _refuse(self, event: RequestArrived, refusal: Refusal) -> Effects:
+        self._counters.refused += 1
+        return (Respond(event.request, event.job_id, refusal),)
+
+    def _refuse_queue_full(self, event: RequestArrived) -> Effects:
+        return self._refuse(event, refusals.refuse_queue_full(len(self._table.job_by_request)))
+
+    def _respond(self, pending: PendingJob, response: JobResult | Refusal) -> Effects:
+        """Respond to each client that waits for a job, and remove the job, so that none gets a second one."""
+        requests = tuple(pending.requests)
+        self._remove_job(pending)
+        if isinstance(response, Refusal):
+            self._counters.refused += len(requests)
+            quotes_request = response.reason is RefusalReason.UNSUPPORTED
+            summary = f"refused, {response.reason}:{PRIVATE if quotes_request else ' '}{response.message}"
+        else:
+            self._counters.answered += len(requests)
+            summary = f"answered: {describe_verdict(response)}"
+        responses = tuple(Respond(request, pending.job.id, response) for request in requests)
+        return (*responses, self._log(f"job {pending.job.id[:8]} {summary}"))
+
+    def _drop_request(self, request: int, now: float) -> Effects:
+        """Remove a request, and cancel its job if no other request waits for that."""
+        pending = self._table.get_job_of(request)
+        self._table.remove_request(request)
+        if pending.requests:
+            return ()
+        self._remove_job(pending)
+        log = self._log(f"job {pending.job.id[:8]}: nobody waits for it any longer")
+        return (log, *self._sender.cancel(pending, now))
+
+    def _remove_job(self, pending: PendingJob) -> None:
+        self._table.remove_job(pending)
+        self._sender.remove(pending)
+        self._dialogues.close(pending.job.id)
+
+    # --- inspection --------------------------------------------------------------------------------
 
     def snapshot(self) -> RequestsSnapshot:
-        """Figures for people and metrics."""
+        """Return the figures for status and metrics."""
         return RequestsSnapshot(
             offers=self._inventory.offers,
             default_java=self._inventory.default_java,
-            requests=len(self._job_of),
-            jobs=len(self._jobs),
-            bytes=self._bytes.held,
-            connected=self._channel is not None,
-            draining=self._draining,
-            answered=self._answered,
-            refused=self._refused,
-            expired=self._expired,
-            shared=self._joined,
-            stale=self._stale,
-            late=self._late,
+            requests=len(self._table.job_by_request),
+            jobs=len(self._table.jobs),
+            bytes=self._table.bytes,
+            connected=self._sender.is_connected,
+            draining=self._is_stopping,
+            answered=self._counters.answered,
+            refused=self._counters.refused,
+            expired=self._counters.expired,
+            shared=self._counters.shared,
+            stale=self._counters.stale,
+            late=self._counters.late,
             cache=self._cache.snapshot(),
             dialogues=len(self._dialogues),
             restarts=self._dialogues.restarts,
         )
 
     def validate(self) -> None:
-        """Assert the invariants of the class."""
+        """Assert the invariants of all parts."""
         self._cache.validate()
-        assert Counter(self._jobs[job].tenant for job in self._job_of.values()) == self._places.holders
-        assert self._places.held <= self._places.capacity
-        self._places.validate()
-        self._bytes.validate()
-        assert self._bytes.held == sum(pending.size for pending in self._jobs.values())
-        waiting = {request: job for job, pending in self._jobs.items() for request in pending.requests}
-        assert waiting == self._job_of, "each request waits for exactly one job"
-        for job, pending in self._jobs.items():
-            assert pending.requests, "a job that nobody waits for"
-            unsent = self._channel is None or job in self._unsent
-            assert (("wait", job) in self._timers) == unsent, "nothing may hang (W11)"
-        assert not self._unsent or self._channel is not None
-        assert self._unsent.peek(self._leader_takes) is None or not self._window.is_open
-        assert not self._cancellations or self._channel is None, "a leader is there to be told (W9)"
-        self._unsent.validate()
-        assert all(("deadline", request) in self._timers for request in self._job_of)
-        assert set(self._shared.values()) <= self._jobs.keys()
-        self._dialogues.validate({job for job, pending in self._jobs.items() if pending.job.interactive})
-
-    # --- interactive jobs --------------------------------------------------------------------------
-
-    def _open_dialogue(
-        self, event: RequestArrived, program: Program, key: CacheKey | None, now: float
-    ) -> Effects:
-        if self._channel is not None and INTERACTIVE not in self._leader_features:
-            # Terminals and the page ask for every program, and then fall back: waiting would delay each run.
-            return self._refuse(event, refusals.refuse_old_leader((INTERACTIVE,)))
-        if refusal := self._dialogues.check_capacity(event):
-            return self._refuse(event, refusal)
-        self._dialogues.open(event, now)
-        return self._open(event, program, key, now, now + self._work.dialogues.total_s)
-
-    def _end_dialogue(self, pending: PendingJob, outcome: JobResult, now: float) -> Effects:
-        """Respond to the client; only a program that never had input is cached (D5)."""
-        keep = any(waiting.keep for waiting in pending.requests.values())
-        shown, outcome = self._dialogues.finish(pending.job.id, outcome, now)
-        if pending.key is not None and keep and not self._dialogues.had_input(pending.job.id):
-            self._cache.put(pending.key, outcome, now)
-        return (*shown, *self._answer(pending, outcome))
-
-    def _send_feed(self, feed: Feed) -> Effects:
-        """Send a frame if the leader was given its job, and so knows this kind of frame (V3)."""
-        if self._channel is None or feed.job in self._unsent:
-            return ()
-        return (self._to_leader(msgspec.structs.replace(feed, epoch=self._epoch)),)
-
-    # --- jobs --------------------------------------------------------------------------------------
-
-    def _refuse(self, event: RequestArrived, refusal: Refusal) -> Effects:
-        self._refused += 1
-        return (Respond(event.request, event.job_id, refusal),)
-
-    def _has_room(self, event: RequestArrived) -> bool:
-        new = event.job_id not in self._jobs
-        if new and not self._bytes.admits(event.tenant[:TENANT_MAX], program_bytes(event.program)):
-            return False
-        return self._places.admits(event.tenant[:TENANT_MAX])
-
-    def _to_share(self, key: CacheKey | None, event: RequestArrived, now: float) -> str | None:
-        """An equal job of this tenant in flight (C4), unless too little is left of its deadline.
-
-        Other tenants don't share it, because it waits in its tenant's queue and may be refused there (W4). A
-        client that wants live output shares only a job that reports it, and only before its run began (W13).
-        A program that brings uploads along shares none: the other job may be one that lacks them.
-        """
-        if key is None or not event.use_cache or event.program.contents or self._cache.is_known_to_vary(key):
-            return None
-        job = self._shared.get((key, event.tenant[:TENANT_MAX]))
-        until = now + SHARE_LEAST * self._request_timeout_s(event.program)
-        return job if job is not None and self._jobs[job].may_be_joined(until, event.progress) else None
-
-    def _join(self, job: str, event: RequestArrived, deadline: float) -> Effects:
-        """Let a request wait for a job that is in flight (C4), or whose id the client repeated (W1)."""
-        pending = self._jobs[job]
-        interactive = event.interactive or pending.job.interactive
-        if interactive or (event.job_id == job and event.program != pending.asked):
-            text = "this job id is in use for another program: send a new idempotency key"
-            return (Respond(event.request, job, JobResult(Verdict.INTERNAL_ERROR, text)),)
-        self._joined += 1
-        self._wait(pending, event, deadline)
-        return ()
-
-    def _open(
-        self, event: RequestArrived, program: Program, key: CacheKey | None, now: float, deadline: float
-    ) -> Effects:
-        size = program_bytes(program)
-        incomplete = not self._inventory.is_known and (event.scan or self.scan(program)).incomplete
-        job = Job(
-            event.job_id,
-            self._me,
-            program,
-            event.progress,
-            self._needs(program, event.interactive),
-            tenant=_owner_of(event),
-            worker=event.worker,
-        )
-        tenant = event.tenant[:TENANT_MAX]
-        share = min(max(event.share, 1), SHARE_MAX)
-        if event.interactive:
-            job = msgspec.structs.replace(job, progress=True, interactive=True)
-        wait_until = now + (event.queue_s or self._work.queue_timeout_s)
-        pending = PendingJob(
-            job, event.program, incomplete, key, {}, deadline, wait_until, size, tenant, share
-        )
-        pending.lease = event.lease
-        pending.is_client_retry = event.is_client_retry
-        self._jobs[job.id] = pending
-        self._cancellations.discard(job.id)
-        self._bytes.take(tenant, size)
-        if key is not None and event.use_cache and not event.interactive:
-            self._shared[key, tenant] = job.id
-        self._wait(pending, event, deadline)
-        if self._channel is not None and self._window.is_open and self._leader_takes(self._kind(pending)):
-            return self._submit(pending, now)
-        self._let_wait(pending)
-        return ()
-
-    def _needs(self, program: Program, interactive: bool) -> Features:
-        needs = list_needs(program, self._inventory.default_java)
-        return (*needs, INTERACTIVE) if interactive else needs
-
-    def _on_offers(self, frame: Offers, now: float) -> Effects:
-        """Learn what the workers have, and complete the jobs that waited for that."""
-        if frame.epoch < self._epoch:
-            self._stale += 1
-            return ()
-        self._inventory.on_offers(frame.offers, now)
-        self._watch_offers()
-        steps: list[Effect] = []
-        for pending in [pending for pending in self._jobs.values() if pending.incomplete]:
-            steps.extend(self._complete(pending))
-        return (*steps, *self._send_waiting(now))
-
-    def _watch_offers(self) -> None:
-        """Publish the changed inventory, and set the timer for the offers that nobody reports any longer."""
-        self._published = self._published[0] + 1, copy.copy(self._inventory)
-        lapse = self._inventory.next_expiry()
-        if lapse is None:
-            self._timers.clear(_OFFERS)
-        else:
-            self._timers.set(_OFFERS, lapse)
-
-    def _complete(self, pending: PendingJob) -> Effects:
-        """Fill in what a waiting job's program leaves out; a job that was sent stays as it is."""
-        pending.incomplete = False
-        if pending.sent:
-            return ()
-        program = self._inventory.complete(pending.job.program)
-        if isinstance(program, Refusal):
-            return self._answer(pending, program)
-        needs = self._needs(program, pending.job.interactive)
-        pending.job = msgspec.structs.replace(pending.job, program=program, needs=needs)
-        if pending.key is not None:
-            before = pending.key, pending.tenant
-            pending.key = self._key(program, pending.job.tenant, pending.job.interactive)
-            if self._shared.get(before) == pending.job.id:
-                del self._shared[before]
-                self._shared.setdefault((pending.key, pending.tenant), pending.job.id)
-        self._unsent.discard(pending.job.id)
-        self._let_wait(pending)
-        return ()
-
-    def _separate(self, pending: PendingJob) -> list[tuple[RequestArrived, float]]:
-        """Take the requests that need runs of their own from this job; return each with its deadline (C4).
-
-        Requests with one job id, such as those that repeat an idempotency key, stay together.
-        """
-        ids = [waiting.job_id for waiting in pending.requests.values()]
-        owner = pending.job.id if pending.job.id in ids else ids[0]
-        others = []
-        for request, waiting in tuple(pending.requests.items()):
-            if waiting.job_id != owner:
-                event = RequestArrived(
-                    request,
-                    waiting.job_id,
-                    pending.asked,
-                    tenant=pending.tenant,
-                    share=waiting.share,
-                    progress=request in pending.watchers,
-                    owner=pending.job.tenant,
-                )
-                others.append((event, waiting.deadline))
-                del pending.requests[request]
-                pending.watchers.pop(request, None)
-                self._forget_request(request)
-        return others
-
-    def _run_alone(self, event: RequestArrived, program: Program, now: float, deadline: float) -> Effects:
-        """Give a request a job that only requests with the same job id share."""
-        if event.job_id in self._jobs:
-            return self._join(event.job_id, event, deadline)
-        if not self._has_room(event):
-            return self._refuse(event, refusals.refuse_queue_full(len(self._job_of)))
-        return self._open(event, program, None, now, deadline)
-
-    def _wait(self, pending: PendingJob, event: RequestArrived, deadline: float) -> None:
-        pending.requests[event.request] = Waiting(event.job_id, deadline, event.keep, event.share)
-        if event.progress:
-            pending.watchers[event.request] = None
-        self._job_of[event.request] = pending.job.id
-        self._places.take(pending.tenant)
-        self._timers.set(("deadline", event.request), deadline)
-
-    def _let_wait(self, pending: PendingJob) -> None:
-        """Let a job wait for a leader, or until that has read earlier jobs; fair queuing (W11, W14)."""
-        if self._channel is not None:
-            self._unsent.push(pending.job.id, pending.tenant, pending.share, self._kind(pending))
-        self._timers.set(("wait", pending.job.id), pending.wait_until)
-
-    def _send_waiting(self, now: float) -> Effects:
-        """Send waiting jobs to the leader while flow control allows it."""
-        steps: list[Effect] = []
-        while self._window.is_open and (job := self._unsent.peek(self._leader_takes)) is not None:
-            self._unsent.take(job)
-            pending = self._jobs[job]
-            self._timers.clear(("wait", pending.job.id))
-            steps.extend(self._submit(pending, now))
-        return tuple(steps)
-
-    def _submit(self, pending: PendingJob, now: float) -> Effects:
-        """Send a job to the leader, which from now on decides how long it waits (W4)."""
-        submit = self._to_leader(submission_of(pending, now, self._work.collect_s))
-        pending.sent = True
-        ping = self._window.record_sent(pending.size)
-        return (submit,) if ping is None else (submit, self._to_leader(ping))
-
-    def _answer(self, pending: PendingJob, result: JobResult | Refusal) -> Effects:
-        """Give the one response to each client that waits for this job (W8)."""
-        requests = tuple(pending.requests)
-        for request in requests:
-            self._forget_request(request)
-        self._forget_job(pending)
-        if isinstance(result, Refusal):
-            self._refused += len(requests)
-            quotes_request = result.reason is RefusalReason.UNSUPPORTED
-            word = f"refused, {result.reason}:{PRIVATE if quotes_request else ' '}{result.message}"
-        else:
-            self._answered += len(requests)
-            word = f"answered: {describe_verdict(result)}"
-        log = self._log(f"job {pending.job.id[:8]} {word}")
-        return (*(Respond(request, pending.job.id, result) for request in requests), log)
-
-    def _expire(self, request: int, now: float) -> Effects:
-        """Respond to a client that has waited long enough; others may go on waiting for the same job (W4)."""
-        self._expired += 1
-        job = self._job_of[request]
-        asked = self._jobs[job].job
-        limit_s = (
-            self._work.dialogues.total_s if asked.interactive else self._request_timeout_s(asked.program)
-        )
-        text = f"no outcome within {limit_s:g} s"
-        answer = Respond(request, job, add_retries(JobResult(Verdict.EXPIRED, text), self._jobs[job].retries))
-        return (answer, *self._leave(request, now))
-
-    def _leave(self, request: int, now: float) -> Effects:
-        pending = self._jobs[self._job_of[request]]
-        del pending.requests[request]
-        pending.watchers.pop(request, None)
-        self._forget_request(request)
-        if pending.requests:
-            return ()
-        self._forget_job(pending)
-        log = self._log(f"job {pending.job.id[:8]}: nobody waits for it any longer")
-        if pending.sent:
-            self._cancellations.add(pending.job.id)
-        return (log, *self._send_cancellations(now))
-
-    def _send_cancellations(self, now: float) -> Effects:
-        """Send the cancellations to the leader; without one, later, as the next may be the same node (W9)."""
-        jobs = self._cancellations.take(now) if self._channel is not None else ()
-        return (self._to_leader(Withdraw(jobs)),) if jobs else ()
-
-    def _request_timeout_s(self, program: Program) -> float:
-        return request_timeout_s(program, self._work.deadline_s)
-
-    def _follow(self, epoch: Epoch) -> None:
-        if epoch > self._epoch:
-            self._epoch = epoch
-            self._cache.clear()
-
-    def _channel_lost(self, now: float) -> None:
-        """Handle a lost channel: the last cancellations are sent again, and waiting begins anew (W9, W11)."""
-        self._cancellations.on_channel_lost(now)
-        self._inventory.on_leader_lost(now)
-        self._watch_offers()
-        for pending in self._jobs.values():
-            pending.wait_until = now + self._work.queue_timeout_s
-
-    def _kind(self, pending: PendingJob) -> Features:
-        """Needs that a leader must meet: features of its release, and perhaps that it reports the offers."""
-        features = tuple(need for need in pending.job.needs if not is_runtime_need(need))
-        return (*features, _INCOMPLETE) if pending.incomplete and not pending.sent else features
-
-    def _leader_takes(self, kind: Features) -> bool:
-        """Whether jobs of this kind can be sent: a leader drops what it does not know.
-
-        No job waits for the offers of the workers under a leader whose release does not report them.
-        """
-        if _INCOMPLETE in kind:
-            return RUNTIMES not in self._leader_features and self._leader_features.issuperset(kind[:-1])
-        return self._leader_features.issuperset(kind)
-
-    def _waited(self, pending: PendingJob) -> Refusal:
-        if self._channel is None:
-            return refusals.refuse_no_leader(self._why, self._work.queue_timeout_s)
-        kind = self._kind(pending)
-        if self._leader_takes(kind):
-            return refusals.refuse_slow_leader()
-        missing = tuple(need for need in kind if need not in {_INCOMPLETE, *self._leader_features})
-        return refusals.refuse_old_leader(missing) if missing else refusals.refuse_no_worker()
-
-    def _forget_request(self, request: int) -> None:
-        pending = self._jobs[self._job_of.pop(request)]
-        self._timers.clear(("deadline", request))
-        self._places.release(pending.tenant)
-
-    def _forget_job(self, pending: PendingJob) -> None:
-        del self._jobs[pending.job.id]
-        self._dialogues.close(pending.job.id)
-        self._bytes.release(pending.tenant, pending.size)
-        self._timers.clear(("wait", pending.job.id))
-        self._unsent.discard(pending.job.id)
-        if pending.key is not None and self._shared.get((pending.key, pending.tenant)) == pending.job.id:
-            del self._shared[pending.key, pending.tenant]
-
-    def _to_leader(self, frame: Frame) -> SendFrame:
-        assert self._channel is not None
-        return SendFrame(self._channel, frame)
+        self._table.validate()
+        self._sender.validate()
+        interactive_jobs = {job for job, pending in self._table.jobs.items() if pending.job.interactive}
+        self._dialogues.validate(interactive_jobs)
 
     def _log(self, text: str) -> Log:
         return Log(Level.VERBOSE, f"{self._me}: {text}")
+
+
+def _get_cache_owner(event: RequestArrived) -> str:
+    """Return the tenant whose caches a request uses (C5)."""
+    owner = event.tenant if event.owner is None else event.owner
+    return owner[:TENANT_MAX] or ANONYMOUS
+
+
+def _record_loss(pending: PendingJob, frame: LossCounted) -> None:
+    """Keep the leader's count of lost workers and its list of retries for the next leader (W6, W16)."""
+    pending.losses = max(pending.losses, frame.losses)
+    pending.retries = frame.retries or pending.retries
+    if pending.location is not None and pending.location.node == frame.worker:
+        pending.location = None

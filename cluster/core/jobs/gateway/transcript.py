@@ -60,7 +60,7 @@ class Transcript:
         self.has_diverged = False
 
     def add_output(self, stream: Stream, offset: int, data: bytes) -> Output | None:
-        """Add output that leaves no gap after the received bytes. Return the part that is new to the client."""
+        """Add output that leaves no gap after the received bytes. Return the part that is new."""
         received = self._received[stream]
         shown = self._shown[stream]
         data = data[received.length - offset :]

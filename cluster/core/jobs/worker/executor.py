@@ -1,4 +1,4 @@
-"""The worker's side of work: its runs, its stored results, and which leader it obeys (W2, W5, W10, L6).
+"""The worker's event handlers: its runs, its stored results, and which leader it obeys (W2, W5, W10, L6).
 
 The executor lives as long as its node. Losing the leader changes nothing here: jobs run on, results stay
 until a leader releases them, and the next HELLO lists both.
@@ -27,14 +27,18 @@ from cluster.core.effects import (
     StopRun,
 )
 from cluster.core.events import OWN_CHANNEL, ChannelId, RunProgressed
+from cluster.core.jobs.handshake import WorkerState
+from cluster.core.jobs.worker import timer_keys
+from cluster.core.jobs.worker.active_run import ActiveRun, RunState, SlotState
 from cluster.core.jobs.worker.deadline import compute_run_timeout, mark_expired
+from cluster.core.jobs.worker.drain import Drain, StopState
 from cluster.core.jobs.worker.result_store import ResultStore, StoredRunResult
 from cluster.core.shared.sizes import result_bytes
-from cluster.core.shared.timers import Timers
+from cluster.core.shared.timers import Timers, find_earliest
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId
 from cluster.wire.dialogues import SlotUse
 from cluster.wire.features import FEATURES
-from cluster.wire.jobs import JobResult, Verdict, describe_verdict
+from cluster.wire.jobs import Job, JobResult, Verdict, describe_verdict
 from cluster.wire.messages import (
     Assign,
     CancelRun,
@@ -51,33 +55,8 @@ from cluster.wire.messages import (
 )
 from cluster.wire.runtimes import NO_OFFER, Offer, collect_capabilities
 
-
-@attrs.define
-class Run:
-    """One job that the runner has.
-
-    Attributes:
-        key: the newest attempt that its result belongs to; began: the attempt that started it.
-        deadline: when it is stopped.
-        inputs: with how many inputs the program is run.
-        token: the write that its start waits for, or waited for; None when it did not have to wait (N4).
-        stop: the write that its stop waits for, which comes after that of its start.
-        cancelled: its result is wanted no longer.
-        expired: it was stopped at its deadline.
-        interactive: its client sends input while it runs.
-        is_query: it needs no slot (Q2).
-    """
-
-    key: DispatchKey
-    began: DispatchKey
-    deadline: float
-    inputs: int
-    token: int | None
-    stop: int | None = None
-    cancelled: bool = False
-    expired: bool = False
-    interactive: bool = False
-    is_query: bool = False
+SEEN_MAX = 10_000
+"""Dispatches that are remembered, so that none runs twice (W5)."""
 
 
 @attrs.frozen
@@ -85,9 +64,10 @@ class ExecutorSnapshot:
     """Figures for status and metrics.
 
     Attributes:
-        fenced: orders refused because of an older epoch (L6).
-        returned: jobs handed back unrun.
-        dropped: stored results that were dropped because of the limits of W5.
+        kept: stored results.
+        fenced: frames refused because their leader is outdated (L6).
+        returned: jobs handed back to the leader without a result.
+        dropped: stored results that were evicted because they were too many, too large or too old.
         strays: ends of runs that are unknown here.
         parked: those of `running` that hold no slot (D6, Q2).
     """
@@ -105,19 +85,23 @@ class ExecutorSnapshot:
     parked: int = 0
 
 
-SEEN_MAX = 10_000
-"""Attempts remembered so that none runs twice (W5)."""
+@attrs.define
+class _ExecutorCounters:
+    """Numbers of events since the start; see `ExecutorSnapshot`."""
 
-_DRAINED = ""
-"""The timer of the drain timeout; every other timer is named by a job's id, and none of these is empty."""
+    finished: int = 0
+    fenced: int = 0
+    returned: int = 0
+    strays: int = 0
 
 
 class Executor:
-    """The jobs that this node runs, and the results that it stores.
+    """Handles the leader's frames, and the events of the runner, which executes Java outside the core.
 
     Invariants: a job has at most one run; a job never has both a run and a stored result.
 
     Attributes:
+        slots: how many jobs the runner can take at once.
         offer: the JDKs and libraries of this host.
     """
 
@@ -125,67 +109,45 @@ class Executor:
         self._settings = settings
         self._me = me
         self._durable_state = durable_state
-        self._slots = 0
+        self.slots = 0
         self.offer = NO_OFFER
-        self._has = collect_capabilities(FEATURES, "", NO_OFFER)
+        self._capabilities = collect_capabilities(FEATURES, "", NO_OFFER)
+        self._reported_capacity = Slots(0)
         self._channel: ChannelId | None = None
-        self._runs: dict[str, Run] = {}
-        self._parked: set[str] = set()
-        self._suspended: dict[str, None] = {}
-        """Runs that were parked and wait for a slot, the oldest first. They come before new jobs (D6)."""
+        self._runs: dict[str, ActiveRun] = {}
+        self._suspended: dict[str, ActiveRun] = {}
+        """The runs that wait for a slot, the oldest first. They come before new jobs (D6)."""
         self._results = ResultStore(settings)
-        self._seen: OrderedDict[DispatchKey, None] = OrderedDict()
-        self._to_hand_back: deque[DispatchKey] = deque(maxlen=SEEN_MAX)
-        self._timers: Timers[str] = Timers()
-        self._draining = False
-        self._drained = False
-        """An operator has drained this node. Unlike `_draining`, this has no timeout and can be undone."""
-        self._capacity_told = Slots(0)
-        self._drain_over = False
-        self._finished = self._fenced = self._returned = self._strays = 0
+        self._seen_dispatches: OrderedDict[DispatchKey, None] = OrderedDict()
+        self._unsent_returns: deque[DispatchKey] = deque(maxlen=SEEN_MAX)
+        self._timers: Timers[timer_keys.WorkerTimerKey] = Timers()
+        self._drain = Drain()
+        self._counters = _ExecutorCounters()
 
-    # --- events from the node ----------------------------------------------------------------------
+    # --- the channel to the leader -----------------------------------------------------------------
 
-    def on_capacity_changed(self, slots: int, now: float) -> Effects:
-        """Set how many jobs the runner can take at once from now on."""
-        del now
-        if slots == self._slots:
-            return ()
-        self._slots = slots
-        return (*self._send_slots(), *self._resume())
-
-    def on_offer_changed(self, offer: Offer) -> Effects:
-        """Set which JDKs and libraries this host has from now on."""
-        if offer == self.offer:
-            return ()
-        self.offer = offer
-        self._has = collect_capabilities(FEATURES, "", offer)
-        return self._send_slots()
-
-    def _capacity(self) -> Slots:
-        return Slots(self._slots, self._refuses_jobs(), self.offer)
+    def prepare_hello(self) -> WorkerState:
+        """Return this worker's part of a HELLO. A change of capacity before the WELCOME is sent after it."""
+        self._reported_capacity = self._describe_capacity()
+        return WorkerState(
+            slots=self.slots,
+            running=tuple(run.key for run in self._runs.values() if not run.is_cancelled),
+            kept=self._results.keys(),
+            draining=self._drain.is_active,
+        )
 
     def on_welcome(self, channel: ChannelId, epoch: Epoch, now: float) -> Effects:
-        """Send a leader that accepted this node every stored result (W5).
-
-        The leader also learns which jobs were handed back meanwhile, and how many slots there are if that has
-        changed since HELLO.
-        """
+        """Send a leader that accepted this node every stored result, and what has changed since HELLO."""
         del now
         self._channel = channel
         self._results.on_connected(is_own_leader=channel == OWN_CHANNEL)
-        handed_back = tuple(self._to_leader(Returned(key)) for key in self._to_hand_back)
-        self._to_hand_back.clear()
-        news = self._send_slots() if self._capacity_told != self._capacity() else ()
+        returns = tuple(self._send_frame(Returned(key)) for key in self._unsent_returns)
+        self._unsent_returns.clear()
+        has_capacity_changed = self._reported_capacity != self._describe_capacity()
+        capacity = self._report_capacity() if has_capacity_changed else ()
         # HELLO does not say which runs are parked. No run has the number 0, so each only reports its state.
-        reports = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.interactive)
-        return news + handed_back + self._send_results() + reports
-
-    def prepare_hello(self) -> tuple[int, tuple[DispatchKey, ...], tuple[DispatchKey, ...], bool]:
-        """Slots, attempts running, attempts whose results are stored, draining: for HELLO (W2)."""
-        running = tuple(run.key for run in self._runs.values() if not run.cancelled)
-        self._capacity_told = self._capacity()  # a change before the WELCOME is sent after it
-        return self._slots, running, self._results.keys(), self._refuses_jobs()
+        polls = tuple(FeedRun(Feed(epoch, job, 0)) for job, run in self._runs.items() if run.is_interactive)
+        return (*capacity, *returns, *self._send_results(), *polls)
 
     def on_disconnected(self, now: float) -> Effects:
         """Handle the loss of the leader's channel; jobs and results stay (W2)."""
@@ -195,9 +157,11 @@ class Executor:
         return ()
 
     def on_pong(self, nonce: int) -> Effects:
-        """Note that the leader has read earlier results, and send the next ones (W14)."""
+        """Send more results, now that the leader has read earlier ones (W14)."""
         self._results.on_pong(nonce)
         return self._send_results()
+
+    # --- frames of the leader ----------------------------------------------------------------------
 
     def on_frame(
         self,
@@ -207,292 +171,294 @@ class Executor:
         frame: Assign | CancelRun | Recount | Feed | Release,
         now: float,
     ) -> Effects:
-        """Handle an order of the leader at the other end of `channel`."""
+        """Handle a frame of the leader at the other end of `channel`."""
         if isinstance(frame, Release):
             for job in frame.jobs:
                 self._results.remove(job)
             return ()
-        fence = self._durable_state.record
-        implausible = frame.epoch > fence.accepted + MAX_EPOCH_JUMP  # an accepted epoch can't be undone (N6)
-        another = frame.epoch == fence.fence_epoch and leader != fence.fence_leader
-        if frame.epoch < fence.fence_epoch or another or implausible:
-            self._fenced += 1
-            return self._durable_state.when_durable((SendFrame(channel, Fenced(fence.fence_epoch)),))
+        if self._is_fenced(leader, frame.epoch):
+            self._counters.fenced += 1
+            reply = SendFrame(channel, Fenced(self._durable_state.record.fence_epoch))
+            return self._durable_state.when_durable((reply,))
         if isinstance(frame, CancelRun):
-            return tuple(step for job in frame.jobs for step in self._cancel(job))
+            return tuple(effect for job in frame.jobs for effect in self._on_cancel(job))
         if isinstance(frame, Recount):
             return tuple(ResendProgress(job) for job in frame.jobs if job in self._runs)
         if isinstance(frame, Feed):
             return (FeedRun(frame),) if frame.job in self._runs else ()
-        return self._assign(channel, leader, leader_boot, frame, now)
+        return self._on_assign(channel, leader, leader_boot, frame, now)
 
-    def on_persist_failed(self, token: int, now: float) -> Effects:
-        """Handle a failed write: runs that waited for it never start, so their jobs are handed back (N4)."""
+    def _is_fenced(self, leader: NodeId, epoch: int) -> bool:
+        """Whether the fence, the newest leadership that this node has obeyed, rules this one out (L6)."""
+        record = self._durable_state.record
+        is_outdated = epoch < record.fence_epoch
+        is_second_leader = epoch == record.fence_epoch and leader != record.fence_leader
+        is_implausible = epoch > record.accepted + MAX_EPOCH_JUMP  # an accepted epoch can't be undone (N6)
+        return is_outdated or is_second_leader or is_implausible
+
+    def _on_assign(
+        self, channel: ChannelId, leader: NodeId, leader_boot: Boot, frame: Assign, now: float
+    ) -> Effects:
+        """Handle a dispatch. A higher epoch raises the fence, and no run starts before that is durable."""
+        effects = self._accept_or_hand_back(channel, frame, now)
+        if frame.epoch > self._durable_state.record.fence_epoch:
+            # Handing a job back does not depend on the record, and must not be lost with a write that fails.
+            immediate = tuple(effect for effect in effects if _is_hand_back(effect))
+            deferred = tuple(effect for effect in effects if not _is_hand_back(effect))
+            write = self._durable_state.fence(Epoch(frame.epoch), leader, leader_boot, then=deferred)
+            self._record_start_write((write,), frame.job.id)
+            return (write, *immediate)
+        if any(isinstance(effect, StartRun) for effect in effects):
+            effects = self._durable_state.when_durable(effects)
+            self._record_start_write(effects, frame.job.id)
+        return effects
+
+    def _accept_or_hand_back(self, channel: ChannelId, frame: Assign, now: float) -> Effects:
+        """Serve a dispatch from the job's run or stored result, else from a new run if that is possible."""
+        job = frame.job
+        key = DispatchKey(job.id, frame.epoch, frame.attempt)
+        if (run := self._runs.get(job.id)) is not None:
+            if run.is_cancelled:
+                return self._hand_back(channel, key)
+            run.key = _choose_newer(run.key, key)
+            return ()
+        if (stored := self._results.get(job.id)) is not None:
+            stored.key = _choose_newer(stored.key, key)
+            if self._results.is_unsent(job.id):
+                return ()  # the result will be sent anyway
+            return (SendFrame(channel, Finished(stored.key, stored.result)),)
+        if key in self._seen_dispatches or not self._can_start(job):
+            return self._hand_back(channel, key)
+        return self._start_run(key, frame, now)
+
+    def _can_start(self, job: Job) -> bool:
+        is_query = job.program.query is not None
+        has_capacity = self.slots > 0 if is_query else self.busy_slots < self.slots
+        # The leader may not have heard yet that a JDK or a library is gone.
+        meets_needs = self._capabilities.issuperset(job.needs)
+        return has_capacity and meets_needs and not self._drain.is_active
+
+    def _start_run(self, key: DispatchKey, frame: Assign, now: float) -> Effects:
+        self._seen_dispatches[key] = None
+        if len(self._seen_dispatches) > SEEN_MAX:
+            self._seen_dispatches.popitem(last=False)
+        self._runs[key.job] = ActiveRun(
+            key=key,
+            first_key=key,
+            input_count=len(frame.job.program.inputs),
+            is_interactive=frame.job.interactive,
+            is_query=frame.job.program.query is not None,
+        )
+        timeout_s = compute_run_timeout(frame.remaining_s)
+        self._timers.set(timer_keys.RunDeadline(key.job), now + timeout_s)
+        log = self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}")
+        return (log, StartRun(frame.job, timeout_s))
+
+    def _record_start_write(self, effects: Effects, job: str) -> None:
+        """Remember which write the start of `job` waits for."""
+        for effect in effects:
+            if isinstance(effect, Persist) and _starts_job(effect, job):
+                self._runs[job].start_write = effect.token
+
+    def _on_cancel(self, job: str) -> Effects:
+        """Stop and forget a job: no result of it is stored or sent (W9)."""
+        self._results.remove(job)
+        run = self._runs.get(job)
+        if run is None or run.is_cancelled:
+            return ()
+        return (*self._cancel_run(run), self._log(f"job {job[:8]} cancelled: stopping it"))
+
+    # --- events of the runner and the disk ---------------------------------------------------------
+
+    def on_capacity_changed(self, slots: int, now: float) -> Effects:
+        """Set how many jobs the runner can take at once from now on."""
         del now
-        lost = [job for job, run in self._runs.items() if run.token == token]
-        steps: list[Effect] = []
-        for job in lost:
-            run = self._runs.pop(job)
-            self._timers.clear(job)
-            steps.extend(self._hand_back(self._channel, run.key))
-        for job, run in self._runs.items():
-            if run.stop == token:
-                steps.extend(self._stop(job))
-        return (*steps, *self._resume())
+        if slots == self.slots:
+            return ()
+        self.slots = slots
+        return (*self._report_capacity(), *self._resume_suspended())
+
+    def on_offer_changed(self, offer: Offer) -> Effects:
+        """Set which JDKs and libraries this host has from now on."""
+        if offer == self.offer:
+            return ()
+        self.offer = offer
+        self._capabilities = collect_capabilities(FEATURES, "", offer)
+        return self._report_capacity()
 
     def on_run_progressed(self, event: RunProgressed) -> Effects:
         """Send a run's live output to the leader, if there is one; it is not stored (W13)."""
         run = self._runs.get(event.job)
         if run is None:
             return ()
-        resumed = () if event.dialogue is None else self._note_slot(event.job, event.dialogue.slot)
-        if run.cancelled or self._channel is None:
+        resumed = () if event.dialogue is None else self._on_slot_use(run, event.dialogue.slot)
+        if run.is_cancelled or self._channel is None:
             return resumed
-        return (
-            *resumed,
-            self._to_leader(
-                Progress(run.began, event.compilation, event.pieces, event.dialogue, event.results)
-            ),
-        )
+        progress = Progress(run.first_key, event.compilation, event.pieces, event.dialogue, event.results)
+        return (*resumed, self._send_frame(progress))
 
     def on_run_finished(self, job: str, result: JobResult, now: float) -> Effects:
         """Store the result of a finished run, and send it if there is a leader (W5)."""
-        run = self._runs.pop(job, None)
+        run = self._runs.get(job)
         if run is None:
-            self._strays += 1
+            self._counters.strays += 1
             return ()
-        self._timers.clear(job)
-        resumed = self._note_slot(job, None)
-        if run.cancelled:
+        self._remove_run(job)
+        resumed = self._resume_suspended()
+        if run.is_cancelled:
             return (*resumed, *self._hand_back(self._channel, run.key))
-        if run.expired and result.verdict is Verdict.CANCELLED:
-            result = mark_expired(result, run.inputs)
+        if run.has_expired and result.verdict is Verdict.CANCELLED:
+            result = mark_expired(result, run.input_count)
         result = msgspec.structs.replace(result, worker=self._me)
-        self._finished += 1
-        self._results.add(StoredRunResult(run.key, result, now, result_bytes(result)))
+        self._counters.finished += 1
+        stored = StoredRunResult(key=run.key, result=result, stored_at=now, size=result_bytes(result))
+        self._results.add(stored)
         log = self._log(f"finished job {job[:8]}: {describe_verdict(result)}")
-        return (log, *resumed, *self._send_results(), *self._make_room(now))
+        return (log, *resumed, *self._send_results(), *self._evict_results(now))
 
     def on_run_not_started(self, job: str, now: float) -> Effects:
-        """Hand back a job that this host can't run now: another may be able to (W10)."""
+        """Hand back a job that this host can't run now: another may be able to."""
         run = self._runs.get(job)
-        if run is not None and run.expired:
-            return self.on_run_finished(job, JobResult(Verdict.CANCELLED), now)
         if run is None:
-            self._strays += 1
+            self._counters.strays += 1
             return ()
-        del self._runs[job]
-        self._timers.clear(job)
+        if run.has_expired:
+            return self.on_run_finished(job, JobResult(Verdict.CANCELLED), now)
+        self._remove_run(job)
         log = self._log(f"job {job[:8]} can't be run here now")
-        return (*self._note_slot(job, None), *self._hand_back(self._channel, run.key), log)
+        return (*self._resume_suspended(), *self._hand_back(self._channel, run.key), log)
+
+    def on_persist_failed(self, token: int, now: float) -> Effects:
+        """Handle a failed write: runs that waited for it never start, so their jobs are handed back (N4)."""
+        del now
+        effects: list[Effect] = []
+        for job, run in tuple(self._runs.items()):
+            if run.start_write == token:
+                self._remove_run(job)
+                effects.extend(self._hand_back(self._channel, run.key))
+        for run in self._runs.values():
+            if run.stop_write == token:
+                effects.extend(self._stop_run(run))
+        return (*effects, *self._resume_suspended())
+
+    # --- draining ----------------------------------------------------------------------------------
 
     def drain(self, now: float) -> Effects:
-        """Take nothing new and finish what runs, for `drain_s` at most (W10)."""
-        if self._draining:
+        """Begin the node's stop: take no new jobs, and finish those that run, for `drain_s` at most (W10)."""
+        if self._drain.stop_state is not StopState.RUNNING:
             return ()
-        self._draining = True
-        self._timers.set(_DRAINED, now + self._settings.drain_s)
-        return self._send_slots()
+        self._drain.begin_stop()
+        self._timers.set(timer_keys.DrainTimeout(), now + self._settings.drain_s)
+        return self._report_capacity()
 
     def set_drained(self, *, drained: bool) -> Effects:
-        """Take no new jobs and finish those that run, or take jobs again."""
-        if drained == self._drained:
+        """Follow an operator's order to take no new jobs, or to take jobs again."""
+        if drained == self._drain.is_ordered_by_operator:
             return ()
-        self._drained = drained
-        return self._send_slots()
-
-    def _refuses_jobs(self) -> bool:
-        return self._draining or self._drained
+        self._drain.is_ordered_by_operator = drained
+        return self._report_capacity()
 
     @property
     def is_idle(self) -> bool:
         """Whether the process may exit: no run or stored result is left, or draining took too long (W10)."""
-        return self._drain_over or not (self._runs or len(self._results))
+        has_work = len(self._runs) > 0 or len(self._results) > 0
+        return not has_work or self._drain.stop_state is StopState.TIMED_OUT
+
+    # --- timers ------------------------------------------------------------------------------------
 
     def tick(self, now: float) -> Effects:
-        """Stop runs past their deadline, drop results that are too old, end a drain that takes too long."""
-        steps: list[Effect] = []
-        while (job := self._timers.pop_due(now)) is not None:
-            if job == _DRAINED:
-                steps.extend(self._end_drain())
-            elif job in self._runs:
-                self._runs[job].expired = True
-                steps.extend(self._stop(job))
-                steps.append(self._log(f"job {job[:8]} passed its deadline: stopping it"))
-        steps.extend(self._make_room(now))
-        return tuple(steps)
+        """Handle the timers that are due, and evict results that are too old."""
+        effects: list[Effect] = []
+        while (key := self._timers.pop_due(now)) is not None:
+            effects.extend(self._on_timer(key))
+        return (*effects, *self._evict_results(now))
 
     def next_deadline(self) -> float | None:
-        """When `tick` has something to do."""
-        deadline = self._timers.next_deadline()
-        expiry = self._results.next_deadline()
-        if deadline is None or expiry is None:
-            return expiry if deadline is None else deadline
-        return min(deadline, expiry)
+        """Return when `tick` has something to do."""
+        return find_earliest(self._timers.next_deadline(), self._results.next_deadline())
 
-    def load(self) -> tuple[int, int]:
-        """Slots, and how many of them are busy."""
-        return self._slots, self._busy()
+    def _on_timer(self, key: timer_keys.WorkerTimerKey) -> Effects:
+        match key:
+            case timer_keys.RunDeadline():
+                return self._on_run_deadline(key.job)
+            case timer_keys.DrainTimeout():
+                return self._on_drain_timeout()
+        return ()
 
-    @property
-    def waiting(self) -> int:
-        """Interactive programs that hold no slot (D6)."""
-        return len(self._parked) + len(self._suspended)
-
-    def snapshot(self) -> ExecutorSnapshot:
-        """Figures for people and metrics."""
-        return ExecutorSnapshot(
-            slots=self._slots,
-            running=tuple(run.key for run in self._runs.values()),
-            kept=len(self._results),
-            kept_bytes=self._results.bytes,
-            draining=self._refuses_jobs(),
-            finished=self._finished,
-            fenced=self._fenced,
-            returned=self._returned,
-            dropped=self._results.dropped,
-            strays=self._strays,
-            parked=len(self._runs) - self._busy(),
-        )
-
-    def validate(self) -> None:
-        """Assert the invariants of the class."""
-        assert not any(job in self._results for job in self._runs), "running and finished at once (W5)"
-        self._results.validate()
-        assert len(self._seen) <= SEEN_MAX
-        assert self._parked | self._suspended.keys() <= self._runs.keys()
-        assert self._parked.isdisjoint(self._suspended)
-        assert not self._suspended or self._busy() >= self._slots, "a run waits beside a free slot (D6)"
-        for job, run in self._runs.items():
-            assert run.key.job == job
-            assert run.key.epoch <= self._durable_state.record.fence_epoch, (
-                "runs for an epoch above its fence (L6)"
-            )
-            assert job in self._timers or run.expired or run.cancelled
-
-    # --- orders ------------------------------------------------------------------------------------
-
-    def _assign(
-        self, channel: ChannelId, leader: NodeId, leader_boot: Boot, frame: Assign, now: float
-    ) -> Effects:
-        """Run a job, unless it runs already, has a stored result, was run before or does not fit (W4, W5).
-
-        Whatever becomes of the job, the order of a higher epoch raises the fence (L6).
-        """
-        key = DispatchKey(frame.job.id, frame.epoch, frame.attempt)
-        steps = self._decide(channel, key, now, frame)
-        if frame.epoch > self._durable_state.record.fence_epoch:
-            # Handing a job back does not depend on the record, and must not be lost with a write that fails.
-            back = tuple(step for step in steps if _hands_back(step))
-            rest = tuple(step for step in steps if not _hands_back(step))
-            write = self._durable_state.fence(Epoch(frame.epoch), leader, leader_boot, then=rest)
-            self._note_write((write,), frame.job.id)
-            return (write, *back)
-        if any(isinstance(step, StartRun) for step in steps):
-            steps = self._durable_state.when_durable(steps)
-            self._note_write(steps, frame.job.id)
-        return steps
-
-    def _decide(self, channel: ChannelId, key: DispatchKey, now: float, frame: Assign) -> Effects:
-        run = self._runs.get(key.job)
-        if run is not None:
-            if run.cancelled:
-                return self._hand_back(channel, key)
-            run.key = max(run.key, key, key=_order)
-            return ()
-        stored = self._results.get(key.job)
-        if stored is not None:
-            stored.key = max(stored.key, key, key=_order)
-            if self._results.is_unsent(key.job):
-                return ()  # the result will be sent anyway
-            return (SendFrame(channel, Finished(stored.key, stored.result)),)
-        # The leader may not have heard yet that a JDK or a library is gone.
-        able = self._has.issuperset(frame.job.needs)
-        is_query = frame.job.program.query is not None
-        is_full = not self._slots if is_query else self._busy() >= self._slots
-        if key in self._seen or self._refuses_jobs() or is_full or not able:
-            return self._hand_back(channel, key)
-        self._seen[key] = None
-        if len(self._seen) > SEEN_MAX:
-            self._seen.popitem(last=False)
-        left = compute_run_timeout(frame.remaining_s)
-        self._runs[key.job] = Run(key, key, now + left, len(frame.job.program.inputs), token=None)
-        self._runs[key.job].interactive = frame.job.interactive
-        self._runs[key.job].is_query = is_query
-        self._timers.set(key.job, now + left)
-        return (
-            self._log(f"running job {key.job[:8]}, attempt {key.attempt}, epoch {key.epoch}"),
-            StartRun(frame.job, left),
-        )
-
-    def _note_write(self, steps: tuple[Effect, ...], job: str) -> None:
-        """Remember which write the start of `job` waits for."""
-        for step in steps:
-            if isinstance(step, Persist) and any(
-                isinstance(then, StartRun) and then.job.id == job for then in step.then
-            ):
-                self._runs[job].token = step.token
-
-    def _cancel(self, job: str) -> Effects:
-        """Stop and forget a job: no result of it is stored or sent (W9)."""
-        self._results.remove(job)
+    def _on_run_deadline(self, job: str) -> Effects:
         run = self._runs.get(job)
-        if run is None or run.cancelled:
+        if run is None:
             return ()
-        run.cancelled = True
-        self._timers.clear(job)
-        return (*self._stop(job), self._log(f"job {job[:8]} cancelled: stopping it"))
+        run.expire()
+        return (*self._stop_run(run), self._log(f"job {job[:8]} passed its deadline: stopping it"))
 
-    def _end_drain(self) -> Effects:
-        """Hand back the jobs that still run when the drain timeout has passed (W10)."""
-        self._drain_over = True
-        steps: list[Effect] = []
-        for job, run in self._runs.items():
-            if run.cancelled:
-                continue
-            run.cancelled = True
-            self._timers.clear(job)
-            steps.extend(self._stop(job))
-            steps.extend(self._hand_back(self._channel, run.key))
-        return tuple(steps)
+    def _on_drain_timeout(self) -> Effects:
+        """Stop the remaining runs, and hand their jobs back so that other workers run them."""
+        self._drain.time_out()
+        effects: list[Effect] = []
+        for run in self._runs.values():
+            if not run.is_cancelled:
+                effects.extend(self._cancel_run(run))
+                effects.extend(self._hand_back(self._channel, run.key))
+        return tuple(effects)
 
     # --- slots -------------------------------------------------------------------------------------
 
-    def _busy(self) -> int:
-        programs = sum(not run.is_query for run in self._runs.values())
-        return programs - len(self._parked) - len(self._suspended)
+    @property
+    def busy_slots(self) -> int:
+        """The number of runs that hold a slot."""
+        return sum(1 for run in self._runs.values() if run.holds_slot)
 
-    def _note_slot(self, job: str, use: SlotUse | None) -> Effects:
-        """Note a run's need for a slot, or its end (None), and resume the runs that now have one (D6)."""
-        if use is SlotUse.WANTED and job not in self._parked:
-            return ()  # repeated, or sent before the run was resumed
-        self._parked.discard(job)
+    @property
+    def waiting_runs(self) -> int:
+        """The number of interactive runs that are parked or suspended."""
+        return sum(1 for run in self._runs.values() if run.slot_state is not SlotState.HELD)
+
+    def _on_slot_use(self, run: ActiveRun, use: SlotUse) -> Effects:
+        """Follow an interactive run's report on its slot, and resume the runs that now have one."""
         if use is SlotUse.WANTED:
-            self._suspended[job] = None
-        else:
-            self._suspended.pop(job, None)
+            if run.slot_state is not SlotState.PARKED:
+                return ()  # repeated, or sent before the run was resumed
+            run.suspend()
+            self._suspended[run.key.job] = run
+            return self._resume_suspended()
+        self._suspended.pop(run.key.job, None)
         if use is SlotUse.RELEASED:
-            self._parked.add(job)
-        return self._resume()
+            run.park()
+        else:
+            run.resume()
+        return self._resume_suspended()
 
-    def _resume(self) -> Effects:
-        steps: list[Effect] = []
-        while self._suspended and self._busy() < self._slots:
+    def _resume_suspended(self) -> Effects:
+        effects: list[Effect] = []
+        while self._suspended and self.busy_slots < self.slots:
             job = next(iter(self._suspended))
-            del self._suspended[job]
-            steps.append(ResumeRun(job))
-        return tuple(steps)
+            self._suspended.pop(job).resume()
+            effects.append(ResumeRun(job))
+        return tuple(effects)
 
-    # --- small steps -------------------------------------------------------------------------------
+    # --- ending runs -------------------------------------------------------------------------------
 
-    def _stop(self, job: str) -> Effects:
+    def _cancel_run(self, run: ActiveRun) -> Effects:
+        run.cancel()
+        self._timers.clear(timer_keys.RunDeadline(run.key.job))
+        return self._stop_run(run)
+
+    def _stop_run(self, run: ActiveRun) -> Effects:
         """Stop a run, but never before its start, which may still wait for the disk: writes are in order."""
-        run = self._runs[job]
-        if run.token is None or not self._durable_state.is_pending(run.token):
-            return (StopRun(job),)
-        write = self._durable_state.after_pending_writes((StopRun(job),))
-        run.stop = write.token
+        stop = StopRun(run.key.job)
+        if run.start_write is None or not self._durable_state.is_pending(run.start_write):
+            return (stop,)
+        write = self._durable_state.after_pending_writes((stop,))
+        run.stop_write = write.token
         return (write,)
+
+    def _remove_run(self, job: str) -> None:
+        del self._runs[job]
+        self._suspended.pop(job, None)
+        self._timers.clear(timer_keys.RunDeadline(job))
+
+    # --- frames to the leader ----------------------------------------------------------------------
 
     def _hand_back(self, channel: ChannelId | None, key: DispatchKey) -> Effects:
         """Hand a job back to the leader; also a cancelled run that has stopped, to report its slot as free.
@@ -500,46 +466,83 @@ class Executor:
         Without a leader this is sent after the next WELCOME: if that comes over the same channel, the leader
         still counts the slot as busy.
         """
-        self._returned += 1
+        self._counters.returned += 1
         if channel is None:
-            self._to_hand_back.append(key)
+            self._unsent_returns.append(key)
             return ()
         return (SendFrame(channel, Returned(key)),)
 
     def _send_results(self) -> Effects:
-        """Send results while the leader reads them (W14)."""
-        steps: list[Effect] = []
+        """Send the unsent results while flow control allows it."""
+        effects: list[Effect] = []
         for stored, ping in self._results.take_sendable():
-            steps.append(self._to_leader(Finished(stored.key, stored.result)))
+            effects.append(self._send_frame(Finished(stored.key, stored.result)))
             if ping is not None:
-                steps.append(self._to_leader(ping))
-        return tuple(steps)
+                effects.append(self._send_frame(ping))
+        return tuple(effects)
 
-    def _make_room(self, now: float) -> Effects:
-        """Drop results beyond the limits.
+    def _evict_results(self, now: float) -> Effects:
+        """Evict results beyond the limits. A job whose result was unsent is handed back to run again."""
+        unsent_keys = self._results.evict(now)
+        return tuple(effect for key in unsent_keys for effect in self._hand_back(self._channel, key))
 
-        A job whose result the leader has not got is handed back, so that it runs again.
-        """
-        dropped = self._results.evict(now)
-        return tuple(step for key in dropped for step in self._hand_back(self._channel, key))
+    def _describe_capacity(self) -> Slots:
+        return Slots(self.slots, self._drain.is_active, self.offer)
 
-    def _send_slots(self) -> Effects:
+    def _report_capacity(self) -> Effects:
         if self._channel is None:
             return ()
-        self._capacity_told = self._capacity()
-        return (self._to_leader(self._capacity_told),)
+        self._reported_capacity = self._describe_capacity()
+        return (self._send_frame(self._reported_capacity),)
 
-    def _to_leader(self, frame: Frame) -> SendFrame:
+    def _send_frame(self, frame: Frame) -> SendFrame:
         assert self._channel is not None
         return SendFrame(self._channel, frame)
+
+    # --- inspection --------------------------------------------------------------------------------
+
+    def snapshot(self) -> ExecutorSnapshot:
+        """Return the figures for status and metrics."""
+        return ExecutorSnapshot(
+            slots=self.slots,
+            running=tuple(run.key for run in self._runs.values()),
+            kept=len(self._results),
+            kept_bytes=self._results.bytes,
+            draining=self._drain.is_active,
+            finished=self._counters.finished,
+            fenced=self._counters.fenced,
+            returned=self._counters.returned,
+            dropped=self._results.dropped,
+            strays=self._counters.strays,
+            parked=len(self._runs) - self.busy_slots,
+        )
+
+    def validate(self) -> None:
+        """Assert the invariants of the class."""
+        assert not any(job in self._results for job in self._runs), "running and finished at once (W5)"
+        self._results.validate()
+        assert len(self._seen_dispatches) <= SEEN_MAX
+        suspended = {job for job, run in self._runs.items() if run.slot_state is SlotState.SUSPENDED}
+        assert suspended == self._suspended.keys()
+        assert not suspended or self.busy_slots >= self.slots, "a run waits beside a free slot (D6)"
+        fence_epoch = self._durable_state.record.fence_epoch
+        for job, run in self._runs.items():
+            assert run.key.job == job
+            assert run.key.epoch <= fence_epoch, "runs for an epoch above its fence (L6)"
+            assert run.state is not RunState.RUNNING or timer_keys.RunDeadline(job) in self._timers
 
     def _log(self, text: str) -> Log:
         return Log(Level.VERBOSE, f"{self._me}: {text}")
 
 
-def _hands_back(step: Effect) -> bool:
-    return isinstance(step, SendFrame) and isinstance(step.frame, Returned)
+def _is_hand_back(effect: Effect) -> bool:
+    return isinstance(effect, SendFrame) and isinstance(effect.frame, Returned)
 
 
-def _order(key: DispatchKey) -> tuple[int, int]:
-    return key.epoch, key.attempt
+def _starts_job(write: Persist, job: str) -> bool:
+    return any(isinstance(effect, StartRun) and effect.job.id == job for effect in write.then)
+
+
+def _choose_newer(first: DispatchKey, second: DispatchKey) -> DispatchKey:
+    is_second_newer = (second.epoch, second.attempt) > (first.epoch, first.attempt)
+    return second if is_second_newer else first

@@ -14,7 +14,7 @@ from cluster.wire.jobs import JobResult
 from cluster.wire.messages import DispatchKey, Ping
 
 RESULTS_MAX = 10_000
-"""Most results stored, so that a HELLO can list them all in its first frame."""
+"""The limit on stored results, so that a HELLO can list them all in its first frame."""
 
 
 @attrs.define
@@ -31,8 +31,7 @@ class ResultStore:
     """Stored results, the oldest first.
 
     Invariants: there are at most `RESULTS_MAX`, their sizes within `kept_bytes`, the newest excepted; every
-    result that is due to the leader is stored; results are due only while the leader has not read those sent
-    before (W14).
+    unsent result is stored; results stay unsent only while the send window is closed (W14).
 
     Attributes:
         dropped: results dropped because they were too many, too large or too old.
@@ -54,11 +53,11 @@ class ResultStore:
         return job in self._results
 
     def get(self, job: str) -> StoredRunResult | None:
-        """The result of this job."""
+        """Return the result of this job."""
         return self._results.get(job)
 
     def keys(self) -> tuple[DispatchKey, ...]:
-        """The attempt that each result belongs to."""
+        """Return the dispatch that each result belongs to."""
         return tuple(stored.key for stored in self._results.values())
 
     def is_unsent(self, job: str) -> bool:
@@ -66,17 +65,17 @@ class ResultStore:
         return job in self._unsent
 
     def on_connected(self, *, is_own_leader: bool) -> None:
-        """Make every result due to a new leader (W5); `is_own_leader` says that this node is the leader."""
+        """Mark every result as unsent. If this node is its own leader, flow control does not apply."""
         self._window = SendWindow(inf if is_own_leader else self._settings.window_bytes)
         self._unsent = OrderedDict.fromkeys(self._results)
 
     def on_disconnected(self) -> None:
-        """Note that there is no leader; the next one is sent every result."""
+        """Stop sending results; the next leader is sent every result."""
         self._window = None
         self._unsent.clear()
 
     def on_pong(self, nonce: int) -> None:
-        """Note that the leader has read the results sent before (W14)."""
+        """Record that the leader has read the results sent before (W14)."""
         if self._window is not None:
             self._window.on_pong(nonce)
 
@@ -101,7 +100,7 @@ class ResultStore:
             yield stored, self._window.record_sent(stored.size)
 
     def evict(self, now: float) -> list[DispatchKey]:
-        """Drop results that are too many or too old; return those that the leader was still to be sent."""
+        """Drop results that are too many or too old; return the keys of those that were still unsent."""
         unsent_keys = []
         while len(self._results) > 1:
             oldest = next(iter(self._results.values()))
@@ -115,7 +114,7 @@ class ResultStore:
         return unsent_keys
 
     def next_deadline(self) -> float | None:
-        """When the oldest result grows too old; the newest never does."""
+        """Return when the oldest result grows too old; the newest never does."""
         if len(self._results) <= 1:
             return None
         return next(iter(self._results.values())).stored_at + self._settings.kept_s

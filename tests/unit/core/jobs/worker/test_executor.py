@@ -74,7 +74,8 @@ def test_a_failed_write_hands_back_what_waited_for_it() -> None:
     assert frames(executor.on_persist_failed(write.token, 0.1), Returned) == [
         Returned(DispatchKey("a", 2, 1))
     ]
-    assert executor.load() == (2, 0)
+    assert executor.slots == 2
+    assert executor.busy_slots == 0
     assert executor.next_deadline() is None
     executor.validate()
 
@@ -139,7 +140,7 @@ def test_a_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> N
     executor = make()
     assign(executor, "a")
     executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)
-    assert executor.prepare_hello()[1] == ()
+    assert executor.prepare_hello().running == ()
     steps = executor.on_frame(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 1.1)
     assert frames(steps, Returned) == [Returned(DispatchKey("a", 1, 2))]
     assert executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.2) == ()
@@ -156,7 +157,7 @@ def test_a_cancel_drops_a_stored_result() -> None:
     assign(executor, "a")
     executor.on_run_finished("a", outcome(), 1.0)
     executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.1)
-    assert executor.prepare_hello()[2] == ()
+    assert executor.prepare_hello().kept == ()
     executor.validate()
 
 
@@ -192,7 +193,8 @@ def test_a_job_that_this_host_can_not_work_on_is_handed_back() -> None:
     executor = make()
     assign(executor, "a")
     assert frames(executor.on_run_not_started("a", 1.0), Returned) == [Returned(DispatchKey("a", 1, 1))]
-    assert executor.load() == (2, 0)
+    assert executor.slots == 2
+    assert executor.busy_slots == 0
     assert executor.next_deadline() is None
     steps = executor.on_frame(7, LEADER, BOOT, Assign(1, 2, job("a"), 60.0), 2.0)
     assert [step for step in steps if isinstance(step, StartRun)]
@@ -215,7 +217,7 @@ def test_w5_results_are_bounded_by_number_too_so_that_hello_can_list_them() -> N
         name = f"{number:032x}"
         assign(executor, name)
         executor.on_run_finished(name, outcome(stdout=b""), 1.0)
-    _, _, kept, _ = executor.prepare_hello()
+    kept = executor.prepare_hello().kept
     assert len(kept) == RESULTS_MAX
     assert kept[-1].job == name
     worst = tuple(DispatchKey(key.job, 2**62, ATTEMPTS_MAX) for key in kept)
