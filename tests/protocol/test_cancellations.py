@@ -12,7 +12,7 @@ GATEWAY = 101
 
 
 @pytest.mark.parametrize("cut_ms", [1000, 4000, 7000])
-def test_w9_a_client_that_leaves_a_gateway_that_is_cut_off_leaves_nothing_running(cut_ms: int) -> None:
+def test_w9_job_is_cancelled_when_its_client_leaves_a_partitioned_gateway(cut_ms: int) -> None:
     """The gateway sends the cancellation on its old channel, which the leader closes within three seconds."""
     cut = Cut(3000, cut_ms, list_both_directions((LEADER,), (GATEWAY,)))
     requests = (ScheduledRequest(2000, GATEWAY, 100_000, disconnect_ms=1300),)
@@ -25,7 +25,7 @@ def test_w9_a_client_that_leaves_a_gateway_that_is_cut_off_leaves_nothing_runnin
     assert len(checks.leader_by_epoch) == 1
 
 
-def test_w9_what_was_said_shortly_before_a_channel_ended_is_said_again() -> None:
+def test_w9_recent_cancellations_are_resent_after_a_lost_channel() -> None:
     cancellations = Cancellations()
     cancellations.add("early")
     assert cancellations.take(1.0) == ("early",)
@@ -41,7 +41,7 @@ def test_w9_what_was_said_shortly_before_a_channel_ended_is_said_again() -> None
     assert not cancellations.take(20.0 + 2 * RESEND_WINDOW_S)
 
 
-def test_w9_what_is_remembered_is_bounded() -> None:
+def test_w9_remembered_cancellations_are_bounded() -> None:
     cancellations = Cancellations()
     for number in range(SENT_MAX + 5):
         cancellations.add(str(number))

@@ -25,13 +25,13 @@ from tests.support.work import (
     EPOCH,
     GATEWAY,
     LEADER,
-    answers,
-    assigned,
+    build_result,
     durable_state,
     frames,
     hello,
     job,
-    outcome,
+    list_dispatches,
+    list_responses,
     request,
     submit,
     welcome_gateway,
@@ -86,22 +86,23 @@ def test_d2_input_is_sent_in_parts_and_repeated_until_it_is_acknowledged():
     assert frames(rest, Feed) == [Feed(EPOCH, "a", 1, FEED_MAX, b"y", end=True)]
 
 
-def test_d2_a_program_that_polls_its_input_gets_it_without_waiting():
+def test_d2_program_that_polls_its_input_gets_it_without_waiting():
     gateway = Gateway()
     gateway.type(b"x")
     assert not frames(gateway.report(), Feed)
     assert frames(gateway.requests.tick(1.0), Feed)[0].data == b"x"
 
 
-def test_d3_a_lost_prompt_is_asked_for_before_the_client_hears_of_the_wait():
+def test_d3_lost_prompt_is_fetched_before_the_wait_is_announced():
     gateway = Gateway()
     gateway.report(b"a")
     steps = gateway.report(b"", 3, waiting=True, compilation=None)
-    assert ([feed.action for feed in frames(steps, Feed)], events(steps)) == ([FeedAction.REPEAT], [])
+    assert [feed.action for feed in frames(steps, Feed)] == [FeedAction.REPEAT]
+    assert events(steps) == []
     assert events(gateway.report(b"a? ", waiting=True)) == [Output(Stream.STDOUT, 1, b"? "), Waiting(0)]
 
 
-def test_d4_a_replay_pauses_where_the_program_waited_and_shows_only_new_output():
+def test_d4_replay_pauses_where_the_program_waited_and_shows_only_new_output():
     gateway = Gateway()
     gateway.report(b"?", waiting=True)
     gateway.type(b"1\n")
@@ -109,12 +110,13 @@ def test_d4_a_replay_pauses_where_the_program_waited_and_shows_only_new_output()
     gateway.type(b"2\n")
     for received, line in ((0, b"1\n"), (2, b"2\n")):
         steps = gateway.report(b"?", received // 2, run=2, received=received, waiting=True)
-        assert (frames(steps, Feed), events(steps)) == ([Feed(EPOCH, "a", 2, received, line)], [])
+        assert frames(steps, Feed) == [Feed(EPOCH, "a", 2, received, line)]
+        assert events(steps) == []
     assert events(gateway.end(b"??3")) == [Output(Stream.STDOUT, 2, b"3")]
 
 
 @pytest.mark.parametrize("replayed", [b"?other", b"?"], ids=["different", "shorter"])
-def test_d4_a_replay_that_differs_restarts_without_the_input(replayed):
+def test_d4_replay_that_differs_restarts_without_the_input(replayed):
     gateway = Gateway()
     gateway.report(b"?", waiting=True)
     gateway.type(b"1\n")
@@ -124,30 +126,32 @@ def test_d4_a_replay_that_differs_restarts_without_the_input(replayed):
     assert [type(event) for event in events(steps)] == [Restarted]
     assert frames(steps, Feed) == [Feed(EPOCH, "a", 2, action=FeedAction.RESTART)]
     steps = gateway.report(b"?", run=3, waiting=True)
-    assert (frames(steps, Feed), events(steps)) == ([], [Output(Stream.STDOUT, 0, b"?"), Waiting(0)])
+    assert frames(steps, Feed) == []
+    assert events(steps) == [Output(Stream.STDOUT, 0, b"?"), Waiting(0)]
 
 
-def test_d4_the_result_of_another_run_follows_a_notice():
+def test_d4_result_of_another_run_follows_a_notice():
     gateway = Gateway()
     gateway.report(b"one")
     restarted, output = events(gateway.end(b"two"))
-    assert (type(restarted), output) == (Restarted, Output(Stream.STDOUT, 0, b"two"))
+    assert type(restarted) is Restarted
+    assert output == Output(Stream.STDOUT, 0, b"two")
 
 
-def test_d5_a_program_that_never_reads_is_cached_whatever_its_client_sends():
+def test_d5_program_that_never_reads_is_cached_whatever_its_client_sends():
     gateway = Gateway()
     gateway.type(b"ahead\n", end=True)
     gateway.report()
     gateway.end(b"hello")
     steps = gateway.ask(2, "b")
     assert events(steps) == [Compiled(COMPILED), Output(Stream.STDOUT, 0, b"hello")]
-    assert answers(steps)[0].cached
+    assert list_responses(steps)[0].cached
 
 
 def test_d5_dialogues_are_neither_shared_nor_cached_nor_served_a_batch_result():
     gateway = Gateway()
     assert frames(gateway.ask(2, "batch", interactive=False), Submit)
-    gateway.requests.on_frame(CHANNEL, Result(EPOCH, "batch", outcome()), 0.0)
+    gateway.requests.on_frame(CHANNEL, Result(EPOCH, "batch", build_result()), 0.0)
     assert frames(gateway.ask(3, "b"), Submit)
     gateway.report(waiting=True)
     gateway.type(b"", end=True)
@@ -157,45 +161,45 @@ def test_d5_dialogues_are_neither_shared_nor_cached_nor_served_a_batch_result():
 
 def test_d7_dialogues_are_bounded_by_tenant_and_gateway():
     gateway = Gateway(tenant_max=1, gateway_max=2)
-    assert "this tenant has 1" in answers(gateway.ask(2, "b"))[0].result.message
-    assert not answers(gateway.ask(3, "c", tenant="other"))
-    assert answers(gateway.ask(4, "d", tenant="third"))[0].result.reason is RefusalReason.OVERLOADED
+    assert "this tenant has 1" in list_responses(gateway.ask(2, "b"))[0].result.message
+    assert not list_responses(gateway.ask(3, "c", tenant="other"))
+    assert list_responses(gateway.ask(4, "d", tenant="third"))[0].result.reason is RefusalReason.OVERLOADED
     gateway.requests.on_request_abandoned(1, 0.0)
-    assert not answers(gateway.ask(5, "e"))
+    assert not list_responses(gateway.ask(5, "e"))
     gateway.requests.validate()
 
 
-def test_v3_an_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
+def test_v3_old_leader_gets_neither_job_nor_input_and_the_client_the_reason():
     gateway = Gateway(features=set(FEATURES) - {INTERACTIVE})
     assert not frames(gateway.first, Submit)
-    assert "does not support interactive: update" in answers(gateway.first)[0].result.message
+    assert "does not support interactive: update" in list_responses(gateway.first)[0].result.message
     gateway.requests.validate()
 
 
-def test_v3_a_running_dialogue_waits_for_a_newer_leader_before_it_fails():
+def test_v3_running_dialogue_waits_for_a_newer_leader_before_it_fails():
     gateway = Gateway()
     gateway.report(waiting=True)
     steps = gateway.requests.on_welcome(CHANNEL + 1, LEADER, EPOCH, 0.0, frozenset(FEATURES) - {INTERACTIVE})
     steps = (*steps, *gateway.type(b"x"), *gateway.requests.tick(2.0))
-    assert not answers(steps)
+    assert not list_responses(steps)
     steps = (*steps, *gateway.requests.tick(10.0))
     assert not frames(steps, Submit) + frames(steps, Feed)
-    assert "does not support interactive: update" in answers(steps)[0].result.message
+    assert "does not support interactive: update" in list_responses(steps)[0].result.message
 
 
 def interactive(name):
     return replace(job(name), progress=True, interactive=True, needs=(INTERACTIVE,))
 
 
-def test_d2_d6_the_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot():
+def test_d2_d6_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot():
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     worker = 20
     scheduler.on_hello(worker, NodeId(2), Role.WORKER, replace(hello(2, slots=1), features=FEATURES), 0.0)
     gateway = welcome_gateway(scheduler)[0].channel
     scheduler.on_frame(gateway, replace(submit("a"), job=interactive("a")), 0.0)
-    assert not assigned(scheduler.on_frame(gateway, submit("b"), 0.0))
+    assert not list_dispatches(scheduler.on_frame(gateway, submit("b"), 0.0))
     parked = Progress(KEY, dialogue=DialogueState(1, slot=SlotUse.RELEASED))
-    assert assigned(scheduler.on_frame(worker, parked, 0.0)) == [(worker, "b")]
+    assert list_dispatches(scheduler.on_frame(worker, parked, 0.0)) == [(worker, "b")]
     feed = Feed(EPOCH, "a", 1, 0, b"x")
     assert frames(scheduler.on_frame(gateway, feed, 0.0), Feed, worker) == [feed]
     for channel, stray in (
@@ -207,7 +211,7 @@ def test_d2_d6_the_leader_forwards_input_of_its_epoch_and_reuses_a_parked_slot()
     scheduler.validate()
 
 
-def test_d2_d6_a_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs():
+def test_d2_d6_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(1, LEADER))
     executor.on_capacity_changed(1, 0.0)
     executor.on_welcome(CHANNEL, EPOCH, 0.0)
@@ -227,14 +231,15 @@ def test_d2_d6_a_worker_fences_input_and_resumes_a_stopped_run_before_new_jobs()
     report(SlotUse.RELEASED)
     assert starts(job("b"))
     assert ResumeRun("a") not in report(SlotUse.WANTED)
-    assert ResumeRun("a") in executor.on_run_finished("b", outcome(), 0.0)
+    assert ResumeRun("a") in executor.on_run_finished("b", build_result(), 0.0)
     report(SlotUse.WANTED)  # sent before it was resumed
     assert not starts(job("c"))
     executor.validate()
 
 
-def test_d1_the_routes_handle_buffers_early_input_bounds_it_and_keeps_characters_whole():
-    shown, forwarded = [], []
+def test_d1_routes_dialogue_buffers_and_bounds_early_input_and_keeps_characters_whole():
+    shown = []
+    forwarded = []
     dialogue = Dialogue(shown.append)
     dialogue.send(b"early")
     with pytest.raises(InputRefused, match="at most"):

@@ -17,7 +17,9 @@ from cluster.core.record import Record
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId, Role
 from cluster.wire.messages import Fenced, Hello, Ping, Pong, Welcome
 
-ME, TWO, THREE = NodeId(1), NodeId(2), NodeId(3)
+ME = NodeId(1)
+TWO = NodeId(2)
+THREE = NodeId(3)
 VOTERS = VoterSet.of("c", (ME, TWO, THREE))
 EPOCH = Epoch(6)
 CHANNEL = 7
@@ -53,11 +55,11 @@ def frames(steps: object) -> list[object]:
     return [step.frame for step in steps if isinstance(step, SendFrame) and step.channel == CHANNEL]
 
 
-def test_l6_a_hello_of_a_lower_epoch_is_fenced_and_of_this_one_welcomed() -> None:
+def test_l6_hello_of_a_lower_epoch_is_fenced_and_one_of_this_epoch_is_welcomed() -> None:
     made, _ = lease_gate()
     assert frames(made.on_frame(FrameArrived(CHANNEL, hello(TWO, 5)), 0.0, may_act=True)) == [Fenced(EPOCH)]
     answers = frames(made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=True))
-    assert [type(answer) for answer in answers] == [Welcome]
+    assert [type(response) for response in answers] == [Welcome]
 
 
 @pytest.mark.parametrize(
@@ -66,7 +68,7 @@ def test_l6_a_hello_of_a_lower_epoch_is_fenced_and_of_this_one_welcomed() -> Non
     ids=str,
 )
 @pytest.mark.parametrize("epoch", [EPOCH - 1, EPOCH, EPOCH + 1])
-def test_w2_g7_a_hello_that_its_certificate_or_the_configuration_belies_is_neither_welcomed_nor_believed(
+def test_w2_g7_hello_that_contradicts_its_certificate_or_the_configuration_is_refused(
     said: dict[str, object], epoch: int
 ) -> None:
     """The channel is closed, whatever epoch the HELLO names; the node's next HELLO may be a true one."""
@@ -80,7 +82,7 @@ def test_w2_g7_a_hello_that_its_certificate_or_the_configuration_belies_is_neith
     assert not {TWO, THREE} & {worker.node for worker in made.scheduler.snapshot().workers}
 
 
-def test_w2_a_hello_on_a_channel_of_which_nothing_is_known_is_no_ones() -> None:
+def test_w2_hello_on_an_unknown_channel_is_ignored() -> None:
     """The channel was closed meanwhile, so there is no certificate to check the HELLO against."""
     made, _ = lease_gate()
     assert made.on_frame(FrameArrived(CHANNEL + 1, hello(THREE)), 0.0, may_act=True) == ()
@@ -88,7 +90,7 @@ def test_w2_a_hello_on_a_channel_of_which_nothing_is_known_is_no_ones() -> None:
     assert THREE not in {worker.node for worker in made.scheduler.snapshot().workers}
 
 
-def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
+def test_n4_non_leader_fences_with_its_durable_epoch() -> None:
     made, durable_state = lease_gate(leads=False)
     write = durable_state.fence(Epoch(9), THREE, Boot(1))
     asked = FrameArrived(CHANNEL, hello(TWO))
@@ -100,7 +102,7 @@ def test_n4_who_does_not_lead_fences_with_what_is_on_its_disk() -> None:
 
 
 @pytest.mark.parametrize("above", [1, MAX_EPOCH_JUMP, MAX_EPOCH_JUMP + 1, 2**60])
-def test_n6_l5_an_epoch_far_above_that_is_claimed_on_a_channel_ends_no_leadership(above: int) -> None:
+def test_n6_l5_implausible_epoch_on_a_channel_ends_no_leadership(above: int) -> None:
     for claim in (Fenced(EPOCH + above), hello(TWO, EPOCH + above)):
         made, _ = lease_gate()
         steps = made.on_frame(FrameArrived(CHANNEL, claim), 0.0, may_act=True)
@@ -108,14 +110,14 @@ def test_n6_l5_an_epoch_far_above_that_is_claimed_on_a_channel_ends_no_leadershi
         assert bool(believed) == (above <= MAX_EPOCH_JUMP), claim
 
 
-def test_l3_what_was_held_is_acted_on_in_order_and_overtaken_by_nothing() -> None:
+def test_l3_held_frames_are_processed_in_order_before_new_ones() -> None:
     """Frames that arrive when the lease is back wait until all held ones were acted on."""
     made, _ = lease_gate()
     assert made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False) == ()
     assert made.on_frame(FrameArrived(CHANNEL, Ping(4)), 0.1, may_act=True) == ()
     assert made.on_channel_closed(ChannelClosed(CHANNEL, "test"), 0.2, may_act=True) == ()
     assert len(made) == 3
-    answers = [type(answer) for answer in frames(made.release_one(0.3))]
+    answers = [type(response) for response in frames(made.release_one(0.3))]
     assert Welcome in answers
     assert made.scheduler is not None
     assert frames(made.release_one(0.3)) == [Pong(4)]
@@ -124,7 +126,7 @@ def test_l3_what_was_held_is_acted_on_in_order_and_overtaken_by_nothing() -> Non
     assert TWO not in [worker.node for worker in made.scheduler.snapshot().workers]
 
 
-def test_l3_a_leader_that_resigns_forgets_what_it_holds() -> None:
+def test_l3_resigning_leader_drops_its_held_frames() -> None:
     made, _ = lease_gate()
     made.on_frame(FrameArrived(CHANNEL, hello(TWO)), 0.0, may_act=False)
     made.stop_leading()

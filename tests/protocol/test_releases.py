@@ -18,11 +18,11 @@ from tests.support.work import (
     EPOCH,
     GATEWAY,
     LEADER,
-    answers,
-    assigned,
+    build_result,
     frames,
     hello,
-    outcome,
+    list_dispatches,
+    list_responses,
     request,
     submit,
     welcome_gateway,
@@ -79,7 +79,7 @@ def test_v3_refusal_names_the_feature_that_the_leader_lacks() -> None:
     client_requests = gateway()
     client_requests.on_welcome(4, LEADER, EPOCH, 0.0, OLD)
     client_requests.on_request(build_request(1, "new", assertions=True), 0.0)
-    (answer,) = answers(client_requests.tick(SETTINGS.queue_timeout_s))
+    (answer,) = list_responses(client_requests.tick(SETTINGS.queue_timeout_s))
     assert isinstance(answer.result, Refusal)
     assert answer.result.reason is RefusalReason.NO_WORKER
     assert "the leader's release does not support assertions" in answer.result.message
@@ -97,9 +97,9 @@ def build_scheduler(*workers: tuple[int, frozenset[str]]) -> Scheduler:
 def test_v4_job_goes_to_a_worker_with_its_features() -> None:
     """Round robin would have given the job to worker 1. It holds up no job that any worker can run."""
     scheduler = build_scheduler((1, OLD), (2, NEW))
-    assert assigned(scheduler.on_frame(90, build_submit_with_feature("first"), 0.0)) == [(20, "first")]
-    assert assigned(scheduler.on_frame(90, build_submit_with_feature("second"), 0.0)) == []
-    assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(10, "plain")]
+    assert list_dispatches(scheduler.on_frame(90, build_submit_with_feature("first"), 0.0)) == [(20, "first")]
+    assert list_dispatches(scheduler.on_frame(90, build_submit_with_feature("second"), 0.0)) == []
+    assert list_dispatches(scheduler.on_frame(90, submit("plain"), 0.0)) == [(10, "plain")]
     scheduler.validate()
 
 
@@ -133,10 +133,10 @@ def test_v4_jobs_that_wait_for_a_new_worker_cause_no_refusal_of_others() -> None
     """Neither a full queue of such jobs nor their long wait refuses a job that a worker can take at once."""
     scheduler = build_scheduler((1, OLD))
     scheduler.on_frame(90, submit("slow"), 0.0)
-    scheduler.on_frame(10, Finished(DispatchKey("slow", EPOCH, 1), outcome()), 5.0)
+    scheduler.on_frame(10, Finished(DispatchKey("slow", EPOCH, 1), build_result()), 5.0)
     for number in range(SETTINGS.queue_max):
         scheduler.on_frame(90, build_submit_with_feature(f"new{number}"), 5.0)
-    assert assigned(scheduler.on_frame(90, submit("plain"), 5.0)) == [(10, "plain")]
+    assert list_dispatches(scheduler.on_frame(90, submit("plain"), 5.0)) == [(10, "plain")]
     for number in range(3):  # jobs hold a slot for 5 s, so that the third will have its turn after 10 s
         assert frames(scheduler.on_frame(90, submit(f"next{number}"), 5.0), Refused) == []
     (refused,) = frames(scheduler.on_frame(90, submit("late"), 5.0), Refused)
@@ -149,6 +149,6 @@ def test_w6_a_job_whose_earlier_run_still_stops_holds_up_no_other() -> None:
     scheduler.on_frame(90, build_submit_with_feature("again"), 0.0)
     scheduler.on_frame(90, Withdraw(("again",)), 0.0)
     scheduler.on_frame(10, Slots(2), 0.0)
-    assert assigned(scheduler.on_frame(90, build_submit_with_feature("again"), 0.0)) == []
-    assert assigned(scheduler.on_frame(90, submit("plain"), 0.0)) == [(20, "plain")]
+    assert list_dispatches(scheduler.on_frame(90, build_submit_with_feature("again"), 0.0)) == []
+    assert list_dispatches(scheduler.on_frame(90, submit("plain"), 0.0)) == [(20, "plain")]
     scheduler.validate()

@@ -22,7 +22,8 @@ class FakeJvm:
     setup_error = ""
 
     def __init__(self):
-        self.ended, self.requests = Deferred(), []
+        self.ended = Deferred()
+        self.requests = []
 
     def write(self, _descriptor, data):
         self.requests.append(data)
@@ -36,11 +37,12 @@ class FakeJvm:
 
 @pytest.fixture
 def world():
-    clock, jvms = Clock(), []
+    clock = Clock()
+    jvms = []
     return Analyzer(clock, lambda: jvms.append(FakeJvm()) or jvms[-1]), clock, jvms
 
 
-def test_q3_the_process_runs_only_while_it_is_used(world):
+def test_q3_analyzer_runs_only_while_it_is_used(world):
     analyzer, clock, jvms = world
     assert jvms == []
     result = analyzer.analyze(QUERY)
@@ -48,13 +50,15 @@ def test_q3_the_process_runs_only_while_it_is_used(world):
     jvms[0].respond()
     assert success_result_of(result).verdict is Verdict.OK
     clock.advance(limits.IDLE_S)
-    assert (analyzer.is_running, clock.getDelayedCalls()) == (False, [])
+    assert analyzer.is_running is False
+    assert clock.getDelayedCalls() == []
 
 
 @pytest.mark.parametrize("fail", ["timeout", "garbage"])
-def test_q3_a_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, fail):
+def test_q3_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, fail):
     analyzer, clock, jvms = world
-    first, second = analyzer.analyze(QUERY), analyzer.analyze(QUERY)
+    first = analyzer.analyze(QUERY)
+    second = analyzer.analyze(QUERY)
     jvms[0].respond(b"")
     if fail == "timeout":
         clock.advance(limits.QUERY_S)
@@ -66,7 +70,7 @@ def test_q3_a_query_that_fails_is_blamed_and_the_next_gets_a_new_process(world, 
     assert success_result_of(second).verdict is Verdict.OK
 
 
-def test_the_response_to_a_cancelled_query_goes_to_no_other(world):
+def test_response_to_a_cancelled_query_goes_to_no_other(world):
     analyzer, _clock, jvms = world
     running, waiting, kept = (analyzer.analyze(QUERY) for _ in range(3))
     jvms[0].respond(b"")
@@ -75,10 +79,11 @@ def test_the_response_to_a_cancelled_query_goes_to_no_other(world):
     jvms[0].respond(b'{"prefix": "cancelled"}')
     jvms[0].respond(b'{"prefix": "kept"}')
     assert success_result_of(running).verdict is Verdict.CANCELLED
-    assert (success_result_of(kept).query.prefix, len(jvms[0].requests)) == ("kept", 2)
+    assert success_result_of(kept).query.prefix == "kept"
+    assert len(jvms[0].requests) == 2
 
 
-def test_a_failed_start_drops_queries_for_a_while(world):
+def test_failed_start_drops_queries_for_a_while(world):
     analyzer, clock, jvms = world
     first = analyzer.analyze(QUERY)
     clock.advance(limits.START_S)
@@ -87,4 +92,5 @@ def test_a_failed_start_drops_queries_for_a_while(world):
     clock.advance(limits.BACKOFF_S)
     waiting = analyzer.analyze(QUERY)
     success_result_of(analyzer.stop())
-    assert (success_result_of(waiting).verdict, len(jvms)) == (Verdict.CANCELLED, 2)
+    assert success_result_of(waiting).verdict == Verdict.CANCELLED
+    assert len(jvms) == 2

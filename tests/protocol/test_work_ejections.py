@@ -14,7 +14,7 @@ from cluster.wire.jobs import HostFault, JobResult, Verdict, build_host_fault
 from cluster.wire.messages import Slots
 from cluster.wire.runtimes import Offer
 from tests.support.degraded_workers import DegradedWorkers
-from tests.support.work import GATEWAY_CHANNEL, LEADER, assigned, submit, welcome_worker
+from tests.support.work import GATEWAY_CHANNEL, LEADER, list_dispatches, submit, welcome_worker
 
 
 def eject_first_worker(**arguments):
@@ -43,7 +43,7 @@ def test_w17_one_starved_worker_of_three_changes_no_verdict_and_then_no_latency(
 
 @pytest.mark.parametrize("kind", ["short", "long"])
 @pytest.mark.parametrize("cpu_share", [0.25, 0.02])
-def test_w17_a_starved_worker_is_ejected_within_30_seconds(kind, cpu_share):
+def test_w17_starved_worker_is_ejected_within_30_seconds(kind, cpu_share):
     world = DegradedWorkers()
     world.hosts[2].cpu_share = cpu_share
     world.load(kind, 25, 1)
@@ -52,7 +52,7 @@ def test_w17_a_starved_worker_is_ejected_within_30_seconds(kind, cpu_share):
     assert any("worker 2 is ejected" in line for line in world.summary)
 
 
-def test_w17_a_damaged_worker_is_ejected_after_one_job():
+def test_w17_damaged_worker_is_ejected_after_one_job():
     world = DegradedWorkers()
     world.hosts[1].is_damaged = True
     world.submit("short")
@@ -60,7 +60,7 @@ def test_w17_a_damaged_worker_is_ejected_after_one_job():
     assert [ejection.cause for ejection in world.scheduler.ejections] == ["damaged"]
 
 
-def test_w17_a_worker_that_passes_probes_is_ejected_for_a_far_higher_failure_rate():
+def test_w17_worker_that_passes_probes_is_ejected_for_a_far_higher_failure_rate():
     world = DegradedWorkers()
     world.hosts[1].fails_jobs = True
     world.load("short", 3, 2)
@@ -94,7 +94,7 @@ def test_w17_starved_jobs_do_not_eject_a_worker_that_passes_probes():
     assert world.count("ejected") == 0
 
 
-def test_w17_a_worker_that_waits_for_its_next_probe_takes_a_job_that_would_wait():
+def test_w17_worker_that_waits_for_its_next_probe_takes_a_job_that_would_wait():
     world = DegradedWorkers(followers=2)
     world.hosts[1].cpu_share = 0.05
     while not any(node == 2 for _, node in world.probes):
@@ -104,7 +104,7 @@ def test_w17_a_worker_that_waits_for_its_next_probe_takes_a_job_that_would_wait(
     assert [worker.running for worker in world.scheduler.snapshot().workers if worker.node == 1] == [1]
 
 
-def test_w17_the_time_between_failed_probes_doubles_up_to_a_limit():
+def test_w17_time_between_failed_probes_doubles_up_to_a_limit():
     world = eject_first_worker()
     world.probes.clear()
     world.advance(300)
@@ -114,7 +114,7 @@ def test_w17_the_time_between_failed_probes_doubles_up_to_a_limit():
     assert world.ejected == [1]
 
 
-def test_w17_a_worker_that_has_recovered_is_readmitted_without_any_client():
+def test_w17_worker_that_has_recovered_is_readmitted_without_any_client():
     world = eject_first_worker()
     world.hosts[1].cpu_share = 1.0
     world.advance(BACKOFF_MIN_S + 1)
@@ -124,7 +124,7 @@ def test_w17_a_worker_that_has_recovered_is_readmitted_without_any_client():
     assert {world.results[name].worker for name in names} == {1, 2, 3}
 
 
-def test_w17_an_ejected_worker_is_readmitted_if_the_others_are_as_slow():
+def test_w17_ejected_worker_is_readmitted_if_the_others_are_as_slow():
     world = eject_first_worker()
     world.hosts[2].cpu_share = 0.05
     world.hosts[3].cpu_share = 0.05
@@ -161,7 +161,7 @@ def test_w17_equal_jobs_on_healthy_workers_cause_no_probe():
     assert world.probes == []
 
 
-def test_w17_a_short_load_on_a_shared_host_ejects_nobody():
+def test_w17_short_load_on_a_shared_host_ejects_nobody():
     world = DegradedWorkers()
     world.hosts[1].cpu_share = 0.05
     while not any(node != 1 for _, node in world.probes):
@@ -172,7 +172,7 @@ def test_w17_a_short_load_on_a_shared_host_ejects_nobody():
 
 
 @pytest.mark.parametrize(("percent", "expected"), [(0, 0), (25, 1), (50, 2), (100, 3)])
-def test_w17_the_ejected_share_is_limited_and_all_jobs_still_succeed(percent, expected):
+def test_w17_ejected_share_is_limited_and_all_jobs_still_succeed(percent, expected):
     world = DegradedWorkers(ejected_percent_max=percent)
     for node in (1, 2, 3):
         world.hosts[node].is_damaged = True
@@ -182,23 +182,23 @@ def test_w17_the_ejected_share_is_limited_and_all_jobs_still_succeed(percent, ex
     assert {result.verdict for result in world.results.values()} == {Verdict.OK}
 
 
-def test_w17_a_job_that_only_an_ejected_worker_can_run_goes_there():
+def test_w17_job_that_only_an_ejected_worker_can_run_goes_there():
     world = eject_first_worker()
     world.scheduler.on_frame(10, Slots(1, offer=Offer(("17.0.1", "25.0.1"))), world.now)
     frame = submit("short")
     frame = replace(frame, job=replace(frame.job, needs=("java:25",)))
-    assert assigned(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now)) == [(10, "short")]
+    assert list_dispatches(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now)) == [(10, "short")]
 
 
-def test_w17_a_job_does_not_prefer_an_ejected_worker():
+def test_w17_job_does_not_prefer_an_ejected_worker():
     world = eject_first_worker()
     frame = submit("short")
     frame = replace(frame, job=replace(frame.job, worker=1))
-    ((channel, _),) = assigned(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now))
+    ((channel, _),) = list_dispatches(world.scheduler.on_frame(GATEWAY_CHANNEL, frame, world.now))
     assert channel != 10
 
 
-def test_w3_the_leader_steps_in_for_an_ejected_follower():
+def test_w3_leader_steps_in_for_an_ejected_follower():
     world = eject_first_worker(followers=2)
     world.perform(world.scheduler.on_channel_closed(20, "killed", world.now))
     name = world.submit("short")
@@ -206,7 +206,7 @@ def test_w3_the_leader_steps_in_for_an_ejected_follower():
     assert world.results[name].worker == LEADER
 
 
-def test_w17_an_ejected_worker_that_connects_again_is_probed_before_it_gets_jobs():
+def test_w17_ejected_worker_that_connects_again_is_probed_before_it_gets_jobs():
     world = eject_first_worker()
     world.perform(world.scheduler.on_channel_closed(10, "reset", world.now))
     assert world.ejected == []
@@ -217,7 +217,7 @@ def test_w17_an_ejected_worker_that_connects_again_is_probed_before_it_gets_jobs
     assert world.ejected == []
 
 
-def test_w17_a_probe_without_a_response_has_failed():
+def test_w17_probe_without_a_response_has_failed():
     world = eject_first_worker()
     world.hosts[1].cpu_share = 1.0
     world.ignores_probes = {1}
@@ -227,7 +227,7 @@ def test_w17_a_probe_without_a_response_has_failed():
 
 
 @pytest.mark.parametrize("lost", [1, 2])
-def test_w17_a_worker_may_be_lost_at_any_step_of_a_check(lost):
+def test_w17_worker_may_be_lost_at_any_step_of_a_check(lost):
     for probes in (1, 2, 3):
         world = DegradedWorkers(followers=2)
         world.hosts[1].cpu_share = 0.05

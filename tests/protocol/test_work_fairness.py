@@ -19,13 +19,13 @@ from tests.support.work import (
     GATEWAY,
     GATEWAY_CHANNEL,
     LEADER,
-    answers,
-    assigned,
+    build_result,
     frames,
     job,
-    outcome,
+    list_dispatches,
+    list_responses,
+    list_sent,
     request,
-    sent,
     submit,
     welcome_gateway,
     welcome_worker,
@@ -35,11 +35,11 @@ RUN_S = 0.2
 WORKERS = 4
 
 
-def of(tenant: str, name: str, share: int = 1, *, again: bool = False) -> Submit:
+def build_submit(tenant: str, name: str, share: int = 1, *, again: bool = False) -> Submit:
     return Submit(job(name), again, 0, 30.0, 60.0, tenant, share)
 
 
-def led(queue_max: int = 1000, workers: int = WORKERS) -> Scheduler:
+def make_leader(queue_max: int = 1000, workers: int = WORKERS) -> Scheduler:
     settings = WorkSettings(queue_max=queue_max)
     scheduler = Scheduler(settings, LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
@@ -69,20 +69,21 @@ class Site:
             else:
                 self.now, channel, key = heapq.heappop(self.ends)
                 self.done[key.job] = self.now
-                steps = self.scheduler.on_frame(channel, Finished(key, outcome()), self.now)
+                steps = self.scheduler.on_frame(channel, Finished(key, build_result()), self.now)
             self.refused += frames(steps, Refused)
-            for channel, given in sent(steps):
+            for channel, given in list_sent(steps):
                 if isinstance(given, Assign):
                     key = DispatchKey(given.job.id, given.epoch, given.attempt)
                     heapq.heappush(self.ends, (self.now + RUN_S, channel, key))
         self.scheduler.validate()
 
 
-def test_a_flood_leaves_the_others_latency_alone() -> None:
-    alone, beside = Site(led()), Site(led())
-    quiet = [(1.0 + number * 0.5, of("quiet", f"q{number}")) for number in range(10)]
+def test_flood_of_one_tenant_does_not_raise_the_latency_of_others() -> None:
+    alone = Site(make_leader())
+    beside = Site(make_leader())
+    quiet = [(1.0 + number * 0.5, build_submit("quiet", f"q{number}")) for number in range(10)]
     alone.arrivals += quiet
-    beside.arrivals += [(0.5 + number * 0.001, of("flood", f"f{number}")) for number in range(500)]
+    beside.arrivals += [(0.5 + number * 0.001, build_submit("flood", f"f{number}")) for number in range(500)]
     beside.arrivals += quiet
     alone.play()
     beside.play()
@@ -93,9 +94,10 @@ def test_a_flood_leaves_the_others_latency_alone() -> None:
     assert max(beside.done.values()) > 500 * RUN_S / WORKERS, "the flood itself waited its time"
 
 
-def test_ten_times_too_much_for_a_minute_leaves_accepted_jobs_their_latency() -> None:
-    patience, full_speed = 2.0, WORKERS / RUN_S
-    site = Site(led(queue_max=1000))
+def test_accepted_jobs_keep_their_latency_under_tenfold_overload() -> None:
+    patience = 2.0
+    full_speed = WORKERS / RUN_S
+    site = Site(make_leader(queue_max=1000))
     for number in range(int(60 * 10 * full_speed)):
         frame = Submit(job(f"j{number}"), again=False, losses=0, queue_s=patience, remaining_s=60.0)
         site.arrivals.append((number / (10 * full_speed), frame))
@@ -103,47 +105,56 @@ def test_ten_times_too_much_for_a_minute_leaves_accepted_jobs_their_latency() ->
     site.play()
     waits = sorted(end - arrived[name] for name, end in site.done.items())
     assert len(waits) >= 60 * full_speed, "the slots are never idle"
-    assert waits[-1] <= patience + 2 * RUN_S, "who is taken is served in the time it was promised"
+    assert waits[-1] <= patience + 2 * RUN_S, "an admitted job is served in the promised time"
     assert len(site.refused) == len(arrived) - len(waits), "everybody else is told at once"
     assert all(1 <= refused.refusal.retry_after_s <= 1 + patience + RUN_S for refused in site.refused)
     assert {refused.refusal.reason for refused in site.refused} == {RefusalReason.OVERLOADED}
 
 
-def test_shares_are_kept_while_both_have_work() -> None:
-    site = Site(led())
-    site.arrivals += [(0.0, of("one", f"a{number}", 1)) for number in range(100)]
-    site.arrivals += [(0.0, of("three", f"b{number}", 3)) for number in range(100)]
+def test_tenants_get_their_shares_while_both_have_jobs() -> None:
+    site = Site(make_leader())
+    site.arrivals += [(0.0, build_submit("one", f"a{number}", 1)) for number in range(100)]
+    site.arrivals += [(0.0, build_submit("three", f"b{number}", 3)) for number in range(100)]
     site.play()
     first = sorted(site.done, key=lambda name: site.done[name])[20:100]
     assert 55 <= sum(name.startswith("b") for name in first) <= 65
 
 
-def test_a_full_queue_still_takes_who_waits_less_than_his_part() -> None:
-    scheduler = led(queue_max=10, workers=1)
+def test_full_queue_still_admits_a_tenant_below_its_quota() -> None:
+    scheduler = make_leader(queue_max=10, workers=1)
     for number in range(11):
-        scheduler.on_frame(GATEWAY_CHANNEL, of("flood", f"f{number}"), 0.0)
-    (refusal,) = frames(scheduler.on_frame(GATEWAY_CHANNEL, of("flood", "too many"), 0.0), Refused)
+        scheduler.on_frame(GATEWAY_CHANNEL, build_submit("flood", f"f{number}"), 0.0)
+    (refusal,) = frames(scheduler.on_frame(GATEWAY_CHANNEL, build_submit("flood", "too many"), 0.0), Refused)
     assert refusal.refusal.reason is RefusalReason.OVERLOADED
     for number in range(5):
-        assert not frames(scheduler.on_frame(GATEWAY_CHANNEL, of("quiet", f"q{number}"), 0.0), Refused)
-    assert frames(scheduler.on_frame(GATEWAY_CHANNEL, of("quiet", "q5"), 0.0), Refused)
+        assert not frames(
+            scheduler.on_frame(GATEWAY_CHANNEL, build_submit("quiet", f"q{number}"), 0.0), Refused
+        )
+    assert frames(scheduler.on_frame(GATEWAY_CHANNEL, build_submit("quiet", "q5"), 0.0), Refused)
     scheduler.validate()
 
 
-def test_a_lost_workers_job_is_next_of_its_tenant() -> None:
-    scheduler = led(workers=2)
-    for frame in (of("a", "a0"), of("a", "a1"), of("a", "a2"), of("b", "b0")):
+def test_lost_workers_job_is_next_in_its_tenants_queue() -> None:
+    scheduler = make_leader(workers=2)
+    for frame in (
+        build_submit("a", "a0"),
+        build_submit("a", "a1"),
+        build_submit("a", "a2"),
+        build_submit("b", "b0"),
+    ):
         scheduler.on_frame(GATEWAY_CHANNEL, frame, 0.0)
     scheduler.on_channel_closed(10, "gone", 1.0)
     order = []
     for name in ("a1", "a0", "b0", "a2"):
-        steps = scheduler.on_frame(20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), outcome()), 2.0)
-        order += [given for _, given in assigned(steps)]
+        steps = scheduler.on_frame(
+            20, Finished(DispatchKey(name, EPOCH, 1 + (name == "a0")), build_result()), 2.0
+        )
+        order += [given for _, given in list_dispatches(steps)]
     assert sorted(order[:2]) == ["a0", "b0"], "a round of both tenants, the lost job first of its own"
     assert order[2:] == ["a2"]
 
 
-def test_the_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
+def test_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
     gateway = ClientRequests(WorkSettings(), GatewaySettings(pending_max=4), CacheSettings(), GATEWAY)
     gateway.on_welcome(1, NodeId(5), EPOCH, 0.0)
 
@@ -152,11 +163,12 @@ def test_the_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
 
     for number in range(4):
         (frame,) = frames(gateway.on_request(asks(number, "flood"), 0.0), Submit)
-        assert (frame.tenant, frame.share) == ("flood", 2)
-    (refused,) = answers(gateway.on_request(asks(4, "flood"), 0.0))
+        assert frame.tenant == "flood"
+        assert frame.share == 2
+    (refused,) = list_responses(gateway.on_request(asks(4, "flood"), 0.0))
     assert isinstance(refused.result, Refusal)
     assert refused.result.retry_after_s >= 1
-    assert [bool(answers(gateway.on_request(asks(number, "quiet"), 0.0))) for number in (5, 6, 7)] == [
+    assert [bool(list_responses(gateway.on_request(asks(number, "quiet"), 0.0))) for number in (5, 6, 7)] == [
         False,
         False,
         True,
@@ -164,7 +176,7 @@ def test_the_gateway_passes_the_tenant_on_and_keeps_places_for_others() -> None:
     gateway.validate()
 
 
-def test_whatever_a_tenant_calls_itself_the_frame_stays_within_its_bounds() -> None:
+def test_tenants_name_and_share_are_clamped_to_the_frames_limits() -> None:
     gateway = ClientRequests(WorkSettings(), GatewaySettings(), CacheSettings(), GATEWAY)
     gateway.on_welcome(1, NodeId(5), EPOCH, 0.0)
     event = msgspec.structs.replace(request(1, f"{1:032x}"), tenant="t" * 10_000, share=10**9)
@@ -173,11 +185,13 @@ def test_whatever_a_tenant_calls_itself_the_frame_stays_within_its_bounds() -> N
     assert frame.share <= 1000
 
 
-def test_without_tenants_the_oldest_goes_first() -> None:
-    scheduler = led(workers=1)
+def test_oldest_job_goes_first_without_tenants() -> None:
+    scheduler = make_leader(workers=1)
     for name in ("first", "second", "third"):
         scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
     order = []
     for name in ("first", "second"):
-        order += assigned(scheduler.on_frame(10, Finished(DispatchKey(name, EPOCH, 1), outcome()), 1.0))
+        order += list_dispatches(
+            scheduler.on_frame(10, Finished(DispatchKey(name, EPOCH, 1), build_result()), 1.0)
+        )
     assert [name for _, name in order] == ["second", "third"]

@@ -8,7 +8,7 @@ from tests.support.world import World
 NEW = NodeId(50)
 
 
-def grown(seed: int = 3, *joining: NodeId) -> World:
+def make_grown_cluster(seed: int = 3, *joining: NodeId) -> World:
     """Return a cluster of three peers that workers have joined while it served."""
     world = World(3, seed=seed, slots=1)
     assert world.run_until(world.settled, 20)
@@ -25,21 +25,21 @@ def slots(world: World) -> int:
     return 0 if scheduler is None else sum(worker.slots for worker in scheduler.snapshot().workers)
 
 
-def ran_at(world: World, node: NodeId) -> int:
+def count_runs_at(world: World, node: NodeId) -> int:
     executor = world.core(node).work.executor
     assert executor is not None
     return executor.snapshot().finished
 
 
-def test_a_worker_in_nobodys_member_list_is_given_jobs() -> None:
-    world = grown()
+def test_worker_in_nobodys_member_list_is_given_jobs() -> None:
+    world = make_grown_cluster()
     requests = [world.ask(f"sleep 1 {number}") for number in range(3)]
     assert world.run_until(world.answered(*requests), 1.5), "three slots: nobody waits for a second round"
-    assert ran_at(world, NEW) == 1
+    assert count_runs_at(world, NEW) == 1
 
 
-def test_it_never_votes_and_does_not_touch_the_quorum() -> None:
-    world = grown(4, NodeId(50), NodeId(51), NodeId(52), NodeId(53))
+def test_joined_worker_neither_votes_nor_changes_the_quorum() -> None:
+    world = make_grown_cluster(4, NodeId(50), NodeId(51), NodeId(52), NodeId(53))
     for node in (NodeId(50), NodeId(53)):
         assert world.core(node).snapshot(world.now).state is State.OBSERVING
     dead = [node for node in world.peers if node != world.leader()][:2]
@@ -49,8 +49,8 @@ def test_it_never_votes_and_does_not_touch_the_quorum() -> None:
     assert world.leader() is None, "four workers replace no voter"
 
 
-def test_the_next_leader_finds_it_and_what_runs_there_runs_once() -> None:
-    world = grown(5)
+def test_next_leader_finds_a_joined_worker_and_its_job_runs_once() -> None:
+    world = make_grown_cluster(5)
     requests = [world.ask(f"sleep 4 {number}") for number in range(3)]
     assert world.run_until(lambda: len(world.incarnations[NEW].running) == 1, 1.0)
     (job,) = world.incarnations[NEW].running
@@ -59,11 +59,11 @@ def test_the_next_leader_finds_it_and_what_runs_there_runs_once() -> None:
     world.crash(leader)
     assert world.run_until(world.answered(*requests), 10.0)
     assert world.runs[job] == 1
-    assert world.run_until(world.settled, 5.0), "it follows the next leader"
+    assert world.run_until(world.settled, 5.0), "the worker follows the next leader"
 
 
-def test_its_death_moves_its_jobs_and_leaves_no_trace_for_ever() -> None:
-    world = grown(6)
+def test_dead_workers_jobs_move_and_the_cluster_forgets_it() -> None:
+    world = make_grown_cluster(6)
     requests = [world.ask(f"sleep 1 {number}") for number in range(3)]
     assert world.run_until(lambda: len(world.incarnations[NEW].running) == 1, 1.0)
     world.crash(NEW)
@@ -77,7 +77,7 @@ def test_its_death_moves_its_jobs_and_leaves_no_trace_for_ever() -> None:
 
 
 def test_silent_loss_of_a_worker_is_noticed_by_gossip_within_3_5_s() -> None:
-    world = grown(7)
+    world = make_grown_cluster(7)
     requests = [world.ask(f"sleep 1 {number}") for number in range(3)]
     assert world.run_until(lambda: len(world.incarnations[NEW].running) == 1, 1.0)
     (job,) = world.incarnations[NEW].running

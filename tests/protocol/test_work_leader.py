@@ -16,19 +16,19 @@ from tests.support.work import (
     EPOCH,
     GATEWAY_CHANNEL,
     LEADER,
-    assigned,
+    build_result,
     durable_state,
     frames,
     hello,
     job,
-    outcome,
+    list_dispatches,
     submit,
     welcome_gateway,
     welcome_worker,
 )
 
 
-def lead(followers=1, awaited=frozenset(), **settings):
+def make_leader(followers=1, awaited=frozenset(), **settings):
     """Return a leader with two slots, whose followers have one each."""
     scheduler = Scheduler(WorkSettings(**settings), LEADER, EPOCH, 0.0, awaited=awaited)
     scheduler.on_hello(OWN_CHANNEL, LEADER, Role.PEER, hello(LEADER, Role.PEER, slots=2), 0.0)
@@ -40,62 +40,67 @@ def lead(followers=1, awaited=frozenset(), **settings):
 
 def submit_all(scheduler, names):
     found = [
-        one for name in names for one in assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0))
+        one
+        for name in names
+        for one in list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0))
     ]
     scheduler.validate()
     return found
 
 
 def test_w3_by_default_jobs_wait_for_a_busy_follower():
-    scheduler = lead()
+    scheduler = make_leader()
     assert submit_all(scheduler, "ab") == [(10, "a")]
     assert scheduler.snapshot().leader_slots == 0
 
 
 @pytest.mark.parametrize("report", [Slots(0), Slots(1, draining=True)])
-def test_w3_the_leader_uses_all_its_slots_while_no_follower_has_usable_ones(report):
-    scheduler = lead()
+def test_w3_leader_uses_all_its_slots_while_no_follower_has_usable_ones(report):
+    scheduler = make_leader()
     scheduler.on_frame(10, report, 0.0)
     assert submit_all(scheduler, "abc") == [(OWN_CHANNEL, "a"), (OWN_CHANNEL, "b")]
     assert scheduler.snapshot().leader_slots == 2
-    assert assigned(scheduler.on_frame(10, Slots(1), 0.0)) == [(10, "c")]
+    assert list_dispatches(scheduler.on_frame(10, Slots(1), 0.0)) == [(10, "c")]
     assert scheduler.snapshot().leader_slots == 0
 
 
-def test_w3_the_leader_takes_over_the_jobs_of_its_last_follower():
-    scheduler = lead()
+def test_w3_leader_takes_over_the_jobs_of_its_last_follower():
+    scheduler = make_leader()
     submit_all(scheduler, "ab")
-    assert assigned(scheduler.on_channel_closed(10, "reset", 0.0)) == [(OWN_CHANNEL, "a"), (OWN_CHANNEL, "b")]
+    assert list_dispatches(scheduler.on_channel_closed(10, "reset", 0.0)) == [
+        (OWN_CHANNEL, "a"),
+        (OWN_CHANNEL, "b"),
+    ]
 
 
-def test_w3_a_new_leader_steps_in_only_after_the_time_for_reports():
-    scheduler = lead(followers=0, awaited=frozenset({NodeId(1)}))
+def test_w3_new_leader_steps_in_only_after_the_time_for_reports():
+    scheduler = make_leader(followers=0, awaited=frozenset({NodeId(1)}))
     assert submit_all(scheduler, "a") == []
-    assert assigned(scheduler.tick(WorkSettings().collect_s)) == [(OWN_CHANNEL, "a")]
+    assert list_dispatches(scheduler.tick(WorkSettings().collect_s)) == [(OWN_CHANNEL, "a")]
 
 
-def test_w3_a_drained_leader_does_not_step_in():
-    scheduler = lead(followers=0, leader_slots=1)
+def test_w3_drained_leader_does_not_step_in():
+    scheduler = make_leader(followers=0, leader_slots=1)
     scheduler.on_frame(OWN_CHANNEL, Slots(2, draining=True), 0.0)
     assert submit_all(scheduler, "a") == []
     assert scheduler.snapshot().leader_slots == 0
 
 
 def test_w3_leader_slots_take_only_the_jobs_that_would_wait():
-    scheduler = lead(followers=2, leader_slots=1)
+    scheduler = make_leader(followers=2, leader_slots=1)
     assert submit_all(scheduler, "abcd") == [(10, "a"), (20, "b"), (OWN_CHANNEL, "c")]
     assert scheduler.snapshot().leader_slots == 1
-    finished = Finished(DispatchKey("c", EPOCH, 1), outcome())
-    assert assigned(scheduler.on_frame(OWN_CHANNEL, finished, 1.0)) == [(OWN_CHANNEL, "d")]
+    finished = Finished(DispatchKey("c", EPOCH, 1), build_result())
+    assert list_dispatches(scheduler.on_frame(OWN_CHANNEL, finished, 1.0)) == [(OWN_CHANNEL, "d")]
 
 
 def test_w3_leader_slots_are_limited_by_the_slots_of_the_node():
-    scheduler = lead(leader_slots=8)
+    scheduler = make_leader(leader_slots=8)
     assert submit_all(scheduler, "abcd") == [(10, "a"), (OWN_CHANNEL, "b"), (OWN_CHANNEL, "c")]
     assert scheduler.snapshot().leader_slots == 2
 
 
-def test_w3_a_drained_worker_takes_no_job_until_that_is_undone():
+def test_w3_drained_worker_takes_no_job_until_that_is_undone():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(EPOCH, LEADER))
     executor.on_capacity_changed(1, 0.0)
     executor.on_welcome(4, EPOCH, 0.0)

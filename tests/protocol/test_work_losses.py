@@ -16,10 +16,10 @@ from tests.support.work import (
     GATEWAY,
     GATEWAY_CHANNEL,
     LEADER,
+    build_result,
     frames,
     hello,
     job,
-    outcome,
     request,
     submit,
     welcome_gateway,
@@ -38,7 +38,7 @@ def gateway() -> ClientRequests:
     return client_requests
 
 
-def sent_again(client_requests: ClientRequests) -> Submit:
+def resend_job(client_requests: ClientRequests) -> Submit:
     """Return the gateway's SUBMIT of its one job to the next leader."""
     client_requests.on_disconnected(2.0)
     (again,) = frames(client_requests.on_welcome(5, LATER, NEXT, 3.0), Submit)
@@ -60,19 +60,21 @@ def next_leader(
 # --- the leader tells, the gateway keeps, the next leader learns -------------------------------------
 
 
-def test_a_gateway_is_told_which_worker_has_a_job_that_takes_a_while() -> None:
+def test_gateway_learns_the_location_of_a_long_job() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1, slots=2, boot=7)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("short"), 0.0)
-    steps = scheduler.on_frame(10, Finished(DispatchKey("short", 1, 1), outcome()), 0.01)
+    steps = scheduler.on_frame(10, Finished(DispatchKey("short", 1, 1), build_result()), 0.01)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("long"), 0.02)
     while (deadline := scheduler.next_deadline()) is not None and deadline < 0.5:
         steps += scheduler.tick(deadline)
-    assert frames(steps, Placed) == [Placed(1, (("long", WorkerBoot(1, 7)),))], "once, and only the long one"
+    assert frames(steps, Placed) == [Placed(1, (("long", WorkerBoot(1, 7)),))], (
+        "only the long job is reported, and only once"
+    )
 
 
-def test_so_it_is_of_a_job_that_ran_before_this_leader_led() -> None:
+def test_gateway_learns_the_location_of_a_job_from_an_earlier_epoch() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_worker(scheduler, 1, boot=7, running=[DispatchKey("a", 0, 1)])
     welcome_gateway(scheduler)
@@ -81,61 +83,62 @@ def test_so_it_is_of_a_job_that_ran_before_this_leader_led() -> None:
     assert frames(steps, Placed, GATEWAY_CHANNEL) == [Placed(1, (("a", WorkerBoot(1, 7)),))]
 
 
-def test_the_gateway_tells_the_next_leader_where_the_job_was() -> None:
+def test_gateway_reports_the_jobs_location_to_the_next_leader() -> None:
     client_requests = gateway()
     client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)), ("unknown", WorkerBoot(2, 7)))), 1.0)
-    assert sent_again(client_requests).placed == WorkerBoot(1, 7)
+    assert resend_job(client_requests).placed == WorkerBoot(1, 7)
 
 
-def test_a_place_told_by_an_old_leader_is_not_believed() -> None:
+def test_location_from_an_old_leader_is_ignored() -> None:
     client_requests = gateway()
     client_requests.on_disconnected(1.0)
     client_requests.on_welcome(5, LATER, NEXT, 1.5)
     client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.6)
-    assert sent_again(client_requests).placed is None
+    assert resend_job(client_requests).placed is None
 
 
 @pytest.mark.parametrize(("worker", "left"), [(1, None), (2, WorkerBoot(1, 7))])
-def test_a_loss_that_was_counted_is_not_counted_again(worker: int, left: WorkerBoot | None) -> None:
+def test_loss_that_was_counted_is_not_counted_again(worker: int, left: WorkerBoot | None) -> None:
     client_requests = gateway()
     client_requests.on_frame(4, Placed(1, (("a", WorkerBoot(1, 7)),)), 1.0)
     client_requests.on_frame(4, LossCounted(1, "a", 1, worker), 1.5)
-    again = sent_again(client_requests)
-    assert (again.losses, again.placed) == (1, left)
+    again = resend_job(client_requests)
+    assert again.losses == 1
+    assert again.placed == left
 
 
 # --- the next leader counts --------------------------------------------------------------------------
 
 
-def test_a_worker_that_does_not_come_back_counts_after_five_seconds() -> None:
+def test_absent_worker_counts_as_a_loss_after_five_seconds() -> None:
     scheduler, steps = next_leader(WorkerBoot(1, 7), 2)
     steps += scheduler.tick(4.9)
     assert frames(steps, LossCounted) == []
     assert frames(scheduler.tick(5.0), LossCounted, GATEWAY_CHANNEL) == [LossCounted(1, "a", 1, 1)]
 
 
-def test_a_worker_that_comes_back_in_another_incarnation_counts_at_once() -> None:
+def test_worker_that_comes_back_in_another_incarnation_counts_at_once() -> None:
     scheduler, _ = next_leader(WorkerBoot(1, 7), 2)
     steps = scheduler.on_hello(10, NodeId(1), Role.WORKER, hello(1, boot=8), 1.0)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
-    assert frames(scheduler.tick(6.0), LossCounted) == [], "once"
+    assert frames(scheduler.tick(6.0), LossCounted) == [], "the loss counts once"
 
 
-def test_a_worker_that_is_back_in_another_incarnation_already_counts_at_once() -> None:
+def test_worker_that_is_back_in_another_incarnation_already_counts_at_once() -> None:
     _, steps = next_leader(WorkerBoot(1, 7), 1, 2, boot=8)
     assert frames(steps, LossCounted) == [LossCounted(1, "a", 1, 1)]
 
 
 @pytest.mark.parametrize("before", [True, False])
-def test_a_worker_in_the_same_incarnation_is_no_loss(before: bool) -> None:
+def test_worker_in_the_same_incarnation_is_no_loss(before: bool) -> None:
     scheduler, steps = next_leader(WorkerBoot(1, 7), *([1] if before else []), boot=7)
     if not before:
         steps += scheduler.on_hello(10, NodeId(1), Role.WORKER, hello(1, boot=7), 1.0)
     steps += scheduler.tick(9.0)
-    assert frames(steps, LossCounted) == [], "it had handed the job back, or never got it"
+    assert frames(steps, LossCounted) == [], "the worker had handed the job back, or never got it"
 
 
-def test_a_job_that_runs_elsewhere_has_lost_nobody() -> None:
+def test_job_that_runs_elsewhere_has_lost_nobody() -> None:
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 2, running=[DispatchKey("a", 0, 2)])
@@ -160,18 +163,18 @@ def test_w6_one_incarnation_of_a_worker_is_one_loss_though_two_nodes_know_of_it(
     scheduler.validate()
 
 
-def test_the_third_such_loss_ends_the_job() -> None:
+def test_third_loss_with_a_leader_ends_the_job() -> None:
     scheduler, _ = next_leader(WorkerBoot(1, 7), 2, losses=2)
     verdicts = [result.outcome.verdict for result in frames(scheduler.tick(5.0), Result)]
     assert verdicts == [Verdict.WORKER_LOST]
 
 
-def test_a_poison_job_that_takes_its_leader_along_each_time_is_given_up() -> None:
+def test_poison_job_that_also_kills_its_leaders_is_given_up() -> None:
     world = World(5, seed=11, slots=2)
     assert world.run_until(world.settled, 20)
     poisoned = world.ask("sleep 30")
     for _ in range(3):
-        assert world.run_until(lambda: len(world.busy()) == 1, 20), "it runs somewhere"
+        assert world.run_until(lambda: len(world.busy()) == 1, 20), "the job runs on another worker"
         world.run(0.3)
         (worker,) = world.busy()
         leader = world.leader()
@@ -192,13 +195,14 @@ def test_a_poison_job_that_takes_its_leader_along_each_time_is_given_up() -> Non
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_w7_a_worker_that_is_merely_suspected_is_waited_for(seed: int) -> None:
+def test_w7_worker_that_is_merely_suspected_is_waited_for(seed: int) -> None:
     """The worker stood still for two seconds, and its leader died meanwhile: its job is not run again."""
     world = World(5, seed=seed, slots=2)
     assert world.run_until(world.settled, 20)
     asked = world.ask("sleep 8")
     assert world.run_until(lambda: len(world.busy()) == 1, 5)
-    (worker,), leader = world.busy(), world.leader()
+    (worker,) = world.busy()
+    leader = world.leader()
     assert leader is not None
     (job,) = world.incarnations[worker].running
     world.freeze(worker, 2.2)

@@ -72,7 +72,7 @@ def test_w16_retries_resume_after_an_idle_minute():
     assert world.count_failures(names) == 0
 
 
-def test_w16_a_clients_own_retry_is_not_retried_while_all_workers_fail():
+def test_w16_clients_own_retry_is_not_retried_while_all_workers_fail():
     world = DegradedWorkers()
     world.submit("poison")
     world.advance(1)
@@ -82,7 +82,7 @@ def test_w16_a_clients_own_retry_is_not_retried_while_all_workers_fail():
     assert world.count("retried") == retried
 
 
-def test_w16_a_clients_own_retry_is_retried_around_one_bad_worker():
+def test_w16_clients_own_retry_is_retried_around_one_bad_worker():
     world = DegradedWorkers()
     world.hosts[1].is_damaged = True
     name = world.submit("short", is_client_retry=True)
@@ -109,7 +109,7 @@ def starve_the_only_follower(**settings):
 
 
 @pytest.mark.parametrize("ejected_percent_max", [0, 50])
-def test_w18_the_leader_runs_the_jobs_that_a_starved_only_follower_leaves_waiting(ejected_percent_max):
+def test_w18_leader_runs_the_jobs_that_a_starved_only_follower_leaves_waiting(ejected_percent_max):
     world = starve_the_only_follower(ejected_percent_max=ejected_percent_max)
     names = world.load("long", 44, 0.25)
     world.advance(30)
@@ -117,14 +117,14 @@ def test_w18_the_leader_runs_the_jobs_that_a_starved_only_follower_leaves_waitin
     assert LEADER in {world.results[name].worker for name in names}
 
 
-def test_w18_the_leader_runs_no_job_that_a_follower_takes_in_time():
+def test_w18_leader_runs_no_job_that_a_follower_takes_in_time():
     world = DegradedWorkers(followers=1)
     names = [world.submit("long") for _ in range(9)]
     world.advance(10)
     assert {world.results[name].worker for name in names} == {1}
 
 
-def test_w18_an_ejected_worker_runs_the_jobs_that_would_be_refused():
+def test_w18_ejected_worker_runs_the_jobs_that_would_be_refused():
     world = DegradedWorkers(followers=2)
     world.hosts[1].cpu_share = 0.25
     world.load("long", 25, 0.5)
@@ -134,7 +134,7 @@ def test_w18_an_ejected_worker_runs_the_jobs_that_would_be_refused():
     assert 1 in {getattr(world.results[name], "worker", None) for name in names}
 
 
-def test_w18_a_job_that_fails_on_a_reserve_worker_gets_its_refusal():
+def test_w18_job_that_fails_on_a_reserve_worker_gets_its_refusal():
     world = DegradedWorkers(followers=1)
     world.hosts[LEADER].is_damaged = True
     names = world.load("long", 20, 3)

@@ -33,16 +33,16 @@ from tests.support.work import (
     GATEWAY,
     GATEWAY_CHANNEL,
     LEADER,
+    build_result,
     durable_state,
     frames,
     hello,
     job,
-    outcome,
     program,
-    quiet,
     request,
     welcome_gateway,
     welcome_worker,
+    without_logs,
 )
 from tests.support.work_world import WorkWorld
 from tests.support.world import World
@@ -51,11 +51,11 @@ SETTINGS = WorkSettings()
 PIECES = (Piece(0, Stream.STDOUT, 0, b"so far"),)
 
 
-def watched(name: str) -> Job:
+def build_streaming_job(name: str) -> Job:
     return msgspec.structs.replace(job(name), progress=True)
 
 
-def leading(*workers: int) -> Scheduler:
+def make_leader(*workers: int) -> Scheduler:
     scheduler = Scheduler(SETTINGS, LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     for worker in workers:
@@ -63,19 +63,19 @@ def leading(*workers: int) -> Scheduler:
     return scheduler
 
 
-def submitted(name: str) -> Submit:
-    return Submit(watched(name), False, 0, 10.0, 60.0)
+def build_submit(name: str) -> Submit:
+    return Submit(build_streaming_job(name), False, 0, 10.0, 60.0)
 
 
-def executing() -> Executor:
+def make_executor() -> Executor:
     executor = Executor(SETTINGS, NodeId(1), durable_state(1, LEADER))
     executor.on_capacity_changed(1, 0.0)
     executor.on_welcome(7, EPOCH, 0.0)
-    executor.on_frame(7, LEADER, BOOT, Assign(1, 1, watched("a"), 60.0), 0.0)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 1, build_streaming_job("a"), 60.0), 0.0)
     return executor
 
 
-def waiting(*requests: RequestArrived) -> ClientRequests:
+def make_gateway(*requests: RequestArrived) -> ClientRequests:
     client_requests = ClientRequests(SETTINGS, GatewaySettings(), CacheSettings(), GATEWAY)
     client_requests.on_epoch_changed(EPOCH)
     client_requests.on_welcome(4, LEADER, EPOCH, 0.0)
@@ -84,24 +84,24 @@ def waiting(*requests: RequestArrived) -> ClientRequests:
     return client_requests
 
 
-def asking(number: int, name: str, text: str = "") -> RequestArrived:
+def build_request(number: int, name: str, text: str = "") -> RequestArrived:
     return msgspec.structs.replace(request(number, name, text), progress=True)
 
 
-def progressed(attempt: int = 1, epoch: int = 1, key_epoch: int = 1) -> Progressed:
+def build_progress(attempt: int = 1, epoch: int = 1, key_epoch: int = 1) -> Progressed:
     return Progressed(epoch, 1, DispatchKey("a", key_epoch, attempt), pieces=PIECES)
 
 
 # --- live output costs nothing when no client asks for it --------------------------------------------
 
 
-def test_w13_a_job_that_does_not_ask_is_the_same_bytes_as_before_there_was_progress() -> None:
+def test_w13_job_without_progress_is_encoded_as_in_earlier_releases() -> None:
     assert b"progress" not in encode_frame(Submit(job("a"), False, 0, 10.0, 60.0))
-    assert b"progress" in encode_frame(submitted("a"))
+    assert b"progress" in encode_frame(build_submit("a"))
 
 
-def test_w13_a_job_that_does_not_ask_sends_nothing_but_its_outcome() -> None:
-    scheduler = leading(1)
+def test_w13_job_without_progress_sends_only_its_result() -> None:
+    scheduler = make_leader(1)
     steps = scheduler.on_frame(GATEWAY_CHANNEL, Submit(job("a"), False, 0, 10.0, 60.0), 0.0)
     assert frames(steps, Assign)
     assert frames(steps, Progressed) == []
@@ -110,17 +110,17 @@ def test_w13_a_job_that_does_not_ask_sends_nothing_but_its_outcome() -> None:
 # --- worker ------------------------------------------------------------------------------------------
 
 
-def test_w13_a_worker_tells_its_leader_under_the_attempt_that_began_the_run() -> None:
-    executor = executing()
+def test_w13_worker_reports_progress_under_the_dispatch_that_began_the_run() -> None:
+    executor = make_executor()
     (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
     assert told == Progress(DispatchKey("a", 1, 1), pieces=PIECES)
-    executor.on_frame(7, LEADER, BOOT, Assign(1, 2, watched("a"), 60.0), 1.0)
+    executor.on_frame(7, LEADER, BOOT, Assign(1, 2, build_streaming_job("a"), 60.0), 1.0)
     (told,) = frames(executor.on_run_progressed(RunProgressed("a", pieces=PIECES)), Progress, 7)
     assert told.key == DispatchKey("a", 1, 1), "the run is the same, whoever sends the job again"
 
 
-def test_w13_nothing_is_told_without_a_leader_or_of_a_run_that_is_unknown_or_cancelled() -> None:
-    executor = executing()
+def test_w13_progress_is_dropped_without_a_leader_and_for_unknown_or_cancelled_runs() -> None:
+    executor = make_executor()
     assert executor.on_run_progressed(RunProgressed("b", pieces=PIECES)) == ()
     executor.on_disconnected(1.0)
     assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
@@ -129,9 +129,11 @@ def test_w13_nothing_is_told_without_a_leader_or_of_a_run_that_is_unknown_or_can
     assert executor.on_run_progressed(RunProgressed("a", pieces=PIECES)) == ()
 
 
-def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
-    executor = executing()
-    assert quiet(executor.on_frame(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [ResendProgress("a")]
+def test_w13_recount_is_fenced_like_a_dispatch() -> None:
+    executor = make_executor()
+    assert without_logs(executor.on_frame(7, LEADER, BOOT, Recount(1, ("a", "b")), 1.0)) == [
+        ResendProgress("a")
+    ]
     refused = executor.on_frame(9, NodeId(3), BOOT, Recount(0, ("a",)), 1.0)
     assert frames(refused, Fenced, 9) == [Fenced(1)]
     assert not any(isinstance(step, ResendProgress) for step in refused)
@@ -140,26 +142,26 @@ def test_w13_a_recount_is_an_order_and_fenced_like_one() -> None:
 # --- leader ------------------------------------------------------------------------------------------
 
 
-def test_w13_the_leader_tells_of_each_attempt_and_passes_on_what_its_run_comes_to() -> None:
-    scheduler = leading(1)
-    steps = scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+def test_w13_leader_announces_each_dispatch_and_forwards_its_progress() -> None:
+    scheduler = make_leader(1)
+    steps = scheduler.on_frame(GATEWAY_CHANNEL, build_submit("a"), 0.0)
     assert frames(steps, Progressed, GATEWAY_CHANNEL) == [Progressed(1, 1, DispatchKey("a", 1, 1))]
     steps = scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
-    assert frames(steps, Progressed, GATEWAY_CHANNEL) == [progressed()]
+    assert frames(steps, Progressed, GATEWAY_CHANNEL) == [build_progress()]
 
 
 def test_w13_live_results_pass_from_the_run_through_the_leader() -> None:
     results = LiveResults({"A": 1})
-    (frame,) = frames(executing().on_run_progressed(RunProgressed("a", results=results)), Progress, 7)
-    scheduler = leading(1)
-    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+    (frame,) = frames(make_executor().on_run_progressed(RunProgressed("a", results=results)), Progress, 7)
+    scheduler = make_leader(1)
+    scheduler.on_frame(GATEWAY_CHANNEL, build_submit("a"), 0.0)
     (passed_on,) = frames(scheduler.on_frame(10, frame, 0.1), Progressed, GATEWAY_CHANNEL)
     assert passed_on.results == results
 
 
-def test_w13_the_leader_drops_what_counts_no_longer() -> None:
-    scheduler = leading(1, 2)
-    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+def test_w13_leader_drops_obsolete_progress() -> None:
+    scheduler = make_leader(1, 2)
+    scheduler.on_frame(GATEWAY_CHANNEL, build_submit("a"), 0.0)
     stranger = scheduler.on_frame(20, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
     assert stranger == ()
     assert scheduler.on_frame(10, Progress(DispatchKey("b", 1, 1), pieces=PIECES), 0.1) == ()
@@ -169,17 +171,18 @@ def test_w13_the_leader_drops_what_counts_no_longer() -> None:
     scheduler.validate()
 
 
-def test_w13_progress_is_no_outcome() -> None:
-    scheduler = leading(1)
-    scheduler.on_frame(GATEWAY_CHANNEL, submitted("a"), 0.0)
+def test_w13_progress_does_not_finish_a_job() -> None:
+    scheduler = make_leader(1)
+    scheduler.on_frame(GATEWAY_CHANNEL, build_submit("a"), 0.0)
     scheduler.on_frame(10, Progress(DispatchKey("a", 1, 1), pieces=PIECES), 0.1)
-    assert (scheduler.snapshot().running, scheduler.snapshot().finished) == (1, 0)
-    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.2)
+    assert scheduler.snapshot().running == 1
+    assert scheduler.snapshot().finished == 0
+    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), 0.2)
     assert [frame.job for frame in frames(steps, Result)] == ["a"]
 
 
 @pytest.mark.parametrize("gateway_first", [True, False])
-def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway_first: bool) -> None:
+def test_w13_new_leader_asks_for_all_output_of_a_continuing_run(gateway_first: bool) -> None:
     scheduler = Scheduler(SETTINGS, LEADER, Epoch(2), 0.0, awaited=frozenset({NodeId(1)}))
     worker = hello(1, epoch=2, running=(DispatchKey("a", 1, 1),))
     steps: list[Effect] = []
@@ -187,7 +190,7 @@ def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway
         if is_gateway:
             says = hello(9, Role.GATEWAY, epoch=2)
             steps += scheduler.on_hello(GATEWAY_CHANNEL, GATEWAY, Role.GATEWAY, says, 0.0)
-            again = Submit(watched("a"), True, 0, 10.0, 60.0)
+            again = Submit(build_streaming_job("a"), True, 0, 10.0, 60.0)
             steps += scheduler.on_frame(GATEWAY_CHANNEL, again, 0.0)
         else:
             steps += scheduler.on_hello(10, NodeId(1), Role.WORKER, worker, 0.0)
@@ -198,48 +201,48 @@ def test_w13_a_new_leader_has_a_run_that_goes_on_told_from_its_beginning(gateway
 # --- gateway -----------------------------------------------------------------------------------------
 
 
-def test_w13_the_gateway_shows_it_to_those_who_asked() -> None:
-    client_requests = waiting(asking(1, "a"), asking(2, "b", "a"), request(3, "c", "a"))
-    shown = client_requests.on_frame(4, progressed(), 1.0)
-    assert shown == (StreamProgress((1, 2), progressed()),)
+def test_w13_gateway_streams_progress_only_to_requests_that_asked() -> None:
+    client_requests = make_gateway(build_request(1, "a"), build_request(2, "b", "a"), request(3, "c", "a"))
+    shown = client_requests.on_frame(4, build_progress(), 1.0)
+    assert shown == (StreamProgress((1, 2), build_progress()),)
     client_requests.on_request_abandoned(1, 1.0)
-    assert client_requests.on_frame(4, progressed(), 1.1) == (StreamProgress((2,), progressed()),)
+    assert client_requests.on_frame(4, build_progress(), 1.1) == (StreamProgress((2,), build_progress()),)
     client_requests.validate()
 
 
-def test_w13_a_leader_of_the_past_and_an_attempt_of_the_past_show_nothing() -> None:
-    client_requests = waiting(asking(1, "a"))
-    assert client_requests.on_frame(4, progressed(attempt=2), 1.0) != ()
-    assert client_requests.on_frame(4, progressed(attempt=1), 1.1) == ()
+def test_w13_progress_of_an_old_leader_or_dispatch_is_dropped() -> None:
+    client_requests = make_gateway(build_request(1, "a"))
+    assert client_requests.on_frame(4, build_progress(attempt=2), 1.0) != ()
+    assert client_requests.on_frame(4, build_progress(attempt=1), 1.1) == ()
     client_requests.on_epoch_changed(Epoch(3))
-    assert client_requests.on_frame(4, progressed(attempt=3), 1.2) == ()
-    run_goes_on = progressed(attempt=2, epoch=3)
+    assert client_requests.on_frame(4, build_progress(attempt=3), 1.2) == ()
+    run_goes_on = build_progress(attempt=2, epoch=3)
     assert client_requests.on_frame(4, run_goes_on, 1.3) == (StreamProgress((1,), run_goes_on),)
 
 
-def test_w13_what_comes_after_the_answer_is_shown_to_nobody() -> None:
-    client_requests = waiting(asking(1, "a"))
-    client_requests.on_frame(4, Result(1, "a", outcome()), 1.0)
-    assert client_requests.on_frame(4, progressed(), 1.1) == ()
+def test_w13_progress_after_the_response_is_dropped() -> None:
+    client_requests = make_gateway(build_request(1, "a"))
+    client_requests.on_frame(4, Result(1, "a", build_result()), 1.0)
+    assert client_requests.on_frame(4, build_progress(), 1.1) == ()
 
 
-def test_w13_who_asks_shares_a_run_that_tells_and_only_before_it_began() -> None:
-    client_requests = waiting(request(1, "a", "same"))
-    assert [s.job.id for s in frames(client_requests.on_request(asking(2, "b", "same"), 0.1), Submit)] == [
-        "b"
-    ]
-    assert frames(client_requests.on_request(asking(3, "c", "same"), 0.2), Submit) == []
+def test_w13_request_for_progress_shares_only_a_streaming_job_that_has_not_begun() -> None:
+    client_requests = make_gateway(request(1, "a", "same"))
+    assert [
+        s.job.id for s in frames(client_requests.on_request(build_request(2, "b", "same"), 0.1), Submit)
+    ] == ["b"]
+    assert frames(client_requests.on_request(build_request(3, "c", "same"), 0.2), Submit) == []
     begun = Progressed(1, 1, DispatchKey("b", 1, 1))
     assert client_requests.on_frame(4, begun, 0.3) == (StreamProgress((2, 3), begun),)
-    assert [s.job.id for s in frames(client_requests.on_request(asking(4, "d", "same"), 0.4), Submit)] == [
-        "d"
-    ]
+    assert [
+        s.job.id for s in frames(client_requests.on_request(build_request(4, "d", "same"), 0.4), Submit)
+    ] == ["d"]
     assert frames(client_requests.on_request(request(5, "e", "same"), 0.5), Submit) == []
     client_requests.validate()
 
 
-def test_w13_progress_of_an_attempt_that_never_was_is_dropped() -> None:
-    """Such progress, if it were passed on, would hide the output of every later attempt."""
+def test_w13_progress_of_an_unknown_dispatch_is_dropped() -> None:
+    """Such progress, if it were passed on, would hide the output of every later dispatch."""
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     welcome_worker(scheduler, 1)
@@ -254,11 +257,11 @@ def test_w13_progress_of_an_attempt_that_never_was_is_dropped() -> None:
 
 
 @pytest.mark.parametrize("first", range(0, 20, 5))
-def test_w13_whatever_happens_progress_goes_forward_and_never_follows_the_answer(first: int) -> None:
+def test_w13_progress_is_monotonic_and_precedes_the_response_under_random_faults(first: int) -> None:
     told = 0
     for seed in range(first, first + 5):
         world = WorkWorld(seed)
-        world.storm(1500)
+        world.run_random_steps(1500)
         world.heal()
         world.check_settled()
         told += world.told

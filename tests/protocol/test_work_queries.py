@@ -20,11 +20,11 @@ from tests.support.work import (
     GATEWAY,
     GATEWAY_CHANNEL,
     LEADER,
-    assigned,
     durable_state,
     frames,
     hello,
     job,
+    list_dispatches,
     program,
     submit,
     welcome_gateway,
@@ -36,7 +36,7 @@ def query(name):
     return Submit(Job(name, GATEWAY, asked, needs=list_needs(asked)), False, 0, 1.0, 10.0)
 
 
-def leading(*features):
+def make_leader(*features):
     """Return a leader with workers 1, 2 and so on, which have one slot each and these features."""
     scheduler = Scheduler(WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     for node, has in enumerate(features, 1):
@@ -51,14 +51,14 @@ def send(scheduler, frame, channel=GATEWAY_CHANNEL):
     return steps
 
 
-def test_q2_a_query_neither_takes_nor_needs_a_slot():
-    scheduler = leading(FEATURES)
+def test_q2_query_neither_takes_nor_needs_a_slot():
+    scheduler = make_leader(FEATURES)
     for frame in (query("before"), submit("run"), query("beside")):
-        assert assigned(send(scheduler, frame)) == [(10, frame.job.id)]
+        assert list_dispatches(send(scheduler, frame)) == [(10, frame.job.id)]
 
 
 def test_q2_queries_are_dropped_while_a_job_waits():
-    scheduler = leading(FEATURES)
+    scheduler = make_leader(FEATURES)
     send(scheduler, submit("runs"))
     send(scheduler, submit("waits"))
     assert frames(send(scheduler, query("q")), Refused)[0].refusal.reason is RefusalReason.OVERLOADED
@@ -66,30 +66,30 @@ def test_q2_queries_are_dropped_while_a_job_waits():
 
 
 def test_q2_queries_stay_with_the_first_worker_and_are_bounded():
-    scheduler = leading(FEATURES, FEATURES)
-    channels = [assigned(send(scheduler, query(str(n))))[0][0] for n in range(2 * QUERIES_MAX)]
+    scheduler = make_leader(FEATURES, FEATURES)
+    channels = [list_dispatches(send(scheduler, query(str(n))))[0][0] for n in range(2 * QUERIES_MAX)]
     assert channels[: QUERIES_PREFERRED + 1] == [10] * QUERIES_PREFERRED + [20]
     assert channels.count(10) == QUERIES_MAX
     assert frames(send(scheduler, query("more")), Refused)
 
 
-def test_q2_a_query_that_loses_its_worker_is_dropped_and_delays_no_job():
-    scheduler = leading(FEATURES)
+def test_q2_query_that_loses_its_worker_is_dropped_and_delays_no_job():
+    scheduler = make_leader(FEATURES)
     send(scheduler, query("returned"))
     send(scheduler, query("lost"))
     assert frames(send(scheduler, Returned(DispatchKey("returned", EPOCH, 1)), 10), Refused)
-    assert assigned(send(scheduler, submit("run"))) == [(10, "run")]
+    assert list_dispatches(send(scheduler, submit("run"))) == [(10, "run")]
     assert [each.job for each in frames(scheduler.on_channel_closed(10, "gone", 0.0), Refused)] == ["lost"]
     scheduler.validate()
 
 
 def test_q1_only_workers_with_the_feature_get_queries():
     old = tuple(name for name in FEATURES if name != QUERIES)
-    assert assigned(send(leading(old, FEATURES), query("q"))) == [(20, "q")]
-    assert "update the workers" in frames(send(leading(old), query("q")), Refused)[0].refusal.message
+    assert list_dispatches(send(make_leader(old, FEATURES), query("q"))) == [(20, "q")]
+    assert "update the workers" in frames(send(make_leader(old), query("q")), Refused)[0].refusal.message
 
 
-def test_q2_a_worker_counts_no_slot_for_a_query():
+def test_q2_worker_counts_no_slot_for_a_query():
     executor = Executor(WorkSettings(), NodeId(1), durable_state(EPOCH, LEADER))
     executor.on_capacity_changed(1, 0.0)
     for each in (query("before").job, job("run"), query("beside").job):

@@ -12,7 +12,7 @@ from tests.support.world import World
 HANDOVER_S = 0.3
 
 
-def serving(seed: int, peers: int = 3, gateways: int = 1) -> World:
+def make_serving_cluster(seed: int, peers: int = 3, gateways: int = 1) -> World:
     world = World(peers, seed=seed, gateways=gateways, slots=1)
     assert world.run_until(world.settled, 20)
     world.run(1.0)
@@ -31,8 +31,8 @@ def verdicts(world: World, *requests: int) -> list[Verdict]:
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_w10_a_worker_finishes_what_it_runs_and_takes_nothing_new(seed: int) -> None:
-    world = serving(seed)
+def test_w10_stopping_worker_finishes_its_job_and_takes_no_new_one(seed: int) -> None:
+    world = make_serving_cluster(seed)
     first = world.ask("sleep 3 first")
     world.run(0.5)
     worker, job = worker_of(world)
@@ -46,8 +46,8 @@ def test_w10_a_worker_finishes_what_it_runs_and_takes_nothing_new(seed: int) -> 
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_w10_a_leader_hands_over_within_300_ms_and_jobs_run_on(seed: int) -> None:
-    world = serving(seed, peers=5)
+def test_w10_leader_hands_over_within_300_ms_and_jobs_run_on(seed: int) -> None:
+    world = make_serving_cluster(seed, peers=5)
     running = world.ask("sleep 3 running")
     world.run(0.5)
     _, job = worker_of(world)
@@ -57,15 +57,15 @@ def test_w10_a_leader_hands_over_within_300_ms_and_jobs_run_on(seed: int) -> Non
     begin = world.now
     assert world.run_until(lambda: world.leader() not in {None, leader}, HANDOVER_S)
     assert world.run_until(world.answered(world.ask("new")), 1.0)
-    assert world.now - begin <= HANDOVER_S + 0.2, "its worker is found and its answer is back"
+    assert world.now - begin <= HANDOVER_S + 0.2, "the new leader finds the worker and delivers the result"
     assert world.run_until(world.answered(running), 5.0)
     assert world.runs[job] == 1
     assert leader in world.stopped
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_w10_a_leader_that_still_runs_a_job_from_before_finishes_it(seed: int) -> None:
-    world = serving(seed, peers=5)
+def test_w10_leader_that_still_runs_a_job_from_before_finishes_it(seed: int) -> None:
+    world = make_serving_cluster(seed, peers=5)
     requests = [world.ask(f"sleep 4 {number}") for number in range(4)]
     world.run(0.5)
     first = world.leader()
@@ -83,8 +83,8 @@ def test_w10_a_leader_that_still_runs_a_job_from_before_finishes_it(seed: int) -
     assert world.run_until(lambda: second in world.stopped, 2.0)
 
 
-def test_w10_a_gateway_answers_what_it_holds_and_refuses_the_rest() -> None:
-    world = serving(1, gateways=2)
+def test_w10_stopping_gateway_serves_waiting_requests_and_refuses_new_ones() -> None:
+    world = make_serving_cluster(1, gateways=2)
     one, other = world.gateways
     held = world.ask("sleep 2 held", one)
     world.run(0.3)
@@ -98,8 +98,8 @@ def test_w10_a_gateway_answers_what_it_holds_and_refuses_the_rest() -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_w10_a_rolling_restart_loses_nothing(seed: int) -> None:
-    world = serving(seed, peers=5)
+def test_w10_rolling_restart_loses_nothing(seed: int) -> None:
+    world = make_serving_cluster(seed, peers=5)
     requests = []
     for node in list(world.peers):
         world.stop(node)
@@ -111,8 +111,8 @@ def test_w10_a_rolling_restart_loses_nothing(seed: int) -> None:
     assert verdicts(world, *requests) == [Verdict.OK] * len(requests)
 
 
-def test_w10_what_outlives_the_drain_is_handed_back_and_runs_elsewhere() -> None:
-    world = serving(2)
+def test_w10_job_that_outlives_the_drain_is_handed_back_and_runs_elsewhere() -> None:
+    world = make_serving_cluster(2)
     request = world.ask("sleep 25 long")
     world.run(0.5)
     worker, job = worker_of(world)
@@ -123,8 +123,8 @@ def test_w10_what_outlives_the_drain_is_handed_back_and_runs_elsewhere() -> None
     assert verdicts(world, request) == [Verdict.OK]
 
 
-def test_w9_a_client_that_leaves_frees_the_slot_within_100_ms() -> None:
-    world = serving(3)
+def test_w9_client_that_leaves_frees_the_slot_within_100_ms() -> None:
+    world = make_serving_cluster(3)
     request = world.ask("sleep 30 abandoned")
     world.run(0.5)
     worker, _ = worker_of(world)

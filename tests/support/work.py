@@ -29,7 +29,7 @@ def job(name: str, gateway: NodeId = GATEWAY) -> Job:
     return Job(name, gateway, program(name))
 
 
-def outcome(verdict: Verdict = Verdict.OK, stdout: bytes = b"out") -> JobResult:
+def build_result(verdict: Verdict = Verdict.OK, stdout: bytes = b"out") -> JobResult:
     return JobResult(verdict, runs=(Run(verdict, stdout=stdout),))
 
 
@@ -89,21 +89,21 @@ def frames(steps: Iterable[Effect | Decision], kind: type[F], channel: ChannelId
     ]
 
 
-def sent(steps: Iterable[Effect | Decision]) -> list[tuple[ChannelId, Frame]]:
+def list_sent(steps: Iterable[Effect | Decision]) -> list[tuple[ChannelId, Frame]]:
     """Every frame with its channel."""
     return [(step.channel, step.frame) for step in steps if isinstance(step, SendFrame)]
 
 
-def assigned(steps: Iterable[Effect | Decision]) -> list[tuple[ChannelId, str]]:
-    """Channel and job of each assignment."""
-    return [(channel, frame.job.id) for channel, frame in sent(steps) if isinstance(frame, Assign)]
+def list_dispatches(steps: Iterable[Effect | Decision]) -> list[tuple[ChannelId, str]]:
+    """Channel and job of each dispatch."""
+    return [(channel, frame.job.id) for channel, frame in list_sent(steps) if isinstance(frame, Assign)]
 
 
-def answers(steps: Iterable[Effect | Decision]) -> list[Respond]:
+def list_responses(steps: Iterable[Effect | Decision]) -> list[Respond]:
     return [step for step in steps if isinstance(step, Respond)]
 
 
-def quiet(steps: Iterable[Effect | Decision]) -> list[Effect | Decision]:
+def without_logs(steps: Iterable[Effect | Decision]) -> list[Effect | Decision]:
     """Everything but the log lines."""
     return [step for step in steps if not isinstance(step, Log)]
 

@@ -1,6 +1,6 @@
 """Simulation of the job cores alone: a gateway, three workers and successive leaders, without a network.
 
-Channels keep order, and lose all frames under way when they break. With any seed, a client gets one answer.
+Channels keep order, and lose all frames under way when they break. With any seed, a client gets one response.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ from cluster.wire.messages import (
     Result,
     Welcome,
 )
-from tests.support.work import GATEWAY, durable_state, hello, outcome, request
+from tests.support.work import GATEWAY, build_result, durable_state, hello, request
 
 SLOTS = 2
 SETTINGS = WorkSettings(queue_max=20, drain_s=5.0, window_bytes=1500)
@@ -106,7 +106,7 @@ class WorkWorld:
 
     # --- events ------------------------------------------------------------------------------------
 
-    def ask(self) -> None:
+    def send_request(self) -> None:
         """A client's request, now and then one that equals an earlier one."""
         self.requests += 1
         number = self.requests
@@ -117,7 +117,7 @@ class WorkWorld:
             event, tenant=self.rng.choice(("", "one", "two")), share=self.rng.randrange(1, 4)
         )
         event = msgspec.structs.replace(event, progress=self.rng.random() < 0.3)
-        self._gateway(self.client_requests.on_request(event, self.now))
+        self._perform_gateway_effects(self.client_requests.on_request(event, self.now))
 
     def abandon(self) -> None:
         """A client leaves."""
@@ -125,7 +125,7 @@ class WorkWorld:
         if waiting:
             number = self.rng.choice(waiting)
             self.abandoned.add(number)
-            self._gateway(self.client_requests.on_request_abandoned(number, self.now))
+            self._perform_gateway_effects(self.client_requests.on_request_abandoned(number, self.now))
 
     def elect(self) -> None:
         """Another leader, of a higher epoch."""
@@ -149,11 +149,13 @@ class WorkWorld:
         if wire is None:
             return
         if self.scheduler is not None:
-            self._leader(self.scheduler.on_channel_closed(channel, "cut", self.now))
+            self._perform_leader_effects(self.scheduler.on_channel_closed(channel, "cut", self.now))
         if wire.node == GATEWAY:
-            self._gateway(self.client_requests.on_disconnected(self.now))
+            self._perform_gateway_effects(self.client_requests.on_disconnected(self.now))
         else:
-            self._worker(self.workers[wire.node], self.workers[wire.node].executor.on_disconnected(self.now))
+            self._perform_worker_effects(
+                self.workers[wire.node], self.workers[wire.node].executor.on_disconnected(self.now)
+            )
 
     def connect(self, node: NodeId) -> None:
         """A node without a channel dials the leader and says HELLO."""
@@ -191,7 +193,7 @@ class WorkWorld:
         """Ask a worker to stop; once it owes no result, it ends and returns in a new incarnation (W10)."""
         worker = self.workers[node]
         worker.draining = True
-        self._worker(worker, worker.executor.drain(self.now))
+        self._perform_worker_effects(worker, worker.executor.drain(self.now))
 
     def restart_gateway(self) -> None:
         """Restart the gateway, which loses all its clients (W9)."""
@@ -207,21 +209,23 @@ class WorkWorld:
         self.now += seconds
         for worker in list(self.workers.values()):
             while worker.writes:
-                self._write_done(
+                self._finish_write(
                     worker, worker.writes.popleft(), failed=disk_fails and self.rng.random() < 0.2
                 )
             for job, (at, stopped) in sorted(worker.ends.items()):
                 if at <= self.now:
                     del worker.ends[job]
-                    result = JobResult(Verdict.CANCELLED) if stopped else outcome(stdout=job.encode())
-                    self._worker(worker, worker.executor.on_run_finished(job, result, self.now))
-            self._worker(worker, self.durable_states[worker.node].tick(self.now))
-            self._worker(worker, worker.executor.tick(self.now))
+                    result = JobResult(Verdict.CANCELLED) if stopped else build_result(stdout=job.encode())
+                    self._perform_worker_effects(
+                        worker, worker.executor.on_run_finished(job, result, self.now)
+                    )
+            self._perform_worker_effects(worker, self.durable_states[worker.node].tick(self.now))
+            self._perform_worker_effects(worker, worker.executor.tick(self.now))
             if worker.draining and worker.executor.is_idle:
                 self.crash(worker.node)
-        self._gateway(self.client_requests.tick(self.now))
+        self._perform_gateway_effects(self.client_requests.tick(self.now))
         if self.scheduler is not None:
-            self._leader(self.scheduler.tick(self.now))
+            self._perform_leader_effects(self.scheduler.tick(self.now))
 
     def deliver(self) -> bool:
         """One frame arrives somewhere; False when none is under way."""
@@ -236,9 +240,9 @@ class WorkWorld:
         channel, up = self.rng.choice(ready)
         wire = self.wires[channel]
         if up:
-            self._to_leader(channel, wire.node, wire.up.popleft())
+            self._deliver_to_leader(channel, wire.node, wire.up.popleft())
         else:
-            self._to_node(channel, wire.node, wire.down.popleft())
+            self._deliver_to_node(channel, wire.node, wire.down.popleft())
         return True
 
     def validate(self) -> None:
@@ -252,43 +256,47 @@ class WorkWorld:
 
     # --- performing ----------------------------------------------------------------------------------
 
-    def _to_leader(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
+    def _deliver_to_leader(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
         assert self.scheduler is not None
         if isinstance(frame, Hello):
-            self._leader(self.scheduler.on_hello(channel, node, frame.role, frame, self.now))
+            self._perform_leader_effects(self.scheduler.on_hello(channel, node, frame.role, frame, self.now))
         else:
             assert not isinstance(frame, Fenced), "no stale leader speaks here"
-            self._leader(self.scheduler.on_frame(channel, frame, self.now))
+            self._perform_leader_effects(self.scheduler.on_frame(channel, frame, self.now))
 
-    def _to_node(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
+    def _deliver_to_node(self, channel: ChannelId, node: NodeId, frame: Frame) -> None:
         if isinstance(frame, Ping):
             self.wires[channel].up.append(Pong(frame.nonce))
         elif node == GATEWAY:
             if isinstance(frame, Welcome):
-                self._gateway(
+                self._perform_gateway_effects(
                     self.client_requests.on_welcome(channel, self.leader, Epoch(frame.epoch), self.now)
                 )
             else:
                 assert isinstance(frame, Result | Refused | LossCounted | Placed | Progressed | Pong)
-                self._gateway(self.client_requests.on_frame(channel, frame, self.now))
+                self._perform_gateway_effects(self.client_requests.on_frame(channel, frame, self.now))
         else:
             worker = self.workers[node]
             if isinstance(frame, Welcome):
-                self._worker(worker, worker.executor.on_welcome(channel, Epoch(frame.epoch), self.now))
+                self._perform_worker_effects(
+                    worker, worker.executor.on_welcome(channel, Epoch(frame.epoch), self.now)
+                )
             elif isinstance(frame, Pong):
-                self._worker(worker, worker.executor.on_pong(frame.nonce))
+                self._perform_worker_effects(worker, worker.executor.on_pong(frame.nonce))
             else:
                 assert isinstance(frame, Assign | CancelRun | Recount | Release)
-                self._worker(worker, worker.executor.on_frame(channel, self.leader, Boot(1), frame, self.now))
+                self._perform_worker_effects(
+                    worker, worker.executor.on_frame(channel, self.leader, Boot(1), frame, self.now)
+                )
 
-    def _leader(self, steps: Steps) -> None:
+    def _perform_leader_effects(self, steps: Steps) -> None:
         for step in steps:
             if isinstance(step, SendFrame) and step.channel in self.wires:
                 self.wires[step.channel].down.append(step.frame)
             elif isinstance(step, CloseChannel):
                 self.cut(step.channel)
 
-    def _gateway(self, steps: Steps) -> None:
+    def _perform_gateway_effects(self, steps: Steps) -> None:
         for step in steps:
             if isinstance(step, SendFrame) and step.channel in self.wires:
                 self.wires[step.channel].up.append(step.frame)
@@ -299,9 +307,9 @@ class WorkWorld:
                 assert len(self.answers[step.request]) == 1, "one answer (W8)"
 
             elif isinstance(step, StreamProgress):
-                self._show(step)
+                self._record_progress(step)
 
-    def _show(self, step: StreamProgress) -> None:
+    def _record_progress(self, step: StreamProgress) -> None:
         attempt = (step.progress.key.epoch, step.progress.key.attempt)
         for number in step.requests:
             assert number not in self.abandoned
@@ -310,7 +318,7 @@ class WorkWorld:
             self.shown[number] = attempt
         self.told += bool(step.progress.pieces)
 
-    def _worker(self, worker: Worker, steps: Steps) -> None:
+    def _perform_worker_effects(self, worker: Worker, steps: Steps) -> None:
         for step in steps:
             if isinstance(step, SendFrame) and step.channel in self.wires:
                 self.wires[step.channel].up.append(step.frame)
@@ -319,32 +327,34 @@ class WorkWorld:
                 self.starts[step.job.id] += 1
                 worker.ends[step.job.id] = (self.now + self.rng.choice((0.0, 0.05, 0.3, 2.0)), False)
                 if step.job.progress:
-                    self._write(worker, step.job.id)
+                    self._write_output(worker, step.job.id)
             elif isinstance(step, ResendProgress):
-                self._write(worker, step.job)
+                self._write_output(worker, step.job)
             elif isinstance(step, StopRun):
                 if step.job in worker.ends:
                     worker.ends[step.job] = (self.now, True)
             elif isinstance(step, Persist):
                 worker.writes.append(step)
 
-    def _write(self, worker: Worker, job: str) -> None:
+    def _write_output(self, worker: Worker, job: str) -> None:
         """The job's program writes the job's id to its standard output."""
         pieces = (Piece(0, Stream.STDOUT, 0, job.encode()),)
-        self._worker(worker, worker.executor.on_run_progressed(RunProgressed(job, pieces=pieces)))
+        self._perform_worker_effects(
+            worker, worker.executor.on_run_progressed(RunProgressed(job, pieces=pieces))
+        )
 
-    def _write_done(self, worker: Worker, write: Persist, *, failed: bool) -> None:
+    def _finish_write(self, worker: Worker, write: Persist, *, failed: bool) -> None:
         disk = self.durable_states[worker.node]
         if failed:
             disk.on_persist_failed(write.token, self.now)
-            self._worker(worker, worker.executor.on_persist_failed(write.token, self.now))
+            self._perform_worker_effects(worker, worker.executor.on_persist_failed(write.token, self.now))
         else:
-            self._worker(worker, write.then)
+            self._perform_worker_effects(worker, write.then)
             disk.on_persisted(write.token)
 
     # --- a run ---------------------------------------------------------------------------------------
 
-    def storm(self, steps: int) -> None:
+    def run_random_steps(self, steps: int) -> None:
         """Perform random steps: requests, deliveries and faults."""
         for _ in range(steps):
             dice = self.rng.random()
@@ -353,7 +363,7 @@ class WorkWorld:
             elif dice < 0.75:
                 self.advance(self.rng.choice((0.001, 0.02, 0.2, 1.0)), disk_fails=True)
             elif dice < 0.84:
-                self.ask()
+                self.send_request()
             elif dice < 0.86:
                 self.abandon()
             elif dice < 0.95:
@@ -385,21 +395,24 @@ class WorkWorld:
             self.validate()
 
     def check_settled(self) -> None:
-        """Every client has one answer, every slot is free, nothing is kept for ever."""
+        """Every client has one response, every slot is free, nothing is kept for ever."""
         for number, given in self.answers.items():
             assert len(given) == (number not in self.abandoned), f"request {number}: {given}"
             for answer in given:
-                self._check_answer(answer)
+                self._check_response(answer)
         assert self.client_requests.is_idle
         assert self.scheduler is not None
         view = self.scheduler.snapshot()
-        assert (view.queued, view.running, view.finished, view.unclaimed) == (0, 0, 0, 0), view
+        assert view.queued == 0, view
+        assert view.running == 0, view
+        assert view.finished == 0, view
+        assert view.unclaimed == 0, view
         assert [(w.slots, w.running) for w in view.workers] == [(SLOTS, 0)] * 3, "a slot leaked"
         for worker in self.workers.values():
             assert not worker.executor.snapshot().running
             assert worker.executor.is_idle, "a result is kept for ever"
 
-    def _check_answer(self, answer: Respond) -> None:
+    def _check_response(self, answer: Respond) -> None:
         if isinstance(answer.result, JobResult):
             assert answer.result.verdict in {Verdict.OK, Verdict.WORKER_LOST, Verdict.EXPIRED}
         else:

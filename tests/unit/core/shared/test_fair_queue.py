@@ -9,7 +9,7 @@ import pytest
 from cluster.core.shared.fair_queue import FairQueue
 
 
-def taken(queue: FairQueue) -> list[str]:
+def take_all(queue: FairQueue) -> list[str]:
     order = []
     while (head := queue.peek()) is not None:
         queue.take(head)
@@ -18,7 +18,7 @@ def taken(queue: FairQueue) -> list[str]:
     return order
 
 
-def filled(*jobs: tuple[str, str, int]) -> FairQueue:
+def make_queue(*jobs: tuple[str, str, int]) -> FairQueue:
     queue = FairQueue()
     for job, tenant, share in jobs:
         queue.push(job, tenant, share)
@@ -26,42 +26,44 @@ def filled(*jobs: tuple[str, str, int]) -> FairQueue:
 
 
 def test_one_tenant_alone_has_a_plain_queue() -> None:
-    queue = filled(*((str(n), "", 1) for n in range(5)))
+    queue = make_queue(*((str(n), "", 1) for n in range(5)))
     queue.push("urgent", "", 1, head=True)
-    assert taken(queue) == ["urgent", "0", "1", "2", "3", "4"]
+    assert take_all(queue) == ["urgent", "0", "1", "2", "3", "4"]
 
 
-def test_tenants_take_turns_whoever_came_first() -> None:
-    queue = filled(*((f"a{n}", "a", 1) for n in range(4)), ("b0", "b", 1), ("c0", "c", 1), ("b1", "b", 1))
-    assert taken(queue) == ["a0", "b0", "c0", "a1", "b1", "a2", "a3"]
+def test_tenants_take_turns_regardless_of_arrival_order() -> None:
+    queue = make_queue(*((f"a{n}", "a", 1) for n in range(4)), ("b0", "b", 1), ("c0", "c", 1), ("b1", "b", 1))
+    assert take_all(queue) == ["a0", "b0", "c0", "a1", "b1", "a2", "a3"]
 
 
-def test_a_turn_is_as_long_as_the_share() -> None:
-    queue = filled(*((f"a{n}", "a", 1) for n in range(3)), *((f"b{n}", "b", 3) for n in range(6)))
-    assert taken(queue) == ["a0", "b0", "b1", "b2", "a1", "b3", "b4", "b5", "a2"]
+def test_turn_is_as_long_as_the_share() -> None:
+    queue = make_queue(*((f"a{n}", "a", 1) for n in range(3)), *((f"b{n}", "b", 3) for n in range(6)))
+    assert take_all(queue) == ["a0", "b0", "b1", "b2", "a1", "b3", "b4", "b5", "a2"]
 
 
-def test_who_would_go_first_is_known_beforehand() -> None:
-    queue = filled(*((f"a{n}", "a", 1) for n in range(10)), *((f"b{n}", "b", 3) for n in range(2)))
+def test_count_ahead_predicts_the_order() -> None:
+    queue = make_queue(*((f"a{n}", "a", 1) for n in range(10)), *((f"b{n}", "b", 3) for n in range(2)))
     assert queue.count_ahead("a", 1) == 10 + 2
     assert queue.count_ahead("b", 3) == 2 + 1
     assert queue.count_ahead("c", 1) == 1 + 2
     assert FairQueue().count_ahead("c", 1) == 0
 
 
-def test_what_is_discarded_leaves_no_trace() -> None:
-    queue = filled(("a0", "a", 1), ("b0", "b", 1))
+def test_discarded_job_leaves_no_trace() -> None:
+    queue = make_queue(("a0", "a", 1), ("b0", "b", 1))
     queue.discard("a0")
     queue.discard("unknown")
     assert "a0" not in queue
-    assert (list(queue), list(queue._queues)) == (["b0"], ["b"])
+    assert list(queue) == ["b0"]
+    assert list(queue._queues) == ["b"]
     queue.validate()
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_whatever_happens_every_job_comes_out_once(seed: int) -> None:
+def test_every_job_is_taken_once_for_any_order_of_operations(seed: int) -> None:
     rng = random.Random(seed)
-    queue, waiting = FairQueue(), dict[str, tuple[str, ...]]()
+    queue = FairQueue()
+    waiting = dict[str, tuple[str, ...]]()
     for number in range(300):
         match rng.randrange(4):
             case 0 | 1:
@@ -81,21 +83,21 @@ def test_whatever_happens_every_job_comes_out_once(seed: int) -> None:
                     queue.take(head)
         queue.validate()
         assert set(queue) == set(waiting)
-    assert set(taken(queue)) == set(waiting)
+    assert set(take_all(queue)) == set(waiting)
 
 
-def test_what_nobody_can_take_now_holds_up_no_other_and_keeps_its_place() -> None:
+def test_job_that_does_not_fit_blocks_no_other_and_keeps_its_place() -> None:
     queue = FairQueue()
     for job, kind in (("a0", ("new",)), ("a1", ()), ("a2", ("new",)), ("a3", ())):
         queue.push(job, "a", 1, kind)
     assert queue.peek(frozenset[str]().issuperset) == "a1"
     queue.take("a1")
-    assert taken(queue) == ["a0", "a2", "a3"]
+    assert take_all(queue) == ["a0", "a2", "a3"]
 
 
-def test_those_left_out_are_passed_over_and_keep_their_place() -> None:
-    queue = filled(("a0", "a", 1), ("a1", "a", 1), ("b0", "b", 1))
+def test_skipped_jobs_keep_their_place() -> None:
+    queue = make_queue(("a0", "a", 1), ("a1", "a", 1), ("b0", "b", 1))
     assert queue.peek(skipped={"a0"}) == "a1"
     assert queue.peek(skipped={"a0", "a1"}) == "b0"
     assert queue.peek(skipped={"a0", "a1", "b0"}) is None
-    assert taken(queue) == ["a0", "b0", "a1"]
+    assert take_all(queue) == ["a0", "b0", "a1"]

@@ -16,19 +16,19 @@ def fill(quota: Quota, holder: str) -> int:
     return quota.get_held(holder)
 
 
-def test_each_gets_half_of_what_the_others_left() -> None:
+def test_each_holder_gets_half_of_the_remaining_capacity() -> None:
     quota = Quota(1000)
     assert [fill(quota, holder) for holder in "abc"] == [500, 250, 125]
-    assert fill(quota, "a") == 500, "and no more later"
+    assert fill(quota, "a") == 500, "a holder gets no more later"
     quota.validate()
 
 
 @pytest.mark.parametrize(("size", "fits"), [(1000, True), (1001, False)])
-def test_an_empty_table_takes_whatever_fits(size: int, fits: bool) -> None:
+def test_empty_quota_admits_anything_that_fits(size: int, fits: bool) -> None:
     assert Quota(1000).admits("a", size) == fits
 
 
-def test_what_is_given_back_is_free_again() -> None:
+def test_released_capacity_is_free_again() -> None:
     quota = Quota(1000)
     fill(quota, "a")
     assert not quota.admits("b", 300)
@@ -38,7 +38,7 @@ def test_what_is_given_back_is_free_again() -> None:
 
 
 @given(st.lists(st.tuples(st.sampled_from("abcd"), st.integers(1, 400)), max_size=60))
-def test_no_greed_of_some_shuts_out_another(asked: list[tuple[str, int]]) -> None:
+def test_greedy_holders_do_not_shut_out_a_new_one(asked: list[tuple[str, int]]) -> None:
     """Four holders take what they can get: a fifth may still take 1/32 of the room (five halvings)."""
     quota = Quota(3200)
     for holder, size in asked:
@@ -49,8 +49,8 @@ def test_no_greed_of_some_shuts_out_another(asked: list[tuple[str, int]]) -> Non
     assert quota.admits("e", quota.capacity // 32)
 
 
-def test_whoever_has_most_gives_way_with_what_came_first() -> None:
-    """The holder that has most loses its first things, but only as long as it has most."""
+def test_largest_holder_loses_its_oldest_items() -> None:
+    """The holder that has most loses its first items, but only as long as it has most."""
     quota = Quota(100)
     things = [("a1", "a", 20), ("b1", "b", 30), ("a2", "a", 30), ("a3", "a", 10)]
     for _name, holder, size in things:
@@ -58,11 +58,11 @@ def test_whoever_has_most_gives_way_with_what_came_first() -> None:
     assert quota.evict_for("c", 10, things) == set(), "there is room"
     assert quota.evict_for("c", 15, things) == {"a1"}
     assert quota.evict_for("c", 35, things) == {"a1", "a2"}
-    assert quota.evict_for("c", 45, things) is None, "it would have most"
+    assert quota.evict_for("c", 45, things) is None, "the new holder would have most"
 
 
-def test_nobody_gives_way_to_who_would_have_more() -> None:
-    """A holder that would have most makes room by losing its own things, or gets none."""
+def test_no_item_is_evicted_for_a_holder_that_would_have_more() -> None:
+    """A holder that would have most makes room by losing its own items, or gets none."""
     quota = Quota(100)
     quota.take("small", 20)
     quota.take("large", 70)
@@ -73,8 +73,8 @@ def test_nobody_gives_way_to_who_would_have_more() -> None:
     assert quota.evict_for("large", 20, things[:1]) is None
 
 
-def test_of_a_full_table_only_the_first_things_are_looked_at() -> None:
-    """`evict_for` is called for each new thing, however many there are already."""
+def test_eviction_reads_only_the_first_items_of_a_full_table() -> None:
+    """`evict_for` is called for each new item, however many there are already."""
     quota = Quota(1000)
     for number in range(1000):
         quota.take(f"t{number % 5}")
@@ -96,7 +96,7 @@ class Counted(str):
     __eq__ = str.__eq__
 
 
-def test_each_holder_is_looked_at_a_few_times_though_the_one_who_gives_way_comes_last() -> None:
+def test_eviction_is_linear_even_if_the_largest_holder_comes_last() -> None:
     """As in a full table of connections: each is from an address of its own, then many are from one."""
     holders = [Counted(f"t{number}") for number in range(1000)] + [Counted("most")] * 10
     quota = Quota(len(holders))
@@ -109,7 +109,7 @@ def test_each_holder_is_looked_at_a_few_times_though_the_one_who_gives_way_comes
 
 
 @pytest.mark.parametrize("capacity", [2, 3, 4])
-def test_a_small_table_has_a_place_for_a_second_holder(capacity: int) -> None:
+def test_small_table_has_a_place_for_a_second_holder(capacity: int) -> None:
     places = Quota(capacity)
     assert fill(places, "a") < capacity
     assert places.admits("b")

@@ -13,7 +13,7 @@ ACTIONS = st.lists(
 
 
 @given(ACTIONS)
-def test_what_was_set_last_rings_once_in_order_of_time(actions: list[tuple[str, int, float]]) -> None:
+def test_latest_deadline_of_each_key_fires_once_and_in_order(actions: list[tuple[str, int, float]]) -> None:
     timers: Timers[int] = Timers()
     model: dict[int, float] = {}
     for action, key, when in actions:
@@ -33,7 +33,7 @@ def test_what_was_set_last_rings_once_in_order_of_time(actions: list[tuple[str, 
     assert timers.pop_due(5.0) is None
 
 
-def test_moving_one_deadline_for_ever_takes_no_more_room() -> None:
+def test_moving_a_deadline_repeatedly_takes_bounded_memory() -> None:
     timers: Timers[str] = Timers()
     for number in range(10_000):
         timers.set("same", float(number))

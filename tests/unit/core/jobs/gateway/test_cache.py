@@ -4,7 +4,7 @@ from cluster.core.jobs.gateway.cache import SEARCHED_BYTES_MAX, is_nondeterminis
 from cluster.wire.jobs import JobResult, Run, Verdict
 
 
-def test_the_search_for_identity_hashes_is_bounded_and_errs_towards_a_new_run():
+def test_search_for_identity_hashes_is_bounded_and_errs_towards_a_new_run():
     def varies(stdout):
         return is_nondeterministic(JobResult(Verdict.OK, runs=(Run(Verdict.OK, stdout=stdout),)))
 

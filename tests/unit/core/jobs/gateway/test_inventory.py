@@ -56,13 +56,13 @@ def inventory(*offers: Offer, default: int = 0) -> Inventory:
         ("import java.util.*;", ()),
     ],
 )
-def test_libraries_whose_packages_are_mentioned_are_there(text: str, libraries: tuple[str, ...]) -> None:
+def test_libraries_are_added_for_mentioned_packages(text: str, libraries: tuple[str, ...]) -> None:
     completed = inventory(Offer(("17.0.1",), ALL)).complete(program(text))
     assert isinstance(completed, Program)
     assert completed.options.libraries == libraries
 
 
-def test_a_named_library_that_has_the_package_is_enough() -> None:
+def test_named_library_that_has_the_package_is_enough() -> None:
     other = Library("junit6", ("org.junit.jupiter",), "6")
     known = inventory(Offer(("17",), (*ALL, other)))
     text = "import org.junit.jupiter.api.Test;"
@@ -70,7 +70,7 @@ def test_a_named_library_that_has_the_package_is_enough() -> None:
     assert known.complete(program(text)).options.libraries == ("junit5",)
 
 
-def test_a_long_source_is_searched_in_no_time() -> None:
+def test_search_of_a_long_source_is_fast() -> None:
     """Bad cases, with room for a slow machine: a thousand times as long would be noticed."""
     known = inventory(Offer(("17",), ALL))
     for text in ("x = y + 1; " * (MIB // 11), "xorg.junit." * (MIB // 11), "org.juni" * (MIB // 8)):
@@ -108,7 +108,7 @@ LIBRARIES_AND_REMEDY = (
         ({"java": 21, "release": 17}, None),
     ],
 )
-def test_what_no_worker_has_is_refused_with_what_there_is(
+def test_refusal_lists_the_available_jdks_and_libraries(
     options: dict[str, object], words: str | None
 ) -> None:
     known = inventory(Offer(("17.0.1",), (JUNIT5,)), Offer(("21.0.1",), (ASSERTJ, JUNIT4)))
@@ -117,10 +117,11 @@ def test_what_no_worker_has_is_refused_with_what_there_is(
         assert isinstance(found, Program)
     else:
         assert isinstance(found, Refusal)
-        assert (found.reason, found.message) == (RefusalReason.UNSUPPORTED, words)
+        assert found.reason == RefusalReason.UNSUPPORTED
+        assert found.message == words
 
 
-def test_the_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
+def test_default_jdk_is_filled_in_and_named_where_it_is_missing() -> None:
     known = inventory(Offer(("21.0.1", "17.0.1")), default=17)
     assert known.complete(program()).options.java == 17
     assert known.complete(program(java=21)).options.java == 21
@@ -139,9 +140,10 @@ def test_nothing_is_refused_until_an_offer_is_known() -> None:
     assert inventory().complete(asked) == asked
 
 
-def test_an_offer_counts_for_a_while_after_it_was_last_told() -> None:
+def test_offer_is_retained_after_its_last_report() -> None:
     """A worker restarts, then the leader is lost, and its successor has not heard of that worker yet."""
-    old, new = Offer(("17",)), Offer(("21",))
+    old = Offer(("17",))
+    new = Offer(("21",))
     known = inventory(old, new)
     assert known.next_expiry() is None
     known.on_offers((new,), 100.0)
@@ -154,10 +156,12 @@ def test_an_offer_counts_for_a_while_after_it_was_last_told() -> None:
     assert known.next_expiry() is None
     known.on_leader_lost(200.0)
     known.expire(200.0 + OFFER_RETENTION_S)
-    assert (known.offers, known.is_known, known.next_expiry()) == ((), False, None)
+    assert known.offers == ()
+    assert known.is_known is False
+    assert known.next_expiry() is None
 
 
-def test_c1_the_runtimes_of_a_program_are_those_that_may_run_it() -> None:
+def test_c1_runtimes_of_a_program_are_those_that_may_run_it() -> None:
     other = replace(JUNIT5, digest="other")
     known = inventory(
         Offer(("17.0.1", "21.0.1"), (JUNIT5,)), Offer(("21.0.2",), (JUNIT5,)), Offer(("17.0.1",), (other,))
@@ -202,7 +206,7 @@ RUNS = Library("junit5", ("org.junit.jupiter", "org.junit.platform", "org.opente
         ("class A {}", ("junit5",)),
     ],
 )
-def test_unit_tests_have_what_they_import_and_what_runs_them(text: str, libraries: tuple[str, ...]) -> None:
+def test_unit_tests_get_their_imported_libraries_and_a_runner(text: str, libraries: tuple[str, ...]) -> None:
     known = inventory(Offer(("17",), (*ALL[:2], VINTAGE, RUNS)))
     tests = UnitTests((Source("ATest.java", text),))
     assert known.complete(replace(program(), unit_tests=tests)).options.libraries == libraries
@@ -217,7 +221,7 @@ def test_another_library_may_run_unit_tests() -> None:
     assert completed.options.libraries == ("console", "junit4")
 
 
-def test_a_standalone_jar_of_junit_runs_tests_of_junit_4():
+def test_standalone_jar_of_junit_runs_tests_of_junit_4():
     packages = (
         "junit.framework",
         "org.junit",
@@ -252,14 +256,14 @@ def test_unit_tests_without_a_worker_that_can_run_them_are_refused() -> None:
         ("class A { @Test void t() {} }", False),
     ],
 )
-def test_a_program_of_unit_tests_alone_is_detected(text: str, has_tests: bool) -> None:
+def test_program_of_unit_tests_alone_is_detected(text: str, has_tests: bool) -> None:
     found = program(text)
     assert detect_unit_tests(found) == (replace(found, unit_tests=UnitTests()) if has_tests else found)
     for asked in ({"main_class": "A"}, {"inputs": (Input(("x",)),)}, {"judging": Judging(())}):
         assert detect_unit_tests(replace(found, **asked)).unit_tests is None
 
 
-def test_a_checker_has_the_libraries_that_it_imports_on_the_programs_worker() -> None:
+def test_checker_has_the_libraries_that_it_imports_on_the_programs_worker() -> None:
     checker = Helper((Source("", "import org.assertj.core.api.*; class Check {}"),))
     judged = replace(program("import org.junit.Test;"), judging=Judging((), checker=checker))
     completed = inventory(Offer(("17",), ALL)).complete(judged)
@@ -281,7 +285,7 @@ OWN_ASSERTJ = (
 )
 
 
-def test_a_package_that_the_program_has_does_not_make_it_unsupported() -> None:
+def test_package_that_the_program_has_does_not_make_it_unsupported() -> None:
     driver = Library("h2", ("org.h2",), services=("java.sql.Driver",))
     known = inventory(Offer(("17.0.1",), (ASSERTJ, driver)), Offer(("21.0.1",)))
 
@@ -295,7 +299,7 @@ def test_a_package_that_the_program_has_does_not_make_it_unsupported() -> None:
     assert isinstance(complete(21, OWN_ASSERTJ[:1]), Refusal)
 
 
-def test_a_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
+def test_submission_cannot_stand_in_for_a_library_of_the_tests() -> None:
     known = inventory(Offer(("17.0.1",), ALL), Offer(("21.0.1",), (JUNIT5,)))
     asked = Program(OWN_ASSERTJ[1:], options=Options(java=21), unit_tests=UnitTests(OWN_ASSERTJ[:1]))
     assert "assertj" in known.complete(asked).message

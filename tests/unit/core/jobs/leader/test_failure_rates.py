@@ -18,5 +18,5 @@ from cluster.core.jobs.leader.failure_rates import FailureRate, is_outlier
         (FailureRate(1, 1), FailureRate(0, 0), False),
     ],
 )
-def test_an_outlier_differs_from_its_control_by_more_than_chance(suspect, control, expected):
+def test_outlier_differs_from_its_control_by_more_than_chance(suspect, control, expected):
     assert is_outlier(suspect, control) is expected

@@ -39,18 +39,18 @@ from tests.support.work import (
     GATEWAY,
     GATEWAY_CHANNEL,
     LEADER,
-    assigned,
+    build_result,
     frames,
     hello,
     job,
-    outcome,
+    list_dispatches,
     submit,
     welcome_gateway,
     welcome_worker,
 )
 
 
-def leading(*workers: int, slots: int = 1, settings: WorkSettings | None = None) -> Scheduler:
+def make_leader(*workers: int, slots: int = 1, settings: WorkSettings | None = None) -> Scheduler:
     scheduler = Scheduler(settings or WorkSettings(), LEADER, EPOCH, 0.0, awaited=frozenset())
     welcome_gateway(scheduler)
     for worker in workers:
@@ -65,32 +65,32 @@ def leading(*workers: int, slots: int = 1, settings: WorkSettings | None = None)
 )
 def test_w3_shares_of_equal_workers_differ_by_at_most_one(workers: set[int], jobs: int, at_once: int) -> None:
     """This holds whether each job ends before the next comes or several are under way at once."""
-    scheduler = leading(*workers, slots=4)
+    scheduler = make_leader(*workers, slots=4)
     shares: Counter[int] = Counter(dict.fromkeys(workers, 0))
     under_way: list[tuple[int, str]] = []
     for number in range(jobs):
-        (given_to,) = assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0))
+        (given_to,) = list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, submit(f"j{number}"), 1.0))
         shares[given_to[0] // 10] += 1
         under_way.append(given_to)
         if len(under_way) >= at_once:
             channel, name = under_way.pop(0)
-            scheduler.on_frame(channel, Finished(DispatchKey(name, 1, 1), outcome()), 1.0)
+            scheduler.on_frame(channel, Finished(DispatchKey(name, 1, 1), build_result()), 1.0)
         scheduler.validate()
         assert max(shares.values()) - min(shares.values()) <= 1
     assert {view.node: view.dispatch_count for view in scheduler.snapshot().workers} == dict(shares)
 
 
-def test_a_worker_that_hands_back_gets_nothing_for_a_moment() -> None:
-    scheduler = leading(1)
+def test_worker_that_hands_back_a_job_is_paused() -> None:
+    scheduler = make_leader(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
-    assert assigned(scheduler.on_frame(10, Returned(DispatchKey("a", 1, 1)), 0.0)) == []
+    assert list_dispatches(scheduler.on_frame(10, Returned(DispatchKey("a", 1, 1)), 0.0)) == []
     assert scheduler.next_deadline() == RETURN_PAUSE_S
-    assert assigned(scheduler.tick(RETURN_PAUSE_S)) == [(10, "a")]
+    assert list_dispatches(scheduler.tick(RETURN_PAUSE_S)) == [(10, "a")]
     scheduler.validate()
 
 
-def test_saying_the_same_suspects_again_sets_no_timer() -> None:
-    scheduler = leading(1)
+def test_unchanged_suspects_set_no_timer() -> None:
+    scheduler = make_leader(1)
     for name in "ab":
         scheduler.on_frame(GATEWAY_CHANNEL, submit(name), 0.0)
     scheduler.tick(LOCATIONS_S)
@@ -100,25 +100,25 @@ def test_saying_the_same_suspects_again_sets_no_timer() -> None:
     assert scheduler.next_deadline() == before == 1.0, "the next ping"
 
 
-def test_a_stale_hand_back_is_ignored() -> None:
-    scheduler = leading(1)
+def test_stale_hand_back_is_ignored() -> None:
+    scheduler = make_leader(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
     scheduler.on_frame(10, Returned(DispatchKey("a", 0, 9)), 0.0)
     assert scheduler.snapshot().running == 1
 
 
-def test_a_newer_channel_of_the_same_incarnation_replaces_the_older_without_a_rerun() -> None:
-    scheduler = leading(1, 2)
+def test_newer_channel_of_the_same_incarnation_replaces_the_older_without_a_rerun() -> None:
+    scheduler = make_leader(1, 2)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
     steps = scheduler.on_hello(11, NodeId(1), Role.WORKER, hello(1, running=[DispatchKey("a", 1, 1)]), 1.0)
     assert any(isinstance(step, CloseChannel) and step.channel == 10 for step in steps)
-    assert assigned(steps) == []
+    assert list_dispatches(steps) == []
     assert scheduler.on_channel_closed(10, "closed", 1.1) == ()
     scheduler.validate()
 
 
-def test_strangers_and_misplaced_frames_are_counted_and_change_nothing() -> None:
-    scheduler = leading(1)
+def test_stray_frames_are_counted_and_change_nothing() -> None:
+    scheduler = make_leader(1)
     assert scheduler.on_frame(77, submit("a"), 0.0) == ()
     assert scheduler.on_frame(10, submit("a"), 0.0) == ()
     assert scheduler.on_frame(GATEWAY_CHANNEL, Slots(9), 0.0) == ()
@@ -127,8 +127,8 @@ def test_strangers_and_misplaced_frames_are_counted_and_change_nothing() -> None
     assert dict(scheduler.snapshot().counters)["strays"] == 4
 
 
-def test_a_gateway_cannot_touch_anothers_job() -> None:
-    scheduler = leading(1)
+def test_gateway_cannot_touch_anothers_job() -> None:
+    scheduler = make_leader(1)
     scheduler.on_hello(80, NodeId(8), Role.GATEWAY, hello(8, Role.GATEWAY), 0.0)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
     assert scheduler.on_frame(80, Withdraw(("a",)), 0.0) == ()
@@ -138,99 +138,99 @@ def test_a_gateway_cannot_touch_anothers_job() -> None:
     scheduler.validate()
 
 
-def test_w8_a_worker_answers_for_no_job_that_it_was_not_given() -> None:
+def test_w8_result_from_a_worker_that_never_had_the_job_is_ignored() -> None:
     """A result for another worker's job, or for one not submitted yet, is ignored; the real run goes on."""
-    scheduler = leading(1, 2)
-    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)) == [(10, "a")]
+    scheduler = make_leader(1, 2)
+    assert list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)) == [(10, "a")]
     for name in "ab":
-        forged = Finished(DispatchKey(name, 1, 1), outcome(stdout=b"forged"))
+        forged = Finished(DispatchKey(name, 1, 1), build_result(stdout=b"forged"))
         assert scheduler.on_frame(20, forged, 0.1) == ()
     assert dict(scheduler.snapshot().counters)["strays"] == 2
     scheduler.validate()
-    assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("b"), 0.2)) == [(20, "b")], (
+    assert list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, submit("b"), 0.2)) == [(20, "b")], (
         "not answered before"
     )
-    real = Finished(DispatchKey("a", 1, 1), outcome(stdout=b"real"))
+    real = Finished(DispatchKey("a", 1, 1), build_result(stdout=b"real"))
     (told,) = frames(scheduler.on_frame(10, real, 0.3), Result)
     assert told.outcome == real.outcome
 
 
-def test_w8_a_result_is_taken_of_a_worker_that_was_given_the_job_once() -> None:
+def test_w8_result_from_a_worker_that_once_had_the_job_is_accepted() -> None:
     """The worker came back after its job had been given to another one."""
-    scheduler = leading(1, 2)
+    scheduler = make_leader(1, 2)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
-    assert assigned(scheduler.on_channel_closed(10, "broken", 0.1)) == [(20, "a")]
+    assert list_dispatches(scheduler.on_channel_closed(10, "broken", 0.1)) == [(20, "a")]
     welcome_worker(scheduler, 1, 0.2)
-    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.3)
+    steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), 0.3)
     assert frames(steps, Result)
     assert frames(steps, CancelRun, 20)
     scheduler.validate()
 
 
-def test_w8_only_its_own_gateway_acknowledges_an_outcome() -> None:
-    scheduler = leading(1)
+def test_w8_only_its_own_gateway_acknowledges_a_result() -> None:
+    scheduler = make_leader(1)
     scheduler.on_hello(80, NodeId(8), Role.GATEWAY, hello(8, Role.GATEWAY), 0.0)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 0.1)
+    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), 0.1)
     assert scheduler.on_frame(80, ResultAck(("a",)), 0.2) == ()
     assert scheduler.snapshot().finished == 1
     assert frames(scheduler.on_frame(GATEWAY_CHANNEL, ResultAck(("a",)), 0.3), Release, 10)
 
 
-def test_outcomes_that_no_gateway_takes_are_bounded_by_bytes() -> None:
-    scheduler = leading(1, slots=50, settings=WorkSettings(kept_bytes=2000))
+def test_results_that_no_gateway_takes_are_bounded_by_bytes() -> None:
+    scheduler = make_leader(1, slots=50, settings=WorkSettings(kept_bytes=2000))
     scheduler.on_channel_closed(GATEWAY_CHANNEL, "away", 0.0)
     for number in range(20):
         key = DispatchKey(f"j{number}", 0, 1)
-        scheduler.on_frame(10, Finished(key, outcome(stdout=b"x" * 900)), 0.1)
+        scheduler.on_frame(10, Finished(key, build_result(stdout=b"x" * 900)), 0.1)
         scheduler.validate()
         assert scheduler._job_table.result_bytes <= RESULTS_FACTOR * 2000
     assert scheduler.snapshot().finished < 20
 
 
-def test_a_change_of_leader_refuses_nobody_who_waited_already() -> None:
-    scheduler = leading(settings=WorkSettings(queue_max=2))
+def test_change_of_leader_refuses_nobody_who_waited_already() -> None:
+    scheduler = make_leader(settings=WorkSettings(queue_max=2))
     steps = [scheduler.on_frame(GATEWAY_CHANNEL, submit(f"j{n}", again=True), 0.0) for n in range(5)]
     assert [len(frames(step, Refused)) for step in steps] == [0, 0, 0, 0, 1]
 
 
-def test_an_acknowledged_job_that_is_reported_late_is_released_or_stopped() -> None:
-    scheduler = leading(1)
+def test_acknowledged_job_that_is_reported_late_is_released_or_stopped() -> None:
+    scheduler = make_leader(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), 0.0)
-    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
+    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), 1.0)
     scheduler.on_frame(GATEWAY_CHANNEL, ResultAck(("a",)), 1.1)
     assert frames(welcome_worker(scheduler, 2, kept=[DispatchKey("a", 0, 1)]), Release, 20)
     assert frames(welcome_worker(scheduler, 3, running=[DispatchKey("a", 0, 1)]), CancelRun, 30)
     scheduler.validate()
 
 
-def test_the_highest_attempt_that_can_be_reported_has_a_successor_that_a_message_holds() -> None:
+def test_highest_reportable_dispatch_number_has_an_encodable_successor() -> None:
     """N6: else one worker's bad number would close the channels of all others: they can't decode the next."""
-    scheduler = leading(1)
+    scheduler = make_leader(1)
     welcome_worker(scheduler, 2, running=[DispatchKey("a" * 32, 0, ATTEMPTS_MAX)])
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a" * 32, again=True), 0.0)
     (given_anew,) = frames(scheduler.on_channel_closed(20, "gone", 1.0), Assign, 10)
     assert decode_frame(encode_frame(given_anew)) == given_anew
 
 
-def test_an_id_that_ended_may_be_submitted_anew() -> None:
-    scheduler = leading(1)
+def test_id_that_ended_may_be_submitted_anew() -> None:
+    scheduler = make_leader(1)
     for second in (0.0, 5.0):
-        assert assigned(scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), second)) == [(10, "a")]
-        steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), second)
+        assert list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, submit("a"), second)) == [(10, "a")]
+        steps = scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), second)
         assert frames(steps, Result)
         scheduler.on_frame(GATEWAY_CHANNEL, ResultAck(("a",)), second)
 
 
-def test_the_leader_late_by_minutes_counts_one_missed_ping_only() -> None:
-    scheduler = leading(1)
+def test_leader_that_stalls_for_minutes_counts_only_one_missed_ping() -> None:
+    scheduler = make_leader(1)
     steps = scheduler.tick(300.0)
     assert not any(isinstance(step, CloseChannel) for step in steps)
     assert len(scheduler.snapshot().workers) == 1
 
 
-def test_w6_a_worker_that_a_long_frame_goes_to_or_comes_from_is_not_silent() -> None:
-    scheduler = leading(1, 2)
+def test_w6_worker_is_not_silent_while_a_long_frame_is_in_transit() -> None:
+    scheduler = make_leader(1, 2)
     for quarter in range(1, 80):
         now = quarter / 4
         scheduler.on_channel_progressed(10, now)
@@ -239,17 +239,17 @@ def test_w6_a_worker_that_a_long_frame_goes_to_or_comes_from_is_not_silent() -> 
     assert [worker.node for worker in scheduler.snapshot().workers] == [1], "the other one was"
 
 
-def test_a_job_leaves_one_readable_line_a_step() -> None:
-    scheduler = leading(1)
+def test_job_logs_one_line_for_each_step() -> None:
+    scheduler = make_leader(1)
     steps = scheduler.on_frame(GATEWAY_CHANNEL, submit("1a2b3c4d5e6f"), 0.0)
     lines = [step.text for step in steps if isinstance(step, Log) and step.level is Level.VERBOSE]
     assert lines == [f"{LEADER}: job 1a2b3c4d assigned to node 1, attempt 1, epoch 1"]
 
 
-def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> None:
-    scheduler = leading(1)
+def test_unacknowledged_result_is_dropped_after_its_deadline() -> None:
+    scheduler = make_leader(1)
     scheduler.on_frame(GATEWAY_CHANNEL, submit("a", left=5.0), 0.0)
-    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), outcome()), 1.0)
+    scheduler.on_frame(10, Finished(DispatchKey("a", 1, 1), build_result()), 1.0)
     for second in range(2, 12):
         scheduler.on_frame(GATEWAY_CHANNEL, ResultAck((f"x{GATEWAY}",)), float(second))
         steps = scheduler.tick(float(second))
@@ -261,25 +261,25 @@ def test_what_a_gateway_never_acknowledges_is_forgotten_after_its_deadline() -> 
 def submit_to_11(scheduler, name, needs=()):
     frame = submit(name)
     job = replace(frame.job, worker=11, needs=needs)
-    return assigned(scheduler.on_frame(GATEWAY_CHANNEL, replace(frame, job=job), 1.0))
+    return list_dispatches(scheduler.on_frame(GATEWAY_CHANNEL, replace(frame, job=job), 1.0))
 
 
-def test_w3_a_job_goes_to_its_preferred_worker_unless_that_one_is_busy():
-    scheduler = leading(10, 11)
+def test_w3_job_goes_to_its_preferred_worker_unless_that_one_is_busy():
+    scheduler = make_leader(10, 11)
     channels = [channel for name in ("first", "second") for channel, _name in submit_to_11(scheduler, name)]
     assert [channel // 10 for channel in channels] == [11, 10]
     scheduler.validate()
 
 
-def test_w3_a_large_input_waits_for_its_preferred_worker_until_that_one_is_gone():
-    scheduler = leading()
+def test_w3_large_input_waits_for_its_preferred_worker_until_that_one_is_gone():
+    scheduler = make_leader()
     for worker in (10, 11):
         welcome_worker(scheduler, worker, features=(LARGE_INPUTS,))
     ((channel, _name),) = submit_to_11(scheduler, "first", (LARGE_INPUTS,))
     assert channel // 10 == 11
     assert [submit_to_11(scheduler, name, (LARGE_INPUTS,)) for name in ("second", "third")] == [[], []]
-    done = Finished(DispatchKey("first", 1, 1), outcome())
-    assert assigned(scheduler.on_frame(channel, done, 1.0)) == [(channel, "second")]
-    ((other, _name),) = assigned(scheduler.on_channel_closed(channel, "reset", 1.0))
+    done = Finished(DispatchKey("first", 1, 1), build_result())
+    assert list_dispatches(scheduler.on_frame(channel, done, 1.0)) == [(channel, "second")]
+    ((other, _name),) = list_dispatches(scheduler.on_channel_closed(channel, "reset", 1.0))
     assert other // 10 == 10
     scheduler.validate()

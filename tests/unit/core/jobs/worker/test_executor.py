@@ -15,7 +15,17 @@ from cluster.wire.codec import encode_frame
 from cluster.wire.framing import FIRST_FRAME_MAX
 from cluster.wire.jobs import Input, JobResult, Program, Run, Verdict
 from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned, Slots
-from tests.support.work import BOOT, EPOCH, LEADER, durable_state, frames, hello, job, outcome, quiet
+from tests.support.work import (
+    BOOT,
+    EPOCH,
+    LEADER,
+    build_result,
+    durable_state,
+    frames,
+    hello,
+    job,
+    without_logs,
+)
 
 
 def make(slots: int = 2, state: DurableState | None = None) -> Executor:
@@ -29,7 +39,7 @@ def assign(executor: Executor, name: str, left: float = 60.0) -> None:
     executor.on_frame(7, LEADER, BOOT, Assign(1, 1, job(name), left), 0.0)
 
 
-def test_a_change_of_capacity_is_reported_once() -> None:
+def test_change_of_capacity_is_reported_once() -> None:
     executor = make()
     assert frames(executor.on_capacity_changed(5, 1.0), Slots, 7) == [Slots(5)]
     assert executor.on_capacity_changed(5, 1.0) == ()
@@ -37,16 +47,16 @@ def test_a_change_of_capacity_is_reported_once() -> None:
     assert executor.on_capacity_changed(6, 2.0) == ()
 
 
-def test_a_run_that_outlives_its_deadline_is_stopped_and_reported_expired() -> None:
+def test_run_that_outlives_its_deadline_is_stopped_and_reported_expired() -> None:
     executor = make()
     assign(executor, "a", left=3.0)
-    assert executor.next_deadline() == 2.7, "its outcome is back before the client stops waiting"
-    assert quiet(executor.tick(2.7)) == [StopRun("a")]
+    assert executor.next_deadline() == 2.7, "the result is back before the client stops waiting"
+    assert without_logs(executor.tick(2.7)) == [StopRun("a")]
     (finished,) = frames(executor.on_run_finished("a", JobResult(Verdict.CANCELLED), 3.1), Finished)
     assert finished.outcome.verdict is Verdict.EXPIRED
 
 
-def test_a_job_that_is_stopped_at_its_deadline_keeps_the_runs_that_it_had() -> None:
+def test_job_that_is_stopped_at_its_deadline_keeps_the_runs_that_it_had() -> None:
     executor = make()
     asked = msgspec.structs.replace(job("a"), program=Program((), inputs=(Input(),) * 5))
     executor.on_frame(7, LEADER, BOOT, Assign(1, 1, asked, 3.0), 0.0)
@@ -58,15 +68,15 @@ def test_a_job_that_is_stopped_at_its_deadline_keeps_the_runs_that_it_had() -> N
     assert finished.outcome.runs[1].stdout == b"so far"
 
 
-def test_a_run_that_ended_by_itself_at_its_deadline_keeps_its_verdict() -> None:
+def test_run_that_ended_by_itself_at_its_deadline_keeps_its_verdict() -> None:
     executor = make()
     assign(executor, "a", left=3.0)
     executor.tick(3.0)
-    (finished,) = frames(executor.on_run_finished("a", outcome(), 3.0), Finished)
+    (finished,) = frames(executor.on_run_finished("a", build_result(), 3.0), Finished)
     assert finished.outcome.verdict is Verdict.OK
 
 
-def test_a_failed_write_hands_back_what_waited_for_it() -> None:
+def test_failed_write_hands_back_the_jobs_that_waited_for_it() -> None:
     executor = make()
     (write,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
     assert isinstance(write, Persist)
@@ -80,11 +90,11 @@ def test_a_failed_write_hands_back_what_waited_for_it() -> None:
     executor.validate()
 
 
-def test_a_stop_never_overtakes_a_start_that_waits_for_the_disk() -> None:
+def test_stop_never_overtakes_a_start_that_waits_for_the_disk() -> None:
     state = durable_state(1, LEADER)
     executor = make(state=state)
     (start,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
-    (stop,) = quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.1))
+    (stop,) = without_logs(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.1))
     assert isinstance(start, Persist)
     assert isinstance(stop, Persist)
     assert any(isinstance(step, StartRun) for step in start.then)
@@ -92,30 +102,30 @@ def test_a_stop_never_overtakes_a_start_that_waits_for_the_disk() -> None:
     assert start.token < stop.token
 
 
-def test_a_stop_waits_for_no_write_but_that_of_its_own_start() -> None:
+def test_stop_waits_for_no_write_but_that_of_its_own_start() -> None:
     """N4: a run that has begun is stopped at once, also on a host whose disk is slow or broken."""
     executor = make()
     assign(executor, "a")
-    (write,) = quiet(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.1))
+    (write,) = without_logs(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.1))
     assert isinstance(write, Persist)
-    assert quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.2)) == [StopRun("a")]
+    assert without_logs(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("a",)), 0.2)) == [StopRun("a")]
 
 
-def test_a_stop_keeps_behind_its_start_when_that_write_changes_nothing_on_disk() -> None:
+def test_stop_follows_its_start_even_if_that_write_changes_nothing() -> None:
     """The first write made the fence durable, but the start of job `b` still waits for the second write."""
     state = durable_state(1, LEADER)
     executor = make(state=state)
     (first,) = executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("a"), 60.0), 0.0)
-    (second,) = quiet(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.0))
+    (second,) = without_logs(executor.on_frame(7, LEADER, BOOT, Assign(2, 1, job("b"), 60.0), 0.0))
     assert isinstance(first, Persist)
     assert isinstance(second, Persist)
     state.on_persisted(first.token)
-    (stop,) = quiet(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("b",)), 0.1))
+    (stop,) = without_logs(executor.on_frame(7, LEADER, BOOT, CancelRun(2, ("b",)), 0.1))
     assert isinstance(stop, Persist)
     assert second.token < stop.token
 
 
-def test_a_stop_whose_write_fails_is_made_once_for_all() -> None:
+def test_stop_whose_write_fails_is_issued_once() -> None:
     """Simulation seed 32197: each failed write requested the stop of every cancelled run again.
 
     So a worker with a full disk and two cancelled runs doubled its writes until it had no memory left.
@@ -126,17 +136,18 @@ def test_a_stop_whose_write_fails_is_made_once_for_all() -> None:
     for step in (Assign(2, 1, job("a"), 60.0), Assign(2, 1, job("b"), 60.0), CancelRun(2, ("a", "b"))):
         found = executor.on_frame(7, LEADER, BOOT, step, 0.0)
         writes += [write for write in found if isinstance(write, Persist)]
-    starts, stops = writes[:2], writes[2:]
+    starts = writes[:2]
+    stops = writes[2:]
     for write in starts:
         state.on_persisted(write.token)
     made = []
     for write in stops:
         state.on_persist_failed(write.token, 0.1)
-        made += quiet(executor.on_persist_failed(write.token, 0.1))
+        made += without_logs(executor.on_persist_failed(write.token, 0.1))
     assert made == [StopRun("a"), StopRun("b")]
 
 
-def test_a_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> None:
+def test_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> None:
     executor = make()
     assign(executor, "a")
     executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0)
@@ -146,28 +157,28 @@ def test_a_cancelled_run_is_neither_reported_nor_given_the_same_job_again() -> N
     assert executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.2) == ()
 
 
-def test_cancelling_or_releasing_what_is_not_here_does_nothing() -> None:
+def test_cancelling_or_releasing_an_unknown_job_does_nothing() -> None:
     executor = make()
     assert executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.0) == ()
     assert executor.on_frame(7, LEADER, BOOT, Release(("a",)), 1.0) == ()
 
 
-def test_a_cancel_drops_a_stored_result() -> None:
+def test_cancel_drops_a_stored_result() -> None:
     executor = make()
     assign(executor, "a")
-    executor.on_run_finished("a", outcome(), 1.0)
+    executor.on_run_finished("a", build_result(), 1.0)
     executor.on_frame(7, LEADER, BOOT, CancelRun(1, ("a",)), 1.1)
     assert executor.prepare_hello().kept == ()
     executor.validate()
 
 
-def test_the_end_of_a_run_that_nobody_started_is_counted() -> None:
+def test_end_of_a_run_that_nobody_started_is_counted() -> None:
     executor = make()
-    assert executor.on_run_finished("ghost", outcome(), 1.0) == ()
+    assert executor.on_run_finished("ghost", build_result(), 1.0) == ()
     assert executor.snapshot().strays == 1
 
 
-def test_a_slot_freed_without_a_leader_is_told_with_the_next_welcome() -> None:
+def test_slot_freed_without_a_leader_is_reported_after_the_next_welcome() -> None:
     """W9: else, after a HELLO on the same channel, the leader would count the slot as busy for ever."""
     executor = make()
     assign(executor, "a")
@@ -179,7 +190,7 @@ def test_a_slot_freed_without_a_leader_is_told_with_the_next_welcome() -> None:
     assert not frames(executor.on_welcome(1, EPOCH, 1.4), Returned)
 
 
-def test_a_job_that_is_handed_back_does_not_wait_for_the_fence() -> None:
+def test_job_that_is_handed_back_does_not_wait_for_the_fence() -> None:
     """N4: a frame that does not depend on the record must not be lost with a write that fails."""
     executor = make(slots=0)
     order = Assign(EPOCH + 5, 1, job("a"), 60.0)
@@ -188,8 +199,8 @@ def test_a_job_that_is_handed_back_does_not_wait_for_the_fence() -> None:
     assert any(isinstance(step, Persist) and not step.then for step in steps)
 
 
-def test_a_job_that_this_host_can_not_work_on_is_handed_back() -> None:
-    """W10: nothing of the job ran, so another worker may get it, or this one again under a new attempt."""
+def test_job_that_the_host_cannot_start_is_handed_back() -> None:
+    """W10: nothing of the job ran, so another worker may get it, or this one again under a new dispatch."""
     executor = make()
     assign(executor, "a")
     assert frames(executor.on_run_not_started("a", 1.0), Returned) == [Returned(DispatchKey("a", 1, 1))]
@@ -202,7 +213,7 @@ def test_a_job_that_this_host_can_not_work_on_is_handed_back() -> None:
     executor.validate()
 
 
-def test_a_job_that_could_not_be_begun_before_its_deadline_is_expired() -> None:
+def test_job_that_cannot_start_before_its_deadline_expires() -> None:
     executor = make()
     assign(executor, "a", left=3.0)
     executor.tick(3.0)
@@ -216,7 +227,7 @@ def test_w5_results_are_bounded_by_number_too_so_that_hello_can_list_them() -> N
     for number in range(RESULTS_MAX + 100):
         name = f"{number:032x}"
         assign(executor, name)
-        executor.on_run_finished(name, outcome(stdout=b""), 1.0)
+        executor.on_run_finished(name, build_result(stdout=b""), 1.0)
     kept = executor.prepare_hello().kept
     assert len(kept) == RESULTS_MAX
     assert kept[-1].job == name
