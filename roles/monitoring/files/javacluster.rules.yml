@@ -125,7 +125,7 @@ groups:
           summary: Gateway {{ $labels.node }} can't store jobs.
           runbook: docs/operate/alerts.md#javaclusterjobstorefailed
 
-      # Without gateway.database_standbys, only its past tells how many an operator's own database should have.
+      # Without gateway.database_standbys, only a database's past tells how many standbys it should have.
       # The peak reads its own last value, so it never expires.
       - record: javacluster:job_store_standbys:peak
         expr: max(javacluster_job_store_standbys or max_over_time(javacluster:job_store_standbys:peak[7d]))
